@@ -56,7 +56,7 @@ export function readExports(source: string): LibraryExports {
   const declared = (name: string | undefined): Tree => declarations.find(({ id }) => id.name === name);
 
   function commentOf(start: number): Pick<Documented, "description" | "examples"> {
-    const text = (commentsByTarget.get(start) ?? "").replaceAll(/^ *\* ?/gm, "").replace("@deprecated", "Deprecated:");
+    const text = (commentsByTarget.get(start) ?? "").replaceAll(/^ *\* ?/gm, "");
     const [prose = "", ...examples] = text.split(/^@example$/m);
     return {
       description: prose

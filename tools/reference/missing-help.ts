@@ -25,7 +25,7 @@ function missingInMembers({ name: owner, kind, members }: Export): string[] {
   return members.flatMap(({ name, description, isMethod, needsDefault }) => {
     const needsDescription = isOptions || (kind === "class" && isMethod && !promiseMethods.has(name));
     if (needsDescription && description === "") return [`${owner}.${name} has no description`];
-    if (isOptions && needsDefault && !/default|^Deprecated/i.test(description))
+    if (isOptions && needsDefault && !/default/i.test(description))
       return [`${owner}.${name} does not state its default`];
     return [];
   });

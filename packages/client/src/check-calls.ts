@@ -4,7 +4,7 @@
  *
  * `checkMethods` adds the check to the methods of a class. A standalone function starts with `checkCall`.
  *
- * Undefined and null both mean that a value is omitted. Unknown fields are ignored with a warning, because released
+ * Undefined and null both mean that a value is omitted. Unknown fields are ignored with a warning, because
  * programs may pass objects that have more fields.
  */
 import type { Logger } from "@samsa/env";

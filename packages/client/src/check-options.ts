@@ -9,7 +9,7 @@
  * ```
  *
  * Undefined and null stand for the default. A name that is not in the table is logged as a warning and has no effect,
- * because released programs may pass objects that have more fields.
+ * because programs may pass objects that have more fields.
  */
 import type { Logger } from "@samsa/env";
 import { editDistance } from "./edit-distance.ts";
@@ -96,6 +96,20 @@ export function checkOptions<Options extends object>(
   for (const [name, rule] of Object.entries<OptionValidationRule>(rules)) {
     checkOption(caller, name, (options as Readonly<Record<string, unknown>>)[name], rule);
   }
+}
+
+/**
+ * Throws BAD_OPTION for an option that was removed, because the warning for an unknown name is easy to miss. The
+ * values of `removed` say what to do instead.
+ */
+export function refuseRemovedOptions(
+  caller: string,
+  options: unknown,
+  removed: Readonly<Record<string, string>>,
+): void {
+  for (const [name, advice] of Object.entries(removed))
+    if (isObject(options) && (Reflect.get(options, name) ?? null) !== null)
+      throw new KafkaError("BAD_OPTION", `${caller}: the option ${name} was removed; ${advice}`);
 }
 
 /** Checks a value that is passed by itself and not in an object of options. */

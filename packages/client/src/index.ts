@@ -103,7 +103,6 @@ export type { GroupJoin } from "./consumer/group/membership.ts";
 export type { HandlerContext } from "./consumer/running/attempt.ts";
 export { type ConsumerRunOptions, PermanentError, type RunOptions } from "./consumer/running/retries.ts";
 export type { WritableSink } from "./consumer/write-to-sink.ts";
-export type { OffsetGoal, OwnHeader } from "./deprecated.ts";
 export type {
   ClientConnectionEvent,
   ClientRebalanceEvent,

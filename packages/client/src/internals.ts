@@ -43,6 +43,7 @@ export {
   minimumRule,
   type OptionRules,
   objectRule,
+  refuseRemovedOptions,
   requiredRule,
   secretStringRule,
   stringRule,

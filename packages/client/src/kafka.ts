@@ -21,6 +21,7 @@ import {
 } from "#parts";
 import type { AdminOptions } from "./admin/admin.ts";
 import { setCallWarningLogger } from "./check-calls.ts";
+import { refuseRemovedOptions } from "./check-options.ts";
 import { Cluster } from "./cluster/cluster.ts";
 import { type CallOptions, Deadline } from "./cluster/deadline.ts";
 import { createBootstrapResolver, parseBrokerAddresses } from "./connections/broker-address.ts";
@@ -156,10 +157,11 @@ export class Kafka {
   }
 
   /** Manages topics, configurations, groups and everything else in the cluster. */
-  admin({ patienceMs, brokerTimeoutMs = patienceMs }: AdminOptions = {}): Admin {
+  admin(options: AdminOptions = {}): Admin {
+    refuseRemovedOptions("kafka.admin", options, { patienceMs: "use brokerTimeoutMs" });
     const admin = new Admin(this.#cluster, {
       timeoutMs: this.#settings.timeoutMs,
-      brokerTimeoutMs,
+      brokerTimeoutMs: options.brokerTimeoutMs,
       logger: this.#logger,
     });
     for (const subject of Object.values(admin)) setCallWarningLogger(this.#logger, subject);
@@ -358,7 +360,10 @@ export class Kafka {
    * @internal
    */
   partitionReader(
-    options: Pick<ConsumerOptions<never, never>, "isolation" | "bufferBytes" | "partitionBytes" | "maxWaitMs" | "rack">,
+    options: Pick<
+      ConsumerOptions<never, never>,
+      "isolation" | "bufferBytes" | "fetchPartitionBytesMax" | "fetchWaitMsMax" | "rack"
+    >,
     owner: Pick<
       PartitionReaderOptions,
       "arrived" | "compacted" | "outOfRange" | "truncated" | "replacedLogs" | "isDurable" | "failed"

@@ -1,4 +1,3 @@
-export { pluginsAsInRelease04 } from "./compat/plugins.ts";
 export type { ConnectorConfiguration } from "./configuration/connector-configuration.ts";
 export {
   buildConfigValidationResult,

@@ -24,14 +24,6 @@ export {
   withPlainSpaces,
 } from "./common/text-file.ts";
 export { foregroundSliceMs, TimeSlice } from "./common/time-slice.ts";
-export {
-  compatibilityKey,
-  healthCompatibilityKey,
-  isReleaseUpTo,
-  parseRelease,
-  type Release,
-  releases,
-} from "./compat/release.ts";
 export { type DirectoryJournal, disklessCacheMarkerFile, type JournalStatus } from "./directory-journal.ts";
 export { type DiskLatency, slowDiskCallMs } from "./disk-latency.ts";
 export { DiskFullForecast, type DiskUsage, isDiskSpaceLow } from "./disk-time-left.ts";

@@ -3,7 +3,6 @@
  * parameter.
  */
 import type { Clock } from "./clock.ts";
-import type { Release } from "./compat/release.ts";
 import type { DirectoryJournal } from "./directory-journal.ts";
 import type { FileSystem } from "./file-system.ts";
 import type { Http } from "./http.ts";
@@ -20,8 +19,6 @@ export interface World {
   readonly http: Http;
   readonly threads: ThreadPool;
   readonly logger: Logger;
-  /** The release that `SAMSA_COMPATIBILITY` names. */
-  readonly compatibility?: Release | undefined;
   /** The factor for the default sizes of buffers and caches. It is below 1 for a node and its servers in a small container. */
   readonly memoryScale?: number | undefined;
   /** Only on a diskless node. */

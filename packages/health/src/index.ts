@@ -9,7 +9,6 @@ export {
 } from "./checks/finding.ts";
 export { formatCount } from "./checks/formatting.ts";
 export { checkNodeErase, checkNodeStop, type NodeStopCheckResult, type NodeStopObstacle } from "./checks/node-stop.ts";
-export { withCompatibleSeverities } from "./compat/severities.ts";
 export type { ClusterState, ReplicationState, ServerWorkloads } from "./state/cluster-state.ts";
 export { readClusterState, readReplicationState } from "./state/read-cluster-state.ts";
 export { acknowledgeInSqlServices } from "./state/sql-services.ts";

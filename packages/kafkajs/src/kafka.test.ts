@@ -333,17 +333,3 @@ test("HEARTBEAT events stop while a handler hangs, and continue when it returns"
   await new Promise((resolve) => consumer.on("consumer.heartbeat", resolve));
   assert(requests >= 3);
 });
-
-test("with SAMSA_COMPATIBILITY=0.5, HEARTBEAT events continue while a handler outlasts rebalanceTimeout", async (context) => {
-  context.mock.property(process, "env", { ...process.env, SAMSA_COMPATIBILITY: "0.5" });
-  await (await producerOf(context)).send({ topic: "lasting", messages: [{ value: "one" }] });
-  const consumer = await consumerOf(context, "lasting", { heartbeatInterval: 20, rebalanceTimeout: 200 });
-  let heartbeats = 0;
-  await consumer.run({
-    async eachMessage() {
-      for (; heartbeats < 20; heartbeats++) await next(consumer, "HEARTBEAT");
-    },
-  });
-  await next(consumer, "COMMIT_OFFSETS");
-  assert.equal(heartbeats, 20);
-});

@@ -13,7 +13,7 @@ import {
   unwrapSuppressedError,
 } from "@samsa/commands/calling";
 import { escapeControlsKeepingLines, processTerminal, type Terminal } from "@samsa/commands/terminal";
-import { samsaVersion } from "@samsa/env";
+import { removedVariableError, samsaVersion } from "@samsa/env";
 import { logLevels } from "@samsa/servers/log-lines";
 import { addLogOptions } from "@samsa/servers/log-options";
 import { addServerStartOptions } from "@samsa/servers/start-options";
@@ -23,6 +23,12 @@ import { arrangeHelp } from "./help/help.ts";
 
 /** Resolves when the command has ended; a node's command ends the process itself. */
 export async function runCommandLine(args: readonly string[]): Promise<void> {
+  const refusal = removedVariableError();
+  if (refusal !== undefined) {
+    console.error(refusal);
+    process.exitCode = 1;
+    return;
+  }
   const isOfAll = args[0] === "completion";
   // The name may follow `help`.
   const program = await buildCommandLine((name) => isOfAll || args.slice(0, 2).includes(name));

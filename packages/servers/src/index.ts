@@ -1,6 +1,5 @@
 /** What a node needs to run its servers. */
 
-export { readCompatibility } from "./compat/setting.ts";
 export { serverAddressKeys } from "./definition/define-server.ts";
 export { divideAmongNodes, nodeMemoryVariable, processMemoryLimitBytes } from "./node/memory-plan.ts";
 export { SidecarServers } from "./node/node-servers.ts";

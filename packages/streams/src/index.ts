@@ -24,7 +24,6 @@ export type { ApplicationState } from "./application/application-state.ts";
 export type { BadRecordChoice, OnBadRecord } from "./application/bad-records.ts";
 export type { RunOptions, RunWithClientOptions } from "./application/options.ts";
 export { run } from "./application/run.ts";
-export type { DecidedTypes, OwnStore, SessionTotals, Stored, Totals, Written } from "./deprecated.ts";
 export type { Aggregate, DeciderOptions } from "./dsl/aggregate.ts";
 export type { Aggregations } from "./dsl/aggregations/aggregations.ts";
 export type { Cogrouped, CogroupedSessions, CogroupedWindows } from "./dsl/aggregations/cogrouped.ts";

@@ -20,7 +20,7 @@ test("after a leader change a consumer gets each record once, also if both the o
     ];
     await topics.create([{ name: "t", assignments: homes }]);
     const producer = kafka.producer();
-    const reader = kafka.consumer({ topics: "t", from: "earliest", value: text, maxWaitMs: 5000 });
+    const reader = kafka.consumer({ topics: "t", from: "earliest", value: text, fetchWaitMsMax: 5000 });
     const read: string[] = [];
     const reading = (async () => {
       for await (const { value } of reader) read.push(value);

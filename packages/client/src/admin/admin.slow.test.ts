@@ -45,7 +45,6 @@ test("admin.topics creates, adds partitions to, describes and deletes topics, wi
   assert.equal(found?.error === undefined && found?.partitions.length, 4);
   assert.equal(gone?.error?.message, "topic gone does not exist");
   const [own, none] = await kafka.admin().acls.authorizedOperations(["new", "gone"]);
-  assert.deepEqual(await kafka.admin().acls.ownOperations(["new"]), [own], "the deprecated name");
   assert(own?.operations?.has("WRITE") && !own.operations.has("CLUSTER_ACTION"));
   assert.equal(none?.error?.code, "UNKNOWN_TOPIC_OR_PARTITION");
   assert.deepEqual(codes(await topics.delete(["gone", "new"])), ["UNKNOWN_TOPIC_OR_PARTITION", undefined]);

@@ -33,8 +33,6 @@ export interface AdminOptions {
    * knows has an `error`. By default there is no limit besides the timeout of the call.
    */
   readonly brokerTimeoutMs?: number;
-  /** @deprecated Use `brokerTimeoutMs`. */
-  readonly patienceMs?: number;
 }
 
 /** Manages a cluster, with one object for each subject. `kafka.admin()` creates it. */

@@ -12,6 +12,7 @@ import {
   type OptionValidationRule,
   objectRule,
   oneOfRule,
+  refuseRemovedOptions,
   requiredRule,
   stringRule,
   wholeNumberRule,
@@ -104,8 +105,6 @@ export const consumerOptionRules: OptionRules<ConsumerOptions<never, never>> = {
   fetchBytesMax: wholeNumberRule(1),
   fetchPartitionBytesMax: wholeNumberRule(1),
   fetchWaitMsMax: wholeNumberRule(0),
-  partitionBytes: wholeNumberRule(1),
-  maxWaitMs: wholeNumberRule(0),
   rack: stringRule,
   onDeleted: functionRule,
   onJoined: functionRule,
@@ -120,6 +119,8 @@ const rulesWithoutGroup: typeof consumerOptionRules = {
   autoCommit: { admits: () => false, expected: "no value without a `group`" },
 };
 
+const removedOptions = { maxWaitMs: "use fetchWaitMsMax", partitionBytes: "use fetchPartitionBytesMax" };
+
 /**
  * Returns the options without those that are null, because null stands for the default. Throws KafkaError BAD_OPTION.
  */
@@ -128,6 +129,7 @@ export function validateConsumerOptions<Key, Value>(
   logger: Logger,
 ): ConsumerOptions<Key, Value> {
   const rules = (options?.group ?? null) === null ? rulesWithoutGroup : consumerOptionRules;
+  refuseRemovedOptions("kafka.consumer", options, removedOptions);
   checkOptions("kafka.consumer", options as ConsumerOptions<never, never>, rules, logger);
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== null));
 }

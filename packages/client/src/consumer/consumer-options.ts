@@ -123,10 +123,6 @@ export interface ConsumerOptions<Key, Value> {
   readonly fetchPartitionBytesMax?: number;
   /** How long a broker waits for `fetchBytesMin`; 500 milliseconds by default, and 30 seconds through a gateway. */
   readonly fetchWaitMsMax?: number;
-  /** @deprecated Use `fetchPartitionBytesMax`. */
-  readonly partitionBytes?: number;
-  /** @deprecated Use `fetchWaitMsMax`. */
-  readonly maxWaitMs?: number;
   /** The rack of this consumer. It reads from a replica in the same rack if the broker offers one. */
   readonly rack?: string;
   /**
@@ -204,8 +200,8 @@ export function resolveConsumerSettings(
     bufferBytes: options.bufferBytes ?? scaledBudget(world, defaults.bufferBytes),
     fetchBytesMin: options.fetchBytesMin ?? 1,
     fetchBytesMax: options.fetchBytesMax ?? 52_428_800,
-    fetchPartitionBytesMax: options.fetchPartitionBytesMax ?? options.partitionBytes ?? defaults.fetchPartitionBytesMax,
-    fetchWaitMsMax: options.fetchWaitMsMax ?? options.maxWaitMs ?? defaults.fetchWaitMsMax,
+    fetchPartitionBytesMax: options.fetchPartitionBytesMax ?? defaults.fetchPartitionBytesMax,
+    fetchWaitMsMax: options.fetchWaitMsMax ?? defaults.fetchWaitMsMax,
     rack: options.rack ?? "",
   };
 }

@@ -50,7 +50,12 @@ test("a partition with a long backlog does not starve a consumer's other partiti
   const value = "x".repeat(1000);
   for (let index = 0; index < 9000; index++) producer.send("turns", { value, partition: index % 3 });
   await producer.flush();
-  const consumer = kafka.consumer({ topics: "turns", from: "earliest", partitionBytes: 100_000, bufferBytes: 400_000 });
+  const consumer = kafka.consumer({
+    topics: "turns",
+    from: "earliest",
+    fetchPartitionBytesMax: 100_000,
+    bufferBytes: 400_000,
+  });
   const read = [0, 0, 0];
   for await (const { partition } of consumer) {
     read[partition] = (read[partition] ?? 0) + 1;

@@ -421,8 +421,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     await this.#start();
     const { ConsumerRun, backlogMsMaxOf, withExpectedArguments } = await loadRunParts();
     const { cluster, logger, settings } = this.#context;
-    const { compatibility } = cluster.world;
-    const traced = traceRecordHandler(withExpectedArguments(handler, options, compatibility), settings.group);
+    const traced = traceRecordHandler(withExpectedArguments(handler, options), settings.group);
     const context: ConsumerRunContext<ConsumedRecord<Key, Value>> = {
       world: cluster.world,
       logger,
@@ -430,7 +429,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       pacer: this.#pacer,
       closing: this.#ending.signal,
       handlerTimeoutMs: settings.handlerTimeoutMs,
-      backlogMsMax: backlogMsMaxOf(handler, options, compatibility),
+      backlogMsMax: backlogMsMaxOf(handler, options),
       prepared: (taken) => this.#prepared(taken),
       decoded: (taken) => this.#decoded(taken),
       handle: (taken, record, attempt) => this.#loops.handling(taken, async () => traced(record, attempt)),

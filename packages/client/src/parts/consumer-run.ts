@@ -1,6 +1,7 @@
 /** What only `consumer.run` needs, under the name `#consumer-run`. */
-import { backlogMsMaxOf, withExpectedArguments } from "../compat/run-defaults.ts";
+
 import { ConsumerRun } from "../consumer/running/consumer-run.ts";
+import { backlogMsMaxOf, withExpectedArguments } from "../consumer/running/run-defaults.ts";
 
 interface RunParts {
   readonly ConsumerRun: typeof ConsumerRun;

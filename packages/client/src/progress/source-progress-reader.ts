@@ -166,7 +166,7 @@ export class SourceProgressReader {
     const replayed = new ReplayedProgress();
     const reader = new TopicReader(this.#kafka, this.topic.name, {
       bufferBytes,
-      maxWaitMs: quietTopicWaitMs,
+      fetchWaitMsMax: quietTopicWaitMs,
       pause: this.pause,
     });
     reader.add(0, start);

@@ -12,7 +12,7 @@ export interface KafkaReplayOptions extends ReplayedTopicSettings {
   readonly check?: (topic: { readonly partitions: number; readonly cleanupPolicy: string }) => void;
   /** With `read_committed`, `open` does not wait for open transactions and the records after them. `ends` has those. */
   readonly openIsolation?: OffsetsOptions["isolation"];
-  readonly reading?: Pick<TopicReaderOptions, "maxWaitMs" | "pause">;
+  readonly reading?: Pick<TopicReaderOptions, "fetchWaitMsMax" | "pause">;
 }
 
 /** Brokers learn of a new topic a little later than the controller. */

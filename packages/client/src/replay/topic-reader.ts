@@ -16,7 +16,7 @@ export const quietTopicWaitMs = 5000;
 
 export interface TopicReaderOptions {
   readonly bufferBytes?: number;
-  readonly maxWaitMs?: number;
+  readonly fetchWaitMsMax?: number;
   readonly pause?: FetchPause | undefined;
   /** Returns the watch of a partition. With it, `read` throws MissedDeletionsError instead of going past such a loss. */
   readonly watchDeletions?: (() => DeletionWatch) | undefined;

@@ -11,13 +11,12 @@
  * Invariants: a record stays locked for this member until it is acknowledged, and the lock is renewed meanwhile. If an
  * acknowledgement is too late, the application is notified.
  */
-import { isReleaseUpTo, type Logger } from "@samsa/env";
+import type { Logger } from "@samsa/env";
 import { traceRecordHandler, traceRecordLoop } from "#traced-processing";
 import type { Admin } from "../admin/admin.ts";
 import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
-import { withExpectedArguments } from "../compat/run-defaults.ts";
 import type { HeartbeatMembership } from "../consumer/group/epochs/heartbeat-membership.ts";
 import type { PartitionWithTopicId } from "../consumer/group/epochs/partitions-by-id.ts";
 import { MissingTopicLog } from "../consumer/group/missing-topic-log.ts";
@@ -27,6 +26,7 @@ import { ConsumerLoopContext } from "../consumer/loop-context.ts";
 import type { HandlerContext } from "../consumer/running/attempt.ts";
 import { KeyOrderedRunner } from "../consumer/running/key-ordered-runner.ts";
 import { checkRunOptions, defaultConcurrency, type RunOptions } from "../consumer/running/retries.ts";
+import { withExpectedArguments } from "../consumer/running/run-defaults.ts";
 import { KafkaError } from "../kafka-error.ts";
 import type { TopicPartition } from "../offsets/topic-partition.ts";
 import { prepareDeserialization, waitUntilDeserializable } from "../values/prepare-record.ts";
@@ -151,18 +151,16 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     await this.#start();
     const { cluster, logger, settings } = this.#context;
     const { world } = cluster;
-    const traced = traceRecordHandler(withExpectedArguments(handler, options, world.compatibility), settings.group);
-    const hasDefaultsOf05 = isReleaseUpTo(world.compatibility, "0.5");
+    const traced = traceRecordHandler(withExpectedArguments(handler, options), settings.group);
     const readDeliveryLimit = (): Promise<number> => this.#readDeliveryLimit();
     const run = new ShareRun(
       { world, logger, pacer: this.#pacer, handlerTimeoutMs: settings.handlerTimeoutMs, readDeliveryLimit },
-      hasDefaultsOf05 ? { ...options, backoffMs: options.backoffMs ?? 0 } : options,
+      options,
     );
     const runner = new KeyOrderedRunner(options.concurrency ?? defaultConcurrency, () => {});
     // Fast handlers would wait for each fetch, so they get records in advance: twice what they have just finished.
     const fast = new RecentCount(world.clock);
-    if (!settings.hasFixedLimit && !hasDefaultsOf05)
-      this.#recordsWanted = () => Math.max(1, runner.freeSlots + 2 * fast.count);
+    if (!settings.hasFixedLimit) this.#recordsWanted = () => Math.max(1, runner.freeSlots + 2 * fast.count);
     const close = (): void => run.stop("the consumer is closed");
     this.#ending.signal.addEventListener("abort", close);
     const handle = async (taken: RecordInProgress): Promise<void> => {

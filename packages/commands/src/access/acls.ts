@@ -87,7 +87,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   };
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<AclsOptions>(command, terminal, {
+  defineActions<AclsOptions>(command, {
     hasKafkaFlags: true,
     withoutAction: { ...listing, example: "samsa acls" },
     actions: {

@@ -46,7 +46,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   };
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<TokensOptions>(command, terminal, {
+  defineActions<TokensOptions>(command, {
     hasKafkaFlags: true,
     withoutAction: { ...listing, example: "samsa tokens" },
     actions: {
@@ -54,7 +54,6 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         ...listing,
         description: "show the tokens that you may see",
         example: "samsa tokens describe --owner User:shop",
-        toleratesArguments: true,
       },
       create: {
         description: "create a token, and print a client's configuration for it",

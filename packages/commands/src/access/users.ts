@@ -38,7 +38,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     withAdmin(options, ({ users }) => list(terminal, users, names, options));
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<UsersOptions>(command, terminal, {
+  defineActions<UsersOptions>(command, {
     withoutAction: { example: "samsa users", run: show },
     actions: {
       list: {

@@ -9,7 +9,6 @@ import { Argument, type Command, Option } from "commander";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
 import { commandPath, setUsage, type Usage } from "../calling/usage.ts";
-import type { Terminal } from "../terminal/terminal.ts";
 
 interface DefaultAction<Options> extends Usage<Options> {
   readonly options?: readonly Option[];
@@ -21,8 +20,6 @@ export interface Action<Options> extends DefaultAction<Options> {
   readonly description: string;
   /** The descriptions by commander's notation, such as `<subject>` or `[topics...]`. */
   readonly arguments?: Readonly<Record<string, string>>;
-  /** Surplus arguments get a warning instead of an error, because earlier releases accepted them. */
-  readonly toleratesArguments?: true;
 }
 
 interface CommandActions<Options> {
@@ -35,11 +32,10 @@ interface CommandActions<Options> {
 /** The options that `command` has already apply to all actions. */
 export function defineActions<Options>(
   command: Command,
-  terminal: Terminal,
   { hasKafkaFlags, withoutAction, actions }: CommandActions<Options>,
 ): void {
   const common = command.options.map((each) => each.helpGroup("Common options:"));
-  for (const [name, action] of Object.entries(actions)) addAction(command.command(name), terminal, action, common);
+  for (const [name, action] of Object.entries(actions)) addAction(command.command(name), action, common);
   addMissingOptions(command, withoutAction.options ?? []);
   const ofActions = command.commands.flatMap(({ options }) => options.map(copyForParsing));
   setUsage(command, { ...withoutAction, unused: addMissingOptions(command, ofActions) });
@@ -54,21 +50,11 @@ export function defineActions<Options>(
     .action(() => withoutAction.run([], command.opts() as Options));
 }
 
-function addAction<Options>(
-  command: Command,
-  terminal: Terminal,
-  action: Action<Options>,
-  common: readonly Option[],
-): void {
+function addAction<Options>(command: Command, action: Action<Options>, common: readonly Option[]): void {
   setUsage(command, action).description(action.description).helpGroup("Actions:");
   for (const [name, description] of Object.entries(action.arguments ?? {})) command.argument(name, description);
   addMissingOptions(command, [...(action.options ?? []), ...common]);
   command.action(() => action.run(command.args, command.opts() as Options));
-  if (action.toleratesArguments)
-    command.allowExcessArguments().hook("preAction", () => {
-      for (const word of command.args.slice(command.registeredArguments.length))
-        terminal.writeMessage(`Warning: the argument "${word}" has no effect on ${commandPath(command)}.`);
-    });
 }
 
 /** Returns the long names of those that it has added. */

@@ -38,7 +38,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     };
   addClusterOptions(command, "--config");
   addOutputOptions(command);
-  defineActions<ClusterCommandOptions>(command, terminal, {
+  defineActions<ClusterCommandOptions>(command, {
     withoutAction: {
       options: [fenced],
       example: "samsa cluster",
@@ -48,14 +48,12 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       "cluster-id": {
         description: "print the id of the cluster",
         example: "samsa cluster cluster-id",
-        toleratesArguments: true,
         run: (_, options) => show(terminal, "cluster-id", options),
       },
       "list-endpoints": {
         description: "show the addresses of the brokers",
         options: [fenced],
         example: "samsa cluster list-endpoints --include-fenced-brokers",
-        toleratesArguments: true,
         run: (_, options) => show(terminal, "list-endpoints", options),
       },
       remove: {

@@ -79,7 +79,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   };
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<ConfigsOptions>(command, terminal, {
+  defineActions<ConfigsOptions>(command, {
     hasKafkaFlags: true,
     withoutAction: {
       ...describing,

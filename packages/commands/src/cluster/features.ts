@@ -53,14 +53,13 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       change(terminal, action, { ...options, feature: [...(options.feature ?? []), ...names] });
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<FeaturesOptions>(command, terminal, {
+  defineActions<FeaturesOptions>(command, {
     withoutAction: { ...listing, example: "samsa features" },
     actions: {
       describe: {
         ...listing,
         description: "show the current and the supported levels",
         example: "samsa features describe",
-        toleratesArguments: true,
       },
       upgrade: {
         description: "raise the levels of features",

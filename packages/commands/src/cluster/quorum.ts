@@ -51,14 +51,13 @@ export function defineCommand(command: Command, terminal: Terminal, voterOf: Vot
   const change = { changes: true, tolerates: ["--status", "--replication", "--human-readable"] };
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<QuorumOptions>(command, terminal, {
+  defineActions<QuorumOptions>(command, {
     withoutAction: { ...describing, example: "samsa quorum" },
     actions: {
       describe: {
         ...describing,
         description: "show the leader, the voters and the observers",
         example: "samsa quorum describe --replication",
-        toleratesArguments: true,
       },
       "add-controller": {
         ...change,

@@ -53,14 +53,13 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   ];
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<TransactionsOptions>(command, terminal, {
+  defineActions<TransactionsOptions>(command, {
     withoutAction: { ...listing, example: "samsa transactions" },
     actions: {
       list: {
         ...listing,
         description: "show the transactional ids and their states",
         example: "samsa transactions list --duration-filter 60000",
-        toleratesArguments: true,
       },
       describe: {
         description: "show the current transactions of transactional ids",
@@ -73,7 +72,6 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         description: "show the producers of a partition",
         options: partition,
         example: "samsa transactions describe-producers --topic orders --partition 0",
-        toleratesArguments: true,
         run: onCluster(describeProducers),
       },
       "find-hanging": {
@@ -86,7 +84,6 @@ export function defineCommand(command: Command, terminal: Terminal): void {
           ),
         ],
         example: "samsa transactions find-hanging --topic orders",
-        toleratesArguments: true,
         run: onCluster(findHangingTransactions),
       },
       abort: {

@@ -40,7 +40,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   });
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<DeadLettersOptions>(command, terminal, {
+  defineActions<DeadLettersOptions>(command, {
     withoutAction: {
       example: "samsa dead-letters",
       run: (_, options) => withKafka(options, (kafka) => showTopics(terminal, kafka, options)),

@@ -2,7 +2,6 @@
 import { createHash } from "node:crypto";
 import { type Kafka, KafkaError, type Producer, type RecordToSend } from "@samsa/client";
 import { type DeadLetter, parseRedriveHeader, type StoredRecord, withRedriveHeader } from "@samsa/client/internals";
-import { isReleaseUpTo } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
 import { mayBeIncomplete, OriginalRecords } from "./original-records.ts";
 import type { RedriveCheck } from "./redrive-check.ts";
@@ -137,11 +136,10 @@ export class LetterSender {
   }
 
   async #keepsTime(topic: string, timestamp: number, letter: DeadLetter): Promise<boolean> {
-    const { clock, compatibility } = this.#kafka.cluster.world;
+    const { clock } = this.#kafka.cluster.world;
     if (this.#options.currentTime) return false;
     // Kafka Streams and releases before 0.10 do not take the event time from the header.
     if (letter.writer === "streams" && letter.timestamp === null) return true;
-    if (letter.writer !== "streams" && isReleaseUpTo(compatibility, "0.9")) return false;
     const limits = this.#timestampLimits.get(topic) ?? (await readTimestampLimits(this.#kafka, topic));
     this.#timestampLimits.set(topic, limits);
     const ageMs = clock.nowMs() - timestamp;

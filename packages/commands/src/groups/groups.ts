@@ -38,7 +38,7 @@ interface GroupsOptions extends GroupCommandOptions, DescribeGroupOptions {
 export function defineCommand(command: Command, terminal: Terminal): void {
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<GroupsOptions>(command, terminal, {
+  defineActions<GroupsOptions>(command, {
     hasKafkaFlags: true,
     withoutAction: {
       options: [
@@ -60,7 +60,6 @@ export function defineCommand(command: Command, terminal: Terminal): void {
           option("--type [types]", "include the type, or filter by types"),
         ],
         example: "samsa groups list --state Empty",
-        toleratesArguments: true,
         run: (_, options) => withAdmin(options, (admin) => listGroups(terminal, admin.groups, options)),
       },
       describe: describeAction<GroupsOptions>(terminal, "group", describeGroups),

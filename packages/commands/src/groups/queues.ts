@@ -28,7 +28,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     withQueues(names, options, (kafka, all) => list(terminal, kafka, names.length > 0 ? names : all, options));
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<QueuesOptions>(command, terminal, {
+  defineActions<QueuesOptions>(command, {
     withoutAction: { example: "samsa queues", run: showCounts },
     actions: {
       list: {

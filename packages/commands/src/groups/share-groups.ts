@@ -33,7 +33,7 @@ type ShareGroupsOptions = GroupCommandOptions & DescribeShareGroupOptions;
 export function defineCommand(command: Command, terminal: Terminal): void {
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<ShareGroupsOptions>(command, terminal, {
+  defineActions<ShareGroupsOptions>(command, {
     hasKafkaFlags: true,
     withoutAction: {
       example: "samsa share-groups",
@@ -45,7 +45,6 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         description: "print the names of all share groups",
         options: [option("--state [states]", "include the state, or filter by states")],
         example: "samsa share-groups list --state Stable",
-        toleratesArguments: true,
         run: (_, options) => withAdmin(options, (admin) => listGroups(terminal, admin.shareGroups, options)),
       },
       describe: describeAction<ShareGroupsOptions>(terminal, "share group", describeShareGroups),

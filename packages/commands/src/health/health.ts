@@ -8,7 +8,6 @@ import {
   isActionableFinding,
   readClusterState,
   unreachableClusterFinding,
-  withCompatibleSeverities,
 } from "@samsa/health";
 import { isLocalCommand } from "@samsa/health/finding-command";
 import { compareSeverities } from "@samsa/health/problems";
@@ -83,7 +82,7 @@ async function findingsOf(terminal: Terminal, kafka: Kafka, options: HealthOptio
     await kafka.connect();
     const state = await readClusterState(kafka, options);
     const workloads = await readServerWorkloads(kafka, state, { terminal, options });
-    const findings = withCompatibleSeverities(checkHealth(state, workloads), state, kafka.cluster.world.compatibility);
+    const findings = checkHealth(state, workloads);
     return { clusterId: state.clusterId, consoleUrl: await findConsoleUrl(kafka, state), findings };
   } catch (error) {
     if (!KafkaError.is(error)) throw error;

@@ -31,8 +31,6 @@ test("Latin-1, marked UTF-8, escapes and CR as line end are read without a warni
   assert.deepEqual(read("broker.rack=\\u00c3\\u00bc").warnings, []);
 });
 
-test("a trailing space is removed, unless it is escaped or SAMSA_COMPATIBILITY is 0.7", (context) => {
+test("a trailing space is removed, unless it is escaped", () => {
   assert.deepEqual([read("broker.rack=a \n").rack, read("broker.rack=a\\ \n").rack], ["a", "a "]);
-  context.mock.property(process, "env", { ...process.env, SAMSA_COMPATIBILITY: "0.7" });
-  assert.equal(read("broker.rack=a \n").rack, "a ");
 });

@@ -12,7 +12,6 @@ import {
 } from "@samsa/env";
 import { parseLines } from "dot-properties";
 import { StartError } from "../calling/start-error.ts";
-import { keepsTrailingSpaces } from "../compat/trailing-spaces.ts";
 import { literalLibrdkafkaValues } from "./librdkafka-keys.ts";
 
 /** Parses the text like java.util.Properties; the last of repeated keys wins. */
@@ -68,7 +67,7 @@ export function readProperties(file: string, options: ReadPropertiesOptions = {}
 /** Throws an Error for invalid bytes outside of comments. */
 export function decodeProperties(
   content: Buffer,
-  { unmarked = "latin1", keepsSpaces = keepsTrailingSpaces(), warn }: ReadPropertiesOptions,
+  { unmarked = "latin1", keepsSpaces = false, warn }: ReadPropertiesOptions,
 ): Map<string, string> {
   const unicode = decodeTextLeniently(content);
   const mayBeLatin1 =

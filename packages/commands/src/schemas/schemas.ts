@@ -80,7 +80,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .addOption(new Option("-p, --password <password>").hideHelp())
     .option("--json", "print JSON")
     .option("--timeout <ms>", "the request timeout", parseWholeNumber, defaultTimeoutMs);
-  defineActions<SchemasOptions>(command, terminal, {
+  defineActions<SchemasOptions>(command, {
     withoutAction: { options: [deleted], example: "samsa schemas", run: onRegistry(run.list) },
     actions: {
       list: {

@@ -29,7 +29,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   };
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<StandbyOptions>(command, terminal, {
+  defineActions<StandbyOptions>(command, {
     withoutAction: { ...status, example: "samsa standby" },
     actions: {
       follow: {

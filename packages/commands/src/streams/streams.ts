@@ -20,7 +20,7 @@ const rowsMax = 100_000;
 export function defineCommand(command: Command, terminal: Terminal): void {
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<LookupOptions & RebuildOptions>(command, terminal, {
+  defineActions<LookupOptions & RebuildOptions>(command, {
     withoutAction: {
       example: "samsa streams",
       run: (_, options) => withKafka(options, (kafka) => listApplications(terminal, kafka, options)),

@@ -25,7 +25,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   ];
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<LogDirsOptions>(command, terminal, {
+  defineActions<LogDirsOptions>(command, {
     hasKafkaFlags: true,
     withoutAction: {
       options: filters,

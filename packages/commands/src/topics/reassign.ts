@@ -117,7 +117,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   const unusedWith = { "--reassignment-json-file": flagsOf(planOptions()), "--broker-list": ["--brokers"] };
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<ReassignOptions>(command, terminal, {
+  defineActions<ReassignOptions>(command, {
     hasKafkaFlags: true,
     withoutAction: {
       options: [

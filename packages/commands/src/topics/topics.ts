@@ -102,7 +102,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   );
   addClusterOptions(command);
   addOutputOptions(command);
-  defineActions<TopicsOptions>(command, terminal, {
+  defineActions<TopicsOptions>(command, {
     hasKafkaFlags: true,
     withoutAction: {
       options: [...selectionOptions(), ...filterOptions()],

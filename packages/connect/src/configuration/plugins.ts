@@ -51,9 +51,8 @@ export class PluginRegistry {
     connectors: readonly ConnectorPlugin[],
     version: string,
     customTransforms: readonly TransformPlugin[] = [],
-    builtIn: readonly TransformPlugin[] = builtInTransforms,
   ) {
-    this.transforms = [...customTransforms, ...builtIn];
+    this.transforms = [...customTransforms, ...builtInTransforms];
     this.connectors = connectors;
     this.#version = version;
   }

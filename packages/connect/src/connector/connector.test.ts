@@ -1,7 +1,6 @@
 /** The types of declared settings reach the connector, which the compiler checks here. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ObjectStoreLocation, ObjectStorePlace, SettingError, SettingMistake } from "./index.ts";
 import { sink, source } from "./index.ts";
 
 test("a connector receives its settings in the declared types and reports its type", async () => {
@@ -22,11 +21,4 @@ test("a connector receives its settings in the declared types and reports its ty
     write: (records, { config }) => void written.push(config.urls.length, ...records),
   });
   assert.equal(collector.type, "sink");
-});
-
-test("the deprecated types SettingMistake and ObjectStorePlace are aliases of their renamed types", () => {
-  const error: SettingMistake = { setting: "topic", message: "A value is required" };
-  const location: ObjectStorePlace = { folder: "objects" };
-  assert.equal((error satisfies SettingError).setting, "topic");
-  assert.deepEqual(location satisfies ObjectStoreLocation, { folder: "objects" });
 });

@@ -70,8 +70,6 @@ export interface OpenSink {
   offsets?(partitions: readonly SinkPartition[]): Promise<readonly PartitionOffset[]>;
   /** The partitions were revoked. Their next owner writes the records that are not stored yet. */
   onRevoked?(partitions: readonly Pick<SinkPartition, "topic" | "partition">[]): void;
-  /** @deprecated Use `onRevoked`. */
-  left?(partitions: readonly Pick<SinkPartition, "topic" | "partition">[]): void;
   close?(): void | Promise<void>;
 }
 

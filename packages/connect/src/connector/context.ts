@@ -25,9 +25,6 @@ export type ObjectStoreLocation =
       readonly secretAccessKey: string | undefined;
     };
 
-/** @deprecated Use `ObjectStoreLocation`. */
-export type ObjectStorePlace = ObjectStoreLocation;
-
 /** What connectors may use on the worker's machine. */
 export interface MachineAccess {
   /**
@@ -46,13 +43,6 @@ export interface MachineAccess {
 
 /** What the worker gives to every connector: its settings, a logger, a clock and access to other systems. */
 export interface ConnectorContext<Definitions extends SettingDefinitions> extends MachineAccess {
-  openObjectStore(location: ObjectStoreLocation): Promise<
-    ObjectStore & {
-      /** @deprecated Use `location`. */
-      // biome-ignore lint/suspicious/noExplicitAny: programs of 0.4 read a string, and mocks of 0.5 have none.
-      readonly place?: any;
-    }
-  >;
   /** The connector's name. */
   readonly name: string;
   readonly config: Settings<Definitions>;

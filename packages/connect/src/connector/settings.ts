@@ -56,9 +56,6 @@ export interface SettingError {
   readonly message: string;
 }
 
-/** @deprecated Use `SettingError`. */
-export type SettingMistake = SettingError;
-
 /** What a connector declares about its settings, besides their types. */
 export interface SettingRules {
   /** Settings of the replaced connector that change nothing here. They are accepted and logged. */

@@ -56,7 +56,7 @@ export function createStorageTopic(
       ...compacted,
       check,
       openIsolation,
-      reading: { maxWaitMs: quietTopicWaitMs, pause },
+      reading: { fetchWaitMsMax: quietTopicWaitMs, pause },
     }),
     clock: kafka.cluster.world.clock,
     logger,

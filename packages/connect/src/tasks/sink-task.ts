@@ -17,6 +17,7 @@ import type {
   SinkRecord,
 } from "../connector/index.ts";
 import { RecordRefused } from "../connector/index.ts";
+import { openSink } from "../connector/open-sink.ts";
 import type { ReadAheadContext } from "../connector/read-ahead.ts";
 import { computeRecordFingerprint, type FingerprintingSink } from "../connector/rows/record-fingerprint.ts";
 import { filterOfDeletedTopics } from "../connector/topics/deleted-topics.ts";
@@ -112,7 +113,7 @@ export async function runSinkTask(
       task.onRevoked(partitions);
       interceptor?.onRevoked(partitions);
       tables?.onRevoked(partitions);
-      return (sink.onRevoked ?? sink.left)?.call(sink, partitions);
+      return sink.onRevoked?.(partitions);
     },
   });
   const interceptor = connector.intercept?.(context, { sink, group, storage });
@@ -223,27 +224,20 @@ async function openUnlessStopped(
   context: TaskContext,
   consuming: Pick<SinkContext<SettingDefinitions>, "commitOffsets"> & ReadAheadContext,
 ): Promise<OpenSink> {
-  const opening = openSink(connector, {
+  const own: SinkContext<SettingDefinitions> & Pick<TaskContext, "problems"> = {
     ...createConnectorContext(context),
     ...consuming,
     retrying: (reason) => (reason === undefined ? context.progress.worked() : context.progress.retrying(reason)),
     problems: context.problems,
     reportProblem: (detail) => context.problems.raise(createProblem("other", "", detail)),
-  });
+  };
+  const opening = openSink(connector, own);
   try {
     return await raceWithAbort(context.signal, opening, "The task was stopped before its sink was open.");
   } catch (error) {
     opening.then((sink) => sink.close?.()).catch(() => {});
     throw error;
   }
-}
-
-async function openSink(
-  connector: SinkConnector,
-  own: SinkContext<SettingDefinitions> & Pick<TaskContext, "problems">,
-): Promise<OpenSink> {
-  if (connector.open !== undefined) return connector.open(own);
-  return { write: (records) => connector.write(records, own) };
 }
 
 class SinkTask {

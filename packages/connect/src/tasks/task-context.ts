@@ -2,7 +2,6 @@
 
 import type { Kafka } from "@samsa/client";
 import { type Clock, type Logger, sleep } from "@samsa/env";
-import { withPlace } from "../compat/store-place.ts";
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { createMaskingLogger } from "../configuration/hidden-secrets.ts";
 import type { ConnectorContext, MachineAccess, SettingDefinitions } from "../connector/index.ts";
@@ -96,7 +95,7 @@ export function createConnectorContext({
     sleep: (delayMs) => sleepOrThrow(clock, delayMs, signal),
     allowedPath: (path) => access.allowedPath(path),
     allowedAddress: (port) => access.allowedAddress(port),
-    openObjectStore: async (location) => withPlace(await access.openObjectStore(location)),
+    openObjectStore: (location) => access.openObjectStore(location),
   };
 }
 

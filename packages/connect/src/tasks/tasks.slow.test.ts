@@ -200,23 +200,24 @@ test("a source task fails with a hint if it yields a bare value or an offset tha
   }
 });
 
-test("a sink's onRevoked callback, or its deprecated alias `left`, is called when partitions are revoked", async () => {
+test("a sink's onRevoked is called when partitions are revoked, and a sink with the removed `left` fails", async () => {
   const revoked = new Set<string>();
   const connectors = {
     single: once({ records: [{ value: { value: 1 } }], offset: {} }),
     current: sink({ config: {}, open: () => ({ write() {}, onRevoked: () => void revoked.add("current") }) }),
-    deprecated: sink({ config: {}, open: () => ({ write() {}, left: () => void revoked.add("deprecated") }) }),
+    removed: sink({ config: {}, open: () => ({ write() {}, left() {} }) }),
   };
   await using opened = await openTestWorker(node.bootstrapServers, { connectors });
   const { worker, kafka } = opened;
   await worker.configure("single", { "connector.class": "single", topic: "single" });
   assert.equal(await outcomeOf(opened, "single", 1), undefined);
-  for (const name of ["current", "deprecated"]) {
-    await worker.configure(name, { "connector.class": name, topics: "single" });
-    assert.equal(await outcomeOf(opened, name, 1), undefined);
-    await worker.delete(name);
-    await waitUntil(kafka, () => revoked.has(name));
-  }
+  await worker.configure("current", { "connector.class": "current", topics: "single" });
+  assert.equal(await outcomeOf(opened, "current", 1), undefined);
+  await worker.delete("current");
+  await waitUntil(kafka, () => revoked.has("current"));
+  await worker.configure("removed", { "connector.class": "removed", topics: "single" });
+  assert.match(String(await outcomeOf(opened, "removed", 1)), /left of a sink was removed\. Rename it to onRevoked/);
+  await worker.delete("removed");
   await worker.delete("single");
 });
 

@@ -1,5 +1,7 @@
 /** Checks that a sink's target gets each record. */
-import type { OpenSink, SettingDefinitions, SinkConnector, SinkRecord } from "../connector/index.ts";
+
+import type { SettingDefinitions, SinkConnector, SinkRecord } from "../connector/index.ts";
+import { openSink } from "../connector/open-sink.ts";
 import {
   type ConnectorCheckOptions,
   ConnectorUnderTest,
@@ -85,7 +87,7 @@ function observed(connector: SinkConnector, state: WriteState): SinkConnector {
   return {
     ...described,
     async open(context) {
-      const opened: OpenSink = (await connector.open?.(context)) ?? { write: (all) => connector.write?.(all, context) };
+      const opened = await openSink(connector, context);
       const observedWrite = async (records: readonly SinkRecord[]): Promise<void> => {
         const lastOffset = records.at(-1)?.offset;
         await opened.write(records);
@@ -98,7 +100,7 @@ function observed(connector: SinkConnector, state: WriteState): SinkConnector {
       return {
         write: observedWrite,
         offsets: async (partitions) => (await opened.offsets?.(partitions)) ?? [],
-        onRevoked: (partitions) => (opened.onRevoked ?? opened.left)?.call(opened, partitions),
+        onRevoked: (partitions) => opened.onRevoked?.(partitions),
         close: () => opened.close?.(),
       };
     },

@@ -14,12 +14,6 @@ import {
 } from "./structs.ts";
 import { defineTransformPlugin, kafkaTransformsPackage, parseColonPair, type TransformPlugin } from "./transform.ts";
 
-interface CastRules {
-  readonly cast: typeof castValue;
-  /** Whether a field that the value lacks becomes null. */
-  readonly addsMissingFields: boolean;
-}
-
 const typesByName: ReadonlyMap<string, SchemaType> = new Map([
   ["int8", "int8"],
   ["int16", "int16"],
@@ -59,7 +53,7 @@ function withoutDefault(field: NamedFieldData): NamedFieldData {
 }
 
 /** Returns the function that casts a value with its schema. */
-function caster(type: SchemaType, isWhole: boolean, { cast }: CastRules): (data: Data) => Data {
+function caster(type: SchemaType, isWhole: boolean): (data: Data) => Data {
   const schemas = new TransformedSchemaCache();
   const optional: Schema = { type, optional: true };
   const changed = (schema: Schema): Schema => {
@@ -70,48 +64,44 @@ function caster(type: SchemaType, isWhole: boolean, { cast }: CastRules): (data:
     const data = withoutWrapper(given);
     const { schema } = data;
     const isFloat = type !== "string" && convertedSchemaOf(data) === floatSchema;
-    const value = cast(type, isFloat ? { ...data, schema: floatSchema } : data);
+    const value = castValue(type, isFloat ? { ...data, schema: floatSchema } : data);
     if (type === "float" && !isWhole && schema === undefined) return { schema: optional, logical: floatType, value };
     return { schema: isWhole || schema === undefined ? optional : schemas.of(schema, () => changed(schema)), value };
   };
 }
 
-export const createCastTransform = (rules: CastRules): TransformPlugin =>
-  defineTransformPlugin({
-    names: ["Cast", `${kafkaTransformsPackage}Cast`],
-    doc: "Converts fields, or the whole key or value, to other types.",
-    hasSides: true,
-    config: {
-      spec: { type: "list", importance: "high", doc: "field:type, or one type for the whole key or value." },
-      ...replaceNullSetting,
-    },
-    create({ spec, "replace.null.with.default": replacesNull }, side) {
-      const [whole = ""] = spec;
-      if (spec.length === 1 && !whole.includes(":")) {
-        const castWhole = caster(typeNamed(whole), true, rules);
-        return (record) => (record[side].value === null ? record : { ...record, [side]: castWhole(record[side]) });
-      }
-      const pairs = spec.map((each) => parseColonPair(each, "spec"));
-      const casters = pairs.map(([name, type]) => [name, caster(typeNamed(type), false, rules)] as const);
-      const schemas = new TransformedSchemaCache();
-      const schemasWithoutDefaults = new TransformedSchemaCache();
-      const names = pairs.map(([name]) => name);
-      return (record, report) => {
-        if (record[side].value === null) return record;
-        const data = {
-          ...record[side],
-          value: requireChangeableValue(record[side], names, "Cast", replacesNull, report),
-        };
-        const changed = casters.flatMap(([name, castField]): NamedFieldData[] => {
-          if (!rules.addsMissingFields && !Object.hasOwn(data.value, name)) return [];
-          const field = getStructFieldData(data, name);
-          return data.schema !== undefined && field.schema === undefined ? [] : [{ name, ...castField(field) }];
-        });
-        if (changed.some(({ name, value }) => value === null && isBlankWithDefault(getStructFieldData(data, name))))
-          return { ...record, [side]: withFields(data, changed.map(withoutDefault), schemasWithoutDefaults) };
-        return { ...record, [side]: withFields(data, changed, schemas) };
+export const castTransform: TransformPlugin = defineTransformPlugin({
+  names: ["Cast", `${kafkaTransformsPackage}Cast`],
+  doc: "Converts fields, or the whole key or value, to other types.",
+  hasSides: true,
+  config: {
+    spec: { type: "list", importance: "high", doc: "field:type, or one type for the whole key or value." },
+    ...replaceNullSetting,
+  },
+  create({ spec, "replace.null.with.default": replacesNull }, side) {
+    const [whole = ""] = spec;
+    if (spec.length === 1 && !whole.includes(":")) {
+      const castWhole = caster(typeNamed(whole), true);
+      return (record) => (record[side].value === null ? record : { ...record, [side]: castWhole(record[side]) });
+    }
+    const pairs = spec.map((each) => parseColonPair(each, "spec"));
+    const casters = pairs.map(([name, type]) => [name, caster(typeNamed(type), false)] as const);
+    const schemas = new TransformedSchemaCache();
+    const schemasWithoutDefaults = new TransformedSchemaCache();
+    const names = pairs.map(([name]) => name);
+    return (record, report) => {
+      if (record[side].value === null) return record;
+      const data = {
+        ...record[side],
+        value: requireChangeableValue(record[side], names, "Cast", replacesNull, report),
       };
-    },
-  });
-
-export const castTransform: TransformPlugin = createCastTransform({ cast: castValue, addsMissingFields: true });
+      const changed = casters.flatMap(([name, castField]): NamedFieldData[] => {
+        const field = getStructFieldData(data, name);
+        return data.schema !== undefined && field.schema === undefined ? [] : [{ name, ...castField(field) }];
+      });
+      if (changed.some(({ name, value }) => value === null && isBlankWithDefault(getStructFieldData(data, name))))
+        return { ...record, [side]: withFields(data, changed.map(withoutDefault), schemasWithoutDefaults) };
+      return { ...record, [side]: withFields(data, changed, schemas) };
+    };
+  },
+});

@@ -1,5 +1,4 @@
 /** The real world: this process's clock, randomness, disks and network. */
-import { parseRelease, type Release, releases } from "../compat/release.ts";
 import { createHttp } from "../http.ts";
 import type { Logger } from "../logger.ts";
 import type { SocketFactory } from "../network.ts";
@@ -9,9 +8,13 @@ import { createRealFileSystem } from "./file-system.ts";
 import { sendWithNodeHttp } from "./http.ts";
 import { RealNetwork } from "./network.ts";
 import { realRandom } from "./random.ts";
+import { removedVariableError } from "./removed-variables.ts";
 import { createRealThreadPool } from "./thread-pool.ts";
 
+/** Throws an Error if the process has an environment variable that was removed. */
 export function createRealWorld(options: { logger: Logger; createSocket?: SocketFactory | undefined }): World {
+  const refusal = removedVariableError();
+  if (refusal !== undefined) throw new Error(refusal);
   const threads = createRealThreadPool();
   return {
     clock: realClock,
@@ -21,14 +24,5 @@ export function createRealWorld(options: { logger: Logger; createSocket?: Socket
     http: createHttp(realClock, sendWithNodeHttp),
     threads,
     logger: options.logger,
-    compatibility: readCompatibility(options.logger),
   };
-}
-
-function readCompatibility(logger: Logger): Release | undefined {
-  const value = process.env.SAMSA_COMPATIBILITY ?? "";
-  const release = parseRelease(value);
-  if (release === undefined && value !== "")
-    logger.warn(`SAMSA_COMPATIBILITY is ignored, because it is not one of ${releases.join(", ")}`, { value });
-  return release;
 }

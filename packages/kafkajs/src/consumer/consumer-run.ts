@@ -10,7 +10,7 @@
 import type { Kafka as Client, GroupJoin, OffsetToCommit } from "@samsa/client";
 import { groupMembership, type Membership, SubscribedTopics } from "@samsa/client/consumer-parts";
 import { Deadline } from "@samsa/client/internals";
-import { isReleaseUpTo, messageOf } from "@samsa/env";
+import { messageOf } from "@samsa/env";
 import type { Logger, TopicOffsets, TopicPartitions } from "../api/basics.ts";
 import type { Assigner, TopicSelection } from "../api/consumer.ts";
 import type { EventsOfConsumer } from "../api/events.ts";
@@ -248,8 +248,7 @@ export class RunningConsumer {
     if (isRebalancing) events.emit("REBALANCING", () => ({ groupId: group.group, memberId }));
     else {
       this.#heartbeats.accepted();
-      const release = this.#options.session.client?.cluster.world.compatibility;
-      if (!isReleaseUpTo(release, "0.5") && this.#hungHandlers.check()) return;
+      if (this.#hungHandlers.check()) return;
       events.emit("HEARTBEAT", () => ({ groupId: group.group, memberId, groupGenerationId: generation }));
     }
   }

@@ -79,6 +79,7 @@ export const createdMsProperty = "samsa.created.ms";
 
 /** How the types of records become those of columns. A table keeps the mapping with which it was created. */
 export type TypeMappingVersion = 1 | 2;
+export const newestTypeMapping: TypeMappingVersion = 2;
 
 export interface NewTable extends TableSourceTopic {
   readonly uuid: string;
@@ -93,7 +94,17 @@ export interface NewTable extends TableSourceTopic {
 }
 
 export function createTableMetadata(table: NewTable): TableMetadata {
-  const { uuid, location, columns, lastColumnId, isLatest = false, mapping = 2, nowMs, topic, topicId } = table;
+  const {
+    uuid,
+    location,
+    columns,
+    lastColumnId,
+    isLatest = false,
+    mapping = newestTypeMapping,
+    nowMs,
+    topic,
+    topicId,
+  } = table;
   return {
     "format-version": 2,
     "table-uuid": uuid,

@@ -8,6 +8,7 @@ import {
   currentSchema,
   currentSnapshot,
   keepsOnlyLatestRows,
+  newestTypeMapping,
   type TableMetadata,
   type TableSourceTopic,
   topicOfTable,
@@ -112,7 +113,7 @@ export async function buildTableState({
     lag,
     listedColumns,
     hasOutdatedColumns:
-      version !== undefined && (typeMappingVersionOf(version.metadata) < writer.newTableMapping || unlisted.length > 0),
+      version !== undefined && (typeMappingVersionOf(version.metadata) < newestTypeMapping || unlisted.length > 0),
     location: writer.versions.location,
     uuid: version?.metadata["table-uuid"] ?? null,
     isLatest: version !== undefined && keepsOnlyLatestRows(version.metadata),

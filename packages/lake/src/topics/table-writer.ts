@@ -11,6 +11,7 @@ import { TableMaintenance } from "../maintenance/maintenance.ts";
 import {
   committedOffsetsOf,
   createTableMetadata,
+  newestTypeMapping,
   type TableMetadata,
   type TableSourceTopic,
   type TypeMappingVersion,
@@ -51,8 +52,6 @@ export interface TableWriterOptions extends TableSourceTopic {
   readonly listedColumns: string;
   /** Returns the value of `samsa.table.definition`. */
   readonly definition?: () => string | undefined;
-  /** Of a new table; by default the newest one. */
-  readonly mapping?: TypeMappingVersion;
   /** Whether the table should exist already. */
   readonly isExpected: boolean;
   /** Those of the table's previous writer. */
@@ -152,11 +151,7 @@ export class TableWriter {
     }
   }
 
-  get newTableMapping(): TypeMappingVersion {
-    return this.#options.mapping ?? 2;
-  }
-
-  #empty(starts: ReadonlyMap<number, number>, mapping = this.newTableMapping): TableMetadata {
+  #empty(starts: ReadonlyMap<number, number>, mapping: TypeMappingVersion = newestTypeMapping): TableMetadata {
     const { topic, topicId, isLatest, random } = this.#options;
     const { columns, lastId } = initialColumns;
     const metadata = createTableMetadata({
@@ -198,7 +193,7 @@ export class TableWriter {
   async #replaceNewestVersion(starts: ReadonlyMap<number, number>, upgrade: boolean): Promise<void> {
     const version = (await this.versions.load()) ?? (await this.#create());
     const keepsMapping = !upgrade && topicOfTable(version.metadata)?.topicId === this.#options.topicId;
-    const empty = this.#empty(starts, keepsMapping ? typeMappingVersionOf(version.metadata) : this.newTableMapping);
+    const empty = this.#empty(starts, keepsMapping ? typeMappingVersionOf(version.metadata) : newestTypeMapping);
     const kept = Object.entries(version.metadata.properties).filter(([name]) => retentionProperty.test(name));
     const properties = { ...Object.fromEntries(kept), ...empty.properties };
     await this.versions.replace(version, { ...empty, properties });

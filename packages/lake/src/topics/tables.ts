@@ -39,8 +39,6 @@ export interface TableServiceOptions {
   readonly versionsOf: (table: string) => TableMetadataStore;
   readonly values: ValueReader;
   readonly commitIntervalMs: number;
-  /** With `0.4`, new tables without listed columns have the flat columns of that release. */
-  readonly compatibility?: "0.4" | undefined;
   /** The node's log directories, which fill while retention waits for a table. */
   readonly logDirectories?: readonly string[];
   /** Called with the offsets below which the table has all records of the topic, by partition. */
@@ -150,7 +148,6 @@ export class TableService {
       values,
       versions: versionsOf(name),
       definition: () => this.#kept.get(topic)?.table.definition,
-      mapping: this.#options.compatibility === "0.4" && listedColumns === "" ? 1 : 2,
       initialOffsets: previous?.initialOffsets,
       keysMax: () => keysInMemoryMax - this.#keysOfOtherTables(writer),
       commitSlots: this.#commitSlots,

@@ -45,8 +45,6 @@ test("automatically created topics get the broker's defaults if it sets them, an
   assert.deepEqual(requested({}), [-1, -1]);
   assert.deepEqual(requested({ "num.partitions": "5", "default.replication.factor": "2" }), [5, 2]);
   assert.deepEqual(requested({ "num.partitions": "1", [maxKey]: "1" }), [1, 1]);
-  assert.deepEqual(requested({ "samsa.compatibility": "0.7" }), [1, 1]);
-  assert.deepEqual(requested({ "samsa.compatibility": "0.7", [maxKey]: "3" }), [1, -1]);
 });
 
 test('each of Kafka\'s values for "no limit" becomes Infinity in the node configuration', () => {

@@ -5,7 +5,6 @@ import { resolve } from "node:path";
 import type { AdvertisedListener, Endpoint, NodeConfig, NodeRole } from "@samsa/broker";
 import { StartError } from "@samsa/commands/calling";
 import { saslOptionsFromLogin } from "@samsa/commands/logins";
-import { compatibilityKey, isReleaseUpTo, parseRelease } from "@samsa/env";
 import { folderOfFileUrl } from "@samsa/env/platform";
 import {
   type BrokerConfig,
@@ -202,14 +201,13 @@ function servingSettings(config: BrokerConfig): Pick<NodeConfig, "network" | "fe
   };
 }
 
-/** Until 0.7, a broker without these settings requested one partition and one replica. */
+/** With -1, the controller uses its own default. */
 function autoCreatedTopicsOf(config: BrokerConfig): NodeConfig["topics"]["autoCreated"] {
   const { fixed } = config.layers;
-  const unset = isReleaseUpTo(parseRelease(fixed.get(compatibilityKey) ?? ""), "0.7") ? 1 : -1;
-  const partitions = config.isSet("num.partitions") ? config.number("num.partitions") : unset;
+  const partitions = config.isSet("num.partitions") ? config.number("num.partitions") : -1;
   if (config.isSet("default.replication.factor"))
     return { partitions, replicationFactor: config.number("default.replication.factor") };
-  if (!fixed.has(replicationFactorMaxKey)) return { partitions, replicationFactor: unset };
+  if (!fixed.has(replicationFactorMaxKey)) return { partitions, replicationFactor: -1 };
   // Only the controller can choose by the number of brokers.
   return { partitions, replicationFactor: replicationFactorMaxOf(fixed) > 1 ? -1 : 1 };
 }

@@ -12,7 +12,6 @@ import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { metadataVersionName } from "@samsa/metadata/releases";
 import { configResourceType, randomUuid } from "@samsa/protocol";
 import { formatMetadataDirectory, type InitialVoter, writeInitialVoters } from "@samsa/raft";
-import { readCompatibility } from "@samsa/servers";
 import { resolveMachineName } from "@samsa/servers/machine-name";
 import { controllerEndpoints, metadataLogDirectory } from "../settings/node-config.ts";
 import {
@@ -124,9 +123,7 @@ function bootstrapRecords(features: ReadonlyMap<string, number>): MetadataRecord
 /** Only the first controller of a cluster uses the bootstrap records, so existing clusters keep their placement. */
 function balancerRecords(config: BrokerConfig): MetadataRecord[] {
   const { fixed } = config.layers;
-  // 0.4 had no balancer.
-  const isOnByDefault = readCompatibility(fixed).compatibility !== "0.4";
-  const text = fixed.get(balancerEnableKey)?.trim().toLowerCase() ?? String(isOnByDefault);
+  const text = fixed.get(balancerEnableKey)?.trim().toLowerCase() ?? "true";
   if (text === "false") return [];
   if (text !== "true")
     throw new StartError(`Invalid value ${text} for configuration ${balancerEnableKey}: expected true or false`);

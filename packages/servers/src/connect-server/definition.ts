@@ -1,11 +1,10 @@
 /** The Connect worker of a node, and what its connectors may use on the machine. */
 
 import { splitCommaList } from "@samsa/env";
-import { type CompatibilitySettings, readCompatibility } from "../compat/setting.ts";
 import { createMissingServerWarning, defineServer } from "../definition/define-server.ts";
 import { passwordAccessRule } from "../definition/password-access.ts";
 
-export interface ConnectSettings extends CompatibilitySettings {
+export interface ConnectSettings {
   /** Folders for the files of connectors. */
   readonly files?: readonly string[];
   /** Folders with connectors of the user. */
@@ -65,7 +64,6 @@ export const connectServer = defineServer<ConnectSettings>({
     ...Object.fromEntries(
       Object.entries(options).map(([name, { key }]) => [name, splitCommaList(properties.get(key))]),
     ),
-    ...readCompatibility(properties),
   }),
   access: passwordAccessRule("connect", "run samsa connect worker --command-config FILE, which uses a single user"),
   missing: createMissingServerWarning(

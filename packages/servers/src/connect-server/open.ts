@@ -1,18 +1,9 @@
 /** Opens the Connect worker: reads its connectors, and joins the other workers once it listens. */
 
 import { StartError } from "@samsa/commands/calling";
-import { readProperties } from "@samsa/commands/properties";
 import { formatAddress } from "@samsa/commands/terminal";
-import {
-  builtInConnectors,
-  ConnectError,
-  PluginRegistry,
-  pluginsAsInRelease04,
-  type StringMap,
-  Worker,
-} from "@samsa/connect";
+import { builtInConnectors, ConnectError, PluginRegistry, type StringMap, Worker } from "@samsa/connect";
 import { type HttpStreamRequest, type Logger, samsaVersion as version, type World } from "@samsa/env";
-import { readCompatibility } from "../compat/setting.ts";
 import { listenOnAddress } from "../http-security/api-server.ts";
 import type { ServerCommandOptions } from "../server-setup/server-command.ts";
 import type { OpenedServer, ServerContext, SiblingServer } from "../server-setup/setup.ts";
@@ -37,12 +28,8 @@ export async function openServer(
   const custom = await loadCustomPlugins(options.connectors ?? [], options.files ?? [], (message) =>
     world.logger.warn(message),
   );
-  const { compatibility } = commandConfig === undefined ? options : readCompatibility(readProperties(commandConfig));
   const available = [...custom.connectors, ...builtInConnectors(version)];
-  const plugins =
-    compatibility === "0.4"
-      ? pluginsAsInRelease04(available, version, custom.transforms)
-      : new PluginRegistry(available, version, custom.transforms);
+  const plugins = new PluginRegistry(available, version, custom.transforms);
   const secrets = loadConnectorSecrets(options.secretEnv ?? [], options.secretFile ?? []);
   const allowedPath = createAllowedPathResolver(options.files ?? []);
   const access = {

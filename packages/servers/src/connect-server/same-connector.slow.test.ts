@@ -57,8 +57,7 @@ test("a connector gets the same configuration whether it is created by console, 
     brokers: node.bootstrapServers,
     stateDirectory: join(folder, "state"),
     logger: silentLogger,
-    // The deprecated name of `sendToConnect` keeps working.
-    askConnect: requester(),
+    sendToConnect: requester(),
   });
   const { connect: page } = createConsoleConnectClient({ url }, false);
   assert.ok(page !== undefined);

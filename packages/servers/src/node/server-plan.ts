@@ -3,10 +3,10 @@
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { splitCommaList } from "@samsa/env";
 import { type BrokerConfig, configuredLogDirectories, readListeners } from "@samsa/metadata/configuration";
-import { compatibilitySetting, healthCompatibilitySetting, readRelease } from "../compat/setting.ts";
 import { type ServerAddress, type ServerDefinition, serverAddressKeys } from "../definition/define-server.ts";
 import { serverDefinitions } from "../server-table.ts";
 import { metricsKeyDefinitions, metricsSettingsOf } from "../settings/metrics-settings.ts";
+import { refuseRemovedSettings } from "../settings/removed-settings.ts";
 import { type Properties, readPortSetting, type SettingDefinition } from "../settings/setting-values.ts";
 import { memorySetting } from "./memory-plan.ts";
 
@@ -26,8 +26,6 @@ export const commonServerSettingKeys: readonly SettingDefinition[] = [
     description: "The address on which all servers listen; `0.0.0.0` for all addresses.",
   },
   memorySetting,
-  compatibilitySetting,
-  healthCompatibilitySetting,
   ...metricsKeyDefinitions,
 ];
 
@@ -122,10 +120,10 @@ function withUsableHost(config: BrokerConfig, server: PlannedServer): PlannedSer
   return { ...server, address: { ...address, host: defaultHost }, warning };
 }
 
-/** Throws `StartError` for an invalid value. */
+/** Throws `StartError` for an invalid value or a removed setting. */
 export function checkServerSettings(config: BrokerConfig): void {
+  refuseRemovedSettings(config.layers.fixed);
   planServers(config, []);
-  for (const { key } of [compatibilitySetting, healthCompatibilitySetting]) readRelease(config.layers.fixed, key);
   metricsSettingsOf(config.layers.fixed);
 }
 

@@ -10,6 +10,7 @@ import { readProperties } from "@samsa/commands/properties";
 import type { World } from "@samsa/env";
 import { loadCertificateFromProperties } from "../http-security/certificate-of-file.ts";
 import { isLoopback } from "../http-security/open-listener.ts";
+import { refuseRemovedSettings } from "../settings/removed-settings.ts";
 import type { ServerCommandOptions } from "./server-command.ts";
 import type { ServerSetup } from "./setup.ts";
 
@@ -38,6 +39,7 @@ export async function serverSetupFromFile(
       certificate: undefined,
     };
   const properties = readProperties(file);
+  refuseRemovedSettings(properties);
   const own: KafkaOptions = { ...(await clientOptionsFromFile(file)), brokers };
   const listener = listenerIn(properties.get("listeners"), file);
   const address = { host: host ?? listener?.host ?? defaultHost, port: port ?? listener?.port ?? defaultPort };

@@ -2,8 +2,6 @@
 
 import { join } from "node:path";
 import { StartError } from "@samsa/commands/calling";
-import type { Release } from "@samsa/env";
-import { readRelease } from "../compat/setting.ts";
 import { createMissingServerWarning, defineServer } from "../definition/define-server.ts";
 import { passwordAccessRule } from "../definition/password-access.ts";
 import { type Properties, readBooleanSetting, readStringSetting } from "../settings/setting-values.ts";
@@ -15,8 +13,6 @@ export interface SqlSettings {
   readonly functions?: string | undefined;
   readonly dialect?: (typeof sqlDialects)[number] | undefined;
   readonly awaitsImport?: boolean;
-  /** The value of `samsa.compatibility`. */
-  readonly release?: Release | undefined;
 }
 
 export const defaultServiceId = "default_";
@@ -63,7 +59,6 @@ export const sqlServer = defineServer<SqlSettings>({
     functions: readStringSetting(properties, functionsKey),
     ...readDialect(properties),
     awaitsImport: readBooleanSetting(properties, awaitImportKey),
-    release: readRelease(properties),
   }),
   access: passwordAccessRule("sql", "run samsa sql server --command-config FILE, which uses a single user"),
   missing: createMissingServerWarning(

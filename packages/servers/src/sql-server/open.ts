@@ -3,11 +3,9 @@
 import { completenessWaitMs } from "@samsa/client/internals";
 import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { loadCustomFunctions } from "@samsa/commands/custom-functions";
-import { readProperties } from "@samsa/commands/properties";
 import { formatAddress } from "@samsa/commands/terminal";
 import { loadMallocTrim } from "@samsa/env/platform";
 import { openSqlService } from "@samsa/sql";
-import { readRelease } from "../compat/setting.ts";
 import { listenOnAddress } from "../http-security/api-server.ts";
 import type { OpenedServer, ServerContext } from "../server-setup/setup.ts";
 import { resolveAdvertisedHost } from "../settings/machine-name.ts";
@@ -28,29 +26,24 @@ const trimIntervalMs = 10_000;
 
 export async function openServer(context: ServerContext, options: SqlServerOptions): Promise<OpenedServer> {
   const { world, own, sessions, certificate, siblings, http } = context;
-  const { serviceId, endpoint, commandConfig } = options;
-  const release = commandConfig === undefined ? options.release : readRelease(readProperties(commandConfig));
+  const { serviceId, endpoint } = options;
   const tls = certificate && (() => certificate.clientTls);
   const registry = await resolveRegistryOptions(options, siblings.get("registry"), world);
   const connectRequesterFor = createConnectClientFactory(options, siblings.get("connect"));
-  const engine = await openSqlService(
-    {
-      ...own,
-      serviceId,
-      dialect: options.dialect,
-      awaitsImport: options.awaitsImport === true,
-      compatibility: release === "0.4" ? release : undefined,
-      stateDirectory: resolveFromCallerDirectory(options.stateDirectory),
-      functions: options.functions === undefined ? [] : await loadCustomFunctions(options.functions),
-      forwardQuery: createQueryForwarder({ tls }),
-      readRules: loadAcls,
-      logger: world.logger,
-      ...(endpoint === undefined ? { viewEndpoint: await defaultEndpointOf(context) } : { endpoint }),
-      ...(registry === undefined ? {} : { registry }),
-      ...(connectRequesterFor === undefined ? {} : { sendToConnect: connectRequesterFor() }),
-    },
-    release,
-  );
+  const engine = await openSqlService({
+    ...own,
+    serviceId,
+    dialect: options.dialect,
+    awaitsImport: options.awaitsImport === true,
+    stateDirectory: resolveFromCallerDirectory(options.stateDirectory),
+    functions: options.functions === undefined ? [] : await loadCustomFunctions(options.functions),
+    forwardQuery: createQueryForwarder({ tls }),
+    readRules: loadAcls,
+    logger: world.logger,
+    ...(endpoint === undefined ? { viewEndpoint: await defaultEndpointOf(context) } : { endpoint }),
+    ...(registry === undefined ? {} : { registry }),
+    ...(connectRequesterFor === undefined ? {} : { sendToConnect: connectRequesterFor() }),
+  });
   // A node announces its own server to `samsa health`.
   if (options.bootstrapServer !== undefined) engine.reportProblems("server");
   const authenticate = sessions && createAuthenticator(engine, sessions, { tls, connectRequesterFor });

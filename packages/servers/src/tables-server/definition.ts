@@ -3,7 +3,6 @@
 import { join } from "node:path";
 import type { KafkaNode, RegisteredTableTopic } from "@samsa/broker";
 import type { CatalogSettings } from "@samsa/lake/catalog-settings";
-import { type CompatibilitySettings, readCompatibility } from "../compat/setting.ts";
 import { defineServer, type SidecarHookContext, type SidecarNodeHooks } from "../definition/define-server.ts";
 import { passwordAccessRule } from "../definition/password-access.ts";
 import { readBooleanSetting, readIntegerSetting, readStringSetting } from "../settings/setting-values.ts";
@@ -11,7 +10,7 @@ import { parseTablesCatalogSettings, tablesCatalogKeys } from "../settings/table
 import { parseTablesLocation } from "../settings/tables-location.ts";
 import type { MessageFromTablesServer, TableTopicsMessage } from "./messages.ts";
 
-export interface TablesSettings extends CompatibilitySettings {
+export interface TablesSettings {
   /** The folder, the bucket or the address of the catalog. */
   readonly place: string;
   /** The settings of the catalog, if the location is the address of one. */
@@ -89,7 +88,6 @@ export const tablesServer = defineServer<TablesSettings>({
       registry: readStringSetting(properties, tablesRegistryKey),
       logDirectories,
       hasAcls: Boolean(readStringSetting(properties, "authorizer.class.name")),
-      ...readCompatibility(properties),
     };
   },
   access: passwordAccessRule("tables", "set samsa.tables.port=-1, which writes the tables without a catalog"),

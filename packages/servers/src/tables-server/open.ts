@@ -30,7 +30,6 @@ export async function openServer(
     kafka,
     commitIntervalMs,
     logDirectories,
-    compatibility: settings.compatibility,
     versionsOf: catalog === undefined ? openLocation(location, world, isSecured) : openCatalog(catalog, world),
     values: registry ? valueReaderForRegistry(registry, world) : clusterRegistryValueReader(kafka, own, world),
     committed: ({ topicId, name }, offsets) =>

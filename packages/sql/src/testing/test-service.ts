@@ -77,7 +77,8 @@ export class TestService {
 
   /** The version of further statements. */
   get version(): SqlSemanticsVersion {
-    return versionOfSession(this.properties, this.#version);
+    const ofSession = versionOfSession(this.properties);
+    return ofSession === defaultSqlSemanticsVersion ? this.#version : ofSession;
   }
 
   set version(version: SqlSemanticsVersion) {

@@ -140,7 +140,7 @@ export class Application implements AsyncDisposable {
     const startOffsets = new StartOffsets(kafka, logger, topology, settings);
     const createReader: TaskOpenerOptions["createReader"] = (onFailure, options) => {
       const reader = kafka.partitionReader(
-        { isolation: "read_committed", ...(settings.fetchWaitMsMax && { maxWaitMs: settings.fetchWaitMsMax }) },
+        { isolation: "read_committed", ...(settings.fetchWaitMsMax && { fetchWaitMsMax: settings.fetchWaitMsMax }) },
         {
           ...options,
           arrived: wake,

@@ -32,7 +32,3 @@ test("a streams option set to undefined gets its default", () => {
   const options = { ...least, stateDirectory: undefined } as unknown as RunOptions;
   assert.equal(resolveRunSettings(options).stateDirectory, "samsa-streams");
 });
-
-test('the deprecated option movedStores: "begin-anew" has the effect of "reset"', () => {
-  assert.equal(resolveRunSettings({ ...least, movedStores: "begin-anew" }).movedStores, "reset");
-});

@@ -46,9 +46,9 @@ export interface RunOptions extends KafkaOptions {
   /**
    * Generated names of stores contain a number that changes when steps are added before them. With `refuse` (the
    * default) the application does not start if it would lose the state of such stores; the error states which names to
-   * set. With `reset` these stores start empty; `begin-anew` is a deprecated name for it.
+   * set. With `reset` these stores start empty.
    */
-  readonly movedStores?: "refuse" | "reset" | "begin-anew";
+  readonly movedStores?: "refuse" | "reset";
   /** How long `run` waits for the topics that the application reads; 30 seconds by default. */
   readonly startTimeoutMs?: number;
   /** Aborts the start: `run` closes what it has opened, and rejects. It has no effect once `run` has resolved. */
@@ -139,7 +139,7 @@ export function resolveRunSettings(options: RunOptions): RunSettings {
   const settings: RunSettings = {
     ...others,
     stateDirectory: options.stateDirectory ?? stateDirectoryFor(options),
-    movedStores: movedStores === "begin-anew" ? "reset" : movedStores,
+    movedStores,
     refusesBadCommands: options.onBadRecord === undefined,
   };
   const { applicationId, commitIntervalMs, transactionTimeoutMs, guarantee } = settings;

@@ -22,7 +22,7 @@ const consumer = kafka.consumer({
   topics,
   from: "earliest",
   value: text,
-  maxWaitMs: 100,
+  fetchWaitMsMax: 100,
   commitIntervalMs: 0,
   ...protocol,
   ...(instanceId === "" ? {} : { instanceId }),

@@ -42,7 +42,7 @@ test("a consumer in a follower's rack continues while the leader is unavailable"
     const leader = await leaderOf(kafka);
     const rack = rackOf(cluster.ids.find((id) => id !== leader) ?? -1);
     let read = 0;
-    for await (const _ of kafka.consumer({ topics: topic, from: "earliest", rack, partitionBytes: 1 })) {
+    for await (const _ of kafka.consumer({ topics: topic, from: "earliest", rack, fetchPartitionBytesMax: 1 })) {
       // Each fetch returns one batch, so there are many left.
       if (++read === 3) simulation.network.partition("client", simulatedHostName(leader));
       if (read === count) break;

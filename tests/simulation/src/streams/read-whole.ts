@@ -34,7 +34,7 @@ export async function readWholeTopic(kafka: Kafka, topic: string): Promise<ReadR
   const outOfRange = ({ name }: ConsumedPartitionState): void =>
     reject(new Error(`${name} has lost its first records`));
   const reader = kafka.partitionReader(
-    { isolation: "read_committed", maxWaitMs: 100 },
+    { isolation: "read_committed", fetchWaitMsMax: 100 },
     { arrived, outOfRange, failed: reject },
   );
   for (const start of starts) {

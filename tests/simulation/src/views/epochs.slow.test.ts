@@ -54,7 +54,7 @@ function followTopic(kafka: Kafka, topic: string): Written[] {
     reader.wake();
   };
   const reader = kafka.partitionReader(
-    { isolation: "read_committed", maxWaitMs: 10_000 },
+    { isolation: "read_committed", fetchWaitMsMax: 10_000 },
     { arrived, outOfRange: () => assert.fail(topic), failed: assert.ifError },
   );
   const states = [0, 1].map((partition) => reader.add({ topic, partition, offset: 0 }));

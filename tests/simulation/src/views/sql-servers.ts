@@ -33,7 +33,7 @@ export class SqlServers {
       logger: isOneSeed ? singleSeedLogger : silentLogger,
       ...changes,
     };
-    const service = await openSqlService(options, undefined, (applicationId) => {
+    const service = await openSqlService(options, (applicationId) => {
       if (this.#storage === "memory") return createMemoryStorage();
       const disk = this.#disks.get(host + applicationId) ?? new SimulatedDisk();
       this.#disks.set(host + applicationId, disk);

@@ -108,7 +108,7 @@ export class WritingServers {
       logger: isOneSeed ? singleSeedLogger : silentLogger,
       ...(kind === "server" && { viewEndpoint: `${host}:1`, forwardQuery: this.#forwarder(world.clock) }),
     };
-    const service = await openSqlService(options, undefined, () => createMemoryStorage());
+    const service = await openSqlService(options, () => createMemoryStorage());
     this.#processes.set(host, { service, clock: world.clock, killed: Promise.withResolvers() });
   }
 

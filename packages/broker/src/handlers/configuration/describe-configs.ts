@@ -4,7 +4,6 @@
  *
  * 3: types and documentation, in our own words; 4: flexible.
  */
-import { compatibilityKey, healthCompatibilityKey } from "@samsa/env";
 import { effectiveNodeConfig, invalidTopicNameReason } from "@samsa/metadata";
 import { isBalancerKey } from "@samsa/metadata/balancing";
 import {
@@ -200,8 +199,6 @@ function brokerConfigs(
   // Keys that Kafka does not know are hidden otherwise: the address of a catalog may have a password.
   const publicValues = new Map([
     ["samsa.tables.location", tablesFolder],
-    [compatibilityKey, broker.layers.fixed.get(compatibilityKey)],
-    [healthCompatibilityKey, broker.layers.fixed.get(healthCompatibilityKey)],
     [waitForAllReplicasKey, broker.layers.fixed.get(waitForAllReplicasKey)],
     [groupsClaimKey, broker.layers.fixed.get(groupsClaimKey)],
     [groupsClaimOptionalKey, broker.layers.fixed.get(groupsClaimOptionalKey)],
@@ -210,7 +207,5 @@ function brokerConfigs(
     const value = publicValues.get(config.name);
     return value === undefined ? config : { ...config, value, isSensitive: false };
   };
-  const withFormerName = (config: DescribedConfig): DescribedConfig[] =>
-    config.name === "samsa.tables.location" ? [config, { ...config, name: "samsa.tables.place" }] : [config];
-  return { configs: describeBrokerConfigs(broker).map(withPublicValue).map(withClusterValue).flatMap(withFormerName) };
+  return { configs: describeBrokerConfigs(broker).map(withPublicValue).map(withClusterValue) };
 }

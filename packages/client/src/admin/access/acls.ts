@@ -89,11 +89,6 @@ export class AclsAdmin {
     return describeAuthorizedOperations(this.#requests, topics, this.#requests.deadline(options));
   }
 
-  /** @deprecated Use `authorizedOperations`. */
-  async ownOperations(topics: readonly string[], options: CallOptions = {}): Promise<AuthorizedOperations[]> {
-    return this.authorizedOperations(topics, options);
-  }
-
   /** Creates ACLs, with a result for each. */
   async create(acls: readonly AclToCreate[], options: CallOptions = {}): Promise<Outcome<Acl>[]> {
     const whole = acls.map((acl): Acl => {

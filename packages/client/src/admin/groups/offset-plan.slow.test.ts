@@ -52,7 +52,6 @@ test("an offset reset plan has the old and new offsets, clamped to the log, and 
         ...partition,
         current: 5,
         requestedOffset: requested,
-        wanted: requested,
         offset,
         startOffset: 2,
         endOffset: 10,

@@ -27,8 +27,6 @@ export interface PlannedOffset {
   readonly offset: number;
   /** The requested offset. It differs from `offset` if it is outside the log. */
   readonly requestedOffset: number;
-  /** @deprecated Use `requestedOffset`. */
-  readonly wanted: number;
   readonly startOffset: number;
   readonly endOffset: number;
 }
@@ -65,7 +63,7 @@ export async function planOffsetReset(
     const requested = requestedOffset(goal, offsets, { name, atTime: atTime?.offset, listed: listed.get(name) });
     // The group may stay at its committed offset, even if the records there are deleted.
     const offset = "to" in goal ? requested : Math.min(Math.max(requested, start.offset), end.offset);
-    return { topic, partition, ...offsets, requestedOffset: requested, wanted: requested, offset };
+    return { topic, partition, ...offsets, requestedOffset: requested, offset };
   });
 }
 

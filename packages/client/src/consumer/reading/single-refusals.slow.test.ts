@@ -12,7 +12,7 @@ import { text } from "../../values/value-type.ts";
 import type { ConsumerOptions } from "../consumer-options.ts";
 
 const bad = 1;
-const options = { topics: "orders", from: "earliest", value: text, maxWaitMs: 20 } as const;
+const options = { topics: "orders", from: "earliest", value: text, fetchWaitMsMax: 20 } as const;
 
 let node: RunningNode;
 

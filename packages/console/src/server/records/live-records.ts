@@ -15,7 +15,7 @@ import { loadKeyWindows } from "./windowed-keys.ts";
 const liveRecordsMax = 500;
 const pauseMs = 100;
 const bufferBytes = 16 * 1024 * 1024;
-const partitionBytes = 256 * 1024;
+const fetchPartitionBytesMax = 256 * 1024;
 const waitMsMax = 500;
 
 export interface TailedRecords {
@@ -49,7 +49,7 @@ export async function followRecords(
   const lost = new Set<ConsumedPartitionState>();
   const notice = (): void => arrived.resolve();
   const reader = context.kafka.partitionReader(
-    { isolation, bufferBytes, partitionBytes, maxWaitMs: waitMsMax },
+    { isolation, bufferBytes, fetchPartitionBytesMax, fetchWaitMsMax: waitMsMax },
     {
       arrived: notice,
       outOfRange: (partition) => {

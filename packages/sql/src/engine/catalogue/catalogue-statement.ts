@@ -46,12 +46,6 @@ export interface ApplyStatementOptions {
   readonly topicIds?: ReadonlyMap<string, string> | undefined;
   readonly historyStart?: HistoryStart | undefined;
   readonly version?: SqlSemanticsVersion;
-  /** Whether the new topic of a windowed table is only compacted in spite of a retention, as up to 0.8. */
-  readonly keepsAllWindows?: boolean | undefined;
-  /** The new topic of a declared table has the broker's defaults, as up to 0.9. */
-  readonly leavesTablesUncompacted?: boolean | undefined;
-  /** A view without TASKS runs in stages, as up to 0.9. */
-  readonly keepsStages?: boolean | undefined;
   /** A view has the functions of 0.10. Computed columns always do, because views read them. */
   readonly keepsFunctions?: boolean | undefined;
   /** The topic of an altered table has records, which must keep their meaning. */

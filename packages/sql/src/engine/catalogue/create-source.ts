@@ -76,7 +76,7 @@ export function createSource(
     warnings: declarationWarnings(source),
     topic: {
       name: source.topic,
-      properties: options.leavesTablesUncompacted ? properties : withRowsKept(properties, source, context),
+      properties: withRowsKept(properties, source, context),
       isTable: kind === "TABLE",
       isCreatedIfMissing: source.ownsTopic ?? create.createsTopic,
       ...(source.ownsTopic && { isOwned: true }),
@@ -143,7 +143,7 @@ function createAs(
   select: SelectStatement,
   catalogue: Catalogue,
   context: PlanContext,
-  { number, formats, properties: settings, starts, topicIds, keepsAllWindows }: ApplyStatementOptions,
+  { number, formats, properties: settings, starts, topicIds }: ApplyStatementOptions,
 ): StatementOutcome {
   const { name, kind } = create;
   const old = catalogue.sources.get(name.name);
@@ -189,7 +189,7 @@ function createAs(
         : missingGraceWarnings(select),
     topic: {
       name: source.topic,
-      properties: keepsAllWindows ? properties : withWindowRetention(properties, source, select),
+      properties: withWindowRetention(properties, source, select),
       isTable: kind === "TABLE",
       ...(first === undefined ? {} : { likeTopic: first.topic }),
     },

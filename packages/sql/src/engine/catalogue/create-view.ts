@@ -32,7 +32,7 @@ import { compactionSettingsOf } from "./view-compaction.ts";
 import { declaredCompressionOf } from "./view-compression.ts";
 import { changedDefinitionWarnings, withoutReplacing } from "./view-definition.ts";
 import { sharesTask } from "./view-sharing.ts";
-import { declaredTasksOf, withDefaultTasks } from "./view-tasks.ts";
+import { declaredTasksOf } from "./view-tasks.ts";
 
 /** `readSourceProperties` does not get these. */
 const ownProperties = ["SHARED", "STORED", "TASKS", "COMPACTION_LAG_MS", "COMPRESSION"];
@@ -78,10 +78,10 @@ export function createView(
   });
   // The limits count each use of a shared node.
   const { root } = buildViewDataflow({ ...plan, isOneTask: false, isShared: false }, viewTasksOf(options.properties));
-  if (hasClock(root) && declaredTasksOf(options.keepsStages ? create : withDefaultTasks(create)) !== 1)
+  if (hasClock(root) && (declaredTasksOf(create) ?? 1) > 1)
     throw new StatementError(
       name,
-      "A view in stages cannot use now() or CURRENT_DATE. Create it WITH (TASKS = 1).",
+      "A view in stages cannot use now() or CURRENT_DATE. Remove TASKS.",
       "feature_not_supported",
     );
   if (storeNames(root).size > storesMax)

@@ -12,7 +12,7 @@ import { booleanOf, isNamed } from "../../language/sources/source-properties.ts"
 import type { CreateView } from "../../language/statements/views.ts";
 import type { Catalogue } from "./catalogue.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
-import { declaredTasksOf, withDefaultTasks } from "./view-tasks.ts";
+import { declaredTasksOf } from "./view-tasks.ts";
 
 export function sharesTask(create: CreateView, sources: readonly DataSource[], context: PlanContext): boolean {
   const property = create.properties.findLast((each) => isNamed(each, "SHARED"));
@@ -52,7 +52,7 @@ export function formerCopyWarnings(before: Catalogue, after: Catalogue): string[
 
 function obstacleOf(create: CreateView, sources: readonly DataSource[], context: PlanContext): string | undefined {
   if (!versionOf(context).sharesTasks) return "that needs the dialect postgresql";
-  if (declaredTasksOf(withDefaultTasks(create)) !== 1) return "it runs in stages";
+  if ((declaredTasksOf(create) ?? 1) > 1) return "it runs in stages";
   for (const { name, stored, watermark } of sources) {
     if (stored === undefined) return `${defaultSpelling(name)} is no stored table`;
     if (watermark !== undefined) return `${defaultSpelling(name)} has a WATERMARK`;

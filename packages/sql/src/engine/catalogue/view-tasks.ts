@@ -1,4 +1,4 @@
-/** The property TASKS: a view runs as one task that goes from epoch to epoch, or in stages as up to 0.9. */
+/** The property TASKS: a view runs as one task that goes from epoch to epoch, or in stages. */
 import type { WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { DataSource } from "../../language/sources/source.ts";
@@ -9,7 +9,7 @@ import { type Catalogue, upstreamNamesOf } from "./catalogue.ts";
 /** Each stage has a topic with that many partitions. */
 const tasksMax = 1000;
 
-/** Undefined means stages, with a task for each partition of the view's topic. */
+/** A logged statement without TASKS is that of a view in stages, which a release before 0.13 has created. */
 export function declaredTasksOf({ properties }: CreateView): number | undefined {
   const property = findOnlyProperty(properties, "TASKS");
   if (property === undefined) return undefined;
@@ -18,18 +18,13 @@ export function declaredTasksOf({ properties }: CreateView): number | undefined 
   return tasks;
 }
 
-/** The logged statement names its one task. So 0.9 refuses that view, and does not read its state as stages. */
+/** A new statement is logged with its one task, because a logged one without TASKS runs in stages. */
 export function withDefaultTasks(create: CreateView): CreateView {
   const {
     properties,
     name: { at },
   } = create;
-  const partitions = properties.find((each) => isNamed(each, "PARTITIONS"));
-  if (
-    properties.some((each) => isNamed(each, "TASKS")) ||
-    (partitions !== undefined && wholeNumberOf(partitions, 1) > 1)
-  )
-    return create;
+  if (properties.some((each) => isNamed(each, "TASKS"))) return create;
   const tasks: WithClauseProperty = { at, name: { name: "TASKS", at }, value: { type: "number", digits: "1", at } };
   return { ...create, properties: [...properties, tasks] };
 }

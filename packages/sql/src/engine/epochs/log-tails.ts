@@ -66,7 +66,7 @@ const recentOffsets = 64;
 const retryMs = 1000;
 const timeoutMs = 30_000;
 /** A fetch that waits this long is cut when a topic is added. */
-const maxWaitMs = 10_000;
+const fetchWaitMsMax = 10_000;
 
 const cursorOf = ({ phase }: LogTail): ConsumedPartitionState | undefined =>
   "cursor" in phase ? phase.cursor : undefined;
@@ -105,7 +105,7 @@ export class LogTails {
     };
     this.#createReader = (isDurable) =>
       kafka.partitionReader(
-        { isolation: "read_committed", maxWaitMs },
+        { isolation: "read_committed", fetchWaitMsMax },
         { arrived: () => this.#takeAll(), outOfRange: restart, truncated: restart, failed, isDurable },
       );
     signal.addEventListener("abort", () => {

@@ -58,7 +58,7 @@ export class StatusTopic {
         name,
         partitions: 1,
         configs,
-        reading: { maxWaitMs: quietTopicWaitMs },
+        reading: { fetchWaitMsMax: quietTopicWaitMs },
       }),
       clock: kafka.cluster.world.clock,
       logger,

@@ -35,16 +35,12 @@ const version1 = {
   partitionByNullDropsKeyFormat: false,
   /** The formats to which `ksql.persistence.wrap.single.values` applies. */
   wrappedFormats: ["JSON"] as readonly string[],
-  /** Only value columns are inferred, only from the registry, and without the names of their fields. */
-  infersOnlyValues: false,
   /** JSON_SR is always read with its schema. */
   readsJsonSchemas: false,
   /** Queries write the header `samsa.types`. */
   writesTypesHeader: false,
   /** The statement names the overloads that it calls. */
   logsOverloads: false,
-  /** `$${name}` is the text `${name}`. */
-  hasVariableEscapes: false,
   /** A table's topic has the policy `compact`, instead of `compact,delete` with endless retention. */
   onlyCompactsTables: false,
   /** The catalogue gives these two to each `PersistentQuery`, which describes them. */
@@ -56,24 +52,21 @@ const version1 = {
 
 export type StatementVersion = Readonly<typeof version1>;
 
-/** That of 0.4. New statements get it with `samsa.compatibility=0.4`. */
+/** That of 0.4. */
 const version2: StatementVersion = {
   ...version1,
   joinsKeepWindowBounds: true,
   hasRawKeys: false,
   inheritsKeyFormat: true,
-  infersOnlyValues: true,
 };
 
 const version3: StatementVersion = {
   ...version2,
   partitionByNullDropsKeyFormat: true,
   wrappedFormats: ["JSON", "JSON_SR", "AVRO", "PROTOBUF_NOSR"],
-  infersOnlyValues: false,
   readsJsonSchemas: true,
   writesTypesHeader: true,
   logsOverloads: true,
-  hasVariableEscapes: true,
 };
 
 /** That of 0.10. */
@@ -122,12 +115,9 @@ export function rulesOf(of: Versioned, kind: "pull" | "push" | "view" | "live"):
   return kind === "pull" ? versionOf(of).oneOffRules : versionOf(of).rules;
 }
 
-/** The version of a session's statements. `older` is that of the other dialects. */
-export function versionOfSession(
-  properties: ReadonlyMap<string, string>,
-  older: SqlSemanticsVersion = defaultSqlSemanticsVersion,
-): SqlSemanticsVersion {
-  return dialectNameOf(properties) === "postgresql" ? postgresqlVersion : older;
+/** The version of a session's statements. */
+export function versionOfSession(properties: ReadonlyMap<string, string>): SqlSemanticsVersion {
+  return dialectNameOf(properties) === "postgresql" ? postgresqlVersion : defaultSqlSemanticsVersion;
 }
 
 /** Whether the session would store a statement in the same dialect. */

@@ -7,7 +7,7 @@
  * ```
  */
 
-import { checkCall } from "@samsa/client/internals";
+import { checkCall, refuseRemovedOptions } from "@samsa/client/internals";
 import { printTextLiteral } from "../../common/parser/names.ts";
 import { functions } from "../../generated/calls.ts";
 import { waitTimeoutOf } from "../../language/settings/settings.ts";
@@ -74,6 +74,11 @@ export interface PrintOptions {
  * console.log(await sql.one`SELECT cents FROM totals WHERE customer = ${order.customer};`);
  */
 export async function openSql(options: SqlOptions): Promise<Sql> {
+  refuseRemovedOptions("openSql", options, {
+    askServer: "use forwardQuery",
+    askConnect: "use sendToConnect",
+    compatibility: 'see "Upgrading from 0.12" in CHANGELOG.md',
+  });
   checkCall(functions.openSql, [options]);
   const service = await openSqlService(options);
   service.reportProblems("program");

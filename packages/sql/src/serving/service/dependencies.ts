@@ -26,8 +26,6 @@ export interface SqlServiceDependencies {
   readonly clusterId: string;
   readonly forwardQuery: QueryForwarder | undefined;
   readonly sendToConnect: ConnectRequestSender | undefined;
-  /** Whether newly inferred sources write their field names in upper case, as up to 0.7. */
-  readonly writesUpperCase: boolean;
   /** The dialect of sessions that choose none. */
   readonly defaultDialect?: string | undefined;
   /** Until an awaited import has ended, a live query of a missing table is `unavailable`, so that it keeps its rows. */

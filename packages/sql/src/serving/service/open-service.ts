@@ -2,14 +2,13 @@
 
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { loggerFromOptions, topicSizeLimits } from "@samsa/client/internals";
-import { createRealWorld, isReleaseUpTo, type Release, scaledBudget } from "@samsa/env";
+import { createRealWorld, scaledBudget } from "@samsa/env";
 import { sqlQueryPrefix, sqlStatusTopic } from "@samsa/health/problems";
 import { dialectNameUnlessAuto } from "../../common/dialects.ts";
 import { ServiceEpochs } from "../../engine/epochs/service-epochs.ts";
 import type { QueryEnvironment } from "../../engine/running/running-query.ts";
 import { StatusTopic } from "../../engine/status/status-topic.ts";
 import { createFunctionRegistry } from "../../language/expressions/calls/registry.ts";
-import { defaultSqlSemanticsVersion } from "../../language/settings/statement-version.ts";
 import { RemoteRegistry } from "../../storage/formats/registry/schema-registry.ts";
 import { blockCache, blockCacheBytesMax } from "../../storage/stores/lsm/block-cache.ts";
 import { QueryMemory } from "../reads/query-memory.ts";
@@ -26,18 +25,14 @@ interface ServerOnlyOptions extends Pick<QueryEnvironment, "viewEndpoint"> {
   readonly awaitsImport?: boolean;
 }
 
-/**
- * Resolves when all statements of the service are replayed, and its queries are starting. `release` is that of a node's
- * `samsa.compatibility`; by default that of `SAMSA_COMPATIBILITY`.
- */
+/** Resolves when all statements of the service are replayed, and its queries are starting. */
 export async function openSqlService(
   { viewEndpoint, awaitsImport, ...options }: SqlOptions & ServerOnlyOptions,
-  release?: Release,
   openStorage?: QueryEnvironment["openStorage"],
 ): Promise<SqlService> {
   const { serviceId = "default_", stateDirectory = "samsa-sql", functions: userDefined = [], ...others } = options;
-  const { askServer, askConnect, forwardQuery = askServer, sendToConnect = askConnect, ...rest } = others;
-  const { endpoint, readRules, compatibility, dialect, queryBytesMax, now, registry: registryOptions, ...given } = rest;
+  const { forwardQuery, sendToConnect, ...rest } = others;
+  const { endpoint, readRules, dialect, queryBytesMax, now, registry: registryOptions, ...given } = rest;
   const logger = loggerFromOptions(given);
   const world = given.world ?? createRealWorld({ logger });
   // Otherwise a deleted topic would be created again with default settings, even that of the statements.
@@ -58,10 +53,6 @@ export async function openSqlService(
       registry,
       logger,
       functions,
-      version: compatibility === "0.4" ? 2 : defaultSqlSemanticsVersion,
-      keepsAllWindows: isReleaseUpTo(release ?? world.compatibility, "0.8"),
-      leavesTablesUncompacted: isReleaseUpTo(release ?? world.compatibility, "0.9"),
-      keepsStages: isReleaseUpTo(release ?? world.compatibility, "0.9"),
       topic: `_samsa-sql-${serviceId}-statements`,
       environment: {
         kafka: kafkaOptions,
@@ -107,7 +98,6 @@ export async function openSqlService(
       sendToConnect,
       defaultDialect: dialectNameUnlessAuto(dialect),
       firstImport: { state: awaitsImport ? "awaited" : "not awaited" },
-      writesUpperCase: isReleaseUpTo(release ?? world.compatibility, "0.7"),
     });
   } catch (error) {
     await directory?.lock?.release();

@@ -19,21 +19,12 @@ export interface SqlOptions extends KafkaOptions {
    * which takes longer.
    */
   readonly forwardQuery?: QueryForwarder;
-  /** @deprecated Use `forwardQuery`. */
-  readonly askServer?: QueryForwarder;
   /** Reaches the Connect worker for CREATE CONNECTOR and the like. Without it, these are refused. */
   readonly sendToConnect?: ConnectRequestSender;
-  /** @deprecated Use `sendToConnect`. */
-  readonly askConnect?: ConnectRequestSender;
   /** Reads the cluster's ACLs, if users authenticate. Without it this server does not run their queries. */
   readonly readRules?: AclLoader;
   /** How to reach the schema registry, for the formats AVRO, JSON_SR and PROTOBUF: `{ url: "http://localhost:8081" }`. */
   readonly registry?: RegistryOptions;
-  /**
-   * With `0.4`, new statements infer the columns and have the meaning that they had in that release. By default they
-   * have the current meaning.
-   */
-  readonly compatibility?: "0.4" | undefined;
   /**
    * The dialect of sessions that do not set `samsa.sql.dialect`. `postgresql` has PostgreSQL's declarations, types and
    * queries. `auto` by default, which prefers ksqlDB's.

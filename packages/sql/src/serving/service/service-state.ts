@@ -44,12 +44,7 @@ import type { AuthenticatedUser } from "../../engine/users/user.ts";
 import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";
 import type { PlainView } from "../../language/planning/plain-view.ts";
 import { defaultFormats, isCustomSetting, viewTasksProperty } from "../../language/settings/settings.ts";
-import {
-  type SqlSemanticsVersion,
-  syntaxOf,
-  versionOf,
-  versionOfSession,
-} from "../../language/settings/statement-version.ts";
+import { syntaxOf, versionOf, versionOfSession } from "../../language/settings/statement-version.ts";
 import { withStoredTimeZone } from "../../language/settings/time-zone.ts";
 import { isStoredTable } from "../../language/sources/source.ts";
 import { printStatement } from "../../language/statements/print-statement.ts";
@@ -64,28 +59,18 @@ import { prepareStatement } from "./statements/prepare-statement.ts";
 import { fetchExtensionOffsets } from "./topics/extended-tables.ts";
 import { stopCompactionForStreams } from "./topics/streamed-tables.ts";
 import { terminatedViewTopics } from "./views/paused-inputs.ts";
-import { checkViewAccess, storedTableAccessWarnings } from "./views/view-access.ts";
+import { requireViewAccess, storedTableAccessWarnings } from "./views/view-access.ts";
 import { requireTableHistory } from "./views/view-history.ts";
-import {
-  requireAdvancingSources,
-  requireKeptStages,
-  ViewReplacements,
-  withoutNeedlessReplacement,
-} from "./views/view-replacements.ts";
+import { requireAdvancingSources, ViewReplacements, withoutNeedlessReplacement } from "./views/view-replacements.ts";
 
-export interface SqlServiceStateOptions
-  extends Pick<ApplyStatementOptions, "keepsAllWindows" | "leavesTablesUncompacted"> {
+export interface SqlServiceStateOptions {
   readonly kafka: Kafka;
   readonly logger: Logger;
   readonly functions: FunctionRegistry;
   readonly registry: SchemaRegistry;
-  /** Of new statements in the older dialects. */
-  readonly version: SqlSemanticsVersion;
   /** The topic of the statement log. */
   readonly topic: string;
   readonly environment: QueryEnvironment;
-  /** Whether a new view without TASKS runs in stages, so that 0.9 can take it over. */
-  readonly keepsStages: boolean;
 }
 
 export interface ExecutedStatement extends StatementOutcome {
@@ -162,10 +147,6 @@ export class SqlServiceState {
     return this.#options.kafka;
   }
 
-  get version(): SqlSemanticsVersion {
-    return this.#options.version;
-  }
-
   get stateDirectory(): string {
     return this.#options.environment.stateDirectory;
   }
@@ -234,10 +215,10 @@ export class SqlServiceState {
   }
 
   applyOptions(properties: ReadonlyMap<string, string>, number = this.#log.last + 1): ApplyStatementOptions {
-    const { functions, registry, keepsAllWindows, leavesTablesUncompacted, keepsStages } = this.#options;
-    const version = versionOfSession(properties, this.version);
+    const { functions, registry } = this.#options;
+    const version = versionOfSession(properties);
     const formats = { ...defaultFormats(properties), registry };
-    return { functions, version, number, formats, properties, keepsAllWindows, leavesTablesUncompacted, keepsStages };
+    return { functions, version, number, formats, properties };
   }
 
   /**
@@ -259,38 +240,33 @@ export class SqlServiceState {
       before = this.#catalogue;
       const apply = (own: CatalogueStatement, hasRecords = false) =>
         functions.recordOverloads(() => applyStatement(own, before, { ...this.applyOptions(properties), hasRecords }));
-      let statement = given.type === "create view" && !this.#options.keepsStages ? withDefaultTasks(given) : given;
+      const statement = given.type === "create view" ? withDefaultTasks(given) : given;
       let { result, overloads } = apply(statement);
       const hasRecords =
         result.emptyTopic !== undefined && (await topicHasRecords(user?.kafka ?? kafka, result.emptyTopic));
       if (hasRecords) ({ result, overloads } = apply(statement, true));
-      const access = await checkViewAccess(given, result, before, environment);
-      warnings = [...access.warnings, ...(await storedTableAccessWarnings(before, result.catalogue, environment))];
-      if (access.needsStages) {
-        statement = given;
-        ({ result, overloads } = apply(given));
-      }
+      await requireViewAccess(result, before, environment);
+      warnings = await storedTableAccessWarnings(before, result.catalogue, environment);
       checked = withoutNeedlessReplacement(statement, result, this);
       if (checked.catalogue === before) return undefined;
       this.#outdated.check(statement);
-      if (this.#options.keepsStages) requireKeptStages(statement, checked);
       requireAdvancingSources(statement, checked, this.epochs);
       if (statement.type === "drop source" && statement.isImported) {
         const copied = [findSource(statement.name, before)].filter(isStoredTable);
         if (copied.length > 0) await requireTableHistory(kafka, copied, before, false);
       }
       if (statement.type === "create index") requireOneTask(statement, before);
-      const { viewPartitions, ...prepared } = await prepareStatement(checked, {
+      const prepared = await prepareStatement(checked, {
         kafka,
         readRules: environment.readRules,
         user,
         before,
         statementTopic: this.#options.topic,
       });
-      const viewTasks = statement.type === "create view" ? (declaredTasksOf(statement) ?? viewPartitions) : undefined;
+      const viewTasks = statement.type === "create view" ? declaredTasksOf(statement) : undefined;
       const { missingFields = {} } = checked.addedColumns ?? {};
       return {
-        version: versionOfSession(properties, this.version),
+        version: versionOfSession(properties),
         // 0.9 can replay the first version of a view.
         statement: printStatement(
           statement.type === "create view" && !before.sources.has(statement.name.name)

@@ -35,7 +35,7 @@ import {
   isVariableSubstitutionEnabled,
   sessionDialectOf,
 } from "../../language/settings/settings.ts";
-import { dialectOf, versionOf } from "../../language/settings/statement-version.ts";
+import { dialectOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { isTransactionEnd } from "../../language/statements/postgresql/session-control.ts";
 import { printStatement } from "../../language/statements/print-statement.ts";
@@ -386,10 +386,7 @@ export class SqlService implements SqlEngine {
   async #parse(given: string, session: Session): Promise<Written> {
     const options = this.resolveDialect(session);
     const text = isVariableSubstitutionEnabled(session.properties)
-      ? substituteVariables(given, session.variables, {
-          ...options,
-          hasEscapes: versionOf(this.#parts.state).hasVariableEscapes,
-        })
+      ? substituteVariables(given, session.variables, options)
       : given;
     return { text, statements: await parseStatementsInSlices(text, this.#parts.world.clock, options) };
   }
@@ -398,7 +395,7 @@ export class SqlService implements SqlEngine {
   async #inferred(given: readonly Statement[], state: CatalogueAndQueries, session: Session): Promise<Statement[]> {
     const properties = new Map(session.properties);
     const recordsOf = (topic: string) => fetchNewestRecords(this.#parts.kafka, topic);
-    const { writesUpperCase, sendToConnect, kafka, world } = this.#parts;
+    const { sendToConnect, kafka, world } = this.#parts;
     const listTopics = () => kafka.admin().topics.list();
     const sources = new Map(state.catalogue.sources);
     const catalogue = { ...state.catalogue, sources };
@@ -409,7 +406,7 @@ export class SqlService implements SqlEngine {
       applySetting(statement, properties, this.#parts.defaultDialect);
       const applyOptions = state.applyOptions(properties);
       const { formats, version } = applyOptions;
-      const context = { catalogue, formats, version, writesUpperCase, recordsOf };
+      const context = { catalogue, formats, version, recordsOf };
       if (dialectOf(context).hasStandardDdl && statement.type === "drop source")
         for (const { name } of [statement.name, ...(statement.others ?? [])]) sources.delete(name);
       const declared = dialectOf(context).hasStandardDdl

@@ -7,12 +7,11 @@ import { SqlError } from "../../common/parser/sql-error.ts";
 export function substituteVariables(
   text: string,
   variables: ReadonlyMap<string, string>,
-  { hasEscapes = true, dialect }: { readonly hasEscapes?: boolean; readonly dialect?: string | undefined } = {},
+  { dialect }: { readonly dialect?: string | undefined } = {},
 ): string {
   let { length } = text;
-  const older = hasEscapes ? /\$\$\{|\$\{([^}\s]+)\}/g : /\$\{([^}\s]+)\}/g;
-  // There `$${` begins JSON or an array in dollar quotes.
-  const pattern = dialectNamed(dialect).hasDollarQuotes ? /(?<!\$)\$\{([^}\s]+)\}/g : older;
+  // In a dialect with dollar quotes, `$${` begins JSON or an array.
+  const pattern = dialectNamed(dialect).hasDollarQuotes ? /(?<!\$)\$\{([^}\s]+)\}/g : /\$\$\{|\$\{([^}\s]+)\}/g;
   return text.replaceAll(pattern, (written, name: string | undefined, offset: number) => {
     const value = name === undefined ? written.slice(1) : (variables.get(name.toUpperCase()) ?? written);
     length += value.length - written.length;

@@ -14,8 +14,8 @@ import type { SqlService } from "../../serving/service/sql-service.ts";
 
 after(() => service[Symbol.asyncDispose]());
 const { brokers, kafka, directory } = await startTestNodeFixture();
-const open = (name: string, release?: "0.9") =>
-  openSqlService({ brokers, stateDirectory: `${directory}/${name}`, logger: silentLogger }, release);
+const open = (name: string) =>
+  openSqlService({ brokers, stateDirectory: `${directory}/${name}`, logger: silentLogger });
 let service = await open("first");
 const sessionOf = (settings: object) => ({ properties: new Map(Object.entries(settings)), variables: new Map() });
 const run = async (text: string, on = service) => JSON.stringify(await on.execute(text, sessionOf({})));
@@ -246,23 +246,20 @@ test("a step of several transactions stays hidden, continues on another server, 
   await run("DROP STREAM wide_records; DROP MATERIALIZED VIEW wide;");
 });
 
-test("PARTITIONS, TASKS and the compatibility with 0.9 decide whether a view has stages, and a fresh read waits for them", async () => {
-  const create = (name: string, properties: string, from = "numbers", on = service) =>
+test("only TASKS decides whether a view has stages, and a fresh read waits for them", async () => {
+  const create = (name: string, properties: string, from = "numbers") =>
     run(
       `CREATE MATERIALIZED VIEW ${name} ${properties && `WITH (${properties})`} AS SELECT sum(n)::int AS n FROM ${from};`,
-      on,
     );
-  assert.match(await create("a", "PARTITIONS = 3"), /eventually consistent, because it runs in stages/);
-  assert.match(await create("b", "PARTITIONS = 3, TASKS = 1"), /The view is consistent/);
+  assert.match(await create("a", "PARTITIONS = 3, TASKS = 3"), /eventually consistent, because it runs in stages/);
+  assert.match(await create("b", "PARTITIONS = 3"), /The view is consistent/);
   assert.match(await create("c", "TASKS = 2", "b"), /runs in stages/);
   assert.match(await create("d", "", "c"), /it reads C, which runs in stages/);
   await assert.rejects(create("e", "TASKS = 0"), /at least 1/);
   await run("INSERT INTO numbers VALUES (4);");
   assert.equal(await select("SELECT * FROM a, d"), "7,7");
   assert.match(await run("DESCRIBE d;"), /it reads C/);
-  await using older = await open("older", "0.9");
-  assert.match(await create("e", "", "numbers", older), /runs in stages/);
-  await run(["e", "d", "c", "b", "a"].map((name) => `DROP MATERIALIZED VIEW ${name};`).join(""), older);
+  await run(["d", "c", "b", "a"].map((name) => `DROP MATERIALIZED VIEW ${name};`).join(""));
 });
 
 test("a view counts each record once after its group's offsets were deleted, and follows a recreated source", async () => {

@@ -39,9 +39,7 @@ const forwardQuery: QueryForwarder = async function* ({ endpoint, body, signal }
 async function open(name: string): Promise<SqlService> {
   const endpoint = `${name}:1`;
   const stateDirectory = join(directory, name);
-  // The first server has the deprecated name of the option.
-  const forwarding = servers.size === 0 ? { askServer: forwardQuery } : { forwardQuery };
-  const service = await openSqlService({ brokers, stateDirectory, logger: silentLogger, endpoint, ...forwarding });
+  const service = await openSqlService({ brokers, stateDirectory, logger: silentLogger, endpoint, forwardQuery });
   servers.set(endpoint, service);
   return service;
 }

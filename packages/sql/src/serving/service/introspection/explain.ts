@@ -46,7 +46,7 @@ export function explainStatement({ what }: ExplainStatement, context: Introspect
   if (what.type === "select" || what.type === "standard select") return explainSelect(what, context);
   if (isCatalogueStatement(what)) {
     const options = state.applyOptions(session.properties);
-    const statement = what.type === "create view" && !options.keepsStages ? withDefaultTasks(what) : what;
+    const statement = what.type === "create view" ? withDefaultTasks(what) : what;
     const { catalogue, queryId } = applyStatement(statement, state.catalogue, options);
     const query = queryId === undefined ? undefined : catalogue.queries.get(queryId);
     if (query !== undefined) return describePlannedQuery(query, catalogue);

@@ -16,7 +16,7 @@ export function createStatementTopic(kafka: Kafka, name: string): StatementTopic
   const producer = kafka.producer({ key: text, value: text, deliveryTimeoutMs: storingMsMax, durable: true });
   const configs = { "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1" };
   return {
-    ...createKafkaReplaySource(kafka, { name, partitions: 1, configs, reading: { maxWaitMs: quietTopicWaitMs } }),
+    ...createKafkaReplaySource(kafka, { name, partitions: 1, configs, reading: { fetchWaitMsMax: quietTopicWaitMs } }),
     async send(value) {
       await producer.send(name, { key: "statement", value });
     },

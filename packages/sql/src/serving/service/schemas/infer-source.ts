@@ -11,12 +11,11 @@ import { StatementError } from "../../../common/statement-error.ts";
 import { postgresqlDataType } from "../../../common/values/postgresql-types.ts";
 import { resolveType } from "../../../common/values/resolve-type.ts";
 import { type SqlType, type StructField, varcharType } from "../../../common/values/sql-type.ts";
-import { typeAsInRelease04 } from "../../../compat/inferred-columns.ts";
 import { type Catalogue, queriesUsingSource } from "../../../engine/catalogue/catalogue.ts";
 import { tryDecodePrintableText } from "../../../engine/topics/detected-format.ts";
 import type { SampleRecord } from "../../../engine/topics/newest-records.ts";
 import type { DefaultFormats } from "../../../language/settings/settings.ts";
-import { dialectOf, type SqlSemanticsVersion, versionOf } from "../../../language/settings/statement-version.ts";
+import { dialectOf, type SqlSemanticsVersion } from "../../../language/settings/statement-version.ts";
 import { columnsWithRole } from "../../../language/sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
@@ -41,8 +40,6 @@ export interface SchemaInferenceContext {
   readonly formats: DefaultFormats;
   /** By default the newest one. */
   readonly version?: SqlSemanticsVersion | undefined;
-  /** If true, the topic's field names are not inferred, as up to 0.7. */
-  readonly writesUpperCase?: boolean;
   /** With the permissions of the user. */
   readonly recordsOf: (topic: string) => Promise<readonly SampleRecord[]>;
 }
@@ -86,22 +83,18 @@ async function completed(
   // Such a stream is valid and writable without key columns, so its keys cause neither a refusal nor an ENVELOPE.
   const isKeyOptional =
     create.kind === "STREAM" && !isOpen && (given.window ?? given.keySchemaId ?? given.keyFullName) === undefined;
-  // 0.4 inferred only value columns, and only from the registry.
-  const isAsIn04 = versionOf(context).infersOnlyValues && !isOpen && (hasKeys || isKeyOptional);
   // A key before the listed columns would shift the values of INSERT and SELECT *.
-  const staysKeyless =
-    old === undefined ? isKeyOptional && (hasValues || isAsIn04) : columnsWithRole(old, "key").length === 0;
+  const staysKeyless = old === undefined ? isKeyOptional && hasValues : columnsWithRole(old, "key").length === 0;
   const needsKeys =
     keyFormat === undefined ? guessesKey : !hasKeys && !staysKeyless && (guessesKey || isRegistryFormat(keyFormat));
   if (topic === undefined || formats.registry === undefined || !(needsValues || needsKeys)) return create;
   const records = withoutWindows(await recordsOf(topic), given).filter(
     (record) => !(dialectOf(context).infersTypesFromText && isBlankText(record.value)),
   );
-  const types = new TopicTypeDetector(topic, isAsIn04 ? [] : records, formats.registry);
-  let value = needsValues
+  const types = new TopicTypeDetector(topic, records, formats.registry);
+  const value = needsValues
     ? await types.of("value", { name: valueFormat, schemaId: valueSchemaId, fullName: valueFullName })
     : undefined;
-  if (isAsIn04 && value) value = { ...value, type: typeAsInRelease04(value.type, value.format === "JSON_SR") };
   if (needsValues && value === undefined) {
     if (hasValues) return create;
     throw new Error([nothingFound(create.name.name, topic, valueFormat, types), ...(create.notices ?? [])].join(" "));
@@ -163,7 +156,6 @@ async function completed(
     properties,
     dialectOf(context).hasPostgresqlTypeNames ? postgresqlDataType : dataTypeOf,
   );
-  if (versionOf(context).infersOnlyValues || context.writesUpperCase === true) return complete;
   const jsonKey = key?.format === "JSON" ? await types.of("key", { name: "JSON" }) : undefined;
   return withAdded(complete, [], [], {
     KEY_FIELD_NAMES: inferFieldNames(complete, "key", jsonKey, context.catalogue),

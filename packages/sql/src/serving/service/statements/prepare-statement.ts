@@ -45,9 +45,7 @@ export async function prepareStatement(
     allowsRowLoss = false,
   }: StatementOutcome,
   { kafka: own, readRules, user, before, statementTopic }: PrepareStatementContext,
-): Promise<
-  Pick<StatementToLog, "starts" | "topicIds" | "historyStart" | "author"> & { readonly viewPartitions?: number }
-> {
+): Promise<Pick<StatementToLog, "starts" | "topicIds" | "historyStart" | "author">> {
   const kafka = user?.kafka ?? own;
   const writes = user === undefined ? [] : topicsOfOtherAuthors(before, catalogue, user.principal, statementTopic);
   if (user !== undefined)
@@ -90,9 +88,7 @@ export async function prepareStatement(
     ? await fetchTopicIds(kafka, use.reads)
     : tableStart && (await fetchTopicIds(own, copied).catch(() => undefined));
   const starts = isShared ? await fetchQueryStartOffsets(kafka, query) : undefined;
-  const viewPartitions = isView ? topic?.properties.partitions : undefined;
   return {
-    ...(viewPartitions && { viewPartitions }),
     // Without it the view counts from offset 0, which can only refuse a replacement.
     ...(isView && { historyStart: await fetchHistoryStart(kafka, use.reads).catch(() => undefined) }),
     ...(tableStart && { historyStart: tableStart }),

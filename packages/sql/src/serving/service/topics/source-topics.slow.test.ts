@@ -34,34 +34,20 @@ test("a windowed table's topic deletes only with a stated retention, and a daily
   }
 });
 
-test("with the compatibility of 0.8, a windowed table's topic keeps all windows", async () => {
-  const options = { brokers, serviceId: "old", stateDirectory: directory, logger: silentLogger };
-  await using service = await openSqlService(options, "0.8");
-  await service.execute(
-    `CREATE STREAM v (k INT KEY, n INT) WITH (KAFKA_TOPIC='v', FORMAT='JSON', PARTITIONS=1);
-    CREATE TABLE kept AS SELECT k, COUNT(*) FROM v WINDOW TUMBLING (SIZE 1 HOUR, RETENTION 2 DAYS) GROUP BY k;`,
-    fromBeginningSession,
-  );
-  const [topic] = await kafka.admin().configs.describe([{ type: "topic", name: "KEPT" }], { keys: ["cleanup.policy"] });
-  assert.equal(topic?.configs?.[0]?.value, "compact");
-});
-
 test("a declared table's new topic keeps its rows unless it states otherwise, and an existing one that does not is a notice", async () => {
   const options = { brokers, serviceId: "tables", stateDirectory: directory, logger: silentLogger };
   await using service = await openSqlService(options);
-  await using earlier = await openSqlService(options, "0.9");
   const { configs, topics } = kafka.admin();
   await topics.create([{ name: "existing", partitions: 1 }]);
-  for (const [server, name, more, settings] of [
-    [earlier, "earlier", "", "delete 604800000"],
-    [service, "plain", "", "compact,delete -1"],
-    [service, "existing", "", "delete 604800000"],
-    [service, "limited", ", RETENTION_MS=5000", "delete 5000"],
-    [service, "deleting", ", CLEANUP_POLICY='delete'", "delete 604800000"],
-    [service, "captured", ", ENVELOPE='DEBEZIUM'", "delete -1"],
+  for (const [name, more, settings] of [
+    ["plain", "", "compact,delete -1"],
+    ["existing", "", "delete 604800000"],
+    ["limited", ", RETENTION_MS=5000", "delete 5000"],
+    ["deleting", ", CLEANUP_POLICY='delete'", "delete 604800000"],
+    ["captured", ", ENVELOPE='DEBEZIUM'", "delete -1"],
   ] as const) {
     const text = `CREATE TABLE ${name} (k INT PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='${name}', FORMAT='JSON', PARTITIONS=1${more});`;
-    await server.execute(text, fromBeginningSession);
+    await service.execute(text, fromBeginningSession);
     const keys = ["cleanup.policy", "retention.ms"];
     const [topic] = await configs.describe([{ type: "topic", name }], { keys });
     assert.equal(
@@ -72,9 +58,8 @@ test("a declared table's new topic keeps its rows unless it states otherwise, an
   }
   const list = async () =>
     (await service.problems.list()).map(({ owner, severity, code }) => `${owner.name} ${severity} ${code}`);
-  assert.deepEqual(await list(), ["earlier notice rows-expiring", "existing notice rows-expiring"]);
+  assert.deepEqual(await list(), ["existing notice rows-expiring"]);
   await configs.alter([{ type: "topic", name: "existing", set: { "cleanup.policy": "compact" } }]);
-  await topics.delete(["earlier"]);
   await waitUntil(async () => (await list()).length === 0);
 });
 

@@ -9,7 +9,7 @@ import { silentLogger } from "@samsa/env";
 import { startNode } from "samsa";
 import { openSqlService } from "../open-service.ts";
 
-test("with the ACLs of 0.9, a new view runs in stages and names the missing ones, and is consistent once they are granted", async (t) => {
+test("a consistent view is refused with the missing ACLs until they are granted, and a view in stages runs without them", async (t) => {
   const properties = {
     "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "allow.everyone.if.no.acl.found": "true",
@@ -35,10 +35,15 @@ test("with the ACLs of 0.9, a new view runs in stages and names the missing ones
   const view = (name: string, more = ""): string =>
     `CREATE MATERIALIZED VIEW ${name} ${more} AS SELECT sum(n) AS n FROM s;`;
 
-  assert.match(await run(view("staged")), /runs in stages.*lacks READ, WRITE on the topic \S+_epochs, and .*_status/);
+  for (const properties of ["", "WITH (TASKS = 1)", "WITH (PARTITIONS = 4)"])
+    await assert.rejects(
+      run(view("refused", properties)),
+      /cannot be created, because .* lacks READ, WRITE on the topic \S+_epochs, and .*_status/,
+    );
+  assert(!(await kafka.admin().topics.list()).some(({ name }) => name === "refused"));
+  assert.match(await run(view("staged", "WITH (TASKS = 2)")), /runs in stages/);
   for await (const { value } of kafka.consumer({ topics: "staged", from: "earliest" }))
     if (String(value) === '{"n":5}') break;
-  assert.match(await run(view("stated", "WITH (TASKS = 1)")), /has no rows while the server's own user lacks/);
   await assert.rejects(run("REFRESH MATERIALIZED VIEW staged;"), /cannot be replaced, because the server's own user/);
   const stored = (name: string): string =>
     `SET 'samsa.sql.dialect' = 'postgresql'; CREATE TABLE ${name} (id int PRIMARY KEY) WITH (STORED = true);`;

@@ -13,7 +13,6 @@ import { plainViewsTextOf } from "../../../engine/catalogue/plain-views.ts";
 import { viewFingerprintOf } from "../../../engine/catalogue/plan-fingerprint.ts";
 import { readsEarlierType } from "../../../engine/catalogue/replacement-checks.ts";
 import { hasSameQuery } from "../../../engine/catalogue/view-definition.ts";
-import { declaredTasksOf } from "../../../engine/catalogue/view-tasks.ts";
 import {
   applyTransition,
   targetOfQuery,
@@ -199,17 +198,6 @@ export function withoutNeedlessReplacement(
   if (signatureOf(newest, before) !== signatureOf(query, outcome.catalogue)) return outcome;
   const message = `${spelledLike(statement.name, query.into)} has this definition already. REFRESH MATERIALIZED VIEW computes it again.`;
   return { catalogue: before, message, queryId: newest.id };
-}
-
-/** `samsa.compatibility=0.9` promises a rollback, which only TASKS = 1 gives up. */
-export function requireKeptStages(statement: CatalogueStatement, { catalogue, queryId }: StatementOutcome): void {
-  const query = catalogue.queries.get(queryId ?? "");
-  if (query?.replacement === undefined || catalogue.sources.get(query.into)?.view?.hasEpochs) return;
-  if (statement.type === "create view" && declaredTasksOf(statement) === 1) return;
-  throw new StatementError(
-    statement,
-    "Release 0.9 cannot continue a replaced view. Remove samsa.compatibility, or use CREATE OR REPLACE … WITH (TASKS = 1).",
-  );
 }
 
 /** A new version would wait for ever for the next step of a stopped view. */

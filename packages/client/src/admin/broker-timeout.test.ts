@@ -1,15 +1,15 @@
-/** Released programs use these earlier names. */
+/** How long an admin waits for a broker that does not respond. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
 import { metadataResponse } from "@samsa/protocol/messages/metadata-response";
-import type { AdminOptions } from "./admin/admin.ts";
-import { Kafka } from "./kafka.ts";
-import { ScriptedBroker } from "./testing/scripted-broker.ts";
+import { Kafka } from "../kafka.ts";
+import { ScriptedBroker } from "../testing/scripted-broker.ts";
+import type { AdminOptions } from "./admin.ts";
 
-test("the deprecated admin option patienceMs has the effect of brokerTimeoutMs", async () => {
+test("brokerTimeoutMs shortens the wait for an unreachable broker", async () => {
   const durationMs = async (options: AdminOptions): Promise<number> => {
     const simulation = createSimulation({ seed: 1 });
     const limit = { eventsMax: 100_000 };
@@ -26,6 +26,5 @@ test("the deprecated admin option patienceMs has the effect of brokerTimeoutMs",
     return tookMs;
   };
   const limitedMs = await durationMs({ brokerTimeoutMs: 500 });
-  assert.equal(await durationMs({ patienceMs: 500 }), limitedMs);
   assert(limitedMs < (await durationMs({})));
 });
