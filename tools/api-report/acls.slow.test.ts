@@ -1,6 +1,6 @@
 /**
- * Each server works with exactly the ACLs that api/released.txt requires. If a change fails here, give it a fallback:
- * users do not get a new ACL with an upgrade.
+ * Each server works with exactly the ACLs that api/current.txt requires. If a change fails here, list its ACL in
+ * acls.ts, with a fallback or with an upgrade step.
  */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -32,9 +32,9 @@ const sqlAclsOf010 = [
   "cluster::DESCRIBE_CONFIGS",
 ];
 
-const released = Report.parse(readFileSync(join(import.meta.dirname, "../../api/released.txt"), "utf8"));
-const releasedAclsOf = (server: string): string[] =>
-  [...released.items].flatMap(([name, facts]) =>
+const report = Report.parse(readFileSync(join(import.meta.dirname, "../../api/current.txt"), "utf8"));
+const requiredAclsOf = (server: string): string[] =>
+  [...report.items].flatMap(([name, facts]) =>
     name.startsWith(`acl ${server} `) && facts.has(required) ? name.slice(`acl ${server} `.length) : [],
   );
 
@@ -188,7 +188,7 @@ test("each server that has users is in the list of ACLs", () => {
 
 describe("with the released ACLs", { concurrency: 2 }, () => {
   for (const [user, acls, condition] of [
-    ["sql", releasedAclsOf("sql"), "and stored tables"],
+    ["sql", requiredAclsOf("sql"), "and stored tables"],
     ["narrow", sqlAclsOf010, "with the ACLs of 0.10"],
     ["creator", [...sqlAclsOf010, "cluster::CREATE"], "with the ACLs of 0.10 and CREATE, after a super user's server"],
   ] as const)
@@ -209,7 +209,7 @@ describe("with the released ACLs", { concurrency: 2 }, () => {
     });
 
   test("a worker copies a file through a topic, and stops, resets and deletes its connectors", async (context) => {
-    await grant("connect", releasedAclsOf("connect"), { TOPIC: "lines" });
+    await grant("connect", requiredAclsOf("connect"), { TOPIC: "lines" });
     const files = mkdtempSync(join(directory, "files-"));
     const [source, sink] = [join(files, "in.txt"), join(files, "out.txt")];
     writeFileSync(source, "a\nb\n");
@@ -231,7 +231,7 @@ describe("with the released ACLs", { concurrency: 2 }, () => {
   });
 
   test("a registry stores, checks and deletes schemas, and has them after a restart", async (context) => {
-    await grant("registry", releasedAclsOf("registry"));
+    await grant("registry", requiredAclsOf("registry"));
     const first = await startServer(context, "registry", ["registry"]);
     const versions = "subjects/orders-value/versions";
     assert.match(await call("POST", `${first.url}/${versions}`, { schema: '"int"' }), /"id":1/);
@@ -244,7 +244,7 @@ describe("with the released ACLs", { concurrency: 2 }, () => {
   });
 
   test("a reader lists and loads the Iceberg table of its topic", async (context) => {
-    await grant("tables", releasedAclsOf("tables"), { TOPIC: "events" });
+    await grant("tables", requiredAclsOf("tables"), { TOPIC: "events" });
     await admin.topics.create([{ name: "events" }]);
     await kafka.producer().send("events", { value: '{"page":"home"}' });
     const get = (path: string) =>
@@ -254,7 +254,7 @@ describe("with the released ACLs", { concurrency: 2 }, () => {
   });
 
   test("a console without ACLs lets its user create, write and read a topic, and see a group", async (context) => {
-    await grant("console", releasedAclsOf("console"), { TOPIC: "notes", GROUP: "readers" });
+    await grant("console", requiredAclsOf("console"), { TOPIC: "notes", GROUP: "readers" });
     const { url } = await startServer(context, "nobody", ["console", "--sign-in"]);
     const headers = { "content-type": "application/json", origin: url };
     const body = JSON.stringify({ name: "console", password });
@@ -273,7 +273,7 @@ describe("with the released ACLs", { concurrency: 2 }, () => {
   });
 
   test("a streams application repartitions, counts in windows and restores its state exactly once", async (context) => {
-    await grant("streams", releasedAclsOf("streams"), { INPUT: "words", OUTPUT: "counted", APPLICATION_ID: "counter" });
+    await grant("streams", requiredAclsOf("streams"), { INPUT: "words", OUTPUT: "counted", APPLICATION_ID: "counter" });
     await admin.topics.create([{ name: "words" }, { name: "counted" }]);
     for (const count of ["1", "2"]) {
       const builder = new Builder();

@@ -1,6 +1,6 @@
 /**
  * The ACLs of servers and applications. The API report and the manual have this list, and `acls.slow.test.ts` grants
- * only those that the last release required. So a new need must have a fallback, which `without` describes.
+ * only the required ones. A new need is a break, unless it has a fallback, which `without` describes.
  */
 import { input, type Report, required } from "./report.ts";
 
@@ -20,8 +20,7 @@ const boundaries = "[Transaction boundaries](change-capture.md#transaction-bound
 export const neededAcls: Readonly<Record<string, UserNeeds>> = {
   sql: {
     title: "A SQL server's user",
-    introduction:
-      "`SERVICE` is `default_` by default, and `TOPIC` is that of each stream, table and view. [The narrower ACLs of 0.10](upgrade-steps.md#security) suffice for everything but stored tables.",
+    introduction: "`SERVICE` is `default_` by default, and `TOPIC` is that of each stream, table and view.",
     needs: [
       ["topic", "_samsa-sql-SERVICE* TOPIC", "ALL"],
       ["group", "_samsa-sql-SERVICE*", "ALL"],

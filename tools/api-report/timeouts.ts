@@ -10,7 +10,7 @@ import type { Tree } from "./types.ts";
 const timeouts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "broker/src/coordinators/group-settings.ts": { "views session": "shortSessionTimeoutMs" },
   "streams/src/group/streams-membership.ts": { "views heartbeat": "quickHeartbeatMs" },
-  "sql/src/engine/views/stages/commit-work.ts": { "views transaction": "viewTransactionTimeoutMs" },
+  "sql/src/engine/views/commit-work.ts": { "views transaction": "viewTransactionTimeoutMs" },
   "sql/src/engine/epochs/epoch-pacing.ts": { "views epoch-interval": "epochIntervalMs" },
   "sql/src/engine/epochs/commit-log.ts": { "views split-commit": "holdMsMax" },
   "sql/src/engine/running/query-completeness.ts": { "views stale": "staleMsMin" },

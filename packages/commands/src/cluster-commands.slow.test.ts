@@ -82,6 +82,14 @@ test("an invalid value of a setting that topics do not list by default is not ca
   assert.match(stderr, /Invalid value yes/);
 });
 
+test("an action refuses an argument that it does not take", async () => {
+  for (const command of ["groups", "transactions"]) {
+    const { code, output, stderr } = await samsa(command, "list", "surplus");
+    assert.deepEqual([code, output], [1, ""]);
+    assert.match(stderr, /too many arguments/);
+  }
+});
+
 test("a misspelled command-line argument gets a one-line error with a suggestion", async () => {
   for (const [args, sentence] of [
     [["topics", "descrbe", "orders"], 'Unknown action "samsa topics descrbe"; did you mean describe?'],

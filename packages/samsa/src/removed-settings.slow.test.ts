@@ -34,15 +34,11 @@ test("a node refuses the settings of compatibility before it writes anything", a
 });
 
 test("a SQL server and a worker without a node refuse samsa.compatibility in their file", () => {
-  for (const server of ["sql", "connect"])
-    assertRefused("samsa.compatibility", [
-      server,
-      "server",
-      "--bootstrap-server",
-      "127.0.0.1:1",
-      "--command-config",
-      file,
-    ]);
+  for (const server of [
+    ["sql", "server"],
+    ["connect", "worker"],
+  ])
+    assertRefused("samsa.compatibility", [...server, "--bootstrap-server", "127.0.0.1:1", "--command-config", file]);
 });
 
 test("commands and programs refuse SAMSA_COMPATIBILITY, unless it is empty", async (context) => {

@@ -15,8 +15,7 @@ const clientEntry = {
   load: (id) => (id === client ? clientCode : null),
 };
 
-const withoutExactQueries = `export const refusingInexactRows = (source) => source;
-export function createExactQuery() { throw new TypeError('The option "values" needs live.js.'); }`;
+const withoutExactQueries = `export function createExactQuery() { throw new TypeError('The option "values" needs live.js.'); }`;
 /** @type {import("rolldown").Plugin} */
 const withoutBuilders = {
   name: "without-builders",

@@ -93,7 +93,7 @@ export class ReplicaLogReporter implements MetadataPublisher {
       { brokerId, brokerEpoch, topics },
       { apiVersion: 0 },
     );
-    // The controllers of Apache Kafka and of earlier releases elect without reports.
+    // The controllers of Apache Kafka elect without reports.
     const isDone = code === errorCode.NONE || code === errorCode.UNSUPPORTED_VERSION;
     if (!isDone && code !== this.#lastError && this.#state !== "closed")
       this.#world.logger.warn(`Reporting the logs of partitions without a leader failed: ${errorByCode(code).name}`);

@@ -70,7 +70,7 @@ export interface SourceProgress {
   readonly reportsFaults?: boolean;
 }
 
-/** Readers of 0.11 ignore it. It has no offsets, so it also holds in a restored backup. */
+/** It has no offsets, so it also holds in a restored backup. */
 export interface SnapshotProgress {
   readonly version: 1;
   readonly connector: string;

@@ -49,11 +49,7 @@ interface RemovalPlan {
   readonly deleteBelow: number;
 }
 
-export interface Removal {
-  readonly action: "retry" | "discard";
-  /** Clients of 0.7 do not know markers. `keptBytes` would be written again without them. */
-  readonly allowsMarkers?: (keptBytes: number) => boolean;
-}
+export type RemovalAction = "retry" | "discard";
 
 const shownValueBytesMax = 2000;
 /** Writing so much again is as fast as a marker, and needs no further topic. */
@@ -90,9 +86,9 @@ export class DeadJobs {
   }
 
   /** Resolves with the number of removed jobs. */
-  remove(ids: readonly string[] | "all", removal: Removal, deadline: Deadline): Promise<number> {
+  remove(ids: readonly string[] | "all", action: RemovalAction, deadline: Deadline): Promise<number> {
     const wanted = ids === "all" ? undefined : new Set(ids);
-    const removing = Promise.resolve(lastChanges.get(this.#kafka)).then(() => this.#remove(wanted, removal, deadline));
+    const removing = Promise.resolve(lastChanges.get(this.#kafka)).then(() => this.#remove(wanted, action, deadline));
     lastChanges.set(
       this.#kafka,
       removing.catch(() => {}),
@@ -113,21 +109,14 @@ export class DeadJobs {
     return (await this.#readRanges()).reduce((sum, { removed }) => sum + removed.size, 0);
   }
 
-  async #remove(
-    ids: ReadonlySet<string> | undefined,
-    { action, allowsMarkers = (keptBytes) => keptBytes > rewrittenBytesMax }: Removal,
-    deadline: Deadline,
-  ): Promise<number> {
+  async #remove(ids: ReadonlySet<string> | undefined, action: RemovalAction, deadline: Deadline): Promise<number> {
     const isChosen = (record: StoredJob): boolean => ids?.has(readJobFields(record).id) ?? true;
     if (await isSamsaCluster(this.#kafka.cluster)) this.#writer.useLargeBatches();
     const ranges = await this.#readRanges();
     let count = 0;
     for (const range of ranges) {
       if (range.start === range.end) continue;
-      const plan =
-        ids === undefined
-          ? { range, deleteBelow: range.end }
-          : await this.#plan(range, isChosen, allowsMarkers, deadline);
+      const plan = ids === undefined ? { range, deleteBelow: range.end } : await this.#plan(range, isChosen, deadline);
       if (plan !== undefined) count += await this.#apply(plan, isChosen, action, deadline);
     }
     // Obsolete markers do no harm, so a failure is left to the next call.
@@ -140,7 +129,6 @@ export class DeadJobs {
   async #plan(
     range: DeadRange,
     isChosen: (record: StoredJob) => boolean,
-    allowsMarkers: (keptBytes: number) => boolean,
     deadline: Deadline,
   ): Promise<RemovalPlan | undefined> {
     let chosen: { readonly start: number; readonly end: number } | undefined;
@@ -156,7 +144,7 @@ export class DeadJobs {
     if (chosen === undefined) return undefined;
     const keepsOthers =
       chosen.end <= firstKept ||
-      (allowsMarkers(keptBytes) && (await prepareMarkers(this.#kafka, this.#queue, this.#writer)));
+      (keptBytes > rewrittenBytesMax && (await prepareMarkers(this.#kafka, this.#queue, this.#writer)));
     return keepsOthers ? { range: { ...range, ...chosen }, deleteBelow: firstKept } : { range, deleteBelow: range.end };
   }
 
@@ -164,7 +152,7 @@ export class DeadJobs {
   async #apply(
     { range, deleteBelow }: RemovalPlan,
     isChosen: (record: StoredJob) => boolean,
-    action: "retry" | "discard",
+    action: RemovalAction,
     deadline: Deadline,
   ): Promise<number> {
     const writer = this.#writer;

@@ -19,8 +19,6 @@ type QueuesOptions = AddJobsOptions & DryRunOptions & { readonly only?: keyof Qu
 
 const states = ["pending", "delayed", "dead"] as const;
 const deadJobsMax = 100;
-/** Up to so much of the other dead jobs is written again, so that clients of every release see a removal. */
-const rewrittenBytesMax = 4 * 1024 * 1024;
 const jobArguments = { "<name>": "the queue", "<ids...>": "the ids of dead jobs" };
 
 export function defineCommand(command: Command, terminal: Terminal): void {
@@ -57,7 +55,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       retry: removeAction(terminal, "retry"),
       discard: removeAction(terminal, "discard"),
       purge: {
-        description: "delete the retried and discarded jobs that clients of release 0.7 still see as dead",
+        description: "delete the retried and discarded jobs that are only marked as removed",
         arguments: { "<name>": "the queue" },
         options: [dryRunOption()],
         example: "samsa queues purge mails",
@@ -123,16 +121,7 @@ function removeAction(terminal: Terminal, action: "retry" | "discard"): Action<Q
       withQueues([name], options, async (kafka) => {
         const found = await findDeadJobs(terminal, kafka, name, ids);
         if (found.length === 0) return;
-        const allowsMarkers = (keptBytes: number): boolean => {
-          if (keptBytes <= rewrittenBytesMax) return false;
-          terminal.writeMessage(
-            `Warning: ${name} has many dead jobs, so these only get a marker. A client of release 0.7 would still redrive them, unless you run: samsa queues purge ${name}`,
-          );
-          return true;
-        };
-        const jobs = options.dryRun
-          ? found.length
-          : await kafka.queue(name).removeDeadJobs(ids, { action, allowsMarkers });
+        const jobs = options.dryRun ? found.length : await kafka.queue(name).removeDeadJobs(ids, action);
         const what = countDeadJobs(jobs, name);
         if (options.dryRun) printDryRun(terminal, options, { name, jobs }, [`${action} ${what}`]);
         else

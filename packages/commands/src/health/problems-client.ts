@@ -19,7 +19,7 @@ export function createProblemsClient(
     const { status, body } = await sendServerRequest(target, access, sent).catch((error: NodeJS.ErrnoException) => {
       throw new StartError(`${target.origin} does not respond: ${error.message || error.code}.`);
     });
-    // Kafka Connect, ksqlDB and earlier releases lack the route, and a proxy may answer for any path.
+    // Kafka Connect and ksqlDB lack the route, and a proxy may answer for any path.
     if (method === "GET" && (status === 404 || (status === 200 && !body.startsWith("[")))) return [];
     // Later releases can have other codes.
     if (status === 200)

@@ -72,7 +72,7 @@ export class SqlRestClient {
     await this.#requestJson(`is_valid_property/${encodeURIComponent(name)}`, undefined, signal);
   }
 
-  /** ksqlDB lacks the dialect, and so does Samsa before 0.10. Rejects if the server cannot be used at all. */
+  /** ksqlDB lacks the dialect. Rejects if the server cannot be used at all. */
   async hasPostgresqlDialect(): Promise<boolean> {
     const body = JSON.stringify({ ksql: "SET 'samsa.sql.dialect' = 'postgresql';" });
     const response = await this.#request("ksql", body, AbortSignal.timeout(greetingTimeoutMs));
@@ -149,7 +149,7 @@ export class SqlRestClient {
     return new Response(status === 204 ? null : ReadableStream.from(body), init);
   }
 
-  /** Returns undefined if the server lacks that report. Samsa has `statements` since 0.11, and `queries` since 0.12. */
+  /** Returns undefined if the server lacks that report, as ksqlDB does. */
   async liveReport(name: "queries" | "statements", signal: AbortSignal): Promise<unknown> {
     const response = await this.#request(`samsa/live/${name}`, undefined, signal);
     return this.#contentOf(response).catch((error: unknown) =>

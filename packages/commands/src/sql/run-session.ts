@@ -32,7 +32,7 @@ export async function runSqlSession(
   });
   const service = new SqlRestClient(found.url, found.access);
   if (dialect !== undefined && !(await service.hasPostgresqlDialect()))
-    throw new StartError(`${service.address} lacks the dialect postgresql, which needs Samsa 0.10. Use samsa sql.`);
+    throw new StartError(`${service.address} lacks the dialect postgresql. Use samsa sql.`);
   const screen = new SqlPromptScreen(terminal, options.json === true);
   const session = new SqlSession(service, screen, dialect);
   for (const [name, value] of propertiesFromPairsAndFile(variables)) session.define(name, value);

@@ -26,6 +26,6 @@ export async function withSqlServer<Result>(
   });
   const service = new SqlRestClient(found.url, found.access);
   if (!(await service.hasPostgresqlDialect()))
-    throw new StartError(`${service.address} is no SQL server of Samsa 0.10 or later, which this command needs.`);
+    throw new StartError(`${service.address} is no SQL server of Samsa, which this command needs.`);
   return await use(service);
 }

@@ -1,7 +1,6 @@
 /** How far connectors are, and how to change it: positions of sources, and offsets of the groups of sinks. */
 
 import type { Kafka, OffsetToCommit } from "@samsa/client";
-import { clearsProblems } from "../compat/earlier-problems.ts";
 import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { resolveSecrets } from "../configuration/secrets.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
@@ -85,7 +84,6 @@ export class ConnectorOffsets {
       await this.#storage.storeOffsets(
         requested.flatMap(({ partition, offset }) => offsets.recordsForAllKeys(name, partition, offset ?? undefined)),
       );
-      if (requested.some(clearsProblems)) await deleteNotes(this.#setup, name, isProblemNote);
       return;
     }
     const groupId = sinkGroupId(name, await this.#resolve(config));

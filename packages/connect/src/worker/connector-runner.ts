@@ -4,12 +4,12 @@
  */
 
 import type { Clock, Logger } from "@samsa/env";
-import { isClearedByRestart } from "../compat/earlier-problems.ts";
 import { type ConnectorConfiguration, readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { formatSettingError } from "../configuration/describe-settings.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { SourcePartition } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
+import { isClearedByRestart } from "../problems/cleared-by-restart.ts";
 import {
   type ConfiguredConnector,
   type RecordToStore,

@@ -6,10 +6,10 @@
  * of a newer one start.
  */
 import type { Logger } from "@samsa/env";
-import { isClearedByRestart } from "../compat/earlier-problems.ts";
 import { type ConnectorConfiguration, readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { formatSettingError } from "../configuration/describe-settings.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
+import { isClearedByRestart } from "../problems/cleared-by-restart.ts";
 import { interceptChangeEvents } from "../rows/change-events.ts";
 import { settingsMatchingPattern, shortJsonHash } from "../rows/key-formats.ts";
 import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";

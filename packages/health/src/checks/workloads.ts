@@ -74,7 +74,7 @@ export function checkConnectorsQueriesAndTables({
   return [...connectors, ...queries, ...lagging];
 }
 
-/** These have findings from the routes that Kafka Connect, ksqlDB and earlier releases have too. */
+/** These have findings from the routes that Kafka Connect and ksqlDB have too. */
 const codesOfStates: readonly ProblemCode[] = ["connector-failed", "query-failed", "table-lagging"];
 const shownDetailsMax = 5;
 

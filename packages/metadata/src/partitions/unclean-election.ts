@@ -19,7 +19,7 @@ export type ReplicaStatus = { readonly id: number } & (
   | { readonly state: "reported"; readonly log: ReplicaLog }
   /** It can lead, and its report is on its way. */
   | { readonly state: "reporting" }
-  /** It can lead, but never reports: its broker runs Apache Kafka or a release before 0.11. */
+  /** It can lead, but never reports: its broker runs Apache Kafka. */
   | { readonly state: "unknown" }
   /** Its broker has registered, and is not unfenced yet. */
   | { readonly state: "starting" }

@@ -1,6 +1,6 @@
 /** The two clients: that of a SQL server sends SQL, and that of a handler sends names. */
 import { Endpoint, type PostRequest } from "./endpoint.ts";
-import { createExactQuery, refusingInexactRows } from "./exact/exact-query.ts";
+import { createExactQuery } from "./exact/exact-query.ts";
 import type { LiveHandler } from "./handler.ts";
 import { HandlerSource } from "./handler-source.ts";
 import { HttpSource } from "./http-source.ts";
@@ -136,7 +136,7 @@ export function connectSql(options: ConnectSqlOptions): SqlClient {
   const { username, password = "" } = options;
   const login = btoa(String.fromCharCode(...new TextEncoder().encode(`${username}:${password}`)));
   const post = postOf(options, username === undefined ? {} : { authorization: `Basic ${login}` });
-  const source = refusingInexactRows(new HttpSource(urls, post, realTimers, Math.random));
+  const source = new HttpSource(urls, post, realTimers, Math.random);
   return sqlClientOf(new SharedQueries(source, realTimers), { values: options.values });
 }
 

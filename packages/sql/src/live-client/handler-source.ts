@@ -50,8 +50,6 @@ interface FreshWaiter {
 interface Connection {
   readonly ending: AbortController;
   readonly kind: "stream" | "long poll" | "short poll";
-  /** The ids of the queries that have had no frame. */
-  readonly unanswered: Set<number>;
   /** Those that its request has asked for. */
   readonly waiters: readonly FreshWaiter[];
   /** The rows that its request has named. The first frame of a query can refer to them. */
@@ -80,8 +78,6 @@ const firstSilenceMs = heartbeatMs;
 const laterSilenceMs = heartbeatMs + 2000;
 /** So few bytes fill no proxy's buffer. */
 const unbufferedBytesMax = 2000;
-/** A handler of 0.11 does not end a short poll, so the client does after this time. */
-const answeredPollMs = 50;
 
 export class HandlerSource implements LiveSource {
   readonly #endpoint: Endpoint;
@@ -195,8 +191,8 @@ export class HandlerSource implements LiveSource {
         : "stream";
     const isPoll = kind !== "stream";
     const [ending, waiters] = [new AbortController(), [...this.#waiters]];
-    const [unanswered, known] = [new Set(this.#queries.keys()), this.#takeKnownRows()];
-    const connection: Connection = { ending, kind, unanswered, waiters, known, state: "opening" };
+    const known = this.#takeKnownRows();
+    const connection: Connection = { ending, kind, waiters, known, state: "opening" };
     this.#become(connection);
     let timers: { cancel(): void }[] = [];
     const watchSilence = (streamMs: number, pollMs: number, bytes: number): void => {
@@ -221,20 +217,12 @@ export class HandlerSource implements LiveSource {
         for (const frames of events) if (this.#connection === connection) this.#take(frames, connection);
         if (this.#connection !== connection) return false;
         this.#slot.claim();
-        if (kind === "short poll" && unanswered.size + this.#waiters.size === 0)
-          timers.push(this.#timers.setTimer(answeredPollMs, () => this.#abandon(connection)));
         return true;
       });
     } catch (error) {
       if (this.#connection === connection) this.#fail(failureOf(error));
     }
     for (const timer of timers) timer.cancel();
-  }
-
-  #abandon(connection: Connection): void {
-    if (this.#connection !== connection) return;
-    this.#disconnect();
-    this.#renew(connection);
   }
 
   #takeKnownRows(): ResultRows {
@@ -275,7 +263,6 @@ export class HandlerSource implements LiveSource {
       else if ("fresh" in frame) this.#settle(waiters, frame.fresh);
       else if ("id" in frame) {
         const followed = this.#queries.get(frame.id);
-        connection.unanswered.delete(frame.id);
         this.#isDenied = false;
         this.#failures = 0;
         if (followed === undefined) continue;
@@ -286,8 +273,6 @@ export class HandlerSource implements LiveSource {
           this.#update(followed, followed.result);
         }
       }
-    if (state !== "open" && frames[0] !== "waiting")
-      this.#settle(waiters, [{ error: "invalid", message: "caughtUp needs a handler of Samsa 0.11 or later." }]);
     if (state === "outdated") this.#reopen();
   }
 

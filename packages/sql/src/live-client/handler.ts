@@ -154,12 +154,10 @@ class NamedQueryServer<User, Context> {
     const { queries, values } = this.#options;
     if ("sql" in text) throw new Refusal("invalid", "A handler takes no SQL. Use connectLive and a query's name.");
     if (!Object.hasOwn(queries, text.name)) throw new Refusal("invalid", `The query "${text.name}" does not exist.`);
-    if (values === "exact" && !text.exact) throw oldPageRefusal(text.name);
     const input = values === "exact" && typeof text.exact === "string" ? parseInput(text.exact) : text.input;
     const query = await queries[text.name]?.(user, input as never);
     if (!query) throw new Refusal("denied", `You have no access to the query "${text.name}".`);
     if (query.encoded === undefined) throw new TypeError(`The query "${text.name}" must return db.live\`…\`.`);
-    if (query.encoded.isExact && !text.exact) throw oldPageRefusal(text.name);
     if (query.encoded.isExact && typeof text.exact === "string" && values !== "exact")
       throw new Refusal(
         "invalid",
@@ -227,12 +225,6 @@ class NamedQueryServer<User, Context> {
     return { error, message: `The query ${state}. The server's log has the reason.` };
   }
 }
-
-const oldPageRefusal = (name: string): Refusal =>
-  new Refusal(
-    "invalid",
-    `The query "${name}" has exact values, which need a page with Samsa 0.12 or later. Reload it.`,
-  );
 
 function parseInput(exact: string): unknown {
   try {

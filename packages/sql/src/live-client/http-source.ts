@@ -22,7 +22,6 @@ import {
   type Frame,
   type FreshEpoch,
   failureOf,
-  LiveError,
   type LiveResult,
   type LiveSource,
   type QueryText,
@@ -121,11 +120,7 @@ export class HttpSource implements LiveSource {
   }
 
   freshEpochs(freshEpochs: readonly QueryText[], signal: AbortSignal): Promise<readonly FreshEpoch[]> {
-    return this.#endpoint.fetchJson<FreshEpoch[]>({ freshEpochs }, signal).catch((error: LiveError) => {
-      throw error.code === "invalid"
-        ? new LiveError("invalid", "caughtUp needs a SQL server of Samsa 0.11 or later.")
-        : error;
-    });
+    return this.#endpoint.fetchJson<FreshEpoch[]>({ freshEpochs }, signal);
   }
 
   #become(state: RequestState): void {

@@ -15,7 +15,7 @@ const textsOf = (prefix: string, length: number): string[] =>
 /** The query `newest` has as many of the texts as its input says. A handler does not notice later changes. */
 function openChat(t: TestContext, texts: string[]) {
   const traffic = { requests: 0, sentBytes: 0, received: "" };
-  const network = { isOld: false, renew: (): void => {} };
+  const network = { renew: (): void => {} };
   const source: LiveSource = {
     follow(query, listener) {
       const rows = texts.slice(0, Number("input" in query && query.input)).map((text) => JSON.stringify([text]));
@@ -34,7 +34,7 @@ function openChat(t: TestContext, texts: string[]) {
     url: "http://localhost",
     async fetch(url, init) {
       const handler = createHandler();
-      const body = JSON.stringify({ ...JSON.parse(init.body as string), ...(network.isOld && { known: undefined }) });
+      const body = init.body as string;
       network.renew = handler.close;
       traffic.requests++;
       traffic.sentBytes += body.length;
@@ -130,13 +130,11 @@ test("a row with the hash of a known one is never shown as that one", async (t) 
   assert.deepEqual(shown, [pair.slice(0, 1), pair]);
 });
 
-test("a page gets all rows from a handler of 0.11, and after a reset", async (t) => {
-  const { page, load, network } = openChat(t, textsOf("message", 20));
+test("a page gets all rows after a reset", async (t) => {
+  const { page, load } = openChat(t, textsOf("message", 20));
   await load(10);
   page.reset();
   assert.equal(rowsIn(await load(10)), 10);
-  network.isOld = true;
-  assert.equal(rowsIn(await load(20)), 20);
 });
 
 test("a request with malformed known rows is refused", () => {

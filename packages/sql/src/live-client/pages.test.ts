@@ -53,7 +53,7 @@ function createDatabase() {
 function openPage(t: TestContext, options: Partial<ConnectLiveOptions> = {}) {
   t.mock.timers.enable({ apis: ["setTimeout", "Date"] });
   const { database, source } = createDatabase();
-  const network = { proxy: direct, handlers: 1, user: "ann", isOld: false, requests: [] as { poll: boolean }[] };
+  const network = { proxy: direct, handlers: 1, user: "ann", requests: [] as { poll: boolean }[] };
   const handlers = [1, 2].map(() => {
     const queries = new SharedQueries(source, realTimers);
     return createLiveHandler({
@@ -69,8 +69,7 @@ function openPage(t: TestContext, options: Partial<ConnectLiveOptions> = {}) {
       const request = JSON.parse(init.body as string);
       const handler = handlers[network.requests.push(request) % network.handlers]!;
       // A handler of 0.10 ignores the members that it does not know.
-      const known = (key: string, value: unknown) => (["together", "poll", "fresh"].includes(key) ? undefined : value);
-      const body = JSON.stringify(request, network.isOld ? known : undefined);
+      const body = JSON.stringify(request);
       const response = await network.proxy(await handler.fetch(new Request(url, { ...init, body })));
       init.signal?.throwIfAborted();
       return response;
@@ -189,17 +188,14 @@ for (const poll of [false, true])
     for (const state of seen) assert.match(state, /^(live \d), \1$/);
   });
 
-test("a fresh read waits for its subscribers, but works with a handler of 0.10, which caughtUp refuses", async (t) => {
-  const { page, database, network, pass, shown } = openPage(t);
+test("a fresh read waits for its subscribers", async (t) => {
+  const { page, database, pass, shown } = openPage(t);
   const query = page.query("n", 2500);
   query.subscribe(() => {});
   await pass(4000);
   database.commit();
   const read = query.read({ fresh: true }).then(([row]) => assert.equal(shown(2500), `live ${row?.n}`));
   await Promise.all([read, pass(4000)]);
-  network.isOld = true;
-  assert.deepEqual((await Promise.all([query.read({ fresh: true }), pass(1000)]))[0], [{ n: 2 }]);
-  await Promise.all([assert.rejects(page.caughtUp(), /needs a handler of Samsa 0.11/), pass(1000)]);
 });
 
 test("caughtUp rejects when it is aborted, after 30 seconds, and after a logout, which onDenied reports once", async (t) => {

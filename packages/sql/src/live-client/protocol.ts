@@ -74,7 +74,7 @@ export interface LiveSource {
 export interface AddedQuery {
   readonly id: number;
   readonly query: QueryText;
-  /** That of the query. It travels beside it, because a server of 0.11 shares runs by the query's whole JSON. */
+  /** That of the query. It travels beside the query, because queries that differ only in their labels share a run. */
   readonly label?: string | undefined;
   /** The `digestOf` the rows that the client has. They are not sent again. */
   readonly digest?: string | undefined;

@@ -58,6 +58,10 @@ export class CopiedDatabase {
     return this.#services.worker.call(method, `/connectors/${this.name}${path}`, body);
   }
 
+  acknowledgeProblems(): Promise<unknown> {
+    return this.#services.worker.call("DELETE", `/samsa/problems/${this.name}`);
+  }
+
   async configure(settings: Settings = {}): Promise<void> {
     await this.request("PUT", "/config", { "connector.class": "postgresql", url: this.url, ...settings });
   }

@@ -149,8 +149,7 @@ cases.set(
     await shop.request("PUT", "/resume");
     await shop.untilStatus(/(?=.*public.items was truncated).*public.bits.b have lost/);
     await shop.stop();
-    const partition = { server: shop.name, samsa: "differences" };
-    await shop.request("PATCH", "/offsets", { offsets: [{ partition, offset: null }] });
+    await shop.acknowledgeProblems();
     await shop.request("PUT", "/resume");
     await shop.sql.unsafe("INSERT INTO items VALUES (4)");
     await shop.operations("items", "c4");

@@ -1,4 +1,4 @@
-/** Workers of release 0.7 and of this one share a queue during a deploy. The old client comes from git's history. */
+/** Workers of the last release and of this one share a queue during a deploy. The old client comes from git's history. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, symlinkSync } from "node:fs";
@@ -7,6 +7,7 @@ import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { type Job, Kafka, PermanentError, silentLogger } from "@samsa/client";
+import { previousRelease } from "../../../../tools/releases.ts";
 import { eventuallyEquals } from "../connect/conditions.ts";
 import {
   brokerUnderTest,
@@ -18,7 +19,6 @@ import {
   startBroker,
 } from "../targets.ts";
 
-const release = "59422ee7a";
 const root = join(import.meta.dirname, "../../../..");
 
 let setup: NodeSetup;
@@ -39,7 +39,7 @@ async function importReleasedClient(): Promise<typeof import("@samsa/client")> {
   const names = ["client", "env", "protocol", "transport"];
   const folder = join(setup.directory, "release");
   mkdirSync(join(folder, "node_modules/@samsa"), { recursive: true });
-  const archive = ["archive", release, ...names.map((name) => `packages/${name}`)];
+  const archive = ["archive", previousRelease.commit, ...names.map((name) => `packages/${name}`)];
   execFileSync("tar", ["-x"], { cwd: folder, input: execFileSync("git", archive, { cwd: root, maxBuffer: 2 ** 30 }) });
   for (const name of names) symlinkSync(join(folder, "packages", name), join(folder, "node_modules/@samsa", name));
   symlinkSync(join(root, "node_modules"), join(setup.directory, "node_modules"));

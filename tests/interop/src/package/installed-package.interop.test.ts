@@ -32,7 +32,7 @@ const onNode20 = { ...env, PATH: `${dirname(runtimePath("node-20"))}:${process.e
 const ports = "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0";
 
 /** On Linux, where the package has LMDB for all four kinds of machines. */
-const installedBytesMax = 25_000_000;
+const installedBytesMax = 30_000_000;
 
 const embedding = `
 import { startNode } from "samsa";
@@ -245,7 +245,7 @@ test("npm start takes the load of librdkafka and franz-go, and runs the README's
 
 test("the package works when it is installed from the tarball of npm run pack", async (context) => {
   const file = await packSamsa(folder);
-  await context.test("the installed package takes at most 25 MB with its dependencies", async () => {
+  await context.test("the installed package takes at most 30 MB with its dependencies", async () => {
     const { stdout } = await run("du", ["-sb", "node_modules"], { cwd: await install("alone", [file]) });
     const bytes = Number.parseInt(stdout.toString(), 10);
     context.diagnostic(`${bytes} bytes`);

@@ -81,7 +81,7 @@ scenario("a view with a stream over its topic can be replaced, but cannot read t
   await run("CREATE STREAM changes (id int) WITH (KAFKA_TOPIC = 'v', VALUE_FORMAT = 'JSON')");
   await assert.rejects(run(view("v AS SELECT id FROM t WHERE id IN (SELECT id FROM changes)")), /cannot read itself/);
   await assert.rejects(run(view("w WITH (KAFKA_TOPIC = 'v') AS SELECT id FROM t")), /is in use/);
-  assert.match(await run(view("v AS SELECT id, a FROM t WHERE id = 1")), /changes is declared over .*release 0\.10/);
+  assert.match(await run(view("v AS SELECT id, a FROM t WHERE id = 1")), /Replaced v\./);
   assert.equal(await rows("v"), "[1,10]");
 });
 

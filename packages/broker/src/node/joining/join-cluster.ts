@@ -141,7 +141,7 @@ export async function registerBroker(
     cluster.broker(nodeId) !== before.cluster.broker(nodeId) && cluster.broker(nodeId)?.epoch === lifecycle.brokerEpoch;
   await watch.until(partitions.visible, isRegistered);
   if (!continuesLeaderEpoch(nodeId, before, partitions.visible)) return;
-  // The controllers of Apache Kafka and of earlier releases start no new epochs, unless they fence the broker.
+  // The controllers of Apache Kafka start no new epochs, unless they fence the broker.
   await lifecycle.becomeFenced(() =>
     areOtherBrokersAlive(world, config, partitions.visible, options.interNodeSecurity.atBrokers),
   );

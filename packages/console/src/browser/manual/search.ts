@@ -34,10 +34,10 @@ interface QueryTerm {
   readonly share: number;
 }
 
-/** Guides come before the reference, and the reference before pages for contributors and on earlier releases. */
+/** Guides come before the reference, and the reference before pages for contributors. */
 function weightOf(path: string): number {
   if (/^(start\/|develop\/|operate\/|upgrading)/.test(path)) return 1;
-  return /^reference\/(?!api\/|upgrade-steps)/.test(path) ? 0.6 : 0.3;
+  return /^reference\/(?!api\/)/.test(path) ? 0.6 : 0.3;
 }
 
 /** Returns a function that finds the best section of each matching page. */

@@ -15,7 +15,6 @@ import { canHaveIndex } from "./indexes.ts";
 import { hasCorrections, type PersistentQuery, type ViewLineage, type ViewReplacement } from "./persistent-query.ts";
 import { findReusedName, requireNoCycle, requireSameKey } from "./replacement-checks.ts";
 import { allowsHistoryLoss, hasSameQuery, storedDefinitionOf, withoutReplacing } from "./view-definition.ts";
-import { sharedTablesOf } from "./view-sharing.ts";
 import { declaredTasksOf, withDefaultTasks } from "./view-tasks.ts";
 import { appendOnlyReadersOf, versionsOfView } from "./view-versions.ts";
 
@@ -156,16 +155,6 @@ function addVersion(
       warnings.push(
         `The index ${defaultSpelling(index.name)} is dropped, because the new version ${target.view?.isStored ? "lacks its columns" : "needs STORED = true for it"}.`,
       );
-  if (!old.view?.hasEpochs)
-    warnings.push(
-      `${spelledLike(node, name)} ran in stages. It now runs as one task, which release 0.9 cannot continue.`,
-    );
-  // 0.10 has no stored tables, so it cannot run a view over these anyway.
-  const other = [...catalogue.sources.values()].find((each) => each !== old && each.topic === old.topic);
-  if (other !== undefined && sharedTablesOf(query).length === 0)
-    warnings.push(
-      `${defaultSpelling(other.name)} is declared over the topic of ${spelledLike(node, name)}, so release 0.10 cannot continue the new version.`,
-    );
   return {
     catalogue: { ...catalogue, queries },
     message: `Replaced ${spelledLike(node, name)}. Its query has the ID ${query.id}`,

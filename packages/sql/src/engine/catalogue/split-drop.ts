@@ -1,4 +1,4 @@
-/** Splits a DROP of several names into one statement for each, which earlier releases can replay. */
+/** Splits a DROP of several names into one statement for each, which is the form that the log has. */
 
 import { StatementError } from "../../common/statement-error.ts";
 import type { DropSource } from "../../language/statements/change-source.ts";

@@ -117,16 +117,12 @@ export class Circuit {
 
   /** Whether the last flush has left work. No input may be added until that is done. */
   get hasBacklog(): boolean {
-    return this.#backlogs.some(({ hasWork }) => hasWork) || this.hasSharedBacklog;
+    return this.#backlogs.some(({ hasWork }) => hasWork) || this.#sharedBacklogs.some(({ hasWork }) => hasWork);
   }
 
   /** Whether an operator stores work that it leaves to the next flush. */
   get canDefer(): boolean {
     return this.#backlogs.length + this.#sharedBacklogs.length > 0;
-  }
-
-  get hasSharedBacklog(): boolean {
-    return this.#sharedBacklogs.some(({ hasWork }) => hasWork);
   }
 
   /** Processes or defers all buffered changes, and releases the state that the watermark has passed. */

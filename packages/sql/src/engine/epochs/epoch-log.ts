@@ -262,7 +262,7 @@ export class EpochLog {
     return this.#append({ only, timeMs, clockMs, ends, completeMs }, this.#endOffset, signal);
   }
 
-  /** Servers of 0.11 ignore that record. A lost one only delays some steps. */
+  /** A lost record only delays some steps. */
   sendNotice(topics: readonly string[]): void {
     if (topics.length === 0) return;
     this.#producer.send(this.tail.topic, { partition: 0, value: JSON.stringify({ live: topics }) }).catch(() => {});
@@ -355,7 +355,7 @@ export class EpochLog {
 
   async #startCommitLog(): Promise<void> {
     const topic = this.#commitsTopic;
-    // After a rollback, the mark would stop the views of 0.11 with the same ACLs.
+    // The mark would send all servers to a topic that they may not use.
     const missing = (await missingTopicOperations(this.#kafka, [topic], ["READ", "WRITE"])).get(topic);
     if (missing !== undefined) throw new Error(`The server's own user lacks ${missing.join(", ")} on it.`);
     await ensureInternalTopic(this.#kafka, topic, configs);

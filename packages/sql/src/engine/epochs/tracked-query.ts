@@ -8,7 +8,7 @@ import type { DataSource } from "../../language/sources/source.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import type { ProcessingLog } from "../records/graph-context.ts";
 import type { QueryTopology } from "../topology/query-topology.ts";
-import type { MigrationGuard } from "../views/stages/source-decoder.ts";
+import type { MigrationGuard } from "../views/source-decoder.ts";
 import type { LongWork } from "../views/task/long-work.ts";
 import type { TrackedView } from "./tracked-view.ts";
 

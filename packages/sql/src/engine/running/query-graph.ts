@@ -16,7 +16,7 @@ import { buildTopologyOfNode } from "../topology/build-graph.ts";
 import type { MaterializedRows, QueryTopology } from "../topology/query-topology.ts";
 import { buildResultTypesHeader } from "../topology/result-types.ts";
 import { writeRows } from "../topology/write-rows.ts";
-import type { MigrationGuard } from "../views/stages/source-decoder.ts";
+import type { MigrationGuard } from "../views/source-decoder.ts";
 import type { ViewHost } from "../views/stages/stage-operator.ts";
 import { buildViewTopology } from "../views/stages/view-graph.ts";
 

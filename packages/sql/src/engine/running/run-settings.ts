@@ -2,7 +2,7 @@
 import type { InternalRunOptions } from "@samsa/streams/internals";
 import { settingValueOf } from "../../language/settings/settings.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
-import { viewTransactionTimeoutMs } from "../views/stages/commit-work.ts";
+import { viewTransactionTimeoutMs } from "../views/commit-work.ts";
 
 /** A view with a backlog is out of date anyway, and catches up sooner with fewer commits. */
 const viewBacklogCommitIntervalMs = 1000;

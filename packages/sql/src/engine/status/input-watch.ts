@@ -42,7 +42,7 @@ export class InputWatch {
       if (status.get("start") === undefined) await this.#storeStart(deadline);
       await this.#checkpoint();
     } catch (error) {
-      // Views in stages ran without this topic in 0.9.
+      // A view in stages needs no ACL for this topic.
       if (running.view !== undefined || (KafkaError.is(error) && error.code === "TIMED_OUT")) throw error;
       this.#warn(error);
     }

@@ -13,7 +13,7 @@ import type { DataSource } from "../../language/sources/source.ts";
 import type { ColumnFit } from "../../storage/formats/column-fits.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import type { RetypedColumn } from "../records/retyped-columns.ts";
-import type { MigrationGuard, RecordPlace } from "../views/stages/source-decoder.ts";
+import type { MigrationGuard, RecordPlace } from "../views/source-decoder.ts";
 import type { WatchOptions } from "./input-watch.ts";
 import {
   columnNameOf,

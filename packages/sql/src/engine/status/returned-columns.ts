@@ -5,7 +5,7 @@
  */
 import { coversEnds, type SourceBoundary, type TopicEnds } from "@samsa/client/internals";
 import { isAmong, type ReadColumn } from "../epochs/read-columns.ts";
-import type { RecordPlace } from "../views/stages/source-decoder.ts";
+import type { RecordPlace } from "../views/source-decoder.ts";
 
 interface Absence {
   readonly names: ReadonlySet<string>;

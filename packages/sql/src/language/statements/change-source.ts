@@ -27,7 +27,7 @@ export interface DropSource extends SyntaxNode {
   readonly isView?: true;
   readonly isIfExists: boolean;
   readonly name: Identifier;
-  /** The further names. The log has a statement for each, which earlier releases can replay. */
+  /** The further names. The log has a statement for each. */
   readonly others?: readonly Identifier[];
   /** The views that read it are dropped too. */
   readonly isCascading?: true;

@@ -52,15 +52,10 @@ function createTable(t: TestContext) {
   return { queries, listeners, commit, send, query };
 }
 
-function openPage<Handler extends LiveHandler<unknown>>(t: TestContext, handler: Handler, isOld = false) {
+function openPage<Handler extends LiveHandler<unknown>>(t: TestContext, handler: Handler) {
   const page = connectLive<Handler>({
     url: "http://127.0.0.1/",
-    fetch(url, init) {
-      const body = JSON.stringify(JSON.parse(init.body as string), (key, value) =>
-        isOld && key === "exact" ? undefined : value,
-      );
-      return handler.fetch(new Request(url, { ...init, body }));
-    },
+    fetch: (url, init) => handler.fetch(new Request(url, init)),
   });
   t.after(() => [page.close(), handler.close()]);
   return page;
@@ -200,34 +195,6 @@ test("only a handler with the option gets a Date as input, and an exact query na
   assert.equal((inputs[1] as typeof input).at.toISOString(), noon);
   assert.equal((await pageOf().query("exact", noon).read()).length, 2);
   await assert.rejects(pageOf().query("exact", exactNoon()).read(), /values: "exact" of createLiveHandler/);
-});
-
-test("a page of 0.11 is refused an exact query by name, and gets the handler's others", async (t) => {
-  const { queries: shared, query } = createTable(t);
-  const queries = {
-    plain: () => createLiveQuery(shared, { sql: [""], values: [] }),
-    exact: () => query((rows) => rows),
-  };
-  const page = openPage(t, createLiveHandler({ authenticate: () => "ann", queries }), true);
-  await assert.rejects(page.query("exact").read(), /"exact" has exact values, which need a page with Samsa 0.12/);
-  assert.equal((await page.query("plain").read()).length, 2);
-});
-
-test("the rows of a SQL server of 0.11 are refused by name, in a read and in a subscription", async (t) => {
-  const result = { id: 1, view: "v", step: 1, completeMs: 0, columns: [["n", "plain"]], rows: [[1]] };
-  const headers = { "content-type": "text/event-stream" };
-  const db = connectSql({
-    url: "http://127.0.0.1/",
-    values: "exact",
-    fetch: async (_, { body }) =>
-      "read" in JSON.parse(body as string)
-        ? Response.json(result)
-        : new Response(`data: ${JSON.stringify([result])}\n\n`, { headers }),
-  });
-  t.after(db.close);
-  await assert.rejects(db.all`SELECT 1`, /needs a SQL server of Samsa 0.12/);
-  const error = await new Promise((resolve) => db.live`SELECT 1`.subscribe((_, snapshot) => resolve(snapshot.error)));
-  assert.match(String(error), /needs a SQL server of Samsa 0.12/);
 });
 
 test("serialized rows are the initialRows of the hook, with their microseconds and bigints", (t) => {

@@ -33,7 +33,7 @@ export async function awaitSources(sources: readonly DataSource[], context: Sour
   const faults = await awaitFresh(sources, context);
   for (const source of sources) {
     const queries = () => [epochs.viewOf(source)?.running ?? []].flat();
-    // An import adds search indexes by itself. They can take long, and a server of 0.11 never builds them.
+    // An import adds search indexes by itself. They can take long.
     for (const { id, search } of epochs.viewOf(source)?.indexes ?? [])
       if (search === undefined && !(await awaitIndex(id, queries, deadline, forwardQuery)))
         throw timedOut(`An index of ${source.name} is still being built.`);

@@ -267,7 +267,7 @@ export class SqlServiceState {
       const { missingFields = {} } = checked.addedColumns ?? {};
       return {
         version: versionOfSession(properties),
-        // 0.9 can replay the first version of a view.
+        // The first version of a view replaces nothing.
         statement: printStatement(
           statement.type === "create view" && !before.sources.has(statement.name.name)
             ? withoutReplacing(statement)

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import type { Row } from "../../common/values/sql-value.ts";
-import { CommitWork } from "../../engine/views/stages/commit-work.ts";
+import { CommitWork } from "../../engine/views/commit-work.ts";
 import { sortIncrementally } from "../../storage/stores/incremental-sort.ts";
 import { compareKeys } from "../../storage/stores/sort-keys.ts";
 import { TestCircuit } from "./test-circuit.ts";

@@ -6,7 +6,7 @@ import { buildQueryDataflow } from "../../engine/dataflow/build-dataflow.ts";
 import { Circuit } from "../../engine/dataflow/circuit.ts";
 import type { DataflowNode } from "../../engine/dataflow/nodes.ts";
 import { pickColumns, requireWeight } from "../../engine/dataflow/operators/operator.ts";
-import { createSourceDecoder, scansBySource } from "../../engine/views/stages/source-decoder.ts";
+import { createSourceDecoder, scansBySource } from "../../engine/views/source-decoder.ts";
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import { planStandardQuery } from "../../language/postgresql/plan-query.ts";
 import { syntaxOf } from "../../language/settings/statement-version.ts";

@@ -25,8 +25,7 @@ export const removeDeadJob = defineApiOperation({
   }),
   handle: ({ kafka }, { name, id, action }) =>
     changeQueue(kafka, name, async (queue) => {
-      // The application may be of a release that does not know markers.
-      if ((await queue.removeDeadJobs([id], { action, allowsMarkers: () => false })) === 0)
+      if ((await queue.removeDeadJobs([id], action)) === 0)
         throw new KafkaError("BAD_OPTION", `the queue ${name} has no dead job ${id}`);
     }),
 });

@@ -8,17 +8,17 @@ import { Circuit } from "../../dataflow/circuit.ts";
 import type { DataflowNode } from "../../dataflow/nodes.ts";
 import { type Emit, timestampOfRow, type Work } from "../../dataflow/operators/operator.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
-import { batchingOperator, receiveBatch } from "./change-batches.ts";
-import { CommitWork } from "./commit-work.ts";
+import { CommitWork } from "../commit-work.ts";
 import {
   createSourceDecoder,
   type DecoderRecord,
   type MigrationGuard,
   type SourceDecoder,
   scansBySource,
-} from "./source-decoder.ts";
+} from "../source-decoder.ts";
+import { encodeViewRecord, type ViewRecordFormat } from "../view-records.ts";
+import { batchingOperator, receiveBatch } from "./change-batches.ts";
 import { inletsOf, type Stage } from "./stages.ts";
-import { encodeViewRecord, type ViewRecordFormat } from "./view-records.ts";
 import type { ViewStore } from "./view-store.ts";
 
 /** What a view gets from the service that runs it. */

@@ -23,11 +23,11 @@ import { type ResultKey, resultStoreKey } from "../../dataflow/operators/result-
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import { rawBytesValueType } from "../../records/row-reader.ts";
 import { type MaterializedRows, type QueryTopology, viewTopologyOf } from "../../topology/query-topology.ts";
+import { createTimeExtractor } from "../source-decoder.ts";
+import { viewRecordFormat } from "../view-records.ts";
 import type { ChangeBatch } from "./change-batches.ts";
-import { createTimeExtractor } from "./source-decoder.ts";
 import { StageOperator, sinkName, type ViewHost, type ViewParts } from "./stage-operator.ts";
 import { inletsOf, type Stage, scansOf, stagesOf } from "./stages.ts";
-import { viewRecordFormat } from "./view-records.ts";
 import { viewStoreDefinition } from "./view-store.ts";
 
 const batchType = { ...bytes, encode: (batch: ChangeBatch) => batch.bytes } as ValueType<unknown>;

@@ -18,7 +18,7 @@ import {
   type ScanInlet,
   type SourceDecoder,
   unchanged,
-} from "../stages/source-decoder.ts";
+} from "../source-decoder.ts";
 import { observeScales } from "./record-scales.ts";
 import type { SeenColumns } from "./seen-columns.ts";
 import { outdatedPositionOf } from "./table-rows.ts";

@@ -12,7 +12,6 @@ import { areSameEnds } from "@samsa/client/internals";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { newRow } from "../../../common/values/new-row.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
-import { unfinishedWindowNote } from "../../../compat/unfinished-window.ts";
 import type { DataSource, StoredTable } from "../../../language/sources/source.ts";
 import type { DecodeValue } from "../../../storage/stores/lsm/entry.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
@@ -110,6 +109,7 @@ export class TableReader {
     const isLoading = (): boolean => this.#passage?.from === null;
     this.#joins = new LookupJoins({ open: this.#open, report: circuit.report, isLoading });
     for (const [node, emit] of circuit.inlets) if (node.type === "lookup") this.#addTree(node, emit);
+    // 0.12 could store a note before the passage.
     const stored = positions.get(passageKey)?.at(-1);
     this.#passage = stored === undefined ? undefined : JSON.parse(stored as string);
   }
@@ -176,8 +176,7 @@ export class TableReader {
   /** Must be called after each flush. */
   storePassage(timestamp: number): void {
     if (this.#passage === undefined) return;
-    const notes = this.#circuit.hasSharedBacklog ? [unfinishedWindowNote] : [];
-    this.#positions.set(passageKey, [...notes, JSON.stringify(this.#passage)], timestamp);
+    this.#positions.set(passageKey, [JSON.stringify(this.#passage)], timestamp);
   }
 
   /** Must be called after `read`. */

@@ -12,7 +12,7 @@ import type { StoreContext, WholeTaskContext } from "@samsa/streams/internals";
 import { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
 import type { OperatorStore } from "../../../storage/stores/operator-store.ts";
 import type { Work } from "../../dataflow/operators/operator.ts";
-import { encodeViewRecord } from "../stages/view-records.ts";
+import { encodeViewRecord } from "../view-records.ts";
 import { type ComparedRecord, RowDifference } from "./row-difference.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
 import type { ViewDefinition, WholeCircuit } from "./whole-circuit.ts";

@@ -6,7 +6,7 @@ import { groupPrefix, type OperatorStore } from "../../../storage/stores/operato
 import { compareKeys } from "../../../storage/stores/sort-keys.ts";
 import type { Work } from "../../dataflow/operators/operator.ts";
 import type { RecordHeader } from "../../records/row-reader.ts";
-import type { ViewRecordFormat } from "../stages/view-records.ts";
+import type { ViewRecordFormat } from "../view-records.ts";
 
 export interface ComparedRecord {
   readonly key: Buffer;

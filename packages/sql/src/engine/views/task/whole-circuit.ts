@@ -20,7 +20,7 @@ import { type Emit, timestampOfRow, type Work } from "../../dataflow/operators/o
 import { currentResult } from "../../dataflow/operators/result-rows.ts";
 import type { ProcessingError, ProcessingLog } from "../../records/graph-context.ts";
 import { loadRecordSchemas } from "../../records/row-reader.ts";
-import { CommitWork } from "../stages/commit-work.ts";
+import { CommitWork } from "../commit-work.ts";
 import {
   createSourceDecoder,
   createTimeExtractor,
@@ -29,9 +29,8 @@ import {
   type MigrationGuard,
   type ScanInlet,
   scansBySource,
-} from "../stages/source-decoder.ts";
+} from "../source-decoder.ts";
 import type { ViewHost } from "../stages/stage-operator.ts";
-import { encodeViewRecord, type ViewRecordFormat } from "../stages/view-records.ts";
 import { GroupLoad, onlyAggregateOf } from "../table/group-load.ts";
 import { SeenColumns } from "../table/seen-columns.ts";
 import { createTableDecoder } from "../table/table-decoder.ts";
@@ -39,6 +38,7 @@ import { TableHistory } from "../table/table-history.ts";
 import { canContinueLoad, TableLoad } from "../table/table-load.ts";
 import { type SharingView, TableReader } from "../table/table-reader.ts";
 import { badCountsIn, outdatedPositionOf } from "../table/table-rows.ts";
+import { encodeViewRecord, type ViewRecordFormat } from "../view-records.ts";
 import { type BadValues, type Barrier, clockSkewMsMax } from "./barriers.ts";
 import { ResultStore } from "./result-store.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";

@@ -12,7 +12,7 @@ import { allNodes } from "../../dataflow/nodes.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import { type QueryTopology, viewTopologyOf } from "../../topology/query-topology.ts";
 import { materializedRows } from "../stages/view-graph.ts";
-import { viewRecordFormat } from "../stages/view-records.ts";
+import { viewRecordFormat } from "../view-records.ts";
 import { sharedStoreDefinition, sharedStoreName, smallSegments } from "./shared-store.ts";
 import type { ViewDefinition } from "./whole-circuit.ts";
 

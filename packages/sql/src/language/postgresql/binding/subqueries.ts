@@ -2,14 +2,12 @@
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import type { SubqueryExpression } from "../../../common/parser/query-tree.ts";
-import { conditionError } from "../../../common/parser/sql-state.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { booleanType } from "../../../common/values/sql-type.ts";
-import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
 import { sortKey } from "../../../storage/stores/sort-keys.ts";
 import { versionOf } from "../../settings/statement-version.ts";
 import type { CountedValues } from "../functions/accumulator.ts";
-import { emptyResult } from "../functions/accumulator.ts";
 import { isRow } from "../parser/nodes.ts";
 import { aggregate, extend, withColumns } from "../relations/build.ts";
 import type { Relation } from "../relations/relation.ts";
@@ -31,8 +29,10 @@ import { join } from "../rules/place-join-condition.ts";
 import { decorrelate, unnestLateralJoin } from "../rules/unnest-lateral-join.ts";
 import { comparedScalars } from "./comparable.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
-import { type BoundQuery, correlationKeys } from "./scope.ts";
+import { onlyValue } from "./only-value.ts";
+import type { BoundQuery } from "./scope.ts";
 import { anyNullCall, arrayOfRows, holdsForAny } from "./summarized-subqueries.ts";
+import { scalarValue } from "./version-3-subqueries.ts";
 
 /** `unknown` is the result of IN if only NULL could match. A filter drops the row either way, and false is cheaper. */
 export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder, unknown: "null" | "false"): Column {
@@ -166,57 +166,4 @@ function lateralValue(node: SubqueryExpression, { relation, fields }: BoundQuery
   ) as [Column, Column?];
   if (scale !== undefined) scales.set(value, scale);
   return value;
-}
-
-/** The plan of statements before the dialect `postgresql`. */
-function scalarValue(node: SubqueryExpression, inner: BoundQuery, binder: ExpressionBinder): Column {
-  const { relation, correlation } = inner;
-  const given = inner.fields[0]?.column as Column;
-  const keys = correlationKeys(correlation, node);
-  const joinWith = (right: Relation): void => {
-    binder.relation = join("left", binder.relation, right, correlation.conditions);
-  };
-  if (!relation.keys.some((key) => isSubset(key, keys))) {
-    const column: Column = { name: binder.context.textOf(node), type: given.type };
-    const accumulator = { kind: "list", keyOf: sortKey, result: onlyValue } as const;
-    joinWith(aggregate(relation, keys, [{ column, value: tupleScalar([columnScalar(given)]), accumulator }]));
-    return column;
-  }
-  const ofEmpty = correlation.hasEmptyGroup
-    ? (emptyGroupRow(relation, node)[relation.columns.indexOf(given)] ?? null)
-    : null;
-  const [marked, mark] = extend(relation, constantScalar(booleanType, true));
-  joinWith(marked);
-  if (ofEmpty === null) return given;
-  const parts = [given, mark].map(columnScalar);
-  return binder.add(
-    computedScalar(given.name, given.type, parts, ([value = null, exists]) => (exists ? value : ofEmpty)),
-  );
-}
-
-function onlyValue([first, second]: CountedValues, at = 0): SqlValue {
-  if (first === undefined) return null;
-  if (second !== undefined || first[1] > 1)
-    throw conditionError("cardinality_violation", "The subquery returns more than one row.");
-  return (first[0] as Row)[at] ?? null;
-}
-
-/** The row of an aggregate query over no rows, in which COUNT is 0. */
-function emptyGroupRow(relation: Relation, node: SubqueryExpression): Row {
-  if (relation.type === "aggregate")
-    return [...relation.groupBy.map(() => null), ...relation.calls.map(({ accumulator }) => emptyResult(accumulator))];
-  if (relation.type !== "extend" || relation.definition.clock !== undefined)
-    throw new StatementError(
-      node,
-      "A correlated aggregate without GROUP BY is not supported with HAVING, LIMIT, OVER, the clock or a further subquery.",
-      "feature_not_supported",
-    );
-  const row = emptyGroupRow(relation.input, node);
-  const { evaluate } = relation.definition.compile((column) => relation.columns.indexOf(column));
-  try {
-    return [...row, evaluate(row)];
-  } catch {
-    // An error, such as a division by the count, is NULL as in any other row.
-    return [...row, null];
-  }
 }

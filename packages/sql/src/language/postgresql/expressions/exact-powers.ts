@@ -38,7 +38,7 @@ export function withExactPowers(
   if (plain.type?.kind !== "DOUBLE" || !dialectOf(context).hasExactTypes || context.keepsFunctions) return plain;
   const exact = compileExact(call, context);
   if (exact?.type?.kind !== "DECIMAL") return plain;
-  // A root alone is as near as before, so its view stays one that 0.10 can continue.
+  // A root alone is as near as before, so it does not count as a corrected function.
   if (call.name === "SQRT") return { ...plain, exact };
   const { scale } = exact.type;
   const result = computed(plain.type, [plain, exact], (row) => {

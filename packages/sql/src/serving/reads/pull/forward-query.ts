@@ -61,7 +61,7 @@ export function createRemoteKeyLookup(send: QueryForwarder, signal: AbortSignal)
     const written = (name: string): string => printIdentifier({ name });
     const names = selected.map(({ name }) => written(name)).join(", ");
     const sql = `SELECT ${names} FROM ${written(source.name)} WHERE ${condition};`;
-    // A server of 0.9 knows neither that dialect nor such a source.
+    // Only the dialect `postgresql` returns the values of its types exactly.
     const dialect = columns.some(({ type }) => hasExactType(type)) ? "postgresql" : "auto";
     const body = forwardedBody(sql, dialect);
     const readers = new Map(selected.map(({ name, type }) => [name, jsonValueReader(type, name)]));

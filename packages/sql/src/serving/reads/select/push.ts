@@ -3,7 +3,7 @@
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { loadRecordSchemas } from "../../../engine/records/row-reader.ts";
 import { readTopicRecords } from "../../../engine/topics/topic-records.ts";
-import { createSourceDecoder, scansBySource } from "../../../engine/views/stages/source-decoder.ts";
+import { createSourceDecoder, scansBySource } from "../../../engine/views/source-decoder.ts";
 import type { Change } from "../../../storage/stores/change-set.ts";
 import { keyOfColumns } from "../../../storage/stores/sort-keys.ts";
 import type { PushQueryOptions } from "../push-query.ts";

@@ -103,14 +103,14 @@ async function confirmSteps(views: readonly TrackedView[], options: EpochReadOpt
   const findings = { epochs: [] as EpochEnds[], unconfirmed: [] as TrackedView[], cutOff: [] as TrackedView[] };
   const askOwner = async (view: TrackedView): Promise<void> => {
     const shown = await RemoteView.fetchShownSteps(view, views, options.forwardQuery, options.signal);
-    if (typeof shown === "object") {
+    if (shown !== undefined) {
       for (const step of shown.steps) view.add(step, step.offset);
       findings.epochs.push(...shown.epochs);
       if (shown.isCutOff) findings.cutOff.push(view);
       return epochs.notify();
     }
     const isRead = hasRead(view, ends) || (ends.has(view.tail.topic) && (await hasReadCommitted(view, options)));
-    if (!isRead || isAhead(view)) findings[shown === "untold" ? "cutOff" : "unconfirmed"].push(view);
+    if (!isRead || isAhead(view)) findings.unconfirmed.push(view);
   };
   await Promise.all(others.filter((view) => !hasRead(view, ends) || lacksEpoch(view)).map(askOwner));
   return findings;

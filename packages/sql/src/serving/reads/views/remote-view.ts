@@ -2,8 +2,8 @@
  * Reads ranges of a view's store on the server that has its task. The request is a SELECT from the view, so it needs
  * the same permission, with the ranges in a property. Each row of the response is one list in row-bytes.ts's format:
  * first the ids of the built indexes, and then batches of entries. A request for changed keys gets batches of these
- * instead, and last a list with the ids of their indexes. Without that list the keys are not known, as in 0.10. A request
- * for the shown steps gets an empty list, and then one with their text. A server of 0.11 omits that one.
+ * instead, and last a list with the ids of their indexes. Without that list the keys are not known. A request
+ * for the shown steps gets an empty list, and then one with their text.
  */
 
 import { Deadline } from "@samsa/client/internals";
@@ -83,13 +83,13 @@ export class RemoteView {
     });
   }
 
-  /** An owner of 0.11 responds, but leaves them `untold`. The epochs are for a SELECT of all the `views`. */
+  /** Returns undefined if the owner does not respond. The epochs are for a SELECT of all the `views`. */
   static async fetchShownSteps(
     view: TrackedView,
     views: readonly TrackedView[],
     forward: QueryForwarder | undefined,
     signal: AbortSignal,
-  ): Promise<ShownSteps | "untold" | undefined> {
+  ): Promise<ShownSteps | undefined> {
     const others = views.filter((each) => each !== view);
     const remote = RemoteView.of(view, view.steps.at(-1)?.step ?? 0, forward, signal, others);
     if (remote === undefined) return undefined;
@@ -97,7 +97,7 @@ export class RemoteView {
       const lists: Row[] = [];
       for await (const line of remote.#send({ ...noRanges, asksForSteps: true }))
         if (isRowLine("The server", line)) lists.push(listOf(line));
-      return lists[1] === undefined ? "untold" : decodeShownSteps(String(lists[1][0]));
+      return lists[1] === undefined ? undefined : decodeShownSteps(String(lists[1][0]));
     } catch {
       return undefined;
     }

@@ -34,15 +34,15 @@ export interface ConnectorTable {
   readonly unread?: string;
   /** The columns of each unique constraint besides the key. */
   readonly unique?: readonly (readonly string[])[];
-  /** The columns of each plain index. A worker of 0.10 lists none. */
+  /** The columns of each plain index. */
   readonly indexes?: readonly (readonly {
     readonly name: string;
     readonly descending: boolean;
     readonly nulls_first: boolean;
   }[])[];
-  /** All other indexes. A worker of 0.11 lists none. */
+  /** All other indexes. */
   readonly other_indexes?: readonly OtherIndex[];
-  /** The tables whose rows it has by INHERITS, at any depth. A worker of 0.11 has none of these three. */
+  /** The tables whose rows it has by INHERITS, at any depth. */
   readonly inherited_by?: readonly { readonly table: string; readonly topic: string }[];
   readonly row_security?: boolean;
   /** For a table without a key: the statement that gives it one, if that is evident. */
@@ -75,7 +75,7 @@ type ConnectorTables =
       readonly key_format: string;
       readonly value_format: string;
       readonly creates_topics: boolean;
-      /** Only PostgreSQL has one, and no worker of 0.10. */
+      /** Only PostgreSQL has one. */
       readonly locale?: DatabaseLocale;
       readonly tables: readonly ConnectorTable[];
       readonly other_relations?: readonly OtherRelation[];
@@ -128,13 +128,13 @@ export class ConnectApi {
     await this.#send("DELETE", pathOf(name));
   }
 
-  /** Kafka Connect and earlier releases lack the route. */
+  /** Kafka Connect lacks the route. */
   async completeMs(name: string): Promise<number | undefined> {
     const response = await this.#send("GET", `${pathOf(name)}/completeness`).catch(() => undefined);
     return (response as { readonly complete_ms?: number | null } | undefined)?.complete_ms ?? undefined;
   }
 
-  /** The worker queries the database. Kafka Connect and earlier releases lack the route. */
+  /** The worker queries the database. Kafka Connect lacks the route. */
   async tables(name: string, topic?: string): Promise<ConnectorTables> {
     const query = topic === undefined ? "" : `?topic=${encodeURIComponent(topic)}`;
     return (await this.#send("GET", `${pathOf(name)}/tables${query}`)) as ConnectorTables;

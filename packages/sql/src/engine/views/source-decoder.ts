@@ -2,18 +2,18 @@
 
 import { messageOf } from "@samsa/env";
 import type { ExtractedRecord } from "@samsa/streams/internals";
-import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
-import type { PlannedExpression } from "../../../language/planning/plan-nodes.ts";
-import type { DataSource } from "../../../language/sources/source.ts";
-import type { ColumnFit } from "../../../storage/formats/column-fits.ts";
-import type { Circuit } from "../../dataflow/circuit.ts";
-import type { ScanNode } from "../../dataflow/nodes.ts";
-import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
-import { type Emit, pickColumns, type RowOrigin } from "../../dataflow/operators/operator.ts";
-import type { ProcessingLog } from "../../records/graph-context.ts";
-import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../../records/retyped-columns.ts";
-import { serializedKeyType } from "../../records/row-reader.ts";
-import { SourceChangeDecoder, type SourceRecord, timeColumnsOf } from "../../records/source-changes.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import type { PlannedExpression } from "../../language/planning/plan-nodes.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import type { ColumnFit } from "../../storage/formats/column-fits.ts";
+import type { Circuit } from "../dataflow/circuit.ts";
+import type { ScanNode } from "../dataflow/nodes.ts";
+import type { TableRecord } from "../dataflow/operators/latest-rows.ts";
+import { type Emit, pickColumns, type RowOrigin } from "../dataflow/operators/operator.ts";
+import type { ProcessingLog } from "../records/graph-context.ts";
+import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../records/retyped-columns.ts";
+import { serializedKeyType } from "../records/row-reader.ts";
+import { SourceChangeDecoder, type SourceRecord, timeColumnsOf } from "../records/source-changes.ts";
 
 export interface DecoderRecord extends Omit<SourceRecord, "key"> {
   readonly key: Buffer | null;

@@ -1,23 +1,23 @@
 /** The records of a view's topic, in JSON. The value has all fields, also those of the key. */
 
 import { nullKeyHeaderName, printTypesHeader, toBufferView, typesHeaderName } from "@samsa/values";
-import type { StructField } from "../../../common/values/sql-type.ts";
-import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
-import { columnsAsWritten } from "../../../language/sources/field-names.ts";
-import { type DataSource, generatedKeyName } from "../../../language/sources/source.ts";
-import { ByteWriter } from "../../../storage/formats/byte-writer.ts";
+import type { StructField } from "../../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { columnsAsWritten } from "../../language/sources/field-names.ts";
+import { type DataSource, generatedKeyName } from "../../language/sources/source.ts";
+import { ByteWriter } from "../../storage/formats/byte-writer.ts";
 import {
   isNaturalNumber,
   type JsonByteWriter,
   jsonFieldsByteWriter,
   jsonValueByteWriter,
   writeNaturalNumber,
-} from "../../../storage/formats/json-byte-writers.ts";
-import { structTypeOfColumns } from "../../../storage/formats/typed/sql-types.ts";
-import { pickColumns } from "../../dataflow/operators/operator.ts";
-import type { ProcessingLog } from "../../records/graph-context.ts";
-import type { RecordHeader } from "../../records/row-reader.ts";
-import { rowBytesMax } from "./change-batches.ts";
+} from "../../storage/formats/json-byte-writers.ts";
+import { structTypeOfColumns } from "../../storage/formats/typed/sql-types.ts";
+import { pickColumns } from "../dataflow/operators/operator.ts";
+import type { ProcessingLog } from "../records/graph-context.ts";
+import type { RecordHeader } from "../records/row-reader.ts";
+import { rowBytesMax } from "./stages/change-batches.ts";
 
 export interface ViewRecordFormat {
   /** The size of the largest key and value that the topic takes; by default for Kafka's default limit. */

@@ -1,6 +1,6 @@
 /** Makes a view's work before a commit yield to the event loop, and aborts it at a stop or a timeout. */
 import { type Clock, foregroundSliceMs, TimeSlice } from "@samsa/env";
-import type { ProcessingLog } from "../../records/graph-context.ts";
+import type { ProcessingLog } from "../records/graph-context.ts";
 
 export interface CommitWorkOptions {
   readonly clock: Clock;
