@@ -55,7 +55,7 @@ const gatewayIdleMsMax = 10_000;
 /** The time for the last commits and records, after handlers have used up the timeout of `close`. */
 const closeGraceMs = 1000;
 /** A consumed record may be larger than a producer's default limit. */
-const deadLetterProducerOptions = { requestBytesMax: 2 ** 30, durable: true };
+const deadLetterProducerOptions = { requestBytesMax: 2 ** 30 };
 
 /** A producer, a consumer, a queue, a table or a streams application. */
 interface Part {

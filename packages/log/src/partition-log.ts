@@ -19,6 +19,7 @@ import { DirectorySwapError, type SwappedDirectoryPaths, swapDirectories } from 
 import type { EpochEntry } from "./files/checkpoint-file.ts";
 import { writePartitionMetadataFile } from "./files/partition-metadata.ts";
 import { asFileSystemError, closedFileError, isDiskFull } from "./files/storage-error.ts";
+import { LogSyncer } from "./journal/log-syncer.ts";
 import type { LogConfig } from "./log-config.ts";
 import type {
   AbortedTransaction,
@@ -67,6 +68,7 @@ export class PartitionLog {
   readonly #queue: AppendQueue;
   readonly #reads: PartitionLogReader;
   readonly #flusher: LogFlusher;
+  readonly #syncer: LogSyncer;
   readonly #removal: SegmentRemover;
   readonly #changes: SegmentChangeQueue;
   readonly #start: LogStartOffsetUpdater;
@@ -75,7 +77,8 @@ export class PartitionLog {
   constructor(state: PartitionLogState) {
     this.#state = state;
     this.#flusher = new LogFlusher(state);
-    this.#queue = new AppendQueue(state, this.#flusher);
+    this.#syncer = new LogSyncer(state, this.#flusher);
+    this.#queue = new AppendQueue(state, this.#flusher, this.#syncer);
     this.#appends = new PartitionLogAppender(state, this.#queue);
     this.#reads = new PartitionLogReader(state);
     this.#removal = new SegmentRemover(state);
@@ -86,7 +89,7 @@ export class PartitionLog {
       removal: this.#removal,
       flusher: this.#flusher,
     });
-    this.#compaction = new PartitionCompaction(state, this.#changes, this.#removal);
+    this.#compaction = new PartitionCompaction(state, this.#changes, this.#removal, this.#syncer);
   }
 
   /** `<topic>-<partition>`, as in the name of its directory. */
@@ -166,15 +169,15 @@ export class PartitionLog {
     return this.#state.lastStableOffset;
   }
 
-  /** Everything below it is durable. */
+  /** Everything below it is durable in the log's own files. */
   get recoveryPoint(): number {
     return this.#state.recoveryPoint;
   }
 
-  /** Whether a flush would make records below this offset durable. */
-  hasUnsyncedBelow(offset: number): boolean {
-    const { recoveryPoint, logEndOffset, context } = this.#state;
-    return recoveryPoint < Math.min(offset, logEndOffset) && context.world.files.skipsSyncs !== true;
+  /** Whether records below this offset are not durable yet. Always false on a node that does not sync. */
+  needsSyncBelow(offset: number): boolean {
+    const { durableOffset, logEndOffset, context } = this.#state;
+    return context.isSyncEnabled === true && durableOffset < Math.min(offset, logEndOffset);
   }
 
   /** The place from which recovery would scan this log; undefined if it has none. */
@@ -435,7 +438,13 @@ export class PartitionLog {
     return findTimestampInBatch(this.#state, batch, timestamp);
   }
 
-  /** Makes everything written so far durable. Never calls back synchronously. */
+  /** Makes everything written so far durable, usually through the journal. Never calls back synchronously. */
+  sync(done: (error: FileSystemError | undefined) => void): void {
+    if (this.#changes.isClosed) this.flush(done);
+    else this.#syncer.sync(done);
+  }
+
+  /** Like `sync`, in the log's own files, which advances the recovery point. */
   flush(done: (error: FileSystemError | undefined) => void): void {
     if (this.#changes.isClosed) {
       this.#state.context.world.clock.defer(() => done(closedFileError("sync", this.#state.directory)));
@@ -474,7 +483,7 @@ export class PartitionLog {
 
   /** A truncation may also move the log start offset, in either direction. */
   async #truncate(change: () => Promise<void>): Promise<void> {
-    await this.#compaction.without(() => this.#changes.alone(() => this.#flusher.alone(change)));
+    await this.#compaction.without(() => this.#changes.alone(() => this.#syncer.outsideJournal(change)));
     await this.#start.checkpointUnlessFull();
   }
 
@@ -584,7 +593,7 @@ export class PartitionLog {
       await copyRest(future, handOver);
       await future.#finishCopy();
       await this.#removal.stop();
-      await this.#flusher.alone(() => state.betweenEpochWrites(exchange));
+      await this.#syncer.outsideJournal(() => state.betweenEpochWrites(exchange));
     };
     await this.#changes.alone(change, { keepsAppends: true });
     for (const segment of left) await segment.close();
@@ -672,6 +681,7 @@ export class PartitionLog {
     this.#changes.isClosed = true;
     await this.#appends.settled();
     await this.#removal.stop();
+    await this.#syncer.close();
     this.#state.context.writeback.forget(this.#flusher);
     await this.#flusher.drain();
     await this.#state.epochsSettled();

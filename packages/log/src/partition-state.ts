@@ -59,6 +59,16 @@ export interface LastReadPosition {
   readonly position: number;
 }
 
+/** The place up to which a log survives a power failure, in its own files or with the journal. */
+export interface DurableEnd {
+  readonly offset: number;
+  /** Undefined until the next flush. Its name is durable, and so are its bytes below `position`. */
+  readonly segment: LogSegment | undefined;
+  readonly position: number;
+}
+
+export const unknownDurableEnd: DurableEnd = { offset: 0, segment: undefined, position: 0 };
+
 const gapHolder = "gap";
 const nothing = (): void => {};
 const noFollowers = (): number => Number.POSITIVE_INFINITY;
@@ -81,6 +91,7 @@ export class PartitionLogState {
   logEndOffset: number;
   highWatermark: number;
   recoveryPoint: number;
+  durableEnd: DurableEnd;
   readonly topic: string;
   readonly partition: number;
   directory: string;
@@ -150,6 +161,8 @@ export class PartitionLogState {
     this.mayHaveCopies = loaded.isTiered;
     this.logEndOffset = loaded.logEndOffset;
     this.recoveryPoint = loaded.recoveryPoint;
+    const isDurable = loaded.recoveryPoint === loaded.logEndOffset && !loaded.directoryChanged;
+    this.durableEnd = isDurable ? this.end : unknownDurableEnd;
     this.replayPoint = loaded.replayPoint;
     this.replayFromOffset = loaded.recoveryPoint;
     this.cleanedUpTo = loaded.cleanedUpTo;
@@ -166,6 +179,15 @@ export class PartitionLogState {
 
   get name(): string {
     return `${this.topic}-${this.partition}`;
+  }
+
+  get end(): DurableEnd {
+    const { active } = this.segments;
+    return { offset: this.logEndOffset, segment: active, position: active.sizeInBytes };
+  }
+
+  get durableOffset(): number {
+    return Math.max(this.recoveryPoint, this.durableEnd.offset);
   }
 
   /** The first offset that is in this log's files; lower ones are in remote storage. */

@@ -8,6 +8,7 @@ import type { Append } from "./appending/append.ts";
 import type { AppendCoalescer } from "./appending/append-coalescer.ts";
 import type { DiskSpaceReserve } from "./files/disk-reserve.ts";
 import type { OpenFileCache } from "./files/file-cache.ts";
+import type { Journal } from "./journal/journal.ts";
 import type { CoalescedTask } from "./long-work/coalesced-task.ts";
 import type { TurnBudget } from "./long-work/turn-budget.ts";
 import type { AppendThreads } from "./pacing/append-threads.ts";
@@ -34,6 +35,10 @@ export interface StorageContext {
   readonly remover: PacedFileRemover;
   /** Syncs the log directory, which makes the names of its partitions durable. */
   readonly names: CoalescedTask;
+  /** Undefined where each sync is a flush: for the metadata log, for copies, and for files that are only a cache. */
+  readonly journal?: Journal | undefined;
+  /** `samsa.log.sync.enable`. If false, no response waits for a sync unless its topic has `flush.messages`. */
+  readonly isSyncEnabled?: boolean;
   readonly turnBudget: TurnBudget;
   readonly batchThreads: BatchThreads;
   readonly writeTurns: AppendCoalescer<Append>;

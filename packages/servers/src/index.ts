@@ -12,5 +12,5 @@ export {
 export { formatServerFlags, parseRequestedServers, type RequestedServers } from "./node/start-options.ts";
 export { serverDefinitions } from "./server-table.ts";
 export { metricsSettingKeys, metricsSettingsOf } from "./settings/metrics-settings.ts";
-export { readIntegerSetting, type SettingDefinition } from "./settings/setting-values.ts";
+export { readBooleanSetting, readIntegerSetting, type SettingDefinition } from "./settings/setting-values.ts";
 export { tablesLocationKey, tablesLocationRequiredKey, tablesRegistryKey } from "./tables-server/definition.ts";

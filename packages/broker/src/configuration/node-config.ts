@@ -101,6 +101,8 @@ export interface NodeConfig {
   readonly diskReserveBytes?: number | undefined;
   /** `samsa.log.unsynced.max.bytes`; undefined disables the steady writeback. */
   readonly unsyncedBytesMax?: number | undefined;
+  /** `samsa.log.sync.enable`; true by default. */
+  readonly isSyncEnabled?: boolean;
   /** `samsa.log.truncated.max.bytes` */
   readonly truncatedBytesMax?: number | undefined;
   /** `samsa.log.replay.max.bytes`; undefined disables replay points. */

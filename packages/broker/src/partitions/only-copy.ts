@@ -1,17 +1,16 @@
 /**
- * Makes records durable that something else will rely on, such as a position or a transaction's marker
- * (docs/internals/power-failures.md). Each log loses its own tail in a power failure, so they must be synced first.
+ * Makes records durable before they are acknowledged, or before something else relies on them
+ * (docs/internals/power-failures.md). A record that a second replica has survives this node's power failure there.
  *
- * Invariant: only records that no other replica and no store has are synced. Callers of one log share its syncs.
+ * Invariant: only records that no other replica and no store has are synced. The logs of a directory share their syncs.
  */
-import { isDiskFull } from "@samsa/log";
 import { errorCode } from "@samsa/protocol";
 import type { OffsetWaitCallback } from "./offset-waits.ts";
 import type { HostedPartition } from "./partition.ts";
 
 /** Whether a power failure of this node could lose committed records below the offset. */
 export function needsSync(partition: HostedPartition, endOffset: number): boolean {
-  return partition.inSyncReplicas === 1 && !partition.isDiskless && partition.log.hasUnsyncedBelow(endOffset);
+  return partition.inSyncReplicas === 1 && !partition.isDiskless && partition.log.needsSyncBelow(endOffset);
 }
 
 /** For committed records. `done` gets an error code, synchronously if no sync is needed. */
@@ -20,10 +19,7 @@ export function syncOnlyCopy(partition: HostedPartition, endOffset: number, done
     done(errorCode.NONE);
     return;
   }
-  partition.log.flush((failure) => {
-    // If only a checkpoint failed on a full disk, the records themselves are durable.
-    done(failure === undefined || isDiskFull(failure) ? errorCode.NONE : errorCode.KAFKA_STORAGE_ERROR);
-  });
+  partition.log.sync((failure) => done(failure === undefined ? errorCode.NONE : errorCode.KAFKA_STORAGE_ERROR));
 }
 
 /** Like `whenCommitted`, and then `syncOnlyCopy`. `done` may be called synchronously. */

@@ -37,7 +37,6 @@ export async function appendToTopic(
       timeoutMs: requestTimeoutMs,
       transactionalId: null,
       topicData,
-      isDurable: true,
     });
     return responses[0]?.partitionResponses[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
   } catch {

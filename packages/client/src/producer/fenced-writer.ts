@@ -68,7 +68,7 @@ export class FencedWriter {
       );
     this.#identity = undefined;
     const bytes = this.#batchOf(records, identity);
-    const offset = await appendBatch(this.#cluster, { topic, partition }, bytes, { deadline, isDurable: true });
+    const offset = await appendBatch(this.#cluster, { topic, partition }, bytes, { deadline });
     this.#identity = identity;
     this.#sequence += records.length;
     return offset + records.length;
@@ -91,7 +91,6 @@ export class FencedWriter {
 
 interface AppendOptions {
   readonly deadline: Deadline;
-  readonly isDurable: boolean;
   readonly purpose?: ConnectionPurpose;
   /** Called before each request that can store the batch. */
   readonly onAttempt?: () => void;
@@ -102,7 +101,7 @@ export function appendBatch(
   cluster: Cluster,
   { topic, partition }: TopicPartition,
   bytes: Buffer,
-  { deadline, isDurable, purpose = "administration", onAttempt }: AppendOptions,
+  { deadline, purpose = "administration", onAttempt }: AppendOptions,
 ): Promise<number> {
   const what = `writing to ${topic}-${partition}`;
   return cluster.persist(what, deadline, async () => {
@@ -115,7 +114,6 @@ export function appendBatch(
       acks: -1,
       timeoutMs: Math.ceil(deadline.leftMs),
       topicData,
-      isDurable,
     };
     onAttempt?.();
     const { responses } = await cluster.send({ broker }, produceApi, () => message, { deadline, purpose });

@@ -27,14 +27,11 @@ export interface ProducerOptions<Key, Value, KeyInput = never, ValueInput = neve
   /** The type of the values, such as `json()`. By default they are strings or bytes. */
   readonly value?: ValueType<Value, ValueInput>;
   /**
-   * When a record counts as sent. -1 (the default): all in-sync replicas have it. 1: the leader has it. 0: it was sent,
-   * and the broker does not respond.
+   * When a record counts as sent. -1 (the default): all in-sync replicas have it, and Samsa has synced an only copy
+   * to its disk. 1: the leader has it in memory. 0: it was sent, and the broker does not respond.
    */
   readonly acks?: -1 | 0 | 1;
-  /**
-   * Lets Samsa sync the records to its disk before it acknowledges them, if no other replica has them; false by default.
-   * Transactions always do this. Apache Kafka ignores it.
-   */
+  /** True is the same as `acks: -1`, also if `acks` is 1; false by default. */
   readonly durable?: boolean;
   /** The compression of batches; `none` by default. */
   readonly compression?: CompressionName;
@@ -106,7 +103,6 @@ export interface ProducerSettings extends SendingLimits {
   readonly compression: CompressionName;
   readonly compressionLevel: number | undefined;
   readonly isIdempotent: boolean;
-  readonly isDurable: boolean;
   readonly lingerMs: number;
   batchBytes: number;
   readonly requestBytesMax: number;
@@ -168,14 +164,13 @@ const longestMs = 2_000_000_000;
 export function resolveProducerSettings(options: ProducerOptions<never, never>, logger: Logger): ProducerSettings {
   checkOptions("kafka.producer", options, producerOptionRules, logger);
   checkTogether(options);
-  const acks = options.acks ?? -1;
+  const acks = options.durable ? -1 : (options.acks ?? -1);
   const deliveryTimeoutMs = Math.min(options.deliveryTimeoutMs ?? 120_000, longestMs);
   return {
     acks,
     compression: options.compression ?? "none",
     compressionLevel: options.compressionLevel ?? undefined,
     isIdempotent: options.idempotent ?? acks === -1,
-    isDurable: options.durable ?? false,
     lingerMs: Math.min(options.lingerMs ?? 5, longestMs),
     batchBytes: options.batchBytes ?? 524_288,
     requestBytesMax: options.requestBytesMax ?? 1_048_576,

@@ -276,7 +276,6 @@ export class TopicFence {
       });
       const options = {
         deadline,
-        isDurable: true,
         purpose: "fenced records",
         onAttempt: () => void attempts++,
       } as const;

@@ -322,7 +322,7 @@ export class FollowedSource {
     const anonymous = { producerId: -1, producerEpoch: -1, baseSequence: -1, isTransactional: false };
     const bytes = batch.finish({ compression: compression.NONE, ...anonymous });
     try {
-      const options = { deadline: this.#deadline(), isDurable: false };
+      const options = { deadline: this.#deadline() };
       const { topic, position } = this.reader;
       const offset = await appendBatch(cluster, { topic: topic.name, partition: 0 }, bytes, options);
       // The records of the former topic would pass for a response.

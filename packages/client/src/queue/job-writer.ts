@@ -17,8 +17,6 @@ export interface PlacedJob {
 export const jobProducerOptions: ProducerOptions<Bytes, Bytes> = {
   batchBytes: 16_384,
   requestBytesMax: 2 ** 30,
-  // The original of a copy is deleted or accepted next.
-  durable: true,
 };
 /** Samsa's brokers send only the acquired jobs of a batch. Five batches are in flight, so this limits a round trip. */
 const largeBatchBytes = 131_072;

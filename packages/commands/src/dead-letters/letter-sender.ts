@@ -49,7 +49,7 @@ export class LetterSender {
     this.#kafka = kafka;
     this.#options = options;
     // The topic's own limit decides how large a record may be.
-    this.#producer = kafka.producer({ requestBytesMax: 2 ** 30, deliveryTimeoutMs: options.timeout, durable: true });
+    this.#producer = kafka.producer({ requestBytesMax: 2 ** 30, deliveryTimeoutMs: options.timeout });
     this.#originals = new OriginalRecords(kafka, options.timeout);
   }
 

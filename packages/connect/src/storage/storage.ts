@@ -55,7 +55,7 @@ export class WorkerStorage {
     this.#kafka = kafka;
     this.#logger = logger;
     this.#offsetsPause = new FetchPause(kafka.cluster.world.clock);
-    this.#producer = kafka.producer({ deliveryTimeoutMs: storingMsMax, durable: true });
+    this.#producer = kafka.producer({ deliveryTimeoutMs: storingMsMax });
     this.configurations = new ConfigStore(events);
     this.statuses = new StatusStore(reported);
     this.#configsTopic = createStorageTopic(kafka, logger, topics.configs, this.configurations);

@@ -410,7 +410,7 @@ class SinkTask {
 
   async #send(letter: RoutedRecord): Promise<void> {
     const { topic, record } = letter;
-    this.#deadLetters ??= this.#context.kafka.producer({ requestBytesMax: deadLetterBytesMax, durable: true });
+    this.#deadLetters ??= this.#context.kafka.producer({ requestBytesMax: deadLetterBytesMax });
     try {
       await this.#deadLetters.send(topic, { ...record, isCopy: true });
     } catch (error) {

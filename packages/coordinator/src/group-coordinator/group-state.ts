@@ -60,18 +60,6 @@ export class GroupCoordinatorState implements CoordinatorState<GroupRecord> {
     return { entries, heapBytes: entries * groupBytes + this.offsets.stable.heapBytes, loadedBytes: this.#loadedBytes };
   }
 
-  /**
-   * Without its first offset, its reset or its share state, a group would skip records. A streams application deletes
-   * the records of its repartition topics after a commit.
-   */
-  needsSync(record: GroupRecord): boolean {
-    if (record.type !== "OffsetCommit" || record.value === null)
-      return record.type === "ShareGroupStatePartitionMetadata";
-    const { group, topic, partition } = record.key;
-    const stored = this.offsets.stable.get(group, topic, partition);
-    return stored === undefined || record.value.offset < stored.offset || this.groups.get(group)?.type === "streams";
-  }
-
   replay(record: GroupRecord, context: ReplayContext): void {
     replays.get(record.type)?.(this, record, context);
   }

@@ -233,7 +233,7 @@ export class CoordinatorShard<State extends CoordinatorState<Record>, Record> {
         result.refused?.(error);
         return error;
       }
-      const needsSync = producer === undefined && records.some((record) => life.state.needsSync?.(record));
+      const needsSync = producer === undefined && records.some((record) => life.state.needsSync?.(record) ?? true);
       for (const record of records) life.state.replay(record, { offset: life.nextOffset++, producer });
       for (const batch of batches) this.#write(life, batch, needsSync);
     }

@@ -24,8 +24,8 @@ export interface ReplayContext {
 export interface CoordinatorState<Record> {
   replay(record: Record, context: ReplayContext): void;
   /**
-   * Called before the replay of a new record: whether its loss in a power failure would do more than repeat work. Those
-   * of a transaction are synced by the broker, like its other records.
+   * Called before the replay of a new record: whether an only replica syncs it before the response. By default it
+   * does. The records of a transaction are synced by the broker at the commit, like its other records.
    */
   needsSync?(record: Record): boolean;
   /** Called for each transaction marker in the log. */

@@ -60,11 +60,6 @@ export class ShareCoordinatorState implements CoordinatorState<ShareStateRecord>
     return this.services.image().topics.topicById(topicId)?.partitions.has(partition) === true;
   }
 
-  /** A snapshot lets older records be deleted. Without its first start offset, a group would skip records. */
-  needsSync(record: ShareStateRecord): boolean {
-    return record.type === "ShareSnapshot" || this.get(record.key)?.startOffset === -1;
-  }
-
   replay(record: ShareStateRecord, { offset }: ReplayContext): void {
     const key = shareCoordinatorKey(record.key);
     const before = this.#partitions.get(key);

@@ -11,7 +11,8 @@ import assert from "node:assert";
 import type { FileSystemError } from "@samsa/env";
 import { errorCode } from "@samsa/protocol";
 import { recordBatch } from "@samsa/protocol/records";
-import { asFileSystemError, formatErrorWithStack, isDiskFull } from "../files/storage-error.ts";
+import { asFileSystemError, formatErrorWithStack } from "../files/storage-error.ts";
+import type { LogSyncer } from "../journal/log-syncer.ts";
 import type { LogConfig } from "../log-config.ts";
 import { largeAppendBytes } from "../pacing/append-threads.ts";
 import type { PartitionLogState } from "../partition-state.ts";
@@ -48,14 +49,16 @@ export class AppendQueue implements CoalescedAppendWriter<Append> {
   /** The last write failed because the disk is full; this is logged once. */
   #isOutOfRoom = false;
   readonly #flusher: LogFlusher;
+  readonly #syncer: LogSyncer;
   /** The base offset of the active segment at the last write. All segments before it are flushed, or about to be. */
   #activeBaseOffset: number;
 
-  constructor(state: PartitionLogState, flusher: LogFlusher) {
+  constructor(state: PartitionLogState, flusher: LogFlusher, syncer: LogSyncer) {
     this.#state = state;
     this.#turns = state.context.writeTurns;
     this.endOffset = state.logEndOffset;
     this.#flusher = flusher;
+    this.#syncer = syncer;
     this.#activeBaseOffset = state.segments.active.baseOffset;
   }
 
@@ -320,7 +323,10 @@ export class AppendQueue implements CoalescedAppendWriter<Append> {
     const { active } = state.segments;
     const isRolled = active.baseOffset !== this.#activeBaseOffset;
     this.#activeBaseOffset = active.baseOffset;
-    if (state.logEndOffset - state.recoveryPoint >= state.config.flushMessages) {
+    const { flushMessages } = state.config;
+    // The first comparison is false for most topics, and needs nothing that is not in the CPU's cache.
+    const unflushed = state.logEndOffset - state.recoveryPoint;
+    if (unflushed >= flushMessages && state.logEndOffset - state.durableOffset >= flushMessages) {
       this.#completeDurable(group);
       return;
     }
@@ -328,15 +334,11 @@ export class AppendQueue implements CoalescedAppendWriter<Append> {
     this.#complete(group);
   }
 
-  /** As in Kafka, an append that reaches `flush.messages` completes only after the flush. */
+  /** As in Kafka, an append that reaches `flush.messages` completes only when it is durable. */
   #completeDurable(group: readonly Append[]): void {
     this.#begin("flushing");
-    this.#flusher.flush((failure) =>
-      this.#workEnded(() => {
-        // If only a checkpoint failed on a full disk, the batch itself is durable.
-        if (failure === undefined || isDiskFull(failure)) this.#complete(group);
-        else this.#completeWithFailure(group);
-      }),
+    this.#syncer.sync((failure) =>
+      this.#workEnded(() => (failure === undefined ? this.#complete(group) : this.#completeWithFailure(group))),
     );
   }
 

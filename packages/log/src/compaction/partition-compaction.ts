@@ -5,6 +5,7 @@
 import assert from "node:assert";
 import { FileSystemError } from "@samsa/env";
 import { isClosedFileError } from "../files/storage-error.ts";
+import type { LogSyncer } from "../journal/log-syncer.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import type { SegmentRemover } from "../retention/segment-removal.ts";
 import type { SegmentChangeQueue } from "../segments/segment-changes.ts";
@@ -15,14 +16,16 @@ export class PartitionCompaction {
   readonly #state: PartitionLogState;
   readonly #changes: SegmentChangeQueue;
   readonly #removal: SegmentRemover;
+  readonly #syncer: LogSyncer;
   #inProgress: { readonly work: CompactionRun; readonly done: Promise<unknown> } | undefined;
   /** The number of current holds; no cleaning runs while there are any. */
   #holds = 0;
 
-  constructor(state: PartitionLogState, changes: SegmentChangeQueue, removal: SegmentRemover) {
+  constructor(state: PartitionLogState, changes: SegmentChangeQueue, removal: SegmentRemover, syncer: LogSyncer) {
     this.#state = state;
     this.#changes = changes;
     this.#removal = removal;
+    this.#syncer = syncer;
   }
 
   /**
@@ -48,7 +51,7 @@ export class PartitionCompaction {
     if (this.#state.isClosed || this.#holds > 0) return false;
     const exclusively = (change: () => Promise<void>): Promise<void> => this.#changes.inTurn(change);
     const work = new CompactionRun({ state, removal: this.#removal, range, tools, exclusively });
-    const run = work.run();
+    const run = this.#syncer.releaseBelow(range.firstUncleanableOffset).then(() => work.run());
     this.#inProgress = { work, done: run.catch(() => {}) };
     try {
       state.cleanedUpTo = await run;

@@ -26,9 +26,10 @@ export const logStartOffsetCheckpointFileName = "log-start-offset-checkpoint";
 export const metaPropertiesFileName = "meta.properties";
 export const lockFileName = ".lock";
 export const cleanShutdownFileName = ".kafka_cleanshutdown";
-/** Only Samsa has these two files. */
+/** Only Samsa has these files. */
 export const runningMarkerFileName = ".samsa_running";
 export const replayPointsFileName = ".samsa_replay_points";
+export const journalFileNames = [".samsa_journal_0", ".samsa_journal_1"] as const;
 /** Created in a log directory when tiered storage is enabled, and never removed. */
 export const remoteIndexCacheDirectoryName = "remote-log-index-cache";
 /** The metadata log is in a log directory like any partition, but belongs to raft. */

@@ -87,6 +87,7 @@ export class ReplicaMover {
     assert(name !== undefined, "the topic name is too long for a move");
     const directory = `${target.path}/${name}`;
     const context = target.futureContext;
+    await target.forgetOffsetsOf(log.name);
     await target.makeFolder(name);
     try {
       const found = { recoveryPoint: 0, logStartOffset: 0, highWatermark: 0, isClean: false };

@@ -101,8 +101,8 @@ export class LogFlusher {
 
   async #flushOnce(): Promise<void> {
     const state = this.#state;
-    const target = state.logEndOffset;
-    const { truncations } = state;
+    const { end, truncations } = state;
+    const target = end.offset;
     if (target > state.recoveryPoint) {
       const { active } = state.segments;
       // If a segment was completely flushed and finished afterwards, its last index entries are not synced yet.
@@ -114,7 +114,9 @@ export class LogFlusher {
     }
     // A clean shutdown takes a snapshot that must be synced even if all batches are already durable.
     await this.#syncSnapshot(target);
-    await state.epochsDurable();
+    // The batches need the names below even if a full disk has no room for the epochs.
+    const epochsProblem = await state.epochsDurable().catch(asFileSystemError);
+    if (epochsProblem !== undefined && !isDiskFull(epochsProblem)) throw epochsProblem;
     if (state.directoryChanged) {
       state.directoryChanged = false;
       await state.context.world.files.syncDirectory(state.directory);
@@ -123,6 +125,8 @@ export class LogFlusher {
       await state.context.names.run();
       state.isNameDurable = true;
     }
+    if (target >= state.durableEnd.offset) state.durableEnd = end;
+    if (epochsProblem !== undefined) throw epochsProblem;
     // If the log was truncated meanwhile, it may end before `target`.
     if (truncations === state.truncations) state.recoveryPoint = Math.max(state.recoveryPoint, target);
     this.lastFlushMs = state.context.world.clock.monotonicMs();

@@ -32,6 +32,8 @@ import {
   writeMetaProperties,
 } from "../files/meta-properties.ts";
 import { isDiskFull } from "../files/storage-error.ts";
+import { Journal } from "../journal/journal.ts";
+import { replayJournal } from "../journal/replay-journal.ts";
 import type { LogConfig } from "../log-config.ts";
 import { CoalescedTask } from "../long-work/coalesced-task.ts";
 import { createDirectoryPacing, type DirectoryPacing } from "../pacing/directory-pacing.ts";
@@ -58,6 +60,7 @@ export type SharedStorageContext = Omit<
   | "checkpointLogStartOffsets"
   | "directoryFailed"
   | "foundNoRoom"
+  | "journal"
   | "names"
   | "replayBudget"
   | keyof DirectoryPacing
@@ -71,6 +74,7 @@ export interface OpenDirectoryOptions {
   readonly areFormatted?: boolean;
   readonly unsyncedBytesMax?: number | undefined;
   readonly replayBytesMax?: number | undefined;
+  readonly journalFileBytesMax?: number | undefined;
   /** Returns whether the node can start without this directory. If undefined, it needs all of them. */
   readonly mayBeOffline?: (path: string) => boolean;
   readonly configFor: (topic: string) => LogConfig;
@@ -157,6 +161,8 @@ export class LogDirectory {
   /** Partitions whose files and checkpoint entries must not be changed. */
   readonly #untouched = new Set<string>();
   readonly #untouchedOffsets = new Map<string, PartitionOffset[]>();
+  /** The partitions that may have entries in the checkpoint files, also those that have left the directory. */
+  readonly #checkpointed = new Set<string>();
   readonly #failed: OpenDirectoryOptions["failed"];
 
   private constructor(shared: SharedStorageContext, options: OpenDirectoryOptions, found: FoundDirectory) {
@@ -168,7 +174,7 @@ export class LogDirectory {
     this.#isClean = found.isClean;
     this.mayHaveLostRecords = !found.isClean && found.intactSinceEpoch < 0;
     this.#failed = options.failed;
-    this.context = {
+    const context: StorageContext = {
       ...shared,
       ...createDirectoryPacing(shared.world, options.path, options.unsyncedBytesMax),
       // The files of a diskless node are only a cache.
@@ -183,6 +189,9 @@ export class LogDirectory {
       foundNoRoom: options.foundNoRoom ?? (() => {}),
       directoryFailed: (error) => this.#fail(error),
     };
+    const isCache = shared.world.journal !== undefined || shared.world.files.skipsSyncs === true;
+    const journal = isCache ? undefined : new Journal(context, options.path, options.journalFileBytesMax);
+    this.context = { ...context, journal };
   }
 
   get state(): "online" | "offline" {
@@ -201,6 +210,7 @@ export class LogDirectory {
     return {
       ...this.context,
       isOfCopy: true,
+      journal: undefined,
       foundNoRoom() {},
       tailCache: new TailCache(this.context.pool, { bytesMax: 0 }),
     };
@@ -275,6 +285,7 @@ export class LogDirectory {
         cleanedUpTo: await this.#readOffsets(cleanerCheckpointFileName),
         replayPoints: await this.#readReplayPoints(),
       };
+      await replayJournal(this.context, this.path, { isClean: this.#isClean, cleanedUpTo: checkpoints.cleanedUpTo });
       if (this.#lacksLog(names, checkpoints.highWatermarks)) this.previousBrokerEpoch = -1;
       const { clock } = this.context.world;
       const disk = new Disk(this.context.world, startupDiskLatencyLimits);
@@ -393,6 +404,7 @@ export class LogDirectory {
         this.#untouched.has(partitionDirectoryName(entry.topic, entry.partition));
       this.#untouchedOffsets.set(name, entries.filter(isUntouched));
       for (const entry of entries) offsets.set(`${entry.topic}-${entry.partition}`, entry.offset);
+      for (const partition of offsets.keys()) this.#checkpointed.add(partition);
     } catch (error) {
       if (!(error instanceof CheckpointFormatError)) throw error;
       if (name === logStartOffsetCheckpointFileName) throw new LogDirectoryError(`${path}: ${error.message}`);
@@ -466,17 +478,26 @@ export class LogDirectory {
     return this.#logStartOffsets.run().catch(unlessFull);
   }
 
+  /** Writes all checkpoints after a partition has left the directory. */
+  checkpointAll(): Promise<void> {
+    return this.#writeAllCheckpoints().catch(unlessFull);
+  }
+
   /**
-   * Writes all checkpoints after a partition has left the directory, so that a later one with its name does not inherit
-   * its offsets.
+   * Called before a log is created here. After a crash it would inherit the offsets of an earlier log with its name,
+   * and lose its records below that log's start. Rejects with `FileSystemError` on a full disk.
    */
-  async checkpointAll(): Promise<void> {
-    await Promise.all([
-      this.checkpointRecoveryPoints(),
-      this.checkpointHighWatermarks(),
-      this.checkpointLogStartOffsets(),
-      this.checkpointCleaner(),
-    ]);
+  async forgetOffsetsOf(partition: string): Promise<void> {
+    if (this.#checkpointed.has(partition)) await this.#writeAllCheckpoints();
+  }
+
+  async #writeAllCheckpoints(): Promise<void> {
+    const hasLeft = (name: string): boolean =>
+      !this.partitions.has(name) && !this.futures.has(name) && !this.#untouched.has(name);
+    const left = [...this.#checkpointed].filter(hasLeft);
+    const checkpoints = [this.#recoveryPoints, this.#highWatermarks, this.#logStartOffsets, this.#cleaned];
+    await mapConcurrently(checkpoints, checkpoints.length, (checkpoint) => checkpoint.run());
+    for (const name of left.filter(hasLeft)) this.#checkpointed.delete(name);
   }
 
   #checkpoint(name: string, offsetOf: (log: PartitionLog) => number | undefined): CoalescedTask {
@@ -487,6 +508,7 @@ export class LogDirectory {
     if (this.#failure !== undefined) return;
     const entries = [...(this.#untouchedOffsets.get(name) ?? [])];
     for (const log of [...this.futures.values(), ...this.partitions.values()]) {
+      this.#checkpointed.add(log.name);
       const offset = offsetOf(log);
       if (offset !== undefined) entries.push({ topic: log.topic, partition: log.partition, offset });
     }
@@ -526,6 +548,7 @@ export class LogDirectory {
   /** Closes and checkpoints everything, then writes `.kafka_cleanshutdown` if nothing has failed. */
   async close(brokerEpoch: number): Promise<void> {
     await this.context.replayBudget.stop();
+    await this.context.journal?.close();
     await mapConcurrently([...this.partitions.values(), ...this.futures.values()], atOnceMax, (log) => log.close());
     await this.#checkpointReplayPoints();
     await this.checkpointHighWatermarks();

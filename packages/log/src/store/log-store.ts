@@ -25,6 +25,7 @@ import { OpenFileCache } from "../files/file-cache.ts";
 import { partitionDirectoryName, remoteIndexCacheDirectoryName, strayDirectoryName } from "../files/file-names.ts";
 import { statWithLatencyGuard } from "../files/latency-guarded-files.ts";
 import { LogDirectoryError } from "../files/meta-properties.ts";
+import { defaultJournalFileBytesMax } from "../journal/journal.ts";
 import type { LogConfig } from "../log-config.ts";
 import { TurnBudget } from "../long-work/turn-budget.ts";
 import { recoverFutureLogs } from "../moving/future-logs.ts";
@@ -91,6 +92,10 @@ export interface LogStoreLimits {
   readonly unsyncedBytesMax?: number | undefined;
   /** `samsa.log.replay.max.bytes`. If undefined, there are no replay points. */
   readonly replayBytesMax: number | undefined;
+  /** `samsa.log.sync.enable` */
+  readonly isSyncEnabled: boolean;
+  /** The size at which the journal continues in its other file. */
+  readonly journalFileBytesMax: number;
 }
 
 const diskCheckIntervalMs = 1000;
@@ -107,6 +112,8 @@ const defaultLogStoreLimits: LogStoreLimits = {
   flushCheckIntervalMs: Number.POSITIVE_INFINITY,
   retentionCheckIntervalMs: 300_000,
   replayBytesMax: defaultReplayBytesMax,
+  isSyncEnabled: true,
+  journalFileBytesMax: defaultJournalFileBytesMax,
   cleaner: defaultCleanerConfig,
   scrub: defaultScrubConfig,
   producerIdExpirationMs: 86_400_000,
@@ -255,18 +262,18 @@ export class LogStore {
       turnBudget,
       batchThreads: new BatchThreads(world),
       writeTurns: new AppendCoalescer(world.clock, turnBudget),
+      isSyncEnabled: limits.isSyncEnabled && world.files.skipsSyncs !== true,
       producerBudget,
       producerIdExpirationMs: limits.producerIdExpirationMs,
     };
     world.threads.shares.addLogDirectories(options.directories);
     const directories: LogDirectory[] = [];
-    const { unsyncedBytesMax, replayBytesMax } = limits;
+    const { unsyncedBytesMax, replayBytesMax, journalFileBytesMax } = limits;
+    const sizes = { unsyncedBytesMax, replayBytesMax, journalFileBytesMax };
     const failed = options.directoryFailed ?? (() => {});
     try {
       for (const path of options.directories)
-        directories.push(
-          await LogDirectory.open(shared, { ...options, path, failed, unsyncedBytesMax, replayBytesMax }),
-        );
+        directories.push(await LogDirectory.open(shared, { ...options, ...sizes, path, failed }));
       const failure = directories.every(({ state }) => state === "offline") ? directories[0]?.failure : undefined;
       if (failure !== undefined) throw failure;
       rejectDuplicates(directories);
@@ -387,6 +394,7 @@ export class LogStore {
   async #createIn(directory: LogDirectory, path: string, options: CreatePartitionOptions): Promise<PartitionLog> {
     const { files, logger } = this.#world;
     await directory.setUntouchedAside(options.topic, options.partition);
+    await directory.forgetOffsetsOf(partitionDirectoryName(options.topic, options.partition));
     const isNew = (await statWithLatencyGuard(directory.context, path)) === undefined;
     try {
       await directory.makeFolder(partitionDirectoryName(options.topic, options.partition));

@@ -12,8 +12,6 @@ export interface ProduceRequest {
   acks: number;
   timeoutMs: number;
   topicData: ProduceRequestTopicProduceData[];
-  /** From version 9 on. */
-  isDurable: boolean;
 }
 
 export interface ProduceRequestTopicProduceData {
@@ -51,26 +49,12 @@ function readProduceRequest(reader: Reader, version: number): ProduceRequest {
     : version >= 9 ? reader.compactArrayLength(3, "topicData")
     : reader.arrayLength(6, "topicData");
   const topicData = readTopicProduceDataElements(reader, version, topicDataLength, "topicData");
-  let isDurable: boolean = false;
-  for (let left = version >= 9 ? reader.uvarint("tagged fields") : 0; left > 0; left--) {
-    const tag = reader.uvarint("tag");
-    const end = reader.taggedFieldEnd();
-    switch (tag) {
-      case 9095: {
-        isDurable = reader.bool("isDurable");
-        reader.checkTaggedFieldEnd(end, "isDurable");
-        break;
-      }
-      default:
-        reader.position = end;
-    }
-  }
+  if (version >= 9) reader.skipTaggedFields();
   return {
     transactionalId,
     acks,
     timeoutMs,
     topicData,
-    isDurable,
   };
 }
 
@@ -145,16 +129,7 @@ function writeProduceRequest(writer: Writer, version: number, message: Encodable
     writer.arrayLength(topicData.length);
     writeTopicProduceDataElements(writer, version, topicData, "topicData");
   }
-  const isDurable = message.isDurable ?? false;
-  if (version >= 9) {
-    const hasIsDurable = isDurable;
-    writer.uvarint((hasIsDurable ? 1 : 0));
-    if (hasIsDurable) {
-      writer.uvarint(9095);
-      writer.uvarint(1);
-      writer.bool(isDurable);
-    }
-  }
+  if (version >= 9) writer.uvarint(0);
 }
 
 function writeTopicProduceDataElements(

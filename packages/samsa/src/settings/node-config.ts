@@ -26,6 +26,7 @@ import { openFilesMaxForNode } from "../process/open-files.ts";
 import { parseRemoteStorageConfig } from "./remote-storage.ts";
 import {
   diskReserveBytesOf,
+  isSyncEnabledIn,
   replayBytesMaxOf,
   replicationFactorMaxKey,
   replicationFactorMaxOf,
@@ -70,6 +71,7 @@ export function buildNodeConfig(config: BrokerConfig, machineName = hostname(), 
     comparesDefaults: true,
     diskReserveBytes: diskReserveBytesOf(properties),
     unsyncedBytesMax: unsyncedBytesMaxOf(properties),
+    isSyncEnabled: isSyncEnabledIn(properties),
     truncatedBytesMax: truncatedBytesMaxOf(properties),
     replayBytesMax: replayBytesMaxOf(properties),
     requestTimeoutMs: config.number("request.timeout.ms"),

@@ -16,6 +16,7 @@ import { balancerEnableKey, balancerKeys } from "@samsa/metadata/balancing";
 import { groupsClaimKey, groupsClaimOptionalKey, waitForAllReplicasKey } from "@samsa/metadata/configuration";
 import {
   commonServerSettingKeys,
+  readBooleanSetting,
   readIntegerSetting,
   type SettingDefinition,
   serverDefinitions,
@@ -28,6 +29,7 @@ const scrubRateKey = "samsa.log.scrub.max.bytes.per.second";
 const sendfileBytesMinKey = "samsa.sendfile.min.bytes";
 export const replicationFactorMaxKey = "samsa.default.replication.factor.max";
 const unsyncedBytesMaxKey = "samsa.log.unsynced.max.bytes";
+const syncEnableKey = "samsa.log.sync.enable";
 const replayBytesMaxKey = "samsa.log.replay.max.bytes";
 const truncatedBytesMaxKey = "samsa.log.truncated.max.bytes";
 const diskReserveKey = "samsa.disk.reserve.bytes";
@@ -122,6 +124,12 @@ export const samsaNodeSettingKeys: readonly SettingDefinition[] = [
     description:
       "Whether [an election without a clean candidate](recovery.md#elections-without-a-clean-candidate) waits for all replicas, instead of one broker session. Controllers read it. The cluster-wide setting and a topic's override it.",
   },
+  {
+    key: syncEnableKey,
+    defaultValue: true,
+    description:
+      "Whether the node [syncs what no other replica has](../operate/production.md#a-single-node) before it acknowledges it. With `false`, a power failure loses recent records, jobs, offsets and parts of transactions, as in Apache Kafka.",
+  },
   { key: disklessEnableKey, description: "`true` keeps all data in remote storage, like `--diskless`." },
   {
     key: groupsClaimKey,
@@ -169,6 +177,11 @@ export function diskReserveBytesOf(settings: ReadonlyMap<string, string>): numbe
 export function unsyncedBytesMaxOf(settings: ReadonlyMap<string, string>): number | undefined {
   const bytes = readIntegerSetting(settings, unsyncedBytesMaxKey, keys.get(unsyncedBytesMaxKey));
   return bytes < 0 ? undefined : bytes;
+}
+
+/** Throws `StartError` if the value is neither true nor false. */
+export function isSyncEnabledIn(settings: ReadonlyMap<string, string>): boolean {
+  return !settings.has(syncEnableKey) || readBooleanSetting(settings, syncEnableKey);
 }
 
 /** Like `unsyncedBytesMaxOf`. */

@@ -20,7 +20,7 @@ const writtenLogs = [
 ];
 const patience = { timeout: 120_000, interval: 250 };
 
-test("a single node on ext4 loses only plain records in a power failure, and skips no new ones", async (context) => {
+test("a single node on ext4 loses only records with acks=1 in a power failure, and skips no new ones", async (context) => {
   await using cleanUp = new AsyncDisposableStack();
   const folder = mkdtempSync(join(tmpdir(), "samsa-power-"));
   cleanUp.defer(() => rmSync(folder, { recursive: true }));
@@ -44,7 +44,7 @@ test("a single node on ext4 loses only plain records in a power failure, and ski
     await runApplication(builder, { ...options, applicationId: "shop", guarantee: "exactly-once", stateDirectory }),
   );
   const [plain, transfers, mails] = [
-    kafka.producer(),
+    kafka.producer({ acks: 1 }),
     kafka.producer({ transactionalId: "bank" }),
     kafka.queue<string>("mails"),
   ];
@@ -90,7 +90,7 @@ test("a single node on ext4 loses only plain records in a power failure, and ski
     await sendSome();
   }
 
-  assert((await read("clicks")).length < sent.length, "no plain record was lost, so the test shows nothing");
+  assert((await read("clicks")).length < sent.length, "no record with acks=1 was lost, so the test shows nothing");
   assert.deepEqual([await read("debits"), await read("credits")], [sent, sent]);
   assert.deepEqual([...clicked], sent);
   await context.waitFor(() => assert.equal(finished.size, sent.length), patience);

@@ -7,14 +7,15 @@ import { runWithStateStorage } from "@samsa/streams/internals";
 import { SimulatedDisk } from "../streams/simulated-disk.ts";
 
 export const guarantees = ["exactly-once", "at-least-once"] as const;
-/** Each has its own readers, because the syncs of one would hide the faults of another. */
+/** They get records with `acks=1`. Each has its own readers, because the syncs of one would hide the faults of another. */
 const plainTopics = ["orders", "clicks", "views"];
-export const topics: readonly string[] = [...plainTopics, "debits", "credits", "counts", ...guarantees];
+export const topics: readonly string[] = [...plainTopics, "payments", "debits", "credits", "counts", ...guarantees];
 
 export class Applications {
   /** While this is false, nothing new is written. */
   isBusy = true;
   readonly committedTransfers = new Set<string>();
+  readonly payments = new Set<string>();
   readonly addedJobs = new Set<string>();
   readonly finishedJobs = new Set<string>();
   /** What a consumer group and a share group have got of `clicks`. */
@@ -29,10 +30,14 @@ export class Applications {
   start(world: World, brokers: string): void {
     const options = { brokers, world, logger: world.logger, requestTimeoutMs: 3000, connectTimeoutMs: 1000 };
     const kafka = new Kafka(options);
-    const plain = kafka.producer();
+    const [plain, careful] = [kafka.producer({ acks: 1 }), kafka.producer()];
     const transfers = kafka.producer({ transactionalId: "transfers" });
     const mails = kafka.queue<string>("mails");
     for (const topic of plainTopics) this.#repeat(world, 600, (value) => plain.send(topic, { key: "all", value }));
+    this.#repeat(world, 300, async (value) => {
+      await careful.send("payments", { value });
+      this.payments.add(value);
+    });
     this.#repeat(world, 1000, async (value) => {
       await transfers.transaction(async (transaction) => {
         await transaction.send("debits", { value });

@@ -59,7 +59,7 @@ function assertCopyEqualsTopic(start: StartReader, configs: Record<string, strin
     await kafka.admin().topics.create([{ name: topic, partitions: 1, configs }]);
     const copied = await start(node);
     const sendAndWait = async (ids: readonly string[]): Promise<void> => {
-      await using producer = kafka.producer();
+      await using producer = kafka.producer({ acks: 1 });
       for (const id of ids) await producer.send(topic, { value: JSON.stringify({ id }) });
       for (let tries = 0; tries < 60 && !(await copied()).includes(ids.at(-1)); tries++) await sleep(clock, 1000);
     };

@@ -2,7 +2,7 @@
  * A single node with default settings loses power, and each of its files loses its own tail. The applications lose
  * their power too, or outlive the node.
  *
- * Invariants: only plain records are lost. A transaction is whole, and there if it was acknowledged; each added job
+ * Invariants: only records with `acks=1` are lost. A transaction is whole, and there if it was acknowledged; each added job
  * runs; no group skips a record; no schema id is given twice; a source loses nothing that it has confirmed; a
  * sink equals its topic; an exactly-once count equals the records of its input, and an at-least-once count is not below them.
  */
@@ -122,6 +122,7 @@ class PowerScenario {
     const { committedTransfers, addedJobs, finishedJobs, seen, schemaIds, failures } = this.#applications;
     assert.deepEqual(failures, []);
 
+    assertAll("acknowledged records", this.#applications.payments, new Set(await read("payments")));
     const debits = await read("debits");
     assert.deepEqual(await read("credits"), debits, "a transaction is not whole");
     assertAll("committed transactions", committedTransfers, new Set(debits));

@@ -10,7 +10,7 @@ import { isOneSeed, seedsOf } from "@samsa/env/seeds";
 import { singleSeedLogger } from "../chosen-seeds.ts";
 import { runPowerScenario } from "./power-scenario.ts";
 
-test("a single node that loses power loses only plain records, and corrects the offsets beyond them", async (context) => {
+test("a single node that loses power loses only records with acks=1, and corrects the offsets beyond them", async (context) => {
   let corrections = 0;
   for (const seed of seedsOf([1, 2, 3]))
     await context.test(`seed ${seed}`, async () => {

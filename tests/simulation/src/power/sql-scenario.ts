@@ -109,7 +109,7 @@ class SqlPowerScenario {
 
   async #produce(topic: Topic): Promise<void> {
     const id = ++this.#lastId;
-    await this.#sql.put(topic, id, { n: 0 }, this.#random.integer(2));
+    await this.#sql.putUnsynced(topic, id, { n: 0 }, this.#random.integer(2));
     this.#acknowledged.get(topic)?.push(id);
   }
 

@@ -1,6 +1,6 @@
 /** Power failures of a single node under stored tables, views and their readers. `SAMSA_SEEDS=50` runs more seeds. */
 import assert from "node:assert/strict";
-import { mock, test } from "node:test";
+import { test } from "node:test";
 import { isOneSeed, seedsOf } from "@samsa/env/seeds";
 import { type TableServers, tableScenario } from "../views/table-servers.ts";
 import { runSqlPowerScenario } from "./sql-scenario.ts";
@@ -11,7 +11,7 @@ test("no table, view or subscriber has a record that a power failure removes fro
     await context.test(`seed ${seed}`, async () => {
       lost += await runSqlPowerScenario(seed);
     });
-  assert(lost > 0 || isOneSeed, "no plain record was lost, so the test shows nothing");
+  assert(lost > 0 || isOneSeed, "no record with acks=1 was lost, so the test shows nothing");
 });
 
 const createTable = (isStored: boolean): string => `CREATE TABLE t (id int PRIMARY KEY, n int)
@@ -34,7 +34,7 @@ for (const isStored of [false, true])
     `a write to a table with STORED = ${isStored} finds the rows of its topic after a power failure`,
     async (sql) => {
       await sql.run(`${createTable(isStored)} INSERT INTO t VALUES (1, 1)`);
-      await sql.put("t", 2, { n: 2 });
+      await sql.putUnsynced("t", 2, { n: 2 });
       // It reads the rows, and changes none.
       await sql.run("UPDATE t SET n = 0 WHERE n < 0");
       await cutPower(sql);
@@ -49,7 +49,7 @@ tableScenario("a view goes on after a power failure has removed records of the n
   assert.equal(await sql.fresh("SELECT id FROM v"), "1");
   const [{ query, view } = assert.fail("no query")] = sql.on("one").runningQueries.values();
   await sql.run(`PAUSE ${query.id}`);
-  for (const id of [2, 3, 4]) await sql.put("t", id, { n: id });
+  for (const id of [2, 3, 4]) await sql.putUnsynced("t", id, { n: id });
   await sql.node.until("an epoch has the records", () => view?.lag === 3);
   await cutPower(sql);
   await sql.run(`RESUME ${query.id}`);
@@ -89,10 +89,13 @@ tableScenario("a stored table that reads up to an open transaction does not sync
   });
 });
 
-/** Returns a function that has the syncs of a topic's files from now on. */
+/** Returns a function that has the syncs of a topic from now on: each adds an entry with its name to the journal. */
 function countSyncs({ node }: TableServers): (topic: string) => number {
-  const files = node.simulation.world("node").files as unknown as { drawFault(call: string, path: string): unknown };
-  const { mock: spy } = mock.method(files, "drawFault");
-  return (topic) =>
-    spy.calls.filter(({ arguments: [call, path] }) => call === "sync" && path.startsWith(`/data/${topic}-0/`)).length;
+  const readJournal = (): string =>
+    node.simulation.files("node").content("/data/.samsa_journal_0")?.toString("latin1") ?? "";
+  const before = readJournal();
+  return (topic) => {
+    const name = `\0${String.fromCharCode(topic.length + 2)}${topic}-0`;
+    return readJournal().split(name).length - before.split(name).length;
+  };
 }

@@ -45,14 +45,8 @@ test("a transaction's syncs do not grow with its sends and offsets", async () =>
   await assertGrowth(4, (sends) => costsOfTransaction(sends, 2), { fileSyncs: "constant" });
 });
 
-test("a transaction with one record and an offset costs six syncs", async () => {
-  const { fileSyncs } = await costsOfTransaction(1, 1);
-  assert.equal(fileSyncs, 6);
-});
-
-test("each further partition of a transaction costs one sync before the commit, and one for its marker", async () => {
-  const [few, many] = [await costsOfTransaction(8, 2), await costsOfTransaction(8, 8)];
-  assert.equal(many.fileSyncs - few.fileSyncs, 2 * 6);
+test("a transaction with an offset costs four syncs, in any number of partitions", async () => {
+  for (const partitions of [1, 4, 8]) assert.equal((await costsOfTransaction(8, partitions)).fileSyncs, 4);
 });
 
 test("a transaction that lost records in a power failure cannot commit, and blocks no partition", () =>
@@ -62,7 +56,7 @@ test("a transaction that lost records in a power failure cannot commit, and bloc
       await transaction.send("rows", { value: "lost", partition: 0 });
       await transaction.send("rows", { value: "kept", partition: 1 });
       // This syncs the second partition, but not its addition to the transaction.
-      await scene.kafka.producer({ durable: true }).send("rows", { value: "plain", partition: 1 });
+      await scene.kafka.producer().send("rows", { value: "plain", partition: 1 });
       scene.node.crash("lost");
       await scene.node.start();
     });

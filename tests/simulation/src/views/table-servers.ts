@@ -29,6 +29,7 @@ const sessionOf = (settings: object = {}) => ({
 export class TableServers extends SqlServers {
   readonly node: StreamsNode;
   readonly #producer: Producer<string, string | null>;
+  #unsyncedProducer: Producer<string, string> | undefined;
 
   constructor(node: StreamsNode, storage: "disk" | "memory") {
     super(node, storage);
@@ -89,6 +90,12 @@ export class TableServers extends SqlServers {
   put(topic: string, key: unknown, value: unknown, partition = 0): Promise<unknown> {
     const record = { partition, key: JSON.stringify(key), value: value === null ? null : JSON.stringify(value) };
     return this.#producer.send(topic, record);
+  }
+
+  /** With `acks=1`, so that a power failure can lose the record. */
+  putUnsynced(topic: string, key: unknown, value: unknown, partition = 0): Promise<unknown> {
+    this.#unsyncedProducer ??= this.node.kafka.producer({ acks: 1 });
+    return this.#unsyncedProducer.send(topic, { partition, key: JSON.stringify(key), value: JSON.stringify(value) });
   }
 
   /** Writes the keys from 0 on. */

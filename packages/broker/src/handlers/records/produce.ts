@@ -6,7 +6,7 @@
  * transactions, part two (KIP-890); 13: topic ids (KIP-516).
  *
  * The first records of a transaction in a partition wait until its coordinator has verified or added the partition
- * (`produce-verification.ts`). Those of a durable producer are synced if no other replica has them.
+ * (`produce-verification.ts`). With `acks=all`, records are synced if no other replica has them.
  */
 import type { SharedBuffer } from "@samsa/env";
 import { Append, type AppendSource, type RecordError } from "@samsa/log";
@@ -196,15 +196,16 @@ class ProduceOperation implements AppendSource<HostedPartition | undefined> {
     else this.#committed(partition, append);
   }
 
-  /** A coordinator that outlives a power failure of this node would commit the rest of a transaction. */
-  #isReliedOn(partition: HostedPartition): boolean {
-    const { isDurable, transactionalId } = this.#exchange.request;
-    if (isDurable) return true;
-    return transactionalId !== null && !this.#services.transactions.isSyncedAtCommit(transactionalId, partition);
+  /** A transaction's records wait for its commit, unless its coordinator would outlive a power failure of this node. */
+  #mustBeDurable(partition: HostedPartition, { records }: PartitionAppend): boolean {
+    const { acks, transactionalId } = this.#exchange.request;
+    if (transactionalId === null || !isTransactionalBatch(records)) return acks === -1;
+    return !this.#services.transactions.isSyncedAtCommit(transactionalId, partition);
   }
 
   #committed(partition: HostedPartition, append: PartitionAppend): void {
-    if (this.#isReliedOn(partition) && needsSync(partition, append.lastOffset + 1)) this.#awaitSync(partition, append);
+    if (needsSync(partition, append.lastOffset + 1) && this.#mustBeDurable(partition, append))
+      this.#awaitSync(partition, append);
     else this.#countDone();
   }
 

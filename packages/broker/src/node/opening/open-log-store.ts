@@ -118,6 +118,7 @@ export class LogStoreLoader {
         diskReserveBytes: config.diskReserveBytes,
         unsyncedBytesMax: config.unsyncedBytesMax,
         replayBytesMax: config.replayBytesMax,
+        isSyncEnabled: config.isSyncEnabled ?? true,
         cleaner: logConfigs.cleaner(emptyMetadataImage),
       },
       directoryFailed: ({ path }, error) => {

@@ -33,12 +33,11 @@ export interface ProduceOptions {
   readonly acks: number;
   readonly timeoutMs: number;
   readonly transactionalId: string | undefined;
-  readonly isDurable: boolean;
 }
 
 export function buildProduceRequest(
   sent: readonly SentBatch[],
-  { acks, timeoutMs, transactionalId, isDurable }: ProduceOptions,
+  { acks, timeoutMs, transactionalId }: ProduceOptions,
 ): RequestBuilder<ProduceRequest> {
   const topicData = Array.from(
     Map.groupBy(sent, ({ queue }) => queue.topic),
@@ -47,7 +46,7 @@ export function buildProduceRequest(
       partitionData: ofTopic.map(({ queue, records }) => ({ index: queue.partition, records })),
     }),
   );
-  return () => ({ transactionalId: transactionalId ?? null, acks, timeoutMs, topicData, isDurable });
+  return () => ({ transactionalId: transactionalId ?? null, acks, timeoutMs, topicData });
 }
 
 export function responseForBatch({ queue }: SentBatch, { responses }: ProduceResponse): BatchResponse | undefined {

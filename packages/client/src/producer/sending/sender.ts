@@ -271,7 +271,6 @@ export class ProduceRequestSender {
       acks,
       timeoutMs: own?.replicationTimeoutMs ?? timeoutMs,
       transactionalId,
-      isDurable: settings.isDurable,
     });
     const api = transactions?.().addsPartitions === false ? produceApiForTransactionV1 : produceApi;
     let hasLeft = false;

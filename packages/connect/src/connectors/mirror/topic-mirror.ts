@@ -227,7 +227,7 @@ export class TopicMirror {
     const topic = this.#policy.offsetSyncsTopic(config[isAtSource ? "target.cluster.alias" : "source.cluster.alias"]);
     await createInternalTopic(kafka, logger, topic, config["offset-syncs.topic.replication.factor"]);
     const lengthMax = Math.max(1, config["offset.lag.max"]);
-    this.#runs = new OffsetSyncWriter({ producer: kafka.producer({ durable: true }), logger, topic, lengthMax });
+    this.#runs = new OffsetSyncWriter({ producer: kafka.producer(), logger, topic, lengthMax });
   }
 
   #followCommits(started: () => void): void {

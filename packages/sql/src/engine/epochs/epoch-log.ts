@@ -113,8 +113,7 @@ export class EpochLog {
     this.#tails = tails;
     this.#boundaries = boundaries;
     this.#stableEnds = new StableEnds(kafka.cluster);
-    // After a power failure, the number of a lost epoch would be given again.
-    this.#producer = kafka.producer({ lingerMs: 0, durable: true });
+    this.#producer = kafka.producer({ lingerMs: 0 });
     this.#commitsProducer = kafka.producer({ lingerMs: 0 });
     this.#pause = new FetchPause(kafka.cluster.world.clock);
     this.tail = tails.follow(topic, {

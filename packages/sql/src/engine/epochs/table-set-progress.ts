@@ -93,7 +93,7 @@ export class TableSetProgress {
   /** For a step in memory. Returns the offset of its record. */
   async append(key: string, value: string): Promise<number> {
     if (this.tail.phase.name === "removed") throw new Error("The table set is closed.");
-    this.#producer ??= this.#epochs.kafka.producer({ lingerMs: 0, durable: true });
+    this.#producer ??= this.#epochs.kafka.producer({ lingerMs: 0 });
     return (await this.#producer.send(this.tail.topic, { partition: 0, key, value })).offset;
   }
 

@@ -96,7 +96,7 @@ class PlainOutput implements StreamsProducer {
   constructor(kafka: Kafka, handleRefusal: RefusalHandler) {
     this.#handleRefusal = handleRefusal;
     this.#kafka = kafka;
-    this.#producer = unlimitedProducer(kafka, { durable: true });
+    this.#producer = unlimitedProducer(kafka, {});
   }
 
   get hasLost(): boolean {

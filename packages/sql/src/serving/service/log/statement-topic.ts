@@ -13,7 +13,7 @@ export interface StatementTopic extends ReplaySource {
 const storingMsMax = 15_000;
 
 export function createStatementTopic(kafka: Kafka, name: string): StatementTopic {
-  const producer = kafka.producer({ key: text, value: text, deliveryTimeoutMs: storingMsMax, durable: true });
+  const producer = kafka.producer({ key: text, value: text, deliveryTimeoutMs: storingMsMax });
   const configs = { "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1" };
   return {
     ...createKafkaReplaySource(kafka, { name, partitions: 1, configs, reading: { fetchWaitMsMax: quietTopicWaitMs } }),
