@@ -121,6 +121,7 @@ export const brokerSuites: readonly Suite[] = [
       { name: "releases-both-ways", needs: ["kafka", "newer-kafka", "kcat"] },
       { name: "directories-at-start", needs: ["kafka"], brokers: both },
       { name: "power-failures", needs: ["xfsprogs"] },
+      { name: "real-disks", needs: ["xfsprogs"] },
       { name: "lock", needs: ["kafka"] },
       { name: "kill-loop", short: { environment: { SAMSA_CRASH_KILLS: "16" } } },
       { name: "long-kill-loop", file: "kill-loop", environment: { SAMSA_CRASH_KILLS: "1000" }, soak: true },
