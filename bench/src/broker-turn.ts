@@ -24,9 +24,9 @@ export async function runLoad<T>(verb: string, ...args: readonly (string | numbe
 export async function measureOnOneBroker<T>(
   kind: BrokerKind,
   work: (broker: Broker, startSeconds: number) => Promise<T>,
-  options: BrokerOptions = {},
+  options: BrokerOptions & { readonly settings?: Readonly<Record<string, string>> } = {},
 ): Promise<T> {
-  const setup = await setUpNode({ formatBy: kind });
+  const setup = await setUpNode({ formatBy: kind, properties: { ...options.settings } });
   const startedMs = performance.now();
   const broker = new Broker(kind, setup, options);
   try {

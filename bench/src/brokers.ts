@@ -13,6 +13,11 @@ import { produceUntilAcknowledged } from "./raw-load.ts";
 export const root: string = join(import.meta.dirname, "..", "..");
 const stopMsMax = 300_000;
 
+/** Apache Kafka acknowledges records without a sync, so Samsa does the same where the two are compared. */
+export const withoutSyncs: Readonly<Record<string, string>> = { "samsa.log.sync.enable": "false" };
+/** Samsa's default. */
+export const withSyncs: Readonly<Record<string, string>> = { "samsa.log.sync.enable": "true" };
+
 export interface BrokerOptions {
   /** Samsa's command, if not that of this checkout. */
   readonly entry?: string | undefined;

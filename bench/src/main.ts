@@ -16,6 +16,12 @@ switch (name) {
     await runSteadyBench(words);
     break;
   }
+  case "durability": {
+    const { runDurabilityBench } = await import("./durability.ts");
+    useTemporaryDirectory();
+    await runDurabilityBench(words.includes("--short"));
+    break;
+  }
   case "against": {
     const { runAgainstBench } = await import("./against/against.ts");
     useTemporaryDirectory();

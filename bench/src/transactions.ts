@@ -8,7 +8,7 @@ import { run } from "@samsa/interop-tests/processes";
 import type { BrokerKind } from "@samsa/interop-tests/targets";
 import { compareWithKafka } from "./beside-kafka.ts";
 import { type Measurements, measureOnOneBroker, sumOf } from "./broker-turn.ts";
-import { type Broker, type BrokerOptions, root } from "./brokers.ts";
+import { type Broker, type BrokerOptions, root, withoutSyncs } from "./brokers.ts";
 import { jvmCompilerSecondsOf, jvmCompilerThreadsOf, keepCompilerThreads } from "./cpu.ts";
 import { NodeCluster, nodeIds } from "./node-cluster.ts";
 import { median } from "./report.ts";
@@ -125,7 +125,7 @@ async function measure(kind: BrokerKind, size: Size): Promise<Measurements> {
     await createTopics(broker.setup.bootstrap, created);
     return measureLoads({ title: "one node", kind, brokers: [broker] }, size);
   };
-  const ofOneNode = await measureOnOneBroker(kind, onOneNode, options);
+  const ofOneNode = await measureOnOneBroker(kind, onOneNode, { ...options, settings: withoutSyncs });
   await using cluster = await NodeCluster.start(kind, replicatedProperties, options);
   for (const id of nodeIds) await cluster.createTopic(`output-${id}`, id);
   await cluster.createTopic("input", 1);

@@ -9,7 +9,7 @@ import { createTopics, deleteTopics } from "@samsa/interop-tests/admin";
 import { type Daemon, run, startDaemon } from "@samsa/interop-tests/processes";
 import { type BrokerKind, freePorts, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
 import { type BrokerName, programOf } from "../broker-names.ts";
-import { Broker } from "../brokers.ts";
+import { Broker, withoutSyncs } from "../brokers.ts";
 import type { PageCacheBallast } from "../page-cache-ballast.ts";
 import type { Load } from "../prepared/loads.ts";
 import { fillLedPartitions } from "../raw-load.ts";
@@ -64,6 +64,7 @@ export class LoadedBroker implements AsyncDisposable {
       "log.segment.delete.delay.ms": "1000",
       "log.initial.task.delay.ms": "0",
       "log.cleaner.backoff.ms": "2000",
+      ...withoutSyncs,
       ...settings,
     };
     const setup = { ...(await setUpNode({ formatBy: "samsa", properties })), bootstrap: String(addresses[0]) };
