@@ -19,7 +19,6 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{/* Nothing here depends on `replicas`, so that scaling restarts no pod. */}}
 {{- define "samsa.config" -}}
 {{- $copies := min 3 (int .Values.controllers) }}
-{{- $inSync := max 1 (sub $copies 1) }}
 {{- $host := printf "$(POD_NAME).%s" (include "samsa.domain" .) }}
 {{- $tls := (.Values.tls).secretName }}
 {{- $outside := (.Values.external).domain }}
@@ -48,13 +47,13 @@ super.users: User:admin;User:node
 listener.security.protocol.map: BROKER:{{ .Values.securityProtocol }},CONTROLLER:{{ .Values.securityProtocol }}
 {{- end }}
 log.dirs: /var/lib/samsa/data
-default.replication.factor: {{ $copies }}
+samsa.default.replication.factor.max: 3
+{{- if eq $copies 3 }}
+default.replication.factor: 3
+{{- end }}
 offsets.topic.replication.factor: {{ $copies }}
 transaction.state.log.replication.factor: {{ $copies }}
 share.coordinator.state.topic.replication.factor: {{ $copies }}
-min.insync.replicas: {{ $inSync }}
-transaction.state.log.min.isr: {{ $inSync }}
-share.coordinator.state.topic.min.isr: {{ $inSync }}
 samsa.metrics.host: 0.0.0.0
 samsa.metrics.port: 9404
 {{- with .Values.servers }}

@@ -17,6 +17,7 @@ export {
   controllerApis,
   createControllerRequests,
 } from "./controller/controller-apis.ts";
+export { automaticMinInSyncFeature } from "./features/automatic-min-insync.ts";
 export {
   lowestMetadataVersion,
   oldKafkaReason,

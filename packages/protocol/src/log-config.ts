@@ -71,6 +71,8 @@ export interface LogConfig {
   readonly deleteRetentionMs: number;
   /** `min.insync.replicas` */
   readonly minInSyncReplicas: number;
+  /** The number of a partition's replicas determines the minimum, in place of `minInSyncReplicas`. */
+  readonly isMinInSyncAutomatic?: true;
   /** `samsa.scrub.enable` */
   readonly scrubEnable: boolean;
 }

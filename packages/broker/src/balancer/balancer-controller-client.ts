@@ -152,7 +152,8 @@ export class BalancerControllerClient {
         partitions: ofTopic.map((move) => ({ partitionIndex: move.partition, replicas: replicasOf(move) })),
       }),
     );
-    const request = { timeoutMs, allowReplicationFactorChange: false, topics };
+    const allowReplicationFactorChange = moves.some(({ before, after }) => after.length > before.length);
+    const request = { timeoutMs, allowReplicationFactorChange, topics };
     const response = await this.#controller.alterPartitionReassignments(request, { apiVersion: 1 });
     check("AlterPartitionReassignments", [response, ...response.responses.flatMap(({ partitions }) => partitions)]);
   }

@@ -1,6 +1,7 @@
 /**
- * The balancer: replaces the replicas of lost brokers, and evens out replicas and leaders. It runs on the unfenced Samsa
- * broker with the lowest id. It starts a batch of a few throttled moves, and plans the next one when they have ended.
+ * The balancer: replaces the replicas of lost brokers, adds replicas when the cluster has grown, and evens out replicas
+ * and leaders. It runs on the unfenced Samsa broker with the lowest id. It starts a batch of a few throttled moves, and
+ * plans the next one when they have ended.
  *
  * Invariants: it only reassigns partitions and elects preferred leaders; it changes no partition that an operator is
  * reassigning; a successor needs nothing but the metadata; a single broker has no timer.
@@ -22,7 +23,7 @@ import {
   type UnmeasuredPartition,
 } from "@samsa/metadata/balancing";
 import { isRemoteStorageEnabled, unfinishedRestoreKey } from "@samsa/metadata/configuration";
-import { type MetadataImage, noLeader } from "@samsa/metadata/image";
+import { type MetadataImage, noLeader, type TopicImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { ConnectionSecurity } from "../other-nodes/connection-options.ts";
@@ -33,6 +34,8 @@ import { brokerSupportsBalancer, findDifferingRetentionKey, requestBrokerReport 
 import { PartitionSizeHistory } from "./partition-history.ts";
 
 const batchMovesMax = 10;
+/** More replicas than these are an operator's decision. */
+const addedReplicasMax = 3;
 /** The pause between rounds while there are moves. */
 const busyIntervalMsMax = 2000;
 /** Balancing waits for this many intervals after a partition has appeared, or a broker has come or gone. */
@@ -45,6 +48,8 @@ export interface BalancerOptions {
   readonly controller: ControllerRequests;
   readonly security: ConnectionSecurity;
   readonly image: () => MetadataImage;
+  /** The replicas that the topic would get today; undefined if its creator has chosen the number. */
+  readonly defaultReplicasOf: (topic: TopicImage) => number | undefined;
 }
 
 export class Balancer {
@@ -52,6 +57,7 @@ export class Balancer {
   readonly #nodeId: number;
   readonly #config: NodeConfig;
   readonly #image: () => MetadataImage;
+  readonly #defaultReplicasOf: BalancerOptions["defaultReplicasOf"];
   readonly #brokers: InterBrokerClient;
   readonly #requests: BalancerControllerClient;
   readonly #history = new PartitionSizeHistory();
@@ -69,11 +75,12 @@ export class Balancer {
   /** Each problem is logged once. */
   #problem: string | undefined;
 
-  constructor(world: World, { config, controller, security, image }: BalancerOptions) {
+  constructor(world: World, { config, controller, security, image, defaultReplicasOf }: BalancerOptions) {
     this.#world = { ...world, logger: world.logger.child("Balancer") };
     this.#nodeId = config.nodeId;
     this.#config = config;
     this.#image = image;
+    this.#defaultReplicasOf = defaultReplicasOf;
     this.#brokers = new InterBrokerClient(world, config, { subject: "balancer", image, security });
     this.#requests = new BalancerControllerClient(controller, image);
   }
@@ -89,9 +96,10 @@ export class Balancer {
       else if (!this.#offlineSinceMs.has(id)) this.#offlineSinceMs.set(id, nowMs);
     }
     const onlineIds = image.cluster.aliveBrokers().map(({ id }) => id);
-    if (onlineIds.join() !== this.#onlineIds) this.#brokersChangedMs = nowMs;
+    const haveBrokersChanged = onlineIds.join() !== this.#onlineIds;
+    if (haveBrokersChanged) this.#brokersChangedMs = nowMs;
     this.#onlineIds = onlineIds.join();
-    this.#schedule(this.#settings.intervalMs);
+    this.#schedule(this.#delayMs(haveBrokersChanged && this.#lacksReplicas(image)));
   }
 
   close(): Promise<void> {
@@ -106,6 +114,21 @@ export class Balancer {
 
   get #settings(): BalancerSettings {
     return readBalancerSettings(this.#clusterWide);
+  }
+
+  #replicasWanted(topic: TopicImage): number {
+    return Math.min(this.#defaultReplicasOf(topic) ?? 0, addedReplicasMax);
+  }
+
+  #lacksReplicas({ cluster, topics }: MetadataImage): boolean {
+    const online = cluster.aliveBrokers().length;
+    return [...topics.byName.values()].some(
+      (topic) => (topic.partitions.get(0)?.replicas.length ?? 0) < Math.min(online, this.#replicasWanted(topic)),
+    );
+  }
+
+  #delayMs(isBusy: boolean): number {
+    return Math.min(this.#settings.intervalMs, isBusy ? busyIntervalMsMax : Number.POSITIVE_INFINITY);
   }
 
   /** Keeps a timer that is set, unless its delay is longer. */
@@ -125,7 +148,7 @@ export class Balancer {
       return false;
     });
     this.#isInRound = false;
-    this.#schedule(Math.min(this.#settings.intervalMs, isBusy ? busyIntervalMsMax : Number.POSITIVE_INFINITY));
+    this.#schedule(this.#delayMs(isBusy));
   }
 
   /** Resolves with whether the next round should follow soon. */
@@ -160,7 +183,9 @@ export class Balancer {
   #partitionStates(reassignments: ReadonlyMap<string, OngoingReassignment>): UnmeasuredPartition[] {
     const { topics, configurations } = this.#image();
     const { excludedTopics, placedTopics } = this.#settings;
-    return [...topics.byName.values()].flatMap(({ name: topic, partitions }) => {
+    return [...topics.byName.values()].flatMap((image) => {
+      const { name: topic, partitions } = image;
+      const replicasWanted = this.#replicasWanted(image);
       const overrides = configurations.properties(configResourceType.topic, topic);
       const isTable = isTableTopic(topic, overrides, this.#config);
       const isExcluded = excludedTopics.includes(topic) || (overrides.get(unfinishedRestoreKey) ?? "") !== "";
@@ -176,6 +201,7 @@ export class Balancer {
           hasLeader: leader !== noLeader,
           isTiered: isRemoteStorageEnabled(overrides),
           isTable,
+          replicasWanted,
           mobility: isExcluded || isMoving ? ("fixed" as const) : mobility,
         };
       });

@@ -10,6 +10,8 @@ import {
   configKeysOfScope,
   dynamicOnlyKeys,
   hasEffectInSamsa,
+  isMinInSyncAutoEnabled,
+  minInSyncReplicasKey,
   stripListenerPrefix,
   timeUnitSynonyms,
   topicConfigSynonyms,
@@ -41,7 +43,10 @@ export function findIneffectiveSettings(node: Node, checked: CheckedSettings): I
   const ignored = keys.filter((key) => isIgnored(key, node.config));
   const others = keys.filter((key) => hasEffectInSamsa(key) || definitionOf(key) === undefined);
   return [
-    ...others.flatMap((key) => clusterWideOnly(key, node) ?? readAtCreation(key, node) ?? overridden(key, node)),
+    ...others.flatMap(
+      (key) =>
+        clusterWideOnly(key, node) ?? readAtCreation(key, node) ?? belowAutomatic(key, node) ?? overridden(key, node),
+    ),
     ...initialTopics.flatMap((topic) => existingTopic(topic, node)),
     ...listed(
       ignored,
@@ -115,6 +120,15 @@ function readAtCreation(key: string, { config, image }: Node): IneffectiveSettin
     default:
       return undefined;
   }
+}
+
+/** A `min.insync.replicas` in the file turns the automatic minimum off only when the cluster is formatted. */
+function belowAutomatic(key: string, { config }: Node): IneffectiveSetting[] | undefined {
+  const { fixed, clusterWide } = config.layers;
+  if (key !== minInSyncReplicasKey || valueIn(key, fixed) !== "1" || !isMinInSyncAutoEnabled(clusterWide))
+    return undefined;
+  const reason = "this cluster requires two replicas of a partition that has three";
+  return [withCommand(key, config, reason, `configs alter --broker-defaults ${key}=1`)];
 }
 
 /** Partitions that were added to the topic later are no mistake. */

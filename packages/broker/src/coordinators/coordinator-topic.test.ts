@@ -46,7 +46,7 @@ function imageOf(brokerEpoch: number): MetadataImage {
   };
   const records: MetadataRecord[] = [
     { type: "RegisterBrokerRecord", version: 4, message: broker },
-    { type: "TopicRecord", version: 0, message: { name: topic, topicId } },
+    { type: "TopicRecord", version: 0, message: { name: topic, topicId, hasDefaultReplicas: false } },
     { type: "PartitionRecord", version: 2, message: partition },
   ];
   const delta = new MetadataDelta(emptyMetadataImage);

@@ -2,7 +2,7 @@
 
 import type { World } from "@samsa/env";
 import { defaultTruncatedBytesMax, type LogStore } from "@samsa/log";
-import { type Controller, logReportsFeature, registrationFeatures } from "@samsa/metadata";
+import { automaticMinInSyncFeature, type Controller, logReportsFeature, registrationFeatures } from "@samsa/metadata";
 import { emptyMetadataImage } from "@samsa/metadata/image";
 import { randomUuid } from "@samsa/protocol";
 import { Balancer } from "../balancer/balancer.ts";
@@ -31,6 +31,7 @@ import { LinkMonitor } from "../replication/link-monitor.ts";
 import { ReplicaLogReporter } from "../replication/replica-log-reporter.ts";
 import { TruncatedRecords } from "../replication/truncated-records.ts";
 import { NodeCertificates } from "../tls/node-tls.ts";
+import { currentDefaultReplicationFactor } from "../topics/internal-replication-factor.ts";
 import { TableTopicRegistry } from "../topics/table-topic-registry.ts";
 import { BrokerLifecycle } from "./joining/broker-lifecycle.ts";
 import { checkControllerIdentity } from "./joining/identity-check.ts";
@@ -267,7 +268,7 @@ function brokerLifecycle(
     clusterId,
     incarnationId: randomUuid(world.random.bytes(16)),
     rack: config.rack,
-    features: [...registrationFeatures(config.properties), logReportsFeature],
+    features: [...registrationFeatures(config.properties), logReportsFeature, automaticMinInSyncFeature],
     listeners: advertised.filter(({ name }) => !isControllerListener(config, name)),
     onlineDirectoryIds: () => directoriesThatAre("online"),
     offlineDirectoryIds: () => directoriesThatAre("offline"),
@@ -326,10 +327,19 @@ function startLinkMonitor(startup: NodeStartupContext, parts: OpenedParts): void
   startup.closeWith(() => linkMonitor.close());
 }
 
-function startBalancer(startup: NodeStartupContext, { controller, partitions, whenVisible }: OpenedParts): void {
+function startBalancer(
+  startup: NodeStartupContext,
+  { controller, configuration, partitions, whenVisible }: OpenedParts,
+): void {
   const { config, interNodeSecurity } = startup.options;
   const image = () => partitions.visible;
-  const balancer = new Balancer(startup.world, { config, controller, security: interNodeSecurity.atBrokers, image });
+  const balancer = new Balancer(startup.world, {
+    config,
+    controller,
+    security: interNodeSecurity.atBrokers,
+    image,
+    defaultReplicasOf: (topic) => currentDefaultReplicationFactor(topic, { config, configuration, partitions }),
+  });
   balancer.update(image());
   whenVisible((visible) => balancer.update(visible));
   startup.closeWith(() => balancer.close());

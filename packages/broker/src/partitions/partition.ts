@@ -6,6 +6,7 @@
  * leadership changes; the high watermark is the offset up to which all in-sync replicas have the log, or with a single
  * replica the end of what is written, and on a diskless node stored; `appendedBytes` never decreases.
  */
+
 import type { DirectoryJournal, SharedBuffer } from "@samsa/env";
 import type {
   AppendAtOffsetsRequest,
@@ -20,6 +21,7 @@ import type {
   SpecialTimestamp,
 } from "@samsa/log";
 import { emptyReadResult } from "@samsa/log";
+import { automaticMinInSyncReplicas } from "@samsa/metadata/configuration";
 import type { PartitionImage } from "@samsa/metadata/image";
 import { errorCode, type Int64 } from "@samsa/protocol";
 import type { TopicCounters, TrafficCounters } from "../metrics/topic-counters.ts";
@@ -130,6 +132,7 @@ export class HostedPartition {
   #replicaCount = 0;
   /** The most in-sync replicas that `min.insync.replicas` can require. */
   #requirableCount = 0;
+  #automaticMinInSync = 1;
   /** Undefined if another node leads, or if there are no other replicas. */
   #leadership: PartitionLeadership | undefined;
   /** On a diskless node the store replaces the other replicas. */
@@ -185,10 +188,11 @@ export class HostedPartition {
     this.#leads = isElected && (this.#leads || !this.#isHeldBack());
     this.#inSyncCount = image.isr.length;
     this.#replicaCount = image.replicas.length;
-    // Unlike in Kafka, the target of a single move does not count, or a partition with fewer replicas than the minimum
-    // would refuse producers during the copy. It never becomes an eligible leader: the move ends when it is in sync.
-    const isSingleMove = image.addingReplicas.length === 1 && image.removingReplicas.length === 1;
-    this.#requirableCount = this.#replicaCount - (isSingleMove ? 1 : 0);
+    // Unlike in Kafka, a single new replica does not count, or a partition with fewer replicas than the minimum would
+    // refuse producers during the copy. It never becomes an eligible leader: the move ends when it is in sync.
+    const isSingleCopy = image.addingReplicas.length === 1 && image.removingReplicas.length <= 1;
+    this.#requirableCount = this.#replicaCount - (isSingleCopy ? 1 : 0);
+    this.#automaticMinInSync = automaticMinInSyncReplicas(image);
   }
 
   #isHeldBack(): boolean {
@@ -491,7 +495,7 @@ export class HostedPartition {
   }
 
   get isAtMinInSyncReplicas(): boolean {
-    return this.#inSyncCount === this.#minInSyncReplicas;
+    return this.#inSyncCount === this.minInSyncReplicas;
   }
 
   /**
@@ -499,16 +503,17 @@ export class HostedPartition {
    * diskless node: whether the store is unavailable or too far behind.
    */
   get underMinInSyncReplicas(): boolean {
-    return this.#inSyncCount < this.#minInSyncReplicas || this.#journal?.problem !== undefined;
+    return this.#inSyncCount < this.minInSyncReplicas || this.#journal?.problem !== undefined;
   }
 
   /** The same for what was appended already: a replica that is about to be in sync counts. */
   get wasUnderMinInSyncReplicas(): boolean {
-    return (this.#leadership?.inSyncCountMax ?? this.#inSyncCount) < this.#minInSyncReplicas;
+    return (this.#leadership?.inSyncCountMax ?? this.#inSyncCount) < this.minInSyncReplicas;
   }
 
-  get #minInSyncReplicas(): number {
-    return Math.min(this.log.config.minInSyncReplicas, this.#requirableCount);
+  get minInSyncReplicas(): number {
+    const { isMinInSyncAutomatic, minInSyncReplicas } = this.log.config;
+    return isMinInSyncAutomatic ? this.#automaticMinInSync : Math.min(minInSyncReplicas, this.#requirableCount);
   }
 
   /** The lowest log start offset of all live replicas. */

@@ -46,7 +46,7 @@ async function setUp(onVisible: (image: MetadataImage) => void = () => {}) {
 function withTopic(before: MetadataImage, name: keyof typeof topicIds): { delta: MetadataDelta; image: MetadataImage } {
   const topicId = topicIds[name];
   const delta = new MetadataDelta(before);
-  delta.replay({ type: "TopicRecord", version: 0, message: { name, topicId } });
+  delta.replay({ type: "TopicRecord", version: 0, message: { name, topicId, hasDefaultReplicas: false } });
   delta.replay({
     type: "PartitionRecord",
     version: 2,

@@ -14,7 +14,7 @@ const topicId = "k6EFdqF1SeSUB4lpgtoMyw";
 const checkpointNames = ["log-start-offset", "recovery-point-offset", "replication-offset"];
 
 const topicRecords: readonly MetadataRecord[] = [
-  { type: "TopicRecord", version: 0, message: { name: "orders", topicId } },
+  { type: "TopicRecord", version: 0, message: { name: "orders", topicId, hasDefaultReplicas: false } },
   {
     type: "PartitionRecord",
     version: 2,

@@ -35,7 +35,7 @@ export interface RemoteLogMetadataTopicOptions extends RemoteMetadataReadProgres
   readonly topic: () => {
     readonly partitions: number;
     readonly replicationFactor: number;
-    readonly minInSyncReplicas: number;
+    readonly configs: Readonly<Record<string, string>>;
   };
 }
 
@@ -157,13 +157,13 @@ export class RemoteLogMetadataTopic {
   async create(): Promise<string | undefined> {
     const { controller, partitions, requestTimeoutMs, topic: settings } = this.#options;
     if (partitions.visible.topics.topic(remoteLogMetadataTopic) !== undefined) return undefined;
-    const { partitions: numPartitions, replicationFactor, minInSyncReplicas } = settings();
+    const { partitions: numPartitions, replicationFactor, configs: minimum } = settings();
     const configs = {
       // Kept forever: remote segments are only known from its records.
       "cleanup.policy": "delete",
       "retention.ms": "-1",
       "retention.bytes": "-1",
-      "min.insync.replicas": String(minInSyncReplicas),
+      ...minimum,
       // Files and objects are deleted because of a record, so a power failure must not lose it.
       "flush.messages": "1",
     };

@@ -8,7 +8,7 @@ import type { MetadataImageWaiter } from "../node/joining/metadata-image-waiter.
 import type { ConnectionSecurity } from "../other-nodes/connection-options.ts";
 import { InterBrokerClient } from "../other-nodes/inter-broker-client.ts";
 import type { HostedPartitions } from "../partitions/partitions.ts";
-import { effectiveReplicationFactor } from "../topics/internal-replication-factor.ts";
+import { internalMinInSyncConfig, remoteLogMetadataReplicationFactor } from "../topics/internal-replication-factor.ts";
 import { InternalTopicLeaderClient } from "./internal-topic-leader-client.ts";
 import { RemoteStorage } from "./remote-storage.ts";
 import { waitForCommittedMetadata } from "./wait-for-committed-metadata.ts";
@@ -25,9 +25,6 @@ export interface RemoteStorageDependencies {
   readonly security: ConnectionSecurity;
   readonly brokerEpoch: () => number;
 }
-
-/** Kafka's default of `remote.log.metadata.topic.replication.factor`. */
-const defaultReplicationFactor = 3;
 
 /**
  * Returns undefined if the node has no remote storage. Otherwise call `update` for each visible image, `begin` when the
@@ -64,11 +61,10 @@ export function openRemoteStorage(world: World, parts: RemoteStorageDependencies
     prefix: remoteStorage.prefix,
     decryption: remoteStorage.decryption,
     topic: () => {
-      const { replicationFactor: value } = topic;
-      const setting = { value: value ?? defaultReplicationFactor, isSet: value !== undefined };
-      const replicationFactor = effectiveReplicationFactor(setting, parts);
-      const minInSyncReplicas = topic.minInSyncReplicas ?? (replicationFactor > 2 ? 2 : 1);
-      return { partitions: topic.partitions, replicationFactor, minInSyncReplicas };
+      const replicationFactor = remoteLogMetadataReplicationFactor(parts);
+      const minimum = { configured: topic.minInSyncReplicas, fallback: replicationFactor > 2 ? 2 : 1 };
+      const configs = internalMinInSyncConfig(minimum, replicationFactor, parts.config);
+      return { partitions: topic.partitions, replicationFactor, configs };
     },
     taskIntervalMs: number("remote.log.manager.task.interval.ms"),
     tasksMax: () => number("remote.log.manager.copier.thread.pool.size"),

@@ -53,7 +53,10 @@ function broker(logOf: (index: number) => object | undefined = () => ({})) {
   const replay = async (records: readonly MetadataRecord[]) => {
     const delta = new MetadataDelta(partitions.visible);
     if (partitions.visible === emptyMetadataImage)
-      for (const first of [registration, { type: "TopicRecord", version: 0, message: { name: "t", topicId } } as const])
+      for (const first of [
+        registration,
+        { type: "TopicRecord", version: 0, message: { name: "t", topicId, hasDefaultReplicas: false } } as const,
+      ])
         delta.replay(first);
     for (const record of records) delta.replay(record);
     partitions.visible = delta.apply(partitions.visible.provenance);

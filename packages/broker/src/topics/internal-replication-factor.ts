@@ -1,15 +1,66 @@
-/** How many replicas the topics get that the brokers create for themselves. */
+/** How many replicas a topic gets whose creator has chosen no number, such as the brokers' own topics. */
+import type { TopicImage } from "@samsa/metadata/image";
 import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { HostedPartitions } from "../partitions/partitions.ts";
+import { remoteLogMetadataTopic } from "../remote-storage/remote-log-records.ts";
 
-interface Context {
+export interface ReplicationContext {
   readonly config: NodeConfig;
   readonly configuration: EffectiveConfiguration;
   readonly partitions: HostedPartitions;
 }
 
-export function internalReplicationFactor(key: string, context: Context): number {
+const replicationFactorKeys: ReadonlyMap<string, string> = new Map([
+  ["__consumer_offsets", "offsets.topic.replication.factor"],
+  ["__transaction_state", "transaction.state.log.replication.factor"],
+  ["__share_group_state", "share.coordinator.state.topic.replication.factor"],
+]);
+/** Kafka's default of `remote.log.metadata.topic.replication.factor`. */
+const remoteLogMetadataReplicas = 3;
+
+/** The replicas that the topic would get if it were created now. Undefined if its creator has chosen the number. */
+export function currentDefaultReplicationFactor(topic: TopicImage, context: ReplicationContext): number | undefined {
+  const key = replicationFactorKeys.get(topic.name);
+  if (key !== undefined) return internalReplicationFactor(key, context);
+  if (topic.name === remoteLogMetadataTopic) return remoteLogMetadataReplicationFactor(context);
+  return topic.hasDefaultReplicas ? context.config.topics.defaultReplicationFactorMax : undefined;
+}
+
+/**
+ * The `min.insync.replicas` of a new internal topic. Without a `configured` value, a topic that will get more replicas
+ * follows the cluster's minimum, because no fixed value would suit both two and three replicas.
+ */
+export function internalMinInSyncConfig(
+  { configured, fallback }: { readonly configured: number | undefined; readonly fallback: number },
+  replicationFactor: number,
+  { topics }: NodeConfig,
+): Readonly<Record<string, string>> {
+  if (configured === undefined && replicationFactor < topics.defaultReplicationFactorMax) return {};
+  return { "min.insync.replicas": String(configured ?? fallback) };
+}
+
+/** The replicas and the minimum of a coordinator's topic, from the broker's settings that begin with `prefix`. */
+export function coordinatorTopicReplication(
+  prefix: string,
+  context: ReplicationContext,
+): { readonly replicationFactor: number; readonly configs: Readonly<Record<string, string>> } {
+  const { current } = context.configuration;
+  const replicationFactor = internalReplicationFactor(`${prefix}.replication.factor`, context);
+  const fallback = current.number(`${prefix}.min.isr`);
+  const configured = current.isSet(`${prefix}.min.isr`) ? fallback : undefined;
+  return {
+    replicationFactor,
+    configs: internalMinInSyncConfig({ configured, fallback }, replicationFactor, context.config),
+  };
+}
+
+export function remoteLogMetadataReplicationFactor(context: ReplicationContext): number {
+  const value = context.config.remoteStorage?.topic.replicationFactor;
+  return effectiveReplicationFactor({ value: value ?? remoteLogMetadataReplicas, isSet: value !== undefined }, context);
+}
+
+export function internalReplicationFactor(key: string, context: ReplicationContext): number {
   const { current } = context.configuration;
   return effectiveReplicationFactor({ value: current.number(key), isSet: current.isSet(key) }, context);
 }
@@ -20,9 +71,9 @@ export function internalReplicationFactor(key: string, context: Context): number
  * topic could never be created. Other clusters wait for their third broker, as in Kafka: a topic with fewer replicas
  * could be lost with one broker.
  */
-export function effectiveReplicationFactor(
+function effectiveReplicationFactor(
   setting: { readonly value: number; readonly isSet: boolean },
-  { config, configuration, partitions }: Context,
+  { config, configuration, partitions }: ReplicationContext,
 ): number {
   const { roles, quorumVoters, quorumBootstrapServers, topics } = config;
   const brokers = partitions.visible.cluster.brokers.size;

@@ -47,7 +47,9 @@ export async function restoreSettings(
     const present = { ...target.settings.find((each) => each.type === type && each.name === name)?.configs };
     // The controller of a new cluster sets this value itself.
     const isInitial = type === "broker" && !hasOwnTopics && present[minInSyncKey] === "1";
-    if (isInitial && Number(configs[minInSyncKey]) <= (await client.brokers()).length) delete present[minInSyncKey];
+    // Writing 1 again would turn the automatic minimum off.
+    const minimum = Number(configs[minInSyncKey]);
+    if (isInitial && minimum > 1 && minimum <= (await client.brokers()).length) delete present[minInSyncKey];
     const differing = keys.filter((key) => Object.hasOwn(present, key) && present[key] !== configs[key]);
     if (differing.length > 0)
       warn(`For ${title}, the cluster keeps its own values of ${formatTruncatedList(differing)}.`);

@@ -156,12 +156,14 @@ export function creationOf(
   brokerCount: number,
   closing: ConfigValues,
 ): TopicRestorePlan["creation"] {
-  const pinned = Object.entries(topicDefaults).filter(
-    ([key, value]) => pinnedKeys.includes(key) && value !== target.topicDefaults[key],
-  );
+  const replicas = Math.min(replicationFactor, brokerCount);
+  const pinned = Object.entries(topicDefaults)
+    .filter(([key, value]) => pinnedKeys.includes(key) && value !== target.topicDefaults[key])
+    // With the automatic minimum, a default of 1 stands for 2 in a topic that has three replicas.
+    .filter(([key, value]) => key !== "min.insync.replicas" || value !== "1" || replicas < 3);
   const kept = Object.entries(own).filter(([key]) => target.hasRemoteStorage || !remoteStorageKey.test(key));
   const configs = { ...Object.fromEntries([...pinned, ...kept]), ...closing };
-  return { name, partitions: partitionCount, replicationFactor: Math.min(replicationFactor, brokerCount), configs };
+  return { name, partitions: partitionCount, replicationFactor: replicas, configs };
 }
 
 /** The groups that have offsets in the topics, with only these offsets. */

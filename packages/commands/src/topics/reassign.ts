@@ -2,6 +2,7 @@
  * `samsa reassign`: kafka-reassign-partitions.sh. Shows the planned changes, asks for a confirmation, moves the
  * replicas, and shows the progress.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Admin, TopicPartition } from "@samsa/client";
 import type { ClusterLoad } from "@samsa/metadata/balancing";
@@ -27,6 +28,7 @@ import {
   type ReplicaDirectory,
 } from "../reassignment/directories.ts";
 import { formatReassignmentJson, readReassignmentFile } from "../reassignment/kafka-json.ts";
+import { keepPlacement } from "../reassignment/keep-placement.ts";
 import {
   hasTargetAssignment,
   partitionReplicasOfTopic,
@@ -357,6 +359,11 @@ async function refuseAnother({ admin, options }: Run): Promise<void> {
 
 async function begin({ terminal, admin, options }: Run, changes: readonly PartitionReplicasChange[]) {
   const { throttle, disallowReplicationFactorChange } = options;
+  // The balancer would add the replicas again, up to three.
+  const reduced = changes.filter(({ before, after }) => after.replicas.length < Math.min(3, before.replicas.length));
+  const reducedTopics = [...new Set(reduced.map(({ after }) => after.topic))].map((name) => ({ name }));
+  if (reduced.length > 0 && disallowReplicationFactorChange !== true)
+    await keepPlacement(terminal, admin, reducedTopics);
   const withoutThrottle =
     throttle === undefined ? [] : await setReplicationThrottles(terminal, admin, changes, throttle);
   let begun: readonly TopicPartition[] = [];

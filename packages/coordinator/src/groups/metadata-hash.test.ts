@@ -34,7 +34,7 @@ function imageOfTopics(): MetadataImage {
     delta.replay({ type: "RegisterBrokerRecord", version: 3, message });
   }
   for (const [name, topicId, partitions] of topics) {
-    delta.replay({ type: "TopicRecord", version: 0, message: { name, topicId } });
+    delta.replay({ type: "TopicRecord", version: 0, message: { name, topicId, hasDefaultReplicas: false } });
     for (let partitionId = 0; partitionId < partitions; partitionId++) {
       const replicas = [partitionId % 4, (partitionId + 1) % 4];
       const message = {

@@ -176,7 +176,7 @@ export class CoordinatorTestBed<State extends CoordinatorState<Record>, Record> 
     const delta = new MetadataDelta(base);
     for (const [name, partitionCount] of Object.entries(topics)) {
       const topicId = name.padEnd(topicIdLength, "A");
-      delta.replay({ type: "TopicRecord", version: 0, message: { name, topicId } });
+      delta.replay({ type: "TopicRecord", version: 0, message: { name, topicId, hasDefaultReplicas: false } });
       for (let partitionId = 0; partitionId < partitionCount; partitionId++) {
         delta.replay({ type: "PartitionRecord", version: 0, message: { ...ledPartition, topicId, partitionId } });
       }

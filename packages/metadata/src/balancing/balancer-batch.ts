@@ -45,9 +45,10 @@ function isTexts(...values: readonly unknown[]): boolean {
 
 /** Whether the partition's reassignment in progress is this move, and not one by which an operator has replaced it. */
 export function isMoveInProgress(
-  { after }: PartitionMove,
+  { before, after }: PartitionMove,
   replicas: readonly number[],
   removing: readonly number[],
 ): boolean {
-  return removing.length > 0 && replicas.filter((id) => !removing.includes(id)).join() === after.join();
+  const copies = removing.length > 0 || after.length > before.length;
+  return copies && replicas.filter((id) => !removing.includes(id)).join() === after.join();
 }

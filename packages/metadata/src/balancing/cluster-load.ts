@@ -32,12 +32,17 @@ export interface PartitionLoad {
   readonly isTiered: boolean;
   /** Its topic is written to an Iceberg table. */
   readonly isTable?: boolean;
+  /** The plan adds replicas up to this number. */
+  readonly replicasWanted?: number | undefined;
   /** The local size of the largest replica. */
   readonly bytes: number;
   /** The largest recent size. Balancing uses it, because `bytes` drops whenever retention deletes a segment. */
   readonly peakBytes: number;
   readonly bytesPerSecond: number;
-  /** `fixed`: no plan changes it, but it counts as load. `new`, `placed`: only its lost replicas are replaced. */
+  /**
+   * `fixed`: no plan changes it, but it counts as load. `placed`: only its lost replicas are replaced. `new`: it also
+   * gets the replicas that it lacks.
+   */
   readonly mobility: "movable" | "new" | "placed" | "fixed";
 }
 

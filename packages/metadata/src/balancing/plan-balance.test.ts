@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { parseBalancerMoveBatch } from "./balancer-batch.ts";
+import { isMoveInProgress, parseBalancerMoveBatch } from "./balancer-batch.ts";
 import {
   type BrokerLoad,
   type ClusterLoad,
@@ -151,4 +151,21 @@ test("the balancer converges in random clusters, and its moves never fill a disk
         assert((space?.usableBytes ?? 0) >= Math.min(10 * gib, before[id]?.space?.usableBytes ?? 0));
     }
   }
+});
+
+test("the balancer adds one replica at a time, first to single copies, and none to a partition that is not in sync", () => {
+  const wanted = { replicasWanted: 3 };
+  const all = partitions(
+    [[1, 2], wanted],
+    [[1], { ...wanted, mobility: "new" }],
+    [[1], { ...wanted, mobility: "placed" }],
+    [[1, 2], { ...wanted, inSyncReplicas: [1] }],
+    [[1], { ...wanted, isTiered: true }],
+  );
+  const { moves } = planBalance(
+    { brokers: [broker(1), broker(2), broker(3)], partitions: all },
+    { isHealingOnly: true },
+  );
+  assert.deepEqual(shown(moves), ["1 1,3 too-few-replicas", "0 1,2,3 too-few-replicas"]);
+  assert(moves.every((move) => isMoveInProgress(move, move.after, [])));
 });

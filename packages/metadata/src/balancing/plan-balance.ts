@@ -1,10 +1,11 @@
 /**
- * The balancer's planner, a pure function. By priority it replaces the replicas of lost brokers, spreads replicas over
- * racks and machines, relieves disks that are nearly full, evens out the replicas, and then the leaders.
+ * The balancer's planner, a pure function. By priority it replaces the replicas of lost brokers, adds the replicas that
+ * a grown cluster allows, spreads replicas over racks and machines, relieves disks that are nearly full, evens out the
+ * replicas, and then the leaders.
  *
- * Invariants: the number of replicas never changes; only the replacement of a lost replica may put more replicas of a
- * partition into one rack or onto one machine, or a table's replica on a broker without tables; no move uses the
- * reserve of a disk.
+ * Invariants: the number of replicas never falls; only a lost or missing replica may put more replicas of a partition
+ * into one rack or onto one machine; only a lost one may put a table's replica on a broker without tables; no move uses
+ * the reserve of a disk.
  */
 
 import { balanceLoadDimension } from "./balance-load-dimension.ts";
@@ -14,7 +15,7 @@ import { BalancePlanClusterModel, type PartitionMove, type PlannedPartition } fr
 export interface BalanceOptions {
   /** The brokers whose replicas are replaced. */
   readonly lostBrokers?: readonly number[];
-  /** Only replaces the replicas of `lostBrokers`. */
+  /** Only replaces the replicas of `lostBrokers`, and adds missing ones. */
   readonly isHealingOnly?: boolean;
   /** Also evens out small differences in the numbers of replicas and leaders. */
   readonly isExact?: boolean;
@@ -50,6 +51,7 @@ export function planBalance(load: ClusterLoad, options: BalanceOptions = {}): Ba
   const cluster = new BalancePlanClusterModel({ ...load, brokers }, movesMax);
   const chooser = new TargetChooser(cluster);
   const blocked = replaceLostReplicas(cluster, chooser, lostBrokers);
+  addMissingReplicas(cluster, chooser);
   if (options.isHealingOnly !== true) {
     spreadReplicas(cluster, chooser);
     for (const broker of brokers) relieveDisk(cluster, chooser, broker);
@@ -60,7 +62,7 @@ export function planBalance(load: ClusterLoad, options: BalanceOptions = {}): Ba
   return { moves: cluster.moves, blocked };
 }
 
-/** Chooses the target for a replica that must leave its broker. */
+/** Chooses the target for a new replica, or for one that must leave its broker. */
 class TargetChooser {
   readonly #cluster: BalancePlanClusterModel;
   /** By broker: the bytes of its large replicas, and the number of its small ones. */
@@ -75,7 +77,7 @@ class TargetChooser {
   /** Moves the replica to the least crowded of the accepted brokers, then the least loaded. False if there is none. */
   move(
     partition: PlannedPartition,
-    from: number,
+    from: number | undefined,
     reason: PartitionMove["reason"],
     accepts: (target: BrokerLoad) => boolean,
   ): boolean {
@@ -90,7 +92,7 @@ class TargetChooser {
       );
     if (to === undefined) return false;
     cluster.moveReplica(partition, from, to, reason);
-    this.#count(partition, from, -1);
+    if (from !== undefined) this.#count(partition, from, -1);
     this.#count(partition, to.id, 1);
     return true;
   }
@@ -121,6 +123,23 @@ function replaceLostReplicas(
     }
   }
   return blocked;
+}
+
+/**
+ * Begins with the partitions that have the fewest replicas. Each gets one replica in a plan, because a leader does not
+ * count a single new replica towards `min.insync.replicas`, and so accepts records during the copy.
+ */
+function addMissingReplicas(cluster: BalancePlanClusterModel, chooser: TargetChooser): void {
+  const lacking = cluster.partitions
+    .filter(({ replicas, replicasWanted = 0 }) => replicas.length < replicasWanted)
+    .filter((each) => (each.mobility === "movable" || each.mobility === "new") && cluster.isHealthy(each))
+    .sort((a, b) => a.replicas.length - b.replicas.length);
+  for (const partition of lacking) {
+    if (cluster.isFull) return;
+    const accepts = (to: BrokerLoad): boolean =>
+      !cluster.lacksTables(to, partition) && cluster.hasRoom(to, partition, false);
+    chooser.move(partition, undefined, "too-few-replicas", accepts);
+  }
 }
 
 function spreadReplicas(cluster: BalancePlanClusterModel, chooser: TargetChooser): void {

@@ -7,7 +7,13 @@
 import type { BrokerLoad, ClusterLoad, PartitionLoad } from "./cluster-load.ts";
 
 /** Why a partition is changed, by priority. */
-export type MoveReason = "lost-broker" | "spread" | "disk-space" | "replica-balance" | "leader-balance";
+export type MoveReason =
+  | "lost-broker"
+  | "too-few-replicas"
+  | "spread"
+  | "disk-space"
+  | "replica-balance"
+  | "leader-balance";
 
 export interface PartitionMove {
   readonly topic: string;
@@ -64,9 +70,13 @@ export class BalancePlanClusterModel {
   }
 
   /** Whether the partition may be changed although it has lost no replica. */
-  isMovable({ mobility, hasLeader, replicas, inSyncReplicas }: PartitionLoad): boolean {
-    const isHealthy = (id: number) => inSyncReplicas.includes(id) && this.#brokers.get(id)?.isOnline === true;
-    return mobility === "movable" && hasLeader && replicas.every(isHealthy);
+  isMovable(partition: PlannedPartition): boolean {
+    const isGrowing = partition.planned.length > partition.replicas.length;
+    return partition.mobility === "movable" && !isGrowing && this.isHealthy(partition);
+  }
+
+  isHealthy({ hasLeader, replicas, inSyncReplicas }: PartitionLoad): boolean {
+    return hasLeader && replicas.every((id) => inSyncReplicas.includes(id) && this.#brokers.get(id)?.isOnline === true);
   }
 
   /** Ignores the free space. */
@@ -91,7 +101,7 @@ export class BalancePlanClusterModel {
    * Counts the replicas, except that on `without`, that would fail together with the broker. One in the same rack
    * outweighs all on the same machine.
    */
-  crowding(id: number, { planned }: PlannedPartition, without: number): number {
+  crowding(id: number, { planned }: PlannedPartition, without: number | undefined): number {
     const broker = this.#brokers.get(id);
     let count = 0;
     for (const otherId of planned) {
@@ -103,9 +113,11 @@ export class BalancePlanClusterModel {
     return count;
   }
 
-  moveReplica(partition: PlannedPartition, from: number, to: BrokerLoad, reason: MoveReason): void {
+  /** Adds a replica if `from` is undefined. */
+  moveReplica(partition: PlannedPartition, from: number | undefined, to: BrokerLoad, reason: MoveReason): void {
     const { planned } = partition;
-    planned.splice(planned.indexOf(from), 1, ...(this.lacksTables(to, partition) ? [] : [to.id]));
+    if (from !== undefined)
+      planned.splice(planned.indexOf(from), 1, ...(this.lacksTables(to, partition) ? [] : [to.id]));
     // Last, so that it is not the preferred leader.
     if (!planned.includes(to.id)) planned.push(to.id);
     this.#changed(partition, reason);

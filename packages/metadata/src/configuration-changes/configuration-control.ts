@@ -9,6 +9,11 @@ import type {
 } from "@samsa/protocol/messages/incremental-alter-configs-request";
 import type { IncrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
 import { firstDynamicConfigKeyError } from "../configuration/dynamic-broker-config.ts";
+import {
+  isMinInSyncAutoEnabled,
+  minInSyncAutoKey,
+  minInSyncReplicasKey,
+} from "../configuration/keys/min-insync-keys.ts";
 import { topicConfigsError } from "../configuration/topic-config.ts";
 import { elrFeature } from "../features/feature-levels.ts";
 import { configRecord } from "../image/configurations-image.ts";
@@ -34,7 +39,6 @@ import { cordonedDirectoriesError } from "./cordoned-directories.ts";
 import { groupConfigError } from "./group-config.ts";
 
 const valueLengthMax = 32_767;
-const minInSyncReplicasKey = "min.insync.replicas";
 
 export const incrementalAlterConfigs: ControllerOperation<
   IncrementalAlterConfigsRequest,
@@ -85,7 +89,13 @@ function alterResource(
     cordonedDirectoriesError(state.image.features, { type, existing, changes }, context) ??
     changesError(state, { type, name, existing, changes }) ??
     existenceError(state, type, name);
-  return error === undefined ? { records: changeRecords(type, name, changes) } : { error };
+  if (error !== undefined) return { error };
+  const records = changeRecords(type, name, changes);
+  // The user's own minimum replaces the automatic one, also if it is 1.
+  const setsOwnMinimum = type === configResourceType.broker && typeof changes.get(minInSyncReplicasKey) === "string";
+  if (setsOwnMinimum && isMinInSyncAutoEnabled(existing) && !changes.has(minInSyncAutoKey))
+    records.push(configRecord(type, name, minInSyncAutoKey, "false"));
+  return { records };
 }
 
 /** Returns the ConfigRecords of a new topic, or the error if its configuration is invalid (INVALID_CONFIG). */
@@ -191,7 +201,8 @@ function clearElrRecords(state: ControllerState, records: readonly MetadataRecor
   if (state.image.features.level(elrFeature) === 0) return [];
   const topics = new Set<string>();
   for (const record of records) {
-    if (record.type !== "ConfigRecord" || record.message.name !== minInSyncReplicasKey) continue;
+    if (record.type !== "ConfigRecord" || ![minInSyncReplicasKey, minInSyncAutoKey].includes(record.message.name))
+      continue;
     topics.add(record.message.resourceType === configResourceType.topic ? record.message.resourceName : "");
   }
   const names = topics.has("") ? [""] : [...topics];

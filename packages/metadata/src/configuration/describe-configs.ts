@@ -10,6 +10,7 @@ import { isDynamicBrokerKey } from "./dynamic-broker-config.ts";
 import { lastBackupKey } from "./keys/backup-keys.ts";
 import { type ConfigKey, type ConfigScope, configKeysOfScope } from "./keys/config-definition.ts";
 import { type ConfigType, type ConfigValue, formatConfigValue } from "./keys/config-value.ts";
+import { automaticMinInSyncReplicas, hasAutomaticMinInSync, minInSyncReplicasKey } from "./keys/min-insync-keys.ts";
 import { followerReportKeyPrefix } from "./keys/standby-keys.ts";
 import { brokerConfigSynonyms, topicConfigSynonyms } from "./synonyms.ts";
 import { effectiveTopicConfigValue } from "./topic-config.ts";
@@ -78,6 +79,20 @@ export function describeTopicConfigs(
       : synonymChain;
     return described(name, key, value, synonyms, false);
   });
+}
+
+/** Gives a topic's rows the automatic `min.insync.replicas`, if all of its partitions require two replicas. */
+export function withAutomaticMinInSync<Row extends Pick<DescribedConfig, "name" | "value">>(
+  rows: Row[],
+  overrides: ReadonlyMap<string, string>,
+  broker: BrokerConfig,
+  partitions: Iterable<Parameters<typeof automaticMinInSyncReplicas>[0]>,
+): Row[] {
+  if (!hasAutomaticMinInSync(overrides, broker)) return rows;
+  for (const partition of partitions) if (automaticMinInSyncReplicas(partition) === 1) return rows;
+  return rows.map((row) =>
+    row.name === minInSyncReplicasKey ? { ...row, value: "2", configSource: configSource.dynamicDefaultBroker } : row,
+  );
 }
 
 /**

@@ -8,6 +8,7 @@ import { balancerValueError, isBalancerKey } from "./keys/balancer-keys.ts";
 import { configKeysOfScope } from "./keys/config-definition.ts";
 import { formatInvalidConfigValueError } from "./keys/config-value.ts";
 import { waitForAllReplicasError, waitForAllReplicasKey } from "./keys/election-keys.ts";
+import { minInSyncAutoError, minInSyncAutoKey } from "./keys/min-insync-keys.ts";
 import { stripListenerPrefix } from "./synonyms.ts";
 import { findUnsupportedFeatures } from "./unsupported-features.ts";
 
@@ -107,9 +108,12 @@ export function firstDynamicConfigKeyError(
     ) ??
     listed(
       "These configs apply to the whole cluster, not to one broker",
-      level === "per-broker" ? names.filter((name) => isBalancerKey(name) || name === waitForAllReplicasKey) : [],
+      level === "per-broker"
+        ? names.filter((name) => isBalancerKey(name) || name === waitForAllReplicasKey || name === minInSyncAutoKey)
+        : [],
     ) ??
     waitForAllReplicasError(changed) ??
+    minInSyncAutoError(changed) ??
     Array.from(changed, ([name, text]) => balancerValueError(name, text)).find((each) => each !== undefined);
   if (error !== undefined) return error;
   for (const [name, text] of changed) {

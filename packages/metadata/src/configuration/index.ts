@@ -35,6 +35,7 @@ export {
   describeGroupConfigs,
   describeTopicConfigs,
   readTopicConfigDefaults,
+  withAutomaticMinInSync,
 } from "./describe-configs.ts";
 export { configDocumentation } from "./documentation/config-documentation.ts";
 export {
@@ -49,6 +50,12 @@ export type { ConfigType, ConfigValue } from "./keys/config-value.ts";
 export { parseDurationMs } from "./keys/duration.ts";
 export { waitForAllReplicasError, waitForAllReplicasKey } from "./keys/election-keys.ts";
 export { hasEffectInSamsa } from "./keys/keys-without-effect.ts";
+export {
+  automaticMinInSyncReplicas,
+  isMinInSyncAutoEnabled,
+  minInSyncAutoKey,
+  minInSyncReplicasKey,
+} from "./keys/min-insync-keys.ts";
 export {
   type HostAndPort,
   parseBootstrapServers,

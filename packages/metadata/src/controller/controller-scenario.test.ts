@@ -10,6 +10,7 @@ import { silentLogger } from "@samsa/env";
 import { decodeMessage, encodeMessage } from "@samsa/protocol";
 import { preprocessIncrementalAlterConfigs } from "../configuration-changes/alter-configs-preprocess.ts";
 import { MetadataLoader } from "../loading/metadata-loader.ts";
+import type { MetadataRecord } from "../records/metadata-record.ts";
 import { type ControllerTestBed, createControllerTestBed, testControllerConfig } from "./controller-test-bed.ts";
 import {
   convertBuffersToText,
@@ -35,7 +36,7 @@ test("a sequence of controller requests gets the same responses and metadata rec
   for (const step of scenario.steps) {
     const before = bed.raft.records().length;
     const response = await send(bed, loader, step);
-    const records = bed.raft.records().slice(before);
+    const records = bed.raft.records().slice(before).map(withoutOwnFields);
     await t.test(`the controller's response and records equal Kafka's: ${step.about}`, () => {
       const severalChanges = Object.values(step.request).some((value) => Array.isArray(value) && value.length > 1);
       const [ours, theirs] = [
@@ -50,6 +51,13 @@ test("a sequence of controller requests gets the same responses and metadata rec
     });
   }
 });
+
+/** Apache Kafka skips Samsa's own tagged field. */
+function withoutOwnFields(record: MetadataRecord): unknown {
+  if (record.type !== "TopicRecord") return record;
+  const { hasDefaultReplicas: _, ...message } = record.message;
+  return { ...record, message };
+}
 
 /**
  * Encodes and decodes the messages at the requested version, so that fields which that version lacks are not compared.

@@ -81,7 +81,9 @@ test("a new active controller aborts a metadata transaction that its predecessor
   const bed = createControllerTestBed();
   const records = trackAppendedRecords(bed);
   bed.raft.append(1, [{ type: "BeginTransactionRecord", version: 0, message: { name: "cut short" } }]);
-  bed.raft.append(1, [{ type: "TopicRecord", version: 0, message: { name: "t", topicId: "A".repeat(22) } }]);
+  bed.raft.append(1, [
+    { type: "TopicRecord", version: 0, message: { name: "t", topicId: "A".repeat(22), hasDefaultReplicas: false } },
+  ]);
   bed.raft.lead(2, 2);
   bed.raft.commit();
   assert.deepStrictEqual(records(), ["BeginTransactionRecord", "TopicRecord", "AbortTransactionRecord"]);

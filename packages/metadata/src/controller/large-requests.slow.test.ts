@@ -169,7 +169,7 @@ test("the controller handles the replicas of an offline log directory in one pas
   const state = { id: 1, epoch, endPoints, fenced: false, inControlledShutdown: false, cordonedLogDirs: null };
   const { cluster } = replayed(emptyMetadataImage, [registerBrokerRecord({ ...registered, ...state })]);
   const image = replayed({ ...emptyMetadataImage, cluster }, [
-    { type: "TopicRecord", version: 0, message: { name: "t", topicId } },
+    { type: "TopicRecord", version: 0, message: { name: "t", topicId, hasDefaultReplicas: false } },
     ...Array.from({ length: elements }, (_, index) => newPartitionRecord(cluster, topicId, index, [1])),
   ]);
   let walks = 0;

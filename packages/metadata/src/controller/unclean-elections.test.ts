@@ -3,6 +3,7 @@ import assert from "node:assert";
 import test from "node:test";
 import { errorCode } from "@samsa/protocol";
 import { waitForAllReplicasKey } from "../configuration/keys/election-keys.ts";
+import { minInSyncAutoKey } from "../configuration/keys/min-insync-keys.ts";
 import { logReportsFeature } from "../features/log-reports.ts";
 import { noLeader } from "../image/partition-image.ts";
 import {
@@ -41,6 +42,10 @@ class Cluster {
 
   get leader(): number {
     return committedPartition(this.bed, this.#topicId).leader;
+  }
+
+  get eligible(): readonly number[] {
+    return committedPartition(this.bed, this.#topicId).elr;
   }
 
   /** After an unclean shutdown. */
@@ -224,4 +229,11 @@ test("a requested unclean election waits for the reports of the running replicas
   for (let step = 0; step < 2; step++) await cluster.pass(50);
   assert.strictEqual((await response).replicaElectionResults[0]?.partitionResult[0]?.errorCode, errorCode.NONE);
   assert.strictEqual(cluster.leader, 3);
+});
+
+test("the automatic minimum makes no replica eligible if a broker does not enforce it, as Apache Kafka's", async () => {
+  const cluster = await Cluster.create();
+  await setTestConfig(cluster.bed, minInSyncAutoKey, "true");
+  for (const id of [3, 2]) await cluster.fence(id);
+  assert.deepStrictEqual(cluster.eligible, []);
 });

@@ -4,12 +4,11 @@
  */
 
 import { configResourceType } from "@samsa/protocol";
+import { minInSyncReplicasKey as key } from "../configuration/keys/min-insync-keys.ts";
 import { type ConfigurationsImage, configRecord, emptyConfigurationsImage } from "../image/configurations-image.ts";
 import type { ControllerConfig } from "../operation/controller-config.ts";
 import { effectiveNodeConfig } from "../operation/effective-configuration.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-
-const key = "min.insync.replicas";
 
 /** The records to write when the feature is enabled. */
 export function elrEnablingRecords(configurations: ConfigurationsImage, config: ControllerConfig): MetadataRecord[] {

@@ -45,7 +45,7 @@ export class TopicDelta {
   }
 
   apply(): TopicImage {
-    return { name: this.base.name, id: this.base.id, partitions: this.base.partitions.withChanges(this.#changed) };
+    return { ...this.base, partitions: this.base.partitions.withChanges(this.#changed) };
   }
 }
 
@@ -72,7 +72,12 @@ export class TopicsDelta {
       assert(existing.name === record.name, "the name of a topic id must not change");
       this.#changed.set(record.topicId, new TopicDelta(existing));
     } else {
-      const topic = { name: record.name, id: record.topicId, partitions: SortedMap.empty<number, PartitionImage>() };
+      const topic: TopicImage = {
+        name: record.name,
+        id: record.topicId,
+        ...(record.hasDefaultReplicas && { hasDefaultReplicas: true }),
+        partitions: SortedMap.empty<number, PartitionImage>(),
+      };
       this.#changed.set(record.topicId, new TopicDelta(topic));
     }
     this.#changedIdsByName.set(record.name, record.topicId);

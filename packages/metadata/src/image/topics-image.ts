@@ -11,6 +11,11 @@ export interface TopicImage {
   readonly name: string;
   /** Uuid text. */
   readonly id: string;
+  /**
+   * The topic was created without a number of replicas, so the balancer adds replicas when the cluster grows. The mark
+   * is a tagged field of the record, because Apache Kafka's controller refuses a topic setting that it does not know.
+   */
+  readonly hasDefaultReplicas?: true;
   /** Sorted by partition index. */
   readonly partitions: SortedMap<number, PartitionImage>;
 }
@@ -39,7 +44,8 @@ export class TopicsImage {
 
   *records(): IterableIterator<MetadataRecord> {
     for (const topic of this.byName.values()) {
-      yield { type: "TopicRecord", version: 0, message: { name: topic.name, topicId: topic.id } };
+      const message = { name: topic.name, topicId: topic.id, hasDefaultReplicas: topic.hasDefaultReplicas === true };
+      yield { type: "TopicRecord", version: 0, message };
       for (const [index, partition] of topic.partitions) yield partitionRecord(topic.id, index, partition);
     }
   }

@@ -190,7 +190,7 @@ test("loading a metadata snapshot over any image gives exactly the snapshot's im
   const topic = (name: string, topicId: string): MetadataRecord => ({
     type: "TopicRecord",
     version: 0,
-    message: { name, topicId },
+    message: { name, topicId, hasDefaultReplicas: true },
   });
   const quota = (user: string | null, key: string): MetadataRecord => ({
     type: "ClientQuotaRecord",

@@ -4,6 +4,7 @@ import { configResourceType } from "@samsa/protocol";
 import { BrokerConfig } from "../configuration/broker-config.ts";
 import { type DynamicConfigScope, dynamicConfigErrorsByKey } from "../configuration/dynamic-broker-config.ts";
 import { waitForAllReplicasKey } from "../configuration/keys/election-keys.ts";
+import { hasAutomaticMinInSync } from "../configuration/keys/min-insync-keys.ts";
 import { effectiveTopicConfigValue } from "../configuration/topic-config.ts";
 import type { ConfigurationsImage } from "../image/configurations-image.ts";
 import type { TopicImage } from "../image/topics-image.ts";
@@ -48,6 +49,14 @@ export function minInSyncReplicas(state: ControllerState, topic: TopicImage): nu
   const configured = topicSetting(state, topic.name, "min.insync.replicas");
   const replicationFactor = topic.partitions.get(0)?.replicas.length ?? 1;
   return Math.min(typeof configured === "number" ? configured : 1, replicationFactor);
+}
+
+export function isMinInSyncAutomatic(
+  { image: { configurations }, config }: ControllerState,
+  topic: TopicImage,
+): boolean {
+  const overrides = configurations.properties(configResourceType.topic, topic.name);
+  return hasAutomaticMinInSync(overrides, effectiveNodeConfig(configurations, config));
 }
 
 export function isUncleanElectionEnabled(state: ControllerState, topic: TopicImage): boolean {

@@ -1,11 +1,14 @@
 /** Computes the PartitionChangeRecords for all partitions affected when a broker joins, leaves or has lost data. */
 import type { PartitionChangeRecord } from "@samsa/protocol/messages/partition-change-record";
+import { automaticMinInSyncReplicas } from "../configuration/keys/min-insync-keys.ts";
+import { enforcesAutomaticMinInSync } from "../features/automatic-min-insync.ts";
 import { elrFeature } from "../features/feature-levels.ts";
 import { reportsLogs } from "../features/log-reports.ts";
 import { directoryIdOfReplica, noLeader, type PartitionImage } from "../image/partition-image.ts";
 import type { TopicImage, TopicsImage } from "../image/topics-image.ts";
 import type { ControllerState } from "../operation/control-operation.ts";
 import {
+  isMinInSyncAutomatic,
   isUncleanElectionEnabled,
   minInSyncReplicas,
   waitsForAllReplicas,
@@ -90,6 +93,7 @@ interface TopicPolicy {
   readonly uncleanElection: boolean;
   readonly wait: ElectionWait;
   readonly minInSyncReplicas: number;
+  readonly isMinInSyncAutomatic: boolean;
 }
 
 export function* leaderlessPartitions(topics: TopicsImage): IterableIterator<TopicAndPartitionImage> {
@@ -142,7 +146,7 @@ export class PartitionLeaderElector {
   ): PartitionChangeRecord | undefined {
     const { topic, partitionIndex, partition } = partitionOfTopic;
     const { target, election, change = {} } = requested;
-    const { uncleanElection, minInSyncReplicas } = this.#policy(topic);
+    const { uncleanElection } = this.#policy(topic);
     return buildPartitionChange({
       topicId: topic.id,
       partitionIndex,
@@ -151,7 +155,7 @@ export class PartitionLeaderElector {
       isAcceptableLeader: (brokerId) => mayLead(this.#state, change, brokerId, partition),
       election: election ?? (uncleanElection ? "unclean" : "clean"),
       elrEnabled: this.#elrEnabled,
-      minInSyncReplicas,
+      minInSyncReplicas: this.#minInSyncReplicas(partitionOfTopic),
       uncleanShutdownReplica: change.uncleanShutdown,
       uncleanLeader: (replicas, lastKnownLeader) => {
         const result = this.#decide(partitionOfTopic, requested, { replicas, lastKnownLeader });
@@ -159,6 +163,14 @@ export class PartitionLeaderElector {
       },
       newDirectory: (brokerId) => defaultDirectoryId(this.#state.image.cluster, brokerId),
     });
+  }
+
+  /** The minimum that every possible leader enforces. Apache Kafka's brokers do not know the automatic one. */
+  #minInSyncReplicas({ topic, partition }: TopicAndPartitionImage): number {
+    const policy = this.#policy(topic);
+    const isEnforcedBy = (id: number): boolean => enforcesAutomaticMinInSync(this.#state.image.cluster.broker(id));
+    const isAutomatic = policy.isMinInSyncAutomatic && partition.replicas.every(isEnforcedBy);
+    return isAutomatic ? automaticMinInSyncReplicas(partition) : policy.minInSyncReplicas;
   }
 
   #decide(
@@ -184,6 +196,7 @@ export class PartitionLeaderElector {
         uncleanElection,
         wait: waitsForAllReplicas(this.#state, topic) ? "all" : boundedWait,
         minInSyncReplicas: minInSyncReplicas(this.#state, topic),
+        isMinInSyncAutomatic: isMinInSyncAutomatic(this.#state, topic),
       };
       this.#policies.set(topic.id, policy);
     }

@@ -13,7 +13,7 @@ import type {
   CreateTopicsResponse,
   CreateTopicsResponseCreatableTopicResult,
 } from "@samsa/protocol/messages/create-topics-response";
-import { createdTopicConfigs } from "../configuration/describe-configs.ts";
+import { createdTopicConfigs, withAutomaticMinInSync } from "../configuration/describe-configs.ts";
 import { effectiveTopicConfigValue } from "../configuration/topic-config.ts";
 import { newTopicConfigRecords } from "../configuration-changes/configuration-control.ts";
 import {
@@ -169,13 +169,19 @@ interface CreatedTopic {
   readonly result: CreateTopicsResponseCreatableTopicResult;
 }
 
-type ConfigDescriber = (overrides: ReadonlyMap<string, string>) => CreateTopicsResponseCreatableTopicResult["configs"];
+type ConfigDescriber = (
+  overrides: ReadonlyMap<string, string>,
+  replicas: readonly number[],
+) => CreateTopicsResponseCreatableTopicResult["configs"];
 
 /** Describes a new topic's configuration for the response. The result for topics without overrides is computed once. */
 function configDescriber(state: ControllerState): ConfigDescriber {
   const broker = effectiveNodeConfig(state.image.configurations, state.config);
   const plain = createdTopicConfigs(new Map(), broker);
-  return (overrides) => (overrides.size === 0 ? plain : createdTopicConfigs(overrides, broker));
+  return (overrides, replicas) => {
+    const rows = overrides.size === 0 ? plain : createdTopicConfigs(overrides, broker);
+    return withAutomaticMinInSync(rows, overrides, broker, [{ replicas, addingReplicas: [] }]);
+  };
 }
 
 interface Creation {
@@ -202,9 +208,10 @@ function createTopic(
   const overQuota = mutations.take(replicas.length);
   if (overQuota !== undefined) return overQuota;
   const { topicId, leaderEpoch } = identity ?? { topicId: newTopicId(state), leaderEpoch: 0 };
+  const hasDefaultReplicas = topic.replicationFactor === -1 && topic.assignments.length === 0;
   return {
     records: [
-      { type: "TopicRecord", version: 0, message: { name: topic.name, topicId } },
+      { type: "TopicRecord", version: 0, message: { name: topic.name, topicId, hasDefaultReplicas } },
       ...configChange.records,
       ...replicas.map((each, index) => newPartitionRecord(state.image.cluster, topicId, index, each, leaderEpoch)),
     ],
@@ -216,7 +223,7 @@ function createTopic(
       topicConfigErrorCode: errorCode.NONE,
       numPartitions: replicas.length,
       replicationFactor: replicas[0]?.length ?? 0,
-      configs: described(configs),
+      configs: described(configs, replicas[0] ?? []),
     },
   };
 }

@@ -9,6 +9,7 @@ import { zeroUuid } from "../uuid.ts";
 export interface TopicRecord {
   name: string;
   topicId: string;
+  hasDefaultReplicas: boolean;
 }
 
 export const topicRecord: MessageCodec<TopicRecord> = messageCodec({
@@ -25,10 +26,24 @@ export const topicRecord: MessageCodec<TopicRecord> = messageCodec({
 function readTopicRecord(reader: Reader, _version: number): TopicRecord {
   const name = reader.compactString("name");
   const topicId = reader.uuid("topicId");
-  reader.skipTaggedFields();
+  let hasDefaultReplicas: boolean = false;
+  for (let left = reader.uvarint("tagged fields"); left > 0; left--) {
+    const tag = reader.uvarint("tag");
+    const end = reader.taggedFieldEnd();
+    switch (tag) {
+      case 9095: {
+        hasDefaultReplicas = reader.bool("hasDefaultReplicas");
+        reader.checkTaggedFieldEnd(end, "hasDefaultReplicas");
+        break;
+      }
+      default:
+        reader.position = end;
+    }
+  }
   return {
     name,
     topicId,
+    hasDefaultReplicas,
   };
 }
 
@@ -37,5 +52,12 @@ function writeTopicRecord(writer: Writer, _version: number, message: Encodable<T
   writer.compactString(name, "name");
   const topicId = message.topicId ?? zeroUuid;
   writer.uuid(topicId, "topicId");
-  writer.uvarint(0);
+  const hasDefaultReplicas = message.hasDefaultReplicas ?? false;
+  const hasHasDefaultReplicas = hasDefaultReplicas;
+  writer.uvarint((hasHasDefaultReplicas ? 1 : 0));
+  if (hasHasDefaultReplicas) {
+    writer.uvarint(9095);
+    writer.uvarint(1);
+    writer.bool(hasDefaultReplicas);
+  }
 }

@@ -112,6 +112,10 @@ test("start --brokers 3 runs three nodes, restarts a killed node, stops all node
   const admin = kafka.admin();
   const [created] = await admin.topics.create([{ name: "orders", partitions: 1 }]);
   assert.equal(created?.replicationFactor, 3);
+  const [described] = await admin.configs.describe([{ type: "topic", name: "orders" }], {
+    keys: ["min.insync.replicas"],
+  });
+  assert.equal(described?.configs?.[0]?.value, "2");
   const { clusterId } = await admin.cluster.describe();
   const [pid] = await nodePids(directory);
   const again = waitForLine(first, "Samsa is ready");
@@ -191,7 +195,7 @@ test("after start --join adds a second node, new topics get two replicas, and so
   await waitForLine(single, "Samsa is ready");
   await using kafka = new Kafka({ brokers: first });
   const admin = kafka.admin();
-  await admin.topics.create([{ name: "orders", partitions: 1 }]);
+  await admin.topics.create([{ name: "orders", partitions: 1, replicationFactor: 1 }]);
   const toJoin = ["--join", first, "--controller", "--port", String(port + 2)];
   const taken = start(directory, ...toJoin);
   assert.deepEqual(await once(taken.process, "exit"), [1, null], "the directory is the other node's");

@@ -2,7 +2,7 @@
 
 import { StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
-import { targetReplicationFactor } from "../settings/one-node-defaults.ts";
+import { autoReplicationFactorSetting, targetReplicationFactor } from "../settings/one-node-defaults.ts";
 import { controllerPort, type LocalCluster, listenerPort, loopbackAddress } from "./cluster-file.ts";
 import { defaultSharedNodeSettings, perNodeConfigKeys, type SharedNodeSettings } from "./common-settings.ts";
 
@@ -36,18 +36,17 @@ export function localClusterNodeSettings(
 }
 
 /**
- * Returns settings for as many replicas as there are brokers, up to three. With two or more brokers, one may be down.
+ * Returns settings for as many replicas as there are brokers, up to three. The topics of a smaller cluster get more
+ * replicas when it grows. No minimum of in-sync replicas is set, because the automatic one suits each topic.
  */
-export function replicationSettingsForBrokers(brokers: number): [string, string][] {
+export function replicationSettingsForBrokers(brokers: number): (readonly [string, string])[] {
   const factor = String(Math.min(targetReplicationFactor, brokers));
-  const inSync = String(Math.min(targetReplicationFactor - 1, Math.max(1, brokers - 1)));
   return [
-    ["default.replication.factor", factor],
+    autoReplicationFactorSetting,
+    ...(brokers < targetReplicationFactor ? [] : [["default.replication.factor", factor] as const]),
     ["offsets.topic.replication.factor", factor],
     ["transaction.state.log.replication.factor", factor],
-    ["transaction.state.log.min.isr", inSync],
     ["share.coordinator.state.topic.replication.factor", factor],
-    ["share.coordinator.state.topic.min.isr", inSync],
   ];
 }
 

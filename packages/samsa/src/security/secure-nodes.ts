@@ -9,11 +9,7 @@ import { tablesLocationRequiredKey } from "@samsa/servers";
 import { isLoopback } from "@samsa/servers/open-listener";
 import { perNodeConfigKeys } from "../local-cluster/common-settings.ts";
 import { replicationSettingsForBrokers } from "../local-cluster/node-settings.ts";
-import {
-  oneNodeSettingsForPort,
-  replicationFactorOneSettings,
-  targetReplicationFactor,
-} from "../settings/one-node-defaults.ts";
+import { oneNodeSettingsForPort, targetReplicationFactor } from "../settings/one-node-defaults.ts";
 
 type Setting = readonly [key: string, value: string];
 
@@ -100,7 +96,7 @@ function singleNodeSettings({ hosts, port }: SecurityFilesOptions): Setting[] {
   return [
     ...oneNodeSettingsForPort(port),
     // Apache Kafka can start with this file, too; its defaults require three brokers.
-    ...replicationFactorOneSettings,
+    ...replicationSettingsForBrokers(1),
     ["listeners", listenersAt(host === undefined ? "127.0.0.1" : "", port)],
     // The controller is advertised, too, because nodes on other machines may join.
     ...(host === undefined ? [] : [["advertised.listeners", listenersAt(host, port)] as const]),
@@ -119,7 +115,6 @@ function machineSettings({ nodes = [], port }: SecurityFilesOptions, host: strin
     ["controller.listener.names", "CONTROLLER"],
     ["controller.quorum.bootstrap.servers", voters.map((each) => formatAddress({ host: each, port: port + 1 })).join()],
     ...replicationSettingsForBrokers(nodes.length),
-    ["min.insync.replicas", String(targetReplicationFactor - 1)],
     ["samsa.servers.host", isLoopback(host) ? host : isIP(host) === 6 ? "::" : "0.0.0.0"],
     [tablesLocationRequiredKey, "true"],
   ];

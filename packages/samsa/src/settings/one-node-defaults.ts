@@ -35,9 +35,8 @@ export function oneNodeSettingsForPort(port: number): ReadonlyMap<string, string
     ["controller.quorum.bootstrap.servers", controller],
     ["log.dirs", "data"],
     [tablesLocationKey, "tables"],
+    // Internal topics have no settings of their own, so their replicas and their minimum follow the cluster too.
     autoReplicationFactorSetting,
-    // The replication factor of internal topics is not set: it is the number of brokers when they are created.
-    ...[...replicationFactorOneSettings].filter(([key]) => key.endsWith(".min.isr")),
   ]);
 }
 

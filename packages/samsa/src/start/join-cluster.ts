@@ -16,7 +16,7 @@ import { findFreePort } from "@samsa/servers/free-ports";
 import { isLoopback } from "@samsa/servers/open-listener";
 import { replicationSettingsForBrokers } from "../local-cluster/node-settings.ts";
 import { metadataLogDirectory } from "../settings/node-config.ts";
-import { autoReplicationFactorSetting } from "../settings/one-node-defaults.ts";
+import { targetReplicationFactor } from "../settings/one-node-defaults.ts";
 import { resolveServerProperties } from "../settings/read-server-properties.ts";
 import { writeProperties } from "../settings/write-properties.ts";
 import { formatStorage } from "../storage/format-storage.ts";
@@ -122,7 +122,6 @@ async function settingsToJoin(world: World, kafka: Kafka, request: JoinRequest) 
     ["controller.quorum.bootstrap.servers", controllers.map(({ address }) => address).join()],
     ["log.dirs", request.directories.join()],
     ...(oldBroker?.rack ? [["broker.rack", oldBroker.rack] as const] : []),
-    autoReplicationFactorSetting,
     ...replicationSettingsForBrokers(
       new Set([...brokers.map(({ id }) => id), ...(request.siblings?.ids ?? []), nodeId]).size,
     ).filter(([key]) => key !== defaultFactorKey),
@@ -184,8 +183,8 @@ async function joinControllers({ logger, files }: World, cluster: JoinConnection
 }
 
 /**
- * Logs how many topics are on one broker only, and how to add replicas. Topics that were created while there was only
- * one broker stay on it until they are reassigned.
+ * Logs how many topics are on one broker only, and how to add replicas. The balancer adds none to a topic whose creator
+ * asked for one replica.
  */
 async function logUnreplicatedTopics({ logger, random }: World, cluster: JoinConnection): Promise<void> {
   await withKafka(joinConnectionOptions(cluster), async (kafka) => {
@@ -195,10 +194,12 @@ async function logUnreplicatedTopics({ logger, random }: World, cluster: JoinCon
     const single = topics.filter(({ partitions }) => partitions.some(({ replicas }) => replicas.length === 1));
     if (single.length > 0) {
       const login = cluster.commandConfig === undefined ? "" : ` --command-config ${shellQuote(cluster.commandConfig)}`;
-      const factor = Math.min(3, brokers.length);
+      const factor = Math.min(targetReplicationFactor, brokers.length);
       const command = `${commandLinePrefix()} reassign --replication-factor ${factor} --internal --bootstrap-server ${cluster.bootstrap}${login}`;
       const some = single.length === 1 ? "One topic has" : `${single.length} topics have`;
-      logger.info(`${some} only one replica and would be unavailable without its broker. To add replicas: ${command}`);
+      logger.info(
+        `${some} only one replica. The balancer, if it is on, adds replicas to internal topics and to those that took the default number. To add replicas to all topics: ${command}`,
+      );
     }
     await logOldDefault(logger, admin, { brokers: brokers.length, name: `try-${randomUuid(random.bytes(16))}` });
   });
@@ -216,9 +217,12 @@ async function logOldDefault(
   const [tried] = await admin.topics.create([{ name }], { validateOnly: true });
   if (tried?.replicationFactor !== 1) return;
   const { leaderId } = await admin.cluster.quorum();
-  const overrides = replicationSettingsForBrokers(brokers)
-    .filter(([key]) => !key.startsWith("share."))
-    .map(([key, value]) => `--override ${key}=${value}`);
+  const factor = Math.min(targetReplicationFactor, brokers);
+  const overrides = [
+    defaultFactorKey,
+    "offsets.topic.replication.factor",
+    "transaction.state.log.replication.factor",
+  ].map((key) => `--override ${key}=${factor}`);
   logger.info(
     `Node ${leaderId} creates new topics with one replica. To change that, restart it with: ${overrides.join(" ")}`,
   );

@@ -59,6 +59,7 @@ test("storage format writes an id and bootstrap records to each directory, and t
           "streams.version=1",
           "transaction.version=2",
           "samsa.balancer.enable=true",
+          "samsa.min.insync.replicas.auto=true",
         ],
       );
     }
@@ -72,6 +73,14 @@ test("storage format writes an id and bootstrap records to each directory, and t
     "Formatting data directory /d2 with metadata.version 4.3-IV0.",
   ]);
 });
+
+test("a min.insync.replicas in the file formats a cluster without the automatic minimum", () =>
+  inSimulation(async (world, print) => {
+    await formatStorage(world, requestFor({ ...twoDirectories, "min.insync.replicas": "1" }), print);
+    const records = (await readBootstrapCheckpoint(world, "/d1", metadataRecordSerde)) ?? [];
+    const keys = records.flatMap(({ type, message }) => (type === "ConfigRecord" ? [message.name] : []));
+    assert.deepEqual(keys, ["samsa.balancer.enable"]);
+  }).then(() => {}));
 
 test("with --initial-controllers, each listed node gets its directory id from the list, and an unlisted node is not formatted as a voter", async () => {
   const ids = ["lbHplrggQCCqJvuSEr6Fnw", "uDbUF5egIW_PTq71tZCcXA"];

@@ -9,6 +9,7 @@ import { makeLogDirectory, writeMetaProperties } from "@samsa/log";
 import { defaultBootstrapRecords, type MetadataRecord, metadataRecordSerde, supportedFeatures } from "@samsa/metadata";
 import { balancerEnableKey } from "@samsa/metadata/balancing";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
+import { minInSyncAutoKey, minInSyncReplicasKey } from "@samsa/metadata/configuration";
 import { metadataVersionName } from "@samsa/metadata/releases";
 import { configResourceType, randomUuid } from "@samsa/protocol";
 import { formatMetadataDirectory, type InitialVoter, writeInitialVoters } from "@samsa/raft";
@@ -45,7 +46,12 @@ export async function formatStorage(
 ): Promise<void> {
   const { config, clusterId } = request;
   const nodeId = config.number("node.id");
-  const records = [...bootstrapRecords(request.features), ...(request.users ?? []), ...balancerRecords(config)];
+  const records = [
+    ...bootstrapRecords(request.features),
+    ...(request.users ?? []),
+    ...balancerRecords(config),
+    ...minInSyncRecords(config),
+  ];
   const directories = await inspectLogDirectories(world, config);
   checkDirectoriesReadable(directories);
   const formatted = directories.filter(({ properties }) => properties !== undefined);
@@ -128,6 +134,12 @@ function balancerRecords(config: BrokerConfig): MetadataRecord[] {
   if (text !== "true")
     throw new StartError(`Invalid value ${text} for configuration ${balancerEnableKey}: expected true or false`);
   const message = { resourceType: configResourceType.broker, resourceName: "", name: balancerEnableKey, value: text };
+  return [{ type: "ConfigRecord", version: 0, message }];
+}
+
+function minInSyncRecords(config: BrokerConfig): MetadataRecord[] {
+  if (config.isSet(minInSyncReplicasKey)) return [];
+  const message = { resourceType: configResourceType.broker, resourceName: "", name: minInSyncAutoKey, value: "true" };
   return [{ type: "ConfigRecord", version: 0, message }];
 }
 

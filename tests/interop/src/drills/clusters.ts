@@ -43,7 +43,6 @@ drill("clusters", "each node is replaced, restarted and removed while a producer
   const check = (id: number) => drill.stated("samsa health --without 1 --erase", { 1: String(id) });
   assert.match(await samsa(check(1), [1]), /orders.* would be lost/);
   await samsa(["reassign", "--replication-factor", "3", "--internal", "--yes"]);
-  await samsa(["configs", "alter", "--broker-defaults", "min.insync.replicas=2"]);
   await using kafka = new Kafka({ brokers });
   const voters = async () =>
     (

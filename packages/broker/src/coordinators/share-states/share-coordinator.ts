@@ -17,7 +17,7 @@ import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { errorCode } from "@samsa/protocol";
 import type { ConnectionSecurity } from "../../other-nodes/connection-options.ts";
 import { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
-import { internalReplicationFactor } from "../../topics/internal-replication-factor.ts";
+import { coordinatorTopicReplication } from "../../topics/internal-replication-factor.ts";
 import { CoordinatorTopic } from "../coordinator-topic.ts";
 import { compressionTypeFromId, type GroupCoordinatorOptions } from "../group-coordinator.ts";
 import { ShareStateClient } from "./share-state-requests.ts";
@@ -78,11 +78,14 @@ export class ShareCoordinator {
           this.#runtime.metadataChanged();
         },
       },
-      settings: () => ({
-        partitions: configuration.current.number("share.coordinator.state.topic.num.partitions"),
-        replicationFactor: internalReplicationFactor("share.coordinator.state.topic.replication.factor", options),
-        configs: topicConfigs(configuration.current),
-      }),
+      settings: () => {
+        const { replicationFactor, configs } = coordinatorTopicReplication("share.coordinator.state.topic", options);
+        return {
+          partitions: configuration.current.number("share.coordinator.state.topic.num.partitions"),
+          replicationFactor,
+          configs: { ...topicConfigs(configuration.current), ...configs },
+        };
+      },
     });
     this.brokers = new InterBrokerClient(world, config, { image, security, subject: "share-groups" });
     this.#requests = new ShareStateClient({
@@ -131,7 +134,6 @@ function topicConfigs(broker: BrokerConfig): Readonly<Record<string, string>> {
   return {
     "cleanup.policy": "delete",
     "compression.type": "producer",
-    "min.insync.replicas": String(broker.number("share.coordinator.state.topic.min.isr")),
     "retention.ms": "-1",
     "segment.bytes": String(broker.number("share.coordinator.state.topic.segment.bytes")),
   };

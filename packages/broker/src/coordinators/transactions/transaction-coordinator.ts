@@ -26,7 +26,7 @@ import { ClientStateLimit, totalClientStateSize } from "../../client-state/clien
 import type { ConnectionSecurity } from "../../other-nodes/connection-options.ts";
 import { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import type { HostedPartition } from "../../partitions/partition.ts";
-import { internalReplicationFactor } from "../../topics/internal-replication-factor.ts";
+import { coordinatorTopicReplication } from "../../topics/internal-replication-factor.ts";
 import { CoordinatorTopic } from "../coordinator-topic.ts";
 import type { GroupCoordinator, GroupCoordinatorOptions } from "../group-coordinator.ts";
 import { AddPartitionsToTxnClient } from "./add-partitions-requests.ts";
@@ -98,15 +98,18 @@ export class TransactionCoordinator {
           this.#runtime.metadataChanged();
         },
       },
-      settings: () => ({
-        partitions: configuration.current.number("transaction.state.log.num.partitions"),
-        replicationFactor: internalReplicationFactor("transaction.state.log.replication.factor", {
+      settings: () => {
+        const { replicationFactor, configs } = coordinatorTopicReplication("transaction.state.log", {
           config,
           configuration,
           partitions,
-        }),
-        configs: topicConfigs(configuration.current),
-      }),
+        });
+        return {
+          partitions: configuration.current.number("transaction.state.log.num.partitions"),
+          replicationFactor,
+          configs: { ...topicConfigs(configuration.current), ...configs },
+        };
+      },
     });
     const image = () => partitions.visible;
     const { nodeId } = config;
@@ -229,7 +232,6 @@ function topicConfigs(broker: BrokerConfig): Readonly<Record<string, string>> {
   return {
     "cleanup.policy": "compact",
     "compression.type": "uncompressed",
-    "min.insync.replicas": String(broker.number("transaction.state.log.min.isr")),
     "segment.bytes": String(broker.number("transaction.state.log.segment.bytes")),
     "unclean.leader.election.enable": "false",
   };

@@ -18,7 +18,9 @@ import {
   describeTopicConfigs,
   groupsClaimKey,
   groupsClaimOptionalKey,
+  minInSyncAutoKey,
   waitForAllReplicasKey,
+  withAutomaticMinInSync,
 } from "@samsa/metadata/configuration";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import {
@@ -166,11 +168,13 @@ function overridesOf({ resourceType: type, resourceName: name }: Resource, { par
 
 function topicConfigs(resource: Resource, broker: BrokerConfig, services: NodeServices): Described {
   const { resourceName: topic, configurationKeys } = resource;
-  const { topics } = services.partitions.visible;
-  if (topics.topic(topic) === undefined) {
+  const image = services.partitions.visible.topics.topic(topic);
+  if (image === undefined) {
     return { errorCode: unknownTopicErrorCode(topic), errorMessage: invalidTopicNameReason(topic) ?? "" };
   }
-  return { configs: describeTopicConfigs(overridesOf(resource, services), broker, configurationKeys ?? []) };
+  const overrides = overridesOf(resource, services);
+  const rows = describeTopicConfigs(overrides, broker, configurationKeys ?? []);
+  return { configs: withAutomaticMinInSync(rows, overrides, broker, image.partitions.values()) };
 }
 
 function loggerConfigs(name: string, services: NodeServices): Described {
@@ -187,7 +191,8 @@ function brokerConfigs(
   { nodeId, tablesFolder }: NodeServices["config"],
 ): Described {
   const withClusterValue = (config: DescribedConfig): DescribedConfig => {
-    const isPublic = isBalancerKey(config.name) || config.name === waitForAllReplicasKey;
+    const isPublic =
+      isBalancerKey(config.name) || config.name === waitForAllReplicasKey || config.name === minInSyncAutoKey;
     const value = isPublic ? broker.layers.clusterWide.get(config.name) : undefined;
     return value === undefined ? config : { ...config, value, isSensitive: false, readOnly: false };
   };

@@ -52,8 +52,7 @@ export class FullDiskFailover {
     this.#full.add(partition);
     this.#checkLater();
     const image = this.#imageOf(partition);
-    if (image === undefined || (isOnlyForProducers && image.isr.length <= partition.log.config.minInSyncReplicas))
-      return;
+    if (image === undefined || (isOnlyForProducers && image.isr.length <= partition.minInSyncReplicas)) return;
     if (this.#mayBeReplaced(image)) this.#assign(partition, lostDirectoryId);
   }
 

@@ -93,6 +93,7 @@ function AcknowledgeButton({ problem: { owner, code } }: { readonly problem: Own
 
 const moveReasons: Readonly<Record<PlatformHealth["moves"][number]["reason"], string>> = {
   "lost-broker": "its broker is lost",
+  "too-few-replicas": "the cluster has grown, so it gets another replica",
   spread: "its replicas share a machine or a rack",
   "disk-space": "a disk is filling up",
   "replica-balance": "the brokers have uneven numbers of replicas",
