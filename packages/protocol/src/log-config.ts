@@ -29,6 +29,8 @@ export interface LogConfig {
   readonly isStandby: boolean;
   /** A segment also stays until the log is written `retentionMs` after it. */
   readonly agesByWrites?: true;
+  /** A segment also stays for `retentionMs` after its last write. It is set while nobody has chosen the retention. */
+  readonly agesFromArrival?: true;
   /** `remote.storage.enable` */
   readonly remoteStorageEnable: boolean;
   /** `remote.log.copy.disable`: what was copied is read on, but `retention.*` apply to the broker's files again. */
@@ -67,6 +69,8 @@ export interface LogConfig {
   readonly minCompactionLagMs: number;
   /** `max.compaction.lag.ms`; Infinity for 2^63-1. */
   readonly maxCompactionLagMs: number;
+  /** A segment is compacted this long after its last write. It is set while nobody has chosen when to compact. */
+  readonly quietCompactionMs?: number;
   /** `delete.retention.ms` */
   readonly deleteRetentionMs: number;
   /** `min.insync.replicas` */

@@ -345,7 +345,7 @@ export class AppendQueue implements CoalescedAppendWriter<Append> {
   #commitBatch(batch: Append, segment: LogSegment, config: LogConfig, isPooled: boolean): void {
     const state = this.#state;
     this.#queuedBytes -= batch.sizeInBytes;
-    // `modifiedMs` only matters for records without timestamps, so the clock is not read for others.
+    // Only records without timestamps need the exact time, so the clock is not read again for others.
     segment.modifiedMs = batch.maxTimestamp < 0 ? state.context.world.clock.nowMs() : batch.appendedMs;
     try {
       const aborted = batch.change === undefined ? undefined : state.producers.commitQueued(batch.change);

@@ -4,6 +4,7 @@
  * Invariants: the range never contains the active segment, anything at or above the last stable offset, or anything
  * newer than `min.compaction.lag.ms`; it ends at the start of a segment.
  */
+import type { LogConfig } from "../log-config.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import type { LogSegment } from "../segments/segment.ts";
 
@@ -14,7 +15,7 @@ export interface CleanableRange {
   readonly firstUncleanableOffset: number;
   readonly cleanBytes: number;
   readonly cleanableBytes: number;
-  /** Some records have been waiting for longer than `max.compaction.lag.ms`. */
+  /** Some records have been waiting for longer than `max.compaction.lag.ms`, or than a quiet log may wait. */
   readonly isOverdue: boolean;
 }
 
@@ -33,12 +34,24 @@ export function findCleanableRange(state: PartitionLogState, nowMs: number): Cle
   const cleanBytes = bytesBetween(-1, firstDirtyOffset);
   const cleanableBytes = bytesBetween(Math.min(firstDirtyOffset, firstUncleanableOffset), firstUncleanableOffset);
   if (cleanBytes + cleanableBytes === 0) return undefined;
-  const isOverdue = dirty.some((segment) => {
-    if (config.maxCompactionLagMs === Number.POSITIVE_INFINITY) return false;
-    const first = Number(segment.firstBatchTimestamp);
-    return first > 0 && first < nowMs - config.maxCompactionLagMs;
-  });
+  const isOverdue = dirty.some((segment) => isSegmentOverdue(config, segment, nowMs));
   return { firstDirtyOffset, firstUncleanableOffset, cleanBytes, cleanableBytes, isOverdue };
+}
+
+/**
+ * Whether the active segment must be rolled, so that it can be compacted. In a quiet log no append does that, and a
+ * deleted value would stay for ever. Throws `FileSystemError`.
+ */
+export function isActiveSegmentOverdue({ config, segments: { active } }: PartitionLogState, nowMs: number): boolean {
+  return config.cleanupCompact && active.sizeInBytes > 0 && isSegmentOverdue(config, active, nowMs);
+}
+
+function isSegmentOverdue(config: LogConfig, segment: LogSegment, nowMs: number): boolean {
+  // The default goes by the last write, so that imported records with old timestamps are not compacted at once.
+  if (config.quietCompactionMs !== undefined && segment.modifiedMs < nowMs - config.quietCompactionMs) return true;
+  if (config.maxCompactionLagMs === Number.POSITIVE_INFINITY) return false;
+  const first = Number(segment.firstBatchTimestamp);
+  return first > 0 && first < nowMs - config.maxCompactionLagMs;
 }
 
 /** Returns the fraction of the bytes that has not been cleaned before. */

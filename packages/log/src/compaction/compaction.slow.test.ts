@@ -478,3 +478,23 @@ for (const isSlow of [false, true]) {
     );
   });
 }
+
+for (const [name, config, timestampAgeMs] of [
+  ["by default, counted from the last write", { quietCompactionMs: 60_000 }, 1_000_000],
+  ["with max.compaction.lag.ms", { maxCompactionLagMs: 60_000 }, 0],
+] as const)
+  test(`a quiet log is rolled and overdue for compaction ${name}`, async () => {
+    const t = await opened(config);
+    const nowMs = t.world.clock.nowMs();
+    for (const value of ["secret", "gone"])
+      await t.append(buildTestBatch({ keys: ["k"], values: [value], timestamp: nowMs - timestampAgeMs }));
+    t.log.updateHighWatermark(2);
+    assert.strictEqual(t.log.enforceRetention(nowMs + 59_000), undefined);
+    await t.settle(t.log.enforceRetention(nowMs + 61_000));
+    const range = t.log.cleanableRange(nowMs + 61_000);
+    assert.deepStrictEqual([range?.firstUncleanableOffset, range?.isOverdue], [2, true]);
+    assert(await compact(t));
+    assert.strictEqual(t.log.sizeInBytes, (range?.cleanableBytes ?? 0) / 2 - 1);
+    assert.strictEqual(t.log.enforceRetention(nowMs + 200_000), undefined);
+    assert.strictEqual(t.log.cleanableRange(nowMs + 200_000)?.isOverdue, false);
+  });

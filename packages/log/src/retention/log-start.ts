@@ -12,6 +12,7 @@
 import type { FileSystemError } from "@samsa/env";
 import type { AppendQueue } from "../appending/append-queue.ts";
 import { checkMaxTimestamp } from "../batches/stored-batch-scans.ts";
+import { isActiveSegmentOverdue } from "../compaction/cleanable-range.ts";
 import { asFileSystemError, isDiskFull } from "../files/storage-error.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import type { LogFlusher } from "../segments/flusher.ts";
@@ -131,26 +132,27 @@ export class LogStartOffsetUpdater {
   }
 
   /**
-   * Removes the segments that are over `retention.ms` or `retention.bytes`, or below the log start offset. Returns
-   * undefined if there are none, or if the topic's configuration is not known yet. Never rejects: on errors, the
-   * partition fails.
+   * Removes the segments that are over `retention.ms` or `retention.bytes`, or below the log start offset, and rolls
+   * an active segment whose compaction is overdue. Returns undefined if there is nothing to do, or if the topic's
+   * configuration is not known yet. Never rejects: on errors, the partition fails.
    */
   enforceRetention(nowMs: number): Promise<void> | undefined {
     const state = this.#state;
     if (state.isClosed || state.failure !== undefined || !state.isConfigKnown) return undefined;
     try {
       const { deletable, isAll } = findExpiredSegments(state, nowMs);
-      if (deletable === 0 && !isAll) return undefined;
-      return this.#removeExpiredAlone(nowMs, { isAll }).catch((error: unknown) => this.#retentionFailed(error));
+      const mustRoll = isAll || isActiveSegmentOverdue(state, nowMs);
+      if (deletable === 0 && !mustRoll) return undefined;
+      return this.#removeExpiredAlone(nowMs, { mustRoll }).catch((error: unknown) => this.#retentionFailed(error));
     } catch (error) {
       this.#retentionFailed(error);
       return undefined;
     }
   }
 
-  async #removeExpiredAlone(nowMs: number, { isAll }: { readonly isAll: boolean }): Promise<void> {
+  async #removeExpiredAlone(nowMs: number, { mustRoll }: { readonly mustRoll: boolean }): Promise<void> {
     // Appends continue during this flush, and wait only for a short one.
-    if (isAll) await this.#flushUnlessFull();
+    if (mustRoll) await this.#flushUnlessFull();
     await this.#changes.alone(() => this.#removeExpired(nowMs), { keepsAppends: true });
   }
 
@@ -168,7 +170,7 @@ export class LogStartOffsetUpdater {
     for (const segment of segments.all.slice(0, deletable))
       if (!segment.isMaxTimestampChecked && !state.isClosed) await checkMaxTimestamp(state, segment);
     if (this.#state.isClosed) return;
-    if (isAll) {
+    if (isAll || isActiveSegmentOverdue(state, nowMs)) {
       await this.#flushUnlessFull();
       await this.#rollUnlessFull();
       // The new snapshot is all that remains of the producers.

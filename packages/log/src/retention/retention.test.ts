@@ -194,3 +194,17 @@ test("a large active segment is deleted with its last record, before the retenti
   await t.settle(sleep(t.world.clock, 500));
   assert.deepStrictEqual(await logs(t), ["16"]);
 });
+
+test("the default retention also counts from the arrival of old records, and after a restart too", async () => {
+  const config = { retentionMs: 60_000, agesFromArrival: true } as const;
+  const t = await filled(10, config);
+  await enforce(t);
+  assert.strictEqual(t.log.logStartOffset, 0);
+  await t.reopen();
+  t.log.updateConfig({ ...smallTestLogConfig, ...config });
+  t.log.updateHighWatermark(10);
+  await enforce(t);
+  assert.strictEqual(t.log.logStartOffset, 0);
+  await t.settle(t.log.enforceRetention(t.world.clock.nowMs() + 61_000));
+  assert.strictEqual(t.log.logStartOffset, 10);
+});

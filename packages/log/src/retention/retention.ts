@@ -71,11 +71,14 @@ function countOverSize(state: PartitionLogState, from: number, bytesMax: number)
 function countOverAge(state: PartitionLogState, from: number, nowMs: number, ageMsMax: number): number {
   const { all } = state.segments;
   const agesByWrites = state.config.agesByWrites === true && !state.isCopied;
+  // A copied segment stays in remote storage, so its file may go early.
+  const agesFromArrival = state.config.agesFromArrival === true && !state.isCopied;
   const newest = agesByWrites ? all.findLast(({ sizeInBytes }) => sizeInBytes > 0) : undefined;
   let count = from;
   // Segments without timestamps are as old as their file.
   for (let segment = all[count]; segment !== undefined && isReplicated(state, count); segment = all[++count]) {
     if (Number(segment.largestTimestamp) >= nowMs - ageMsMax) break;
+    if (agesFromArrival && segment.modifiedMs >= nowMs - ageMsMax) break;
     if (newest !== undefined && segment.modifiedMs >= newest.modifiedMs - ageMsMax) break;
   }
   return count;

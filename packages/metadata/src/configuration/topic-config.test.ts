@@ -8,7 +8,7 @@ const broker = (settings: Record<string, string> = {}) => BrokerConfig.ofFile(ne
 const errorOf = (overrides: Record<string, string>, existing: Record<string, string> = {}) =>
   topicConfigsError(new Map(Object.entries(overrides)), new Map(Object.entries(existing)), broker());
 
-test("the default topic config equals Kafka's", () => {
+test("the default topic config equals Kafka's, with Samsa's rules for old records and quiet logs", () => {
   assert.deepEqual(buildTopicLogConfig(new Map(), broker()), {
     segmentBytes: 1073741824,
     segmentMs: 604800000,
@@ -18,6 +18,8 @@ test("the default topic config equals Kafka's", () => {
     maxMessageBytes: 1048588,
     maxDecompressedMessageBytes: 2147483639,
     retentionBytes: Number.POSITIVE_INFINITY,
+    agesFromArrival: true,
+    quietCompactionMs: 604_800_000,
     retentionMs: 604800000,
     remoteStorageEnable: false,
     remoteLogCopyDisable: false,
@@ -106,4 +108,19 @@ test("removing the remote.storage.enable override from a tiered topic is rejecte
   const existing = { "remote.storage.enable": "true" };
   for (const overrides of [{}, { "remote.log.delete.on.disable": "true" }])
     assert.match(errorOf(overrides, existing) ?? "", /^Tiered storage can only be switched off while/);
+});
+
+test("a retention or a time of compaction that a user has set works as in Kafka, even with Kafka's default value", () => {
+  const ownRules = (topic: Record<string, string>, broker: Record<string, string> = {}): boolean[] => {
+    const config = buildTopicLogConfig(
+      new Map(Object.entries(topic)),
+      BrokerConfig.ofFile(new Map(Object.entries(broker))),
+    );
+    return [config.agesFromArrival === true, config.quietCompactionMs !== undefined];
+  };
+  assert.deepStrictEqual(ownRules({ "retention.bytes": "1000" }), [true, true]);
+  assert.deepStrictEqual(ownRules({ "retention.ms": "604800000" }), [false, true]);
+  assert.deepStrictEqual(ownRules({}, { "log.retention.hours": "168" }), [false, true]);
+  assert.deepStrictEqual(ownRules({ "min.cleanable.dirty.ratio": "0.5" }), [true, false]);
+  assert.deepStrictEqual(ownRules({}, { "log.cleaner.max.compaction.lag.ms": "1000" }), [true, false]);
 });

@@ -10,6 +10,7 @@ import { configKeysOfScope } from "./keys/config-definition.ts";
 import type { ConfigValue } from "./keys/config-value.ts";
 import { hasAutomaticMinInSync } from "./keys/min-insync-keys.ts";
 import { standbySourceKey } from "./keys/standby-keys.ts";
+import { topicConfigSynonyms } from "./synonyms.ts";
 
 /**
  * The effective value of a topic key: the override, else the broker's value, else Kafka's default. An override that an
@@ -31,6 +32,7 @@ export function effectiveTopicConfigValue(
 
 /** The value of `local.retention.*` that stands for that of `retention.*`. */
 const asTotal = -2;
+const quietCompactionMs = 7 * 24 * 60 * 60 * 1000;
 
 /** `overrides`: the topic's ConfigRecords. */
 export function buildTopicLogConfig(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): LogConfig {
@@ -40,6 +42,8 @@ export function buildTopicLogConfig(overrides: ReadonlyMap<string, string>, brok
     const value = number(name);
     return value < 0 || value > Number.MAX_SAFE_INTEGER ? Number.POSITIVE_INFINITY : value;
   };
+  const isSet = (name: string): boolean =>
+    overrides.has(name) || (topicConfigSynonyms.get(name) ?? []).some((synonym) => broker.isSet(synonym.name));
   const localLimit = (name: string, total: string) => unlimited(number(name) === asTotal ? total : name);
   const localRetentionBytes = localLimit("local.retention.bytes", "retention.bytes");
   const localRetentionMs = localLimit("local.retention.ms", "retention.ms");
@@ -59,6 +63,7 @@ export function buildTopicLogConfig(overrides: ReadonlyMap<string, string>, brok
     maxDecompressedMessageBytes: number("max.decompressed.message.bytes"),
     retentionBytes: isStandby ? Number.POSITIVE_INFINITY : unlimited("retention.bytes"),
     retentionMs: unlimited("retention.ms"),
+    ...(!isSet("retention.ms") && { agesFromArrival: true }),
     retentionResumeMs: isBeingRestored ? Number.POSITIVE_INFINITY : number(retentionResumeKey),
     isBeingRestored,
     isStandby,
@@ -87,6 +92,7 @@ export function buildTopicLogConfig(overrides: ReadonlyMap<string, string>, brok
     minCleanableDirtyRatio: number("min.cleanable.dirty.ratio"),
     minCompactionLagMs: unlimited("min.compaction.lag.ms"),
     maxCompactionLagMs: unlimited("max.compaction.lag.ms"),
+    ...(!isSet("max.compaction.lag.ms") && !isSet("min.cleanable.dirty.ratio") && { quietCompactionMs }),
     deleteRetentionMs: unlimited("delete.retention.ms"),
     minInSyncReplicas: number("min.insync.replicas"),
     ...(hasAutomaticMinInSync(overrides, broker) && { isMinInSyncAutomatic: true }),

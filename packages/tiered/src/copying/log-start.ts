@@ -20,8 +20,10 @@ export function endOffsetOfExpiredSegments(
   const all = [...segments, ...local.filter(({ baseOffset }) => baseOffset > lastCopied)];
   let excess = all.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, -config.retentionBytes);
   let expired = 0;
-  for (const { endOffset, maxTimestamp, sizeInBytes } of segments) {
-    const isOld = nowMs >= config.retentionResumeMs && nowMs - Number(maxTimestamp) > config.retentionMs;
+  for (const { endOffset, maxTimestamp, createdMs, sizeInBytes } of segments) {
+    // The time of the copy is the closest to the arrival that remote storage knows.
+    const newestMs = config.agesFromArrival ? Math.max(Number(maxTimestamp), createdMs) : Number(maxTimestamp);
+    const isOld = nowMs >= config.retentionResumeMs && nowMs - newestMs > config.retentionMs;
     if (endOffset >= heldFrom || (!isOld && excess < sizeInBytes)) break;
     excess -= sizeInBytes;
     expired = endOffset + 1;

@@ -301,7 +301,7 @@ test("a view keeps the rows that its stream has lost, after a quiet week and aft
 
 for (const [brokers, settings, kept] of [
   ["default brokers", {}, ["1", "2", "3", "4"]],
-  ["brokers that must compact within a day", { "log.cleaner.max.compaction.lag.ms": `${dayMs}` }, ["3", "4"]],
+  ["brokers that must compact within a day", { "log.cleaner.max.compaction.lag.ms": `${dayMs}` }, ["4"]],
 ] as const)
   test(`a table's topic on ${brokers} has ${kept.length} of 4 changes after two days, and is compacted after a week`, () =>
     withNode(async (node, passDays) => {
@@ -309,14 +309,13 @@ for (const [brokers, settings, kept] of [
       await servers.start("instance");
       await servers.execute("instance", createTable);
       await servers.stop("instance");
-      // The last change closes the segment of the others.
-      for (const [index, days] of [6.9, 0, 1.1, 1].entries()) {
+      for (const [index, days] of [6.9, 0, 1.1, 1.1].entries()) {
         await node.kafka.producer().send("t", { key: "1", value: `${index + 1}` });
         await passDays(days);
       }
       assert.deepEqual(await node.values("t"), kept);
       await passDays(7);
-      assert.deepEqual(await node.values("t"), ["3", "4"]);
+      assert.deepEqual(await node.values("t"), ["4"]);
     }, settings));
 
 test("schemas keep their ids after a quiet week and a stop of a month", () =>
