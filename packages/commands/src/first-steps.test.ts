@@ -62,3 +62,15 @@ test("a command waits for its broker only if it runs as one of Kafka's scripts",
     await cluster.start();
     assert.equal((await creating).output, "Created topic orders.\n");
   }));
+
+test("a valid name is never a pattern, except in Kafka's scripts", (t) =>
+  SimulatedCommands.run(options, async (cluster) => {
+    await cluster.samsa("topics", "create", "orders-eu");
+    assert.match((await cluster.samsa("topics", "delete", "orders.eu")).stderr, /Topic orders\.eu does not exist/);
+    assert.equal((await cluster.samsa("topics", "delete", "orders.eu", "--if-exists")).output, "");
+    assert.match((await cluster.samsa("consume", "--include", "orders.eu", "--until-end")).stderr, /No topic matches/);
+    assert.equal((await cluster.samsa("topics", "list", "orders.*")).output, "orders-eu\n");
+    process.env.SAMSA_OUTPUT = "kafka";
+    t.after(() => delete process.env.SAMSA_OUTPUT);
+    assert.equal((await cluster.samsa("topics", "--list", "--topic", "orders.eu")).output, "orders-eu\n");
+  }));

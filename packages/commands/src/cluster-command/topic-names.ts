@@ -1,12 +1,16 @@
 /**
  * Selects topics by name, by several comma-separated names, or by a pattern that must match the whole name, as Kafka's
- * tools do.
+ * tools do. A valid name is never a pattern, or a repeated deletion of `orders.eu` would delete `orders-eu`. Only Kafka's
+ * own scripts treat it as one.
  */
 
 import type { Admin } from "@samsa/client";
 import { splitCommaList } from "@samsa/env";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
 import { StartError } from "../calling/start-error.ts";
+import { processTerminal } from "../terminal/terminal.ts";
+
+const nameForm = /^[\w.-]+$/;
 
 interface Named {
   readonly name: string;
@@ -41,7 +45,7 @@ export async function listTopicsIncluding(
 ): ReturnType<Admin["topics"]["list"]> {
   const topics = await admin.topics.list();
   const unlisted = splitCommaList(requested.join()).filter(
-    (text) => /^[\w.-]+$/.test(text) && matching(topics, text).length === 0,
+    (text) => nameForm.test(text) && matching(topics, text).length === 0,
   );
   for (const { name, error } of unlisted.length === 0 ? [] : await admin.topics.describe(unlisted))
     if (error?.code === "TOPIC_AUTHORIZATION_FAILED")
@@ -57,7 +61,7 @@ function noTopic(name: string, topics: readonly Named[]): string {
   return `Topic ${name} does not exist${nearest === undefined ? "." : `; did you mean ${nearest}?`}`;
 }
 
-/** The name of an existing topic is not treated as a pattern, so its dots match only dots. */
+/** The name of an existing topic is no pattern in Kafka's scripts either. */
 function matching<Topic extends Named>(topics: readonly Topic[], text: string): Topic[] {
   const exact = topics.filter(({ name }) => name === text);
   if (exact.length > 0) return exact;
@@ -66,6 +70,7 @@ function matching<Topic extends Named>(topics: readonly Topic[], text: string): 
 }
 
 export function compileAnchoredPattern(text: string): RegExp {
+  if (nameForm.test(text) && !processTerminal.isForKafkaScripts) return new RegExp(`^${text.replaceAll(".", "\\.")}$`);
   try {
     return new RegExp(`^(?:${text})$`);
   } catch {
