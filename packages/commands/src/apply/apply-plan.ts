@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { type Admin, KafkaError, type Outcome } from "@samsa/client";
-import type { ConfigEntry, TopicInfo } from "@samsa/client/internals";
+import { type ConfigEntry, findTopicsWithFixedKeys, type TopicInfo } from "@samsa/client/internals";
 import { configKeysOfScope } from "@samsa/metadata/configuration";
 import { resultOrKafkaError } from "../terminal/output.ts";
 import { type ChangeRequest, canBeValidated, sendBatch, splitIntoBatches } from "./change-requests.ts";
@@ -29,6 +29,7 @@ type Fail = (line: number, message: string) => [];
 export async function planClusterChanges(
   admin: Admin,
   file: ClusterSpecFile,
+  { moveKeys = false }: { readonly moveKeys?: boolean } = {},
 ): Promise<{ readonly changes: readonly PlannedChange[]; readonly errors: readonly YamlLineError[] }> {
   const errors = [...file.errors];
   const fail: Fail = (line, message) => {
@@ -40,6 +41,13 @@ export async function planClusterChanges(
     ...(await quotaChanges(admin, file.quotas, fail)),
     ...(await aclChanges(admin, file.acls, fail)),
   ];
+  const growing = moveKeys ? [] : changes.filter(({ request }) => request.kind === "addPartitions");
+  const reasons = await findTopicsWithFixedKeys(
+    admin,
+    growing.map(({ name }) => name),
+  );
+  for (const { name, line } of growing)
+    if (reasons.has(name)) fail(line, `${reasons.get(name)} --move-keys accepts that.`);
   for (const batch of splitIntoBatches(changes.filter(canBeValidated)))
     for (const { change, error } of await sendBatch(admin, batch, { validateOnly: true }))
       fail(change.line, error.message);

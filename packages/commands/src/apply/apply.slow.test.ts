@@ -150,3 +150,16 @@ quotas:
   assert.equal(await exported(), rest);
   assert.deepEqual(await apply(absent), matches);
 });
+
+test("apply and topics alter add partitions to a compacted topic only with --move-keys", async () => {
+  await samsa("topics", "create", "members", "--config", "cleanup.policy=compact");
+  const file = "topics:\n  members:\n    partitions: 2\n";
+  assert.match(
+    (await apply(file, "--yes")).stderr,
+    /^FILE:2: Topic members is compacted.*--move-keys.*\nNothing was changed/,
+  );
+  assert.match((await apply(file, "--yes", "--move-keys")).output, /partitions: 1 -> 2[\s\S]*Changes applied: 1/);
+  const alter = ["topics", "alter", "members", "--partitions", "3"];
+  assert.match((await samsa(...alter)).stderr, /members is compacted[\s\S]*--move-keys/);
+  assert.equal((await samsa(...alter, "--move-keys")).output, "Topic members has 3 partitions.\n");
+});

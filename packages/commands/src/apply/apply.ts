@@ -21,6 +21,7 @@ interface ApplyOptions extends ClusterOptions {
   readonly yes?: true;
   readonly dryRun?: true;
   readonly export?: true;
+  readonly moveKeys?: true;
 }
 
 const fileBytesMax = 16 * 1024 * 1024;
@@ -31,8 +32,13 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .argument("[file]", "a YAML file with topics, acls and quotas")
     .option("--yes", "apply the plan without a confirmation; with --export, replace an existing file")
     .option("--dry-run", "only show the plan")
+    .option("--move-keys", "add partitions to compacted topics too, although old and deleted rows can come back")
     .addOption(
-      new Option("--export", "write the file from the cluster; without a file, print it").conflicts(["dryRun", "json"]),
+      new Option("--export", "write the file from the cluster; without a file, print it").conflicts([
+        "dryRun",
+        "json",
+        "moveKeys",
+      ]),
     );
   addClusterOptions(command);
   addOutputOptions(command);
@@ -43,7 +49,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     const file = parseClusterSpecFile(readText(path));
     let isReported = false;
     await withKafka(options, async (kafka) => {
-      const { changes, errors } = await planClusterChanges(kafka.admin(), file);
+      const { changes, errors } = await planClusterChanges(kafka.admin(), file, options);
       isReported = true;
       if (errors.length > 0) return reportErrors(terminal, path, errors, options);
       await apply(terminal, kafka.admin(), changes, options);

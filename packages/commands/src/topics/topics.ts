@@ -1,6 +1,7 @@
 /** `samsa topics`: kafka-topics.sh with its options. */
 
 import type { Admin } from "@samsa/client";
+import { findTopicsWithFixedKeys } from "@samsa/client/internals";
 import type { Command, Option } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { defineActions, option, requireArgument } from "../cluster-command/actions.ts";
@@ -45,6 +46,7 @@ interface TopicsOptions
   readonly ifNotExists?: true;
   readonly excludeInternal?: true;
   readonly keepForever?: true;
+  readonly moveKeys?: true;
 }
 
 /** Unlimited retention, with a day of it on the brokers. Hourly segments limit the data that is not uploaded yet. */
@@ -155,6 +157,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
           ...selectionOptions(),
           ...layoutOptions(),
           ...icebergTableOptions(),
+          option("--move-keys", "add partitions to a compacted topic too, although old and deleted rows can come back"),
           option("--no-table", "stop writing to the table; its files remain"),
           dryRunOption(),
         ],
@@ -168,7 +171,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         unusedWith: {
           "--keep-forever": ["--table", "--no-table", "--latest", "--columns", "--table-name", "--replace-table"],
         },
-        unusedWithout: { "--table": catalogFlags, "--partitions": ["--replica-assignment"] },
+        unusedWithout: { "--table": catalogFlags, "--partitions": ["--replica-assignment", "--move-keys"] },
         run: onTopics(alter),
       },
       delete: {
@@ -295,6 +298,12 @@ async function alter(
   if (partitions === undefined) throw new StartError("Missing --partitions; use samsa configs to change settings.");
   const assignments = assignmentsOf(options);
   const topics = await existing(admin, requested, options);
+  const growing = topics.filter((topic) => topic.partitions.length < partitions).map(({ name }) => name);
+  const refusals = [...(await findTopicsWithFixedKeys(admin, options.moveKeys ? [] : growing)).values()];
+  if (refusals.length > 0)
+    throw new StartError(
+      `${refusals.join("\n")}\nCopy the records to a new topic instead, or accept that with --move-keys.`,
+    );
   const outcomes = await admin.topics.addPartitions(
     topics.map((topic) => ({
       name: topic.name,

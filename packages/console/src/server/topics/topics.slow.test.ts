@@ -79,3 +79,11 @@ test("the console creates, alters, empties and deletes a topic, and gives the re
   assert.deepEqual(counted, { name: "orders-0", withoutRecord: 13, isExact: true });
   assert.deepEqual(await deleteTopic.handle(context, { topic }), []);
 });
+
+test("the console adds partitions to a compacted topic only if moving its keys is accepted", async () => {
+  const { context } = running;
+  const change = { topic: "members", partitions: 2 };
+  await createTopic.handle(context, { name: "members", partitions: 1, configs: { "cleanup.policy": "compact" } });
+  assert.match((await addPartitions.handle(context, change))[0]?.message ?? "", /members is compacted/);
+  assert.deepEqual(await addPartitions.handle(context, { ...change, moveKeys: true }), []);
+});

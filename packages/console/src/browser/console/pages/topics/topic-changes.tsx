@@ -14,14 +14,21 @@ interface TopicDialogProps {
 
 export function AddPartitionsDialog({ topic, now, done, close }: TopicDialogProps & { readonly now: number }) {
   const [requested, setRequested] = useState(String(now + 1));
+  const [isRefused, setRefused] = useState(false);
+  const [moveKeys, setMoveKeys] = useState(false);
   const partitions = Number(requested);
+  const change = async () => {
+    const errors = await callApi("addPartitions", { topic, partitions, moveKeys });
+    if (errors.some(({ code }) => code === "KEYS_WOULD_MOVE")) setRefused(true);
+    return errors;
+  };
   return (
     <ConfirmChangeDialog
       title={`More partitions for ${topic}`}
-      command={["topics", "alter", topic, "--partitions", requested]}
+      command={["topics", "alter", topic, "--partitions", requested, ...(moveKeys ? ["--move-keys"] : [])]}
       action="Add partitions"
       isReady={Number.isInteger(partitions) && partitions > now}
-      change={() => callApi("addPartitions", { topic, partitions })}
+      change={change}
       done={done}
       close={close}
     >
@@ -37,6 +44,12 @@ export function AddPartitionsDialog({ topic, now, done, close }: TopicDialogProp
           onChange={({ target }) => setRequested(target.value)}
         />
       </LabelledField>
+      {isRefused && (
+        <label>
+          <input type="checkbox" checked={moveKeys} onChange={({ target }) => setMoveKeys(target.checked)} /> Move keys
+          anyway, although old and deleted rows can come back
+        </label>
+      )}
     </ConfirmChangeDialog>
   );
 }
