@@ -128,8 +128,17 @@ test("the most complete log is elected as soon as all replicas have reported", a
   assert.strictEqual(cluster.leader, 3);
 });
 
-test("a missing replica is awaited for one broker session", async () => {
+test("a missing replica is awaited until it returns", async () => {
   const cluster = await withoutThird();
+  await cluster.pass(10 * sessionTimeoutMs);
+  assert.strictEqual(cluster.leader, noLeader);
+  await cluster.start(3);
+  await cluster.report(3, 100);
+  assert.strictEqual(cluster.leader, 3);
+});
+
+test("a cluster that does not wait for all replicas awaits a missing one for one broker session", async () => {
+  const cluster = await withoutThird(({ bed }) => setTestConfig(bed, waitForAllReplicasKey, "false"));
   await cluster.pass(sessionTimeoutMs - 30);
   assert.strictEqual(cluster.leader, noLeader);
   await cluster.pass(20);

@@ -112,7 +112,7 @@ export class UncleanElections {
       const deadlineMs =
         known?.leaderEpoch === leaderEpoch ? known.deadlineMs : state.nowMs + state.config.sessionTimeoutMs;
       round.waits.set(key, { leaderEpoch, deadlineMs });
-      if (elections.waitsForAll(topic)) return;
+      if (elections.waitsWithoutLimit(topic)) return;
       if (state.nowMs < deadlineMs) {
         round.nextDeadlineMs = Math.min(round.nextDeadlineMs, deadlineMs);
         return;

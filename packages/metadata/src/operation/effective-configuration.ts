@@ -63,16 +63,17 @@ export function isUncleanElectionEnabled(state: ControllerState, topic: TopicIma
   return topicSetting(state, topic.name, "unclean.leader.election.enable") === true;
 }
 
-/** The topic's own value, else the cluster's default. Apache Kafka stores any value; only `true` enables the wait. */
+/** The topic's own value, else the cluster's. Undefined if neither is set, or is a value that only Apache Kafka accepts. */
 export function waitsForAllReplicas(
   { image: { configurations }, config }: ControllerState,
   topic: TopicImage,
-): boolean {
+): boolean | undefined {
   const value =
     configurations.properties(configResourceType.topic, topic.name).get(waitForAllReplicasKey) ??
     configurations.properties(configResourceType.broker, "").get(waitForAllReplicasKey) ??
     config.staticProperties.get(waitForAllReplicasKey);
-  return value?.trim().toLowerCase() === "true";
+  const text = value?.trim().toLowerCase();
+  return text === "true" || text === "false" ? text === "true" : undefined;
 }
 
 function topicSetting(state: ControllerState, topicName: string, key: string) {

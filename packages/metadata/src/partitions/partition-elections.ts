@@ -92,6 +92,7 @@ export interface RequestedPartitionChange extends Pick<PartitionChangeInput, "ta
 interface TopicPolicy {
   readonly uncleanElection: boolean;
   readonly wait: ElectionWait;
+  readonly waitsWithoutLimit: boolean;
   readonly minInSyncReplicas: number;
   readonly isMinInSyncAutomatic: boolean;
 }
@@ -121,8 +122,8 @@ export class PartitionLeaderElector {
     return this.#policy(topic).uncleanElection;
   }
 
-  waitsForAll(topic: TopicImage): boolean {
-    return this.#policy(topic).wait === "all";
+  waitsWithoutLimit(topic: TopicImage): boolean {
+    return this.#policy(topic).waitsWithoutLimit;
   }
 
   reportsLogs(brokerId: number): boolean {
@@ -191,10 +192,13 @@ export class PartitionLeaderElector {
     let policy = this.#policies.get(topic.id);
     if (policy === undefined) {
       const uncleanElection = isUncleanElectionEnabled(this.#state, topic);
-      const boundedWait = uncleanElection ? "running" : "missing";
+      const waitsForAll = waitsForAllReplicas(this.#state, topic);
+      const defaultWait = uncleanElection ? "running" : "missing";
       policy = {
         uncleanElection,
-        wait: waitsForAllReplicas(this.#state, topic) ? "all" : boundedWait,
+        wait: waitsForAll ? "all" : defaultWait,
+        // A user who allows unclean elections has preferred availability to records.
+        waitsWithoutLimit: waitsForAll ?? !uncleanElection,
         minInSyncReplicas: minInSyncReplicas(this.#state, topic),
         isMinInSyncAutomatic: isMinInSyncAutomatic(this.#state, topic),
       };

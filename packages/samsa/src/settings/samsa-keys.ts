@@ -120,7 +120,7 @@ export const samsaNodeSettingKeys: readonly SettingDefinition[] = [
     })),
   {
     key: waitForAllReplicasKey,
-    defaultValue: false,
+    defaultValue: true,
     description:
       "Whether [an election without a clean candidate](recovery.md#elections-without-a-clean-candidate) waits for all replicas, instead of one broker session. Controllers read it. The cluster-wide setting and a topic's override it.",
   },

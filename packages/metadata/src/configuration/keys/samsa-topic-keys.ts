@@ -28,9 +28,9 @@ export const samsaTopicKeys: readonly SamsaTopicKey[] = [
   {
     name: waitForAllReplicasKey,
     type: "BOOLEAN",
-    default: "false",
+    default: "true",
     documentation:
-      "Whether an election without a clean candidate waits for all replicas, instead of one broker session. The cluster's setting of that name is the default.",
+      "Whether an election without a clean candidate waits for all replicas, instead of one broker session. The cluster's setting of that name is the default. If neither is set, a topic with `unclean.leader.election.enable` does not wait.",
   },
   {
     name: "samsa.table.name",
