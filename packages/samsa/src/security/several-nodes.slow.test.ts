@@ -43,6 +43,7 @@ describe("a secured cluster", { skip: process.platform !== "linux" }, async () =
         "listener.name.users.oauthbearer.sasl.server.callback.handler.class":
           "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler",
         "sasl.oauthbearer.jwks.endpoint.url": keys.href,
+        "sasl.oauthbearer.allow.unverified.issuer": "true",
         "org.apache.kafka.sasl.oauthbearer.allowed.urls": keys.href,
         "samsa.oauthbearer.groups.claim": "groups",
         "samsa.console.behind.proxy": String(index === 0),

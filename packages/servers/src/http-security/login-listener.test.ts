@@ -54,6 +54,7 @@ test("browser clients can use a token listener, but not a listener that requires
     "listener.name.clients.oauthbearer.sasl.server.callback.handler.class":
       "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler",
     "sasl.oauthbearer.jwks.endpoint.url": "https://login.example/keys",
+    "sasl.oauthbearer.expected.issuer": "https://login.example",
     "sasl.oauthbearer.expected.audience": "kafka",
     "org.apache.kafka.sasl.oauthbearer.allowed.urls": "https://login.example/keys",
   };

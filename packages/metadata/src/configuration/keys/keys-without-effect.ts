@@ -6,7 +6,7 @@ const patterns: readonly RegExp[] = [
   /socket\.((send|receive)\.buffer\.bytes|listen\.backlog\.size|connection\.setup\.)|controller\.socket\.timeout/,
   /\.purgatory\.|\.load\.buffer\.size$|quota\.window\.|\.append\.linger\.ms$|controller\.performance\./,
   /\.cached\.buffer\.max\.bytes$|\.assignor\.offload\.enable$/,
-  /ssl\.(protocol|provider|(key|trust)manager\.algorithm|secure\.random\.implementation)$|\.allow\.unverified\./,
+  /ssl\.(protocol|provider|(key|trust)manager\.algorithm|secure\.random\.implementation)$|\.allow\.unverified\.audience$/,
   /streams\.(num\.warmup\.replicas|rack\.aware\.assignment\.tags)$/,
   /compression\.lz4\.level$|preallocate$|log\.cleaner\.io\.buffer\.size$|remote\.fetch\.max\.wait\.ms$/,
   /controlled\.shutdown\.enable$|(log\.initial\.task\.delay|server\.max\.startup\.time|log\.dir\.failure\.timeout)\.ms$/,

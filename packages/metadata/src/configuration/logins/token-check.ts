@@ -84,6 +84,11 @@ function signedTokenCheck(
     throw new ConfigurationError(
       `sasl.oauthbearer.jwt.validator.class=${validator}: Java plug-in classes cannot be loaded; only ${validators[0]} is supported`,
     );
+  const issuer = String(value("expected.issuer") ?? "") || undefined;
+  if (issuer === undefined && value("allow.unverified.issuer") !== true)
+    throw new ConfigurationError(
+      `Listener ${listener} needs sasl.oauthbearer.expected.issuer: a provider can sign the tokens of other tenants with the same keys. To accept any issuer, set sasl.oauthbearer.allow.unverified.issuer=true`,
+    );
   return {
     kind: "signed",
     keys: {
@@ -96,7 +101,7 @@ function signedTokenCheck(
       retryBackoffMs: atLeast(1, "jwks.endpoint.retry.backoff.ms", value),
       retryBackoffMsMax: atLeast(1, "jwks.endpoint.retry.backoff.max.ms", value),
     },
-    issuer: String(value("expected.issuer") ?? "") || undefined,
+    issuer,
     audiences: Array.isArray(audiences) ? audiences : [],
     clockSkewMs: atLeast(0, "clock.skew.seconds", value) * 1000,
     scopeClaim: String(value("scope.claim.name")),

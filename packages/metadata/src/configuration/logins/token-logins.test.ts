@@ -38,13 +38,13 @@ function configOf(settings: Readonly<Record<string, string>>): BrokerConfig {
 const signed = {
   [handlerKey]: `${classes}.OAuthBearerValidatorCallbackHandler`,
   "sasl.oauthbearer.jwks.endpoint.url": keysUrl,
+  "sasl.oauthbearer.expected.issuer": "https://login.example.org",
 };
 
 test("a listener's OAUTHBEARER settings are parsed into JWKS URL, issuer, audiences and clock skew", () => {
   const config = configOf({
     ...signed,
     [`${atListener}.sasl.oauthbearer.expected.audience`]: "kafka,all",
-    "sasl.oauthbearer.expected.issuer": "https://login.example.org",
     "sasl.oauthbearer.clock.skew.seconds": "5",
     [jaasKey]: `${module} ssl.truststore.location="/ca.pem";`,
   });
@@ -65,6 +65,19 @@ test("a listener's OAUTHBEARER settings are parsed into JWKS URL, issuer, audien
     scopeClaim: "scope",
     subjectClaim: "sub",
   });
+});
+
+test("signed tokens need an expected issuer, unless any issuer is allowed explicitly", () => {
+  const without = { ...signed, "sasl.oauthbearer.expected.issuer": "" };
+  assert.match(
+    brokerConfigError(configOf(without)) ?? "",
+    /^Listener CLIENTS needs sasl\.oauthbearer\.expected\.issuer/,
+  );
+  for (const key of [
+    "sasl.oauthbearer.allow.unverified.issuer",
+    `${atListener}.sasl.oauthbearer.allow.unverified.issuer`,
+  ])
+    assert.equal(brokerConfigError(configOf({ ...without, [key]: "true" })), undefined);
 });
 
 test("unsigned OAUTHBEARER tokens are accepted only if the unsecured validator is configured", () => {
