@@ -18,9 +18,12 @@ clusterDomain: cluster.local
 # Servers on each node, from: registry, connect, sql, tables, web.
 # Several nodes with tables need one location: samsa.tables.location in `config`, such as s3://lake/tables.
 servers: []
+# Lets each pod write its own tables instead. A new volume then loses the rows that the topics no longer have.
+tablesOnEachPod: false
 
-# The protocol of the listeners BROKER and CONTROLLER. With PLAINTEXT, every pod that reaches them has full access.
-securityProtocol: PLAINTEXT
+# Set tls.secretName, or this protocol of the listeners BROKER and CONTROLLER.
+# With PLAINTEXT, every pod that reaches them has full access.
+securityProtocol: ""
 
 tls:
   # A Secret with node.pem, ca.pem and client.properties of `samsa security init`. It replaces securityProtocol, and

@@ -103,18 +103,18 @@ volumes:
 {{- else }}{{ . }}{{ end }}
 {{- end }}
 
-{{/* A warning if each pod writes its own tables. It is no error, because Argo CD renders each upgrade as an installation. */}}
-{{- define "samsa.tablesPerPod" -}}
+{{/* Refuses tables on the volume of each pod, unless the user has chosen them. */}}
+{{- define "samsa.checkTables" -}}
 {{- $location := get .Values.config "samsa.tables.location" }}
 {{- $isShared := regexMatch "^(s3|https?)://" $location }}
 {{- range .Values.extraVolumeMounts }}{{ if hasPrefix .mountPath (trimPrefix "file://" $location) }}{{ $isShared = true }}{{ end }}{{ end }}
 {{- range .Values.extraEnv }}{{ if eq .name "KAFKA_SAMSA_TABLES_LOCATION" }}{{ $isShared = true }}{{ end }}{{ end }}
-{{- if and (has "tables" .Values.servers) (gt (int .Values.replicas) 1) (not $isShared) -}}
-WARNING: Each pod writes its own tables, and a new volume loses the rows that the topics no longer have. Set samsa.tables.location in config to a bucket, a catalog, or a shared folder of extraVolumeMounts.
+{{- if and (has "tables" .Values.servers) (gt (int .Values.replicas) 1) (not $isShared) (not .Values.tablesOnEachPod) }}
+{{- fail "Each pod would write its own tables, and a new volume would lose the rows that the topics no longer have. Set samsa.tables.location in config to a bucket, a catalog, or a shared folder of extraVolumeMounts. tablesOnEachPod=true accepts that loss." }}
 {{- end }}
 {{- end }}
 
-{{/* Refuses changes that would lose records or the quorum. */}}
+{{/* Refuses values that would expose the cluster, or lose records or the quorum. */}}
 {{- define "samsa.check" -}}
 {{- $replicas := int .Values.replicas }}
 {{- if lt $replicas (int .Values.controllers) }}
@@ -123,6 +123,10 @@ WARNING: Each pod writes its own tables, and a new volume loses the rows that th
 {{- if and (.Values.external).domain (not (.Values.tls).secretName) }}
 {{- fail "external.domain requires tls.secretName, because everybody who reaches the listener would have full access." }}
 {{- end }}
+{{- if not (or (.Values.tls).secretName .Values.securityProtocol) }}
+{{- fail "Choose how the cluster is secured, which cannot be changed later: set tls.secretName for TLS and logins, or securityProtocol=PLAINTEXT to give every pod that reaches it full access." }}
+{{- end }}
+{{- include "samsa.checkTables" . }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- $installed := index .metadata.annotations "samsa/controllers" }}
 {{- if ne $installed (toString $.Values.controllers) }}

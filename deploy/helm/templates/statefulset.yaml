@@ -18,9 +18,6 @@ metadata:
   name: {{ .Release.Name }}
   labels: {{- include "samsa.selector" . | nindent 4 }}
   annotations:
-    {{- with include "samsa.tablesPerPod" . }}
-    samsa/warning: {{ quote . }}
-    {{- end }}
     samsa/controllers: {{ .Values.controllers | quote }}
     samsa/storage-size: {{ .Values.storage.size | quote }}
 spec:

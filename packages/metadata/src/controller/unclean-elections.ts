@@ -1,7 +1,7 @@
 /**
  * The active controller's elections for partitions without a leader: each takes place when the logs that it awaits are
- * reported, or when it has waited for one broker session. The wait begins when a default leader could be elected, and
- * again under a new controller, like the brokers' sessions.
+ * reported. If the user has limited the wait, it ends after one broker session. That time begins when a default leader
+ * could be elected, and again under a new controller, like the brokers' sessions.
  */
 import type { Clock, Logger } from "@samsa/env";
 import { noLeader, type PartitionImage } from "../image/partition-image.ts";

@@ -94,7 +94,7 @@ async function scaleUpAndDown(): Promise<void> {
 }
 
 async function scenario(): Promise<void> {
-  await helm("image=samsa");
+  await helm("image=samsa", "securityProtocol=PLAINTEXT");
   await samsa("topics", "create", "orders", "--partitions", "6");
   let isProducing = true;
   const producing = async () => {

@@ -24,15 +24,21 @@ test("the Helm chart installs, does a rolling restart with slow followers, and s
 test("the Helm chart with TLS serves a client outside during a rollout with a pod down, larger volumes, a new volume and a backup, and scales to 0", (context) =>
   runScenario(context, "second-day-scenario.ts"));
 
-test("the Helm chart warns about tables without a shared location, and accepts the listeners that 0.5 ignored", async () => {
+test("the Helm chart requires a choice of security and of a location for tables, and accepts the listeners that 0.5 ignored", async () => {
   const chart = join(import.meta.dirname, "../../../../deploy/helm");
   const rendered = async (values: string, ...options: string[]) => {
-    const args = ["template", "kafka", chart, `--set=image=samsa,${values}`, ...options];
+    const args = ["template", "kafka", chart, `--set=image=samsa,securityProtocol=PLAINTEXT,${values}`, ...options];
     return String((await run(join(paths.kubernetes, "bin/helm"), args, { env: { KUBECONFIG: "/dev/null" } })).stdout);
   };
-  assert.match(await rendered("servers={tables}"), /Each pod writes its own tables/);
-  assert.doesNotMatch(await rendered("servers={sql}"), /WARNING/);
-  assert.match(await rendered("servers={tables}", "--is-upgrade"), /kind: StatefulSet/);
+  await assert.rejects(rendered("securityProtocol="), /Choose how the cluster is secured/);
+  assert.match(await rendered("securityProtocol=,tls.secretName=tls"), /BROKER:SSL/);
+  await assert.rejects(rendered("servers={tables}"), /Each pod would write its own tables/);
+  await assert.rejects(rendered("servers={tables}", "--is-upgrade"), /tablesOnEachPod=true/);
+  for (const values of ["servers={sql}", "servers={tables},tablesOnEachPod=true"])
+    assert.match(await rendered(values), /kind: StatefulSet/);
+  // The automatic minimum applies only if the chart sets none.
+  assert.doesNotMatch(await rendered("replicas=3"), /MIN_INSYNC|MIN_ISR/);
+  assert.doesNotMatch(await rendered("controllers=1"), /KAFKA_DEFAULT_REPLICATION_FACTOR/);
   assert.match(await rendered("servers={tables},config.samsa\\.tables\\.location=s3://lake/t"), /s3:\/\/lake\/t/);
   assert.match(await rendered("config.listeners=PLAINTEXT://:9092"), /KAFKA_LISTENERS='BROKER:\/\/:9092'/);
   assert.match(await rendered("config.listeners={BROKER://:9092,USERS://:9094}"), /KAFKA_LISTENERS='BROKER.*,USERS/);
