@@ -520,3 +520,18 @@ test("followers stay in sync while a compacted partition that needs several fetc
   assert.equal(restored?.partitions[0]?.inSyncReplicas.length, 2);
   assert.equal((await cluster.read("compacted")).batches.length, 3);
 });
+
+test("a backup that cannot fill an Iceberg table again fails and deletes no older one, unless that is confirmed", async () => {
+  await using source = await startCluster();
+  const location = newLocation();
+  await source.admin.topics.create([{ name: "orders", partitions: 1, configs: { "samsa.table.name": "orders" } }]);
+  for (const value of ["old", "new"]) await source.send("orders", value);
+  assert.deepEqual((await source.json("backup", location)).unsavedTables, []);
+  await source.samsa("delete-records", "orders:0:1");
+  assert.match(await source.refusal("backup", location, "--keep", "1"), /Backup 2 .* is incomplete.*: orders\./);
+  const confirmed = await source.json("backup", location, "--keep", "1", "--without-tables");
+  assert.deepEqual([confirmed.unsavedTables, confirmed.deletedBackups], [["orders"], 2]);
+  await using target = await startCluster();
+  const { output, stderr } = await target.samsa("restore", location);
+  assert.match(`${output}${stderr}`, /lacks the older rows of the Iceberg tables.*: orders\./);
+});

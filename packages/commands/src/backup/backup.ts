@@ -27,11 +27,13 @@ import { type BackupManifest, backupSizeInBytes, type PartitionBackup, type Topi
 import { formatTruncatedList } from "./restore-plan.ts";
 import { BackupRetentionHolds } from "./retention-holds.ts";
 import { type ClusterSnapshot, listOffsetsByTopicId, takeClusterSnapshot } from "./snapshot.ts";
+import { topicsWithUnsavedTableRows } from "./unsaved-tables.ts";
 
 interface BackupOptions extends ClusterOptions, DryRunOptions, StoreOptions {
   readonly excludeTopics?: readonly string[];
   readonly keep?: number;
   readonly full?: true;
+  readonly withoutTables?: true;
   readonly force?: true;
 }
 
@@ -44,6 +46,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       "leave these comma-separated topics out; * stands for any characters",
       collectNames,
     )
+    .option("--without-tables", "confirm that you save the files of Iceberg tables yourself")
     .option("--full", "copy all records again")
     .option("--force", "continue in a location that has the backups of another cluster");
   addStoreOptions(command);
@@ -121,6 +124,12 @@ async function backUp(terminal: Terminal, client: BackupClient, url: string, opt
   await location.writeManifest(manifest);
   const missing = missingTopicNames(previous.topics, manifest.topics);
   if (missing.length > 0 && options.keep !== 1) terminal.writeMessage(describeLastBackupWith(previous.number, missing));
+  const unsavedTables = topicsWithUnsavedTableRows(manifest.topics);
+  // The records are saved all the same. But this backup must not satisfy `samsa health`, or replace complete ones.
+  if (unsavedTables.length > 0 && options.withoutTables !== true)
+    throw new StartError(
+      `Backup ${backup.number} in ${location.url} is incomplete. It has all topics, but the Iceberg tables of these topics can have rows that only their own files still hold: ${formatTruncatedList(unsavedTables)}. Copy the location of the tables too, and confirm that with --without-tables. No older backup was deleted.`,
+    );
   const set = { [lastBackupKey]: String(Math.floor(manifest.timestamp)) };
   const [recorded] = await client.admin.configs.alter([{ type: "broker", name: "", set }]);
   if (recorded?.error !== undefined)
@@ -139,14 +148,16 @@ async function backUp(terminal: Terminal, client: BackupClient, url: string, opt
     copiedBytes,
     deletedBackups,
     warnings,
+    unsavedTables,
     excludedTopics: manifest.excludedTopics ?? [],
   };
   printResult(terminal, options, result, () => {
     const deleted = deletedBackups === 0 ? "" : ` Older backups deleted: ${deletedBackups}.`;
     const excluded =
       result.excludedTopics.length === 0 ? "" : ` Excluded: ${formatTruncatedList(result.excludedTopics)}.`;
+    const without = unsavedTables.length === 0 ? "" : `, without the tables of ${formatTruncatedList(unsavedTables)}`;
     const sizes = `${readableSize(result.sizeInBytes)}, of which ${readableSize(copiedBytes)} were copied`;
-    return `Backup ${backup.number} in ${location.url} is complete. Topics: ${result.topics}, groups: ${result.groups}, records: ${sizes}.${excluded}${deleted}\n`;
+    return `Backup ${backup.number} in ${location.url} is complete${without}. Topics: ${result.topics}, groups: ${result.groups}, records: ${sizes}.${excluded}${deleted}\n`;
   });
 }
 

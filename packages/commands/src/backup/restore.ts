@@ -1,4 +1,5 @@
 /** `samsa restore`: brings a backup, or some of its topics, into a cluster. It also lists and checks backups. */
+
 import { isDeepStrictEqual } from "node:util";
 import { KafkaError } from "@samsa/client";
 import { createRealWorld, messageOf, silentLogger } from "@samsa/env";
@@ -48,6 +49,7 @@ import {
   waitForOpenTopics,
 } from "./restore-topics.ts";
 import { readLatestBackupValuesByKey, readRunningConnectorNames } from "./saved-records.ts";
+import { topicsWithUnsavedTableRows } from "./unsaved-tables.ts";
 
 interface RestoreOptions extends ClusterOptions, DryRunOptions, StoreOptions, RestoreSelection {
   readonly backup?: number;
@@ -283,6 +285,10 @@ function nextSteps(
     [
       namesOf(({ name }) => name.endsWith("-changelog")),
       "Before SQL or a streams application starts, delete its state directory. Without exactly-once processing it repeats some records, as after a crash. Changelogs",
+    ],
+    [
+      topicsWithUnsavedTableRows(topics),
+      "The backup lacks the older rows of the Iceberg tables of these topics, so keep or restore their files",
     ],
     [
       namesOf(({ configs }) => Boolean(configs["samsa.table.name"])),
