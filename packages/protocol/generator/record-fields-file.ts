@@ -19,6 +19,8 @@ const namedRecords = new Set([
   "VotersRecord",
 ]);
 
+const firstOwnTag = 9000;
+
 const header = [
   "// Generated from facts/*-records.jsonl and facts/rpc.jsonl by packages/protocol/generator; do not edit.",
   "",
@@ -54,8 +56,10 @@ export function generateRecordFieldsFile(messages: readonly MessageSchema[]): st
   return [...header, ...records.map(({ name, root }) => `  ${name}: ${fieldsOf(root)},`), "};", ""].join("\n");
 }
 
+/** Samsa's own tagged fields are left out, so that a record is printed as Kafka's tools print it. */
 function fieldsOf({ fields }: StructSchema): string {
-  return `[${fields.map((field) => `{ ${partsOf(field).join(", ")} }`).join(", ")}]`;
+  const ofKafka = fields.filter(({ tag }) => tag < firstOwnTag);
+  return `[${ofKafka.map((field) => `{ ${partsOf(field).join(", ")} }`).join(", ")}]`;
 }
 
 function partsOf(field: FieldSchema): string[] {

@@ -156,8 +156,8 @@ export async function setUpNode(options: SetupOptions = {}): Promise<NodeSetup> 
   const text = Object.entries(properties)
     .map(([key, value]) => `${key}=${value}\n`)
     .join("");
-  // Both kinds of brokers are formatted alike, unless the properties enable the balancer.
-  writeFileSync(configFile, `samsa.balancer.enable=false\n${text}`);
+  // Both kinds of brokers are formatted alike, so without the automatic minimum, and by default without the balancer.
+  writeFileSync(configFile, `samsa.balancer.enable=false\nmin.insync.replicas=1\n${text}`);
   const clusterId = "5L6g3nShT-eMCtK--X86sw";
   const formatArgs = [
     "format",
