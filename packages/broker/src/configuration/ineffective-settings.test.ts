@@ -78,3 +78,10 @@ test("log.dir is reported if log.dirs names another directory", () => {
     /^log.dir=\/data: log.dirs=data has precedence/,
   );
 });
+
+test("min.insync.replicas=1 in the file is reported while the cluster has the automatic minimum", () => {
+  const file = { "min.insync.replicas": "1" };
+  assert.deepEqual(find(file, { ...file, "samsa.min.insync.replicas.auto": "false" }), []);
+  const [found = ""] = find(file, { ...file, "samsa.min.insync.replicas.auto": "true" });
+  assert.match(found, /requires two replicas.*configs alter --broker-defaults min\.insync\.replicas=1$/);
+});

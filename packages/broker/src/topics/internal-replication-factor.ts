@@ -3,7 +3,6 @@ import type { TopicImage } from "@samsa/metadata/image";
 import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { HostedPartitions } from "../partitions/partitions.ts";
-import { remoteLogMetadataTopic } from "../remote-storage/remote-log-records.ts";
 
 export interface ReplicationContext {
   readonly config: NodeConfig;
@@ -23,7 +22,7 @@ const remoteLogMetadataReplicas = 3;
 export function currentDefaultReplicationFactor(topic: TopicImage, context: ReplicationContext): number | undefined {
   const key = replicationFactorKeys.get(topic.name);
   if (key !== undefined) return internalReplicationFactor(key, context);
-  if (topic.name === remoteLogMetadataTopic) return remoteLogMetadataReplicationFactor(context);
+  if (topic.name === "__remote_log_metadata") return remoteLogMetadataReplicationFactor(context);
   return topic.hasDefaultReplicas ? context.config.topics.defaultReplicationFactorMax : undefined;
 }
 

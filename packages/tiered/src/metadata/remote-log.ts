@@ -176,6 +176,7 @@ function segmentOf(message: Extract<RemoteLogRecord, { type: "segment" }>["messa
     startOffset: Number(message.startOffset),
     endOffset: Number(message.endOffset),
     maxTimestamp: message.maxTimestampMs,
+    createdMs: Number(message.eventTimestampMs),
     sizeInBytes: message.segmentSizeInBytes,
     epochs: message.segmentLeaderEpochs
       .map(({ leaderEpoch, offset }) => ({ epoch: leaderEpoch, startOffset: Number(offset) }))

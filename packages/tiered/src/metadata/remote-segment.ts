@@ -20,6 +20,8 @@ export interface RemoteSegment {
   /** Inclusive. */
   readonly endOffset: number;
   readonly maxTimestamp: Int64;
+  /** When its copy began. */
+  readonly createdMs: number;
   readonly sizeInBytes: number;
   readonly epochs: readonly SegmentEpoch[];
   /** The broker that copied the segment. */

@@ -17,7 +17,7 @@ const batches = 6000;
 const sizeInBytes = batches * batchBytes;
 const remotePartition = { topic: "orders", topicId: "1", partition: 0 };
 const segment: RemoteSegment = {
-  ...{ id: "a", startOffset: 0, endOffset: batches - 1, maxTimestamp: 0, sizeInBytes, epochs: [] },
+  ...{ id: "a", startOffset: 0, endOffset: batches - 1, maxTimestamp: 0, createdMs: 0, sizeInBytes, epochs: [] },
   ...{ brokerId: 1, hasAbortedTransactions: false, state: 1 },
 };
 const partition = { ...remotePartition, remote: { at: () => segment } } as unknown as RemotePartition;

@@ -18,7 +18,15 @@ function storeSegments(count: number, sizeInBytes: number, localStartOffset = co
   const bucket = new SimulatedBucket();
   const segments = Array.from({ length: count }, (_, offset): RemoteSegment => {
     const segment = {
-      ...{ id: `s${offset}`, startOffset: offset, endOffset: offset, maxTimestamp: 0, sizeInBytes, epochs: [] },
+      ...{
+        id: `s${offset}`,
+        startOffset: offset,
+        endOffset: offset,
+        maxTimestamp: 0,
+        createdMs: 0,
+        sizeInBytes,
+        epochs: [],
+      },
       ...{ brokerId: 1, hasAbortedTransactions: false, state: 1 },
     };
     const batch = Buffer.alloc(sizeInBytes);
