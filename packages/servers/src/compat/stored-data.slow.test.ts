@@ -2,12 +2,10 @@
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { basename, dirname, join } from "node:path";
-import { after, test } from "node:test";
+import { globSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { test } from "node:test";
 import { promisify } from "node:util";
-import { gunzipSync } from "node:zlib";
 import { Kafka } from "@samsa/client";
 import { openTestWorker, rowSink, waitUntil } from "@samsa/connect/testing";
 import { createRealWorld, silentLogger } from "@samsa/env";
@@ -17,21 +15,12 @@ import { openSql } from "@samsa/sql/program";
 import { FolderStore } from "@samsa/stores";
 import { Builder, bytes, json as jsonType, run, text } from "@samsa/streams";
 import { startNode } from "samsa";
+import { readValues, unpack } from "../testing/stored-releases.ts";
 
 const program = join(import.meta.dirname, "../../../samsa/src/main.ts");
 const samsa = (...args: string[]) => promisify(execFile)(process.execPath, [program, ...args]);
 const world = createRealWorld({ logger: silentLogger });
 const properties = { "offsets.topic.num.partitions": "1", "offsets.retention.minutes": "50000000" };
-
-function unpack(archive: string): string {
-  const folder = mkdtempSync(join(tmpdir(), "samsa-stored-"));
-  after(() => rmSync(folder, { recursive: true, force: true }));
-  for (const [path, bytes] of Object.entries<string>(JSON.parse(gunzipSync(readFileSync(archive)).toString()))) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), bytes, "base64");
-  }
-  return folder;
-}
 
 async function json({ bootstrapServers }: { readonly bootstrapServers: string }, ...args: string[]) {
   const called = samsa(...args, "--json", "--bootstrap-server", bootstrapServers);
@@ -46,13 +35,6 @@ async function assertRecordsAndOffsets(kafka: Kafka): Promise<void> {
   for await (const { key, value } of kafka.consumer({ topics: "orders", from: "earliest" }))
     if (records.push(`${key} ${JSON.parse(`${value}`).price}`) === 3) break;
   assert.deepEqual(records, ["a 1.5", "b 20", "a 2.25"]);
-}
-
-async function readValues(kafka: Kafka, topic: string): Promise<string[]> {
-  const values: string[] = [];
-  for await (const { value } of kafka.consumer({ topics: topic, from: "earliest", until: "end" }))
-    values.push(`${value}`);
-  return values;
 }
 
 /** Writes a further record to the table, and returns all rows. */

@@ -84,6 +84,7 @@ export const connectSuites: readonly Suite[] = [
       { name: "postgresql-column-types", needs: ["postgres-server"] },
     ],
   ),
+  ...covering(["packages/connect/src/compat"], [{ name: "upgraded-connectors", needs: ["postgres-server", "redis"] }]),
   ...covering(
     ["packages/connect/src/connectors/postgresql", "packages/connect/src/connectors/debezium"],
     [
