@@ -14,7 +14,7 @@ const waiting = { timeout: 60_000 };
 const checkMetadata: Check = async ({ kafka }) => {
   const { topics, configs } = kafka.admin();
   assert(!(await topics.list()).some(({ name }) => name === "obsolete"));
-  assert.equal((await topics.describe(["events"]))[0]?.partitions.length, 2);
+  assert.equal((await topics.describe(["events"]))[0]?.partitions?.length, 2);
   const described = await configs.describe(["events", "settings"].map((name) => ({ type: "topic", name })));
   assert.partialDeepStrictEqual(described, [
     { configs: [{ name: "segment.ms", value: "86400000" }] },
