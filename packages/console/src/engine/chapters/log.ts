@@ -38,7 +38,9 @@ export const logChapter: TutorialChapter<LogChapterState> = {
   shows: ({ api, values }) => api === "Produce" || api === "ApiVersions" || values.length > 0,
   async begin(stage) {
     let writer = stage.client("you");
-    let producer = writer.producer();
+    // The start would restore a synced entry from the journal, and this chapter shows what a checksum finds.
+    const producerOptions = { acks: 1 } as const;
+    let producer = writer.producer(producerOptions);
     let reader = new Reader(stage);
     let copied: LogChapterState["copied"];
     let isDamaged = false;
@@ -107,7 +109,7 @@ export const logChapter: TutorialChapter<LogChapterState> = {
       await stage.cluster.start([1]);
       isDamaged = false;
       writer = stage.client("you");
-      producer = writer.producer();
+      producer = writer.producer(producerOptions);
       reader = new Reader(stage);
       const end =
         stage.cluster.inspect(1)?.partitions.find((partition) => partition.topic === topic)?.logEndOffset ?? 0;
