@@ -140,6 +140,7 @@ for (const isAway of [false, true])
       source.kill(11);
       const { files } = simulation.restart(simulatedHostName(11));
       files.openNow("/data/orders-0/00000000000000000000.log", "write").truncateNow(0);
+      files.removeNow("/data/.samsa_journal_0");
       simulation.crash(simulatedHostName(11), { unsynced: "kept" });
       await source.start();
       await pair.write("orders", ["x", "y", "z"]);
@@ -165,7 +166,8 @@ test("a topic keeps following a single node that loses power just after its reco
   withPair(1, async (pair) => {
     await pair.create("orders");
     const stop = pair.follow();
-    await pair.write("orders", ["old"]);
+    await using unsynced = pair.from.producer({ acks: 1 });
+    await unsynced.send("orders", { key: "old", value: "old", partition: 0 });
     await pair.equal("orders");
     pair.source.losePower(11, { unsynced: "lost" });
     await pair.source.start();
