@@ -82,7 +82,7 @@ test("a use of the clock that a view cannot follow is refused by name", () => {
     ["AS SELECT id FROM s WHERE at::time > LOCALTIME", /LOCALTIME is not supported/],
     ["AS SELECT id FROM s WHERE random() < 0.5", /random\(\) is not supported/],
     ["AS SELECT s.id FROM s LEFT JOIN t ON s.due > CURRENT_DATE - t.n", /only one side/],
-    ["WITH (TASKS = 2) AS SELECT id FROM s WHERE at > now()", /TASKS = 1/],
+    ["WITH (TASKS = 2) AS SELECT id FROM s WHERE at > now()", /Remove TASKS/],
   ] as const)
     assert.throws(() => runStatements(service, `CREATE MATERIALIZED VIEW v ${view};`), message);
 });
