@@ -49,7 +49,11 @@ interface RemovalPlan {
   readonly deleteBelow: number;
 }
 
-export type RemovalAction = "retry" | "discard";
+export interface Removal {
+  readonly action: "retry" | "discard";
+  /** A client whose ACLs lack their topic does not see markers. `keptBytes` would be written again without them. */
+  readonly allowsMarkers?: (keptBytes: number) => boolean;
+}
 
 const shownValueBytesMax = 2000;
 /** Writing so much again is as fast as a marker, and needs no further topic. */
@@ -86,9 +90,9 @@ export class DeadJobs {
   }
 
   /** Resolves with the number of removed jobs. */
-  remove(ids: readonly string[] | "all", action: RemovalAction, deadline: Deadline): Promise<number> {
+  remove(ids: readonly string[] | "all", removal: Removal, deadline: Deadline): Promise<number> {
     const wanted = ids === "all" ? undefined : new Set(ids);
-    const removing = Promise.resolve(lastChanges.get(this.#kafka)).then(() => this.#remove(wanted, action, deadline));
+    const removing = Promise.resolve(lastChanges.get(this.#kafka)).then(() => this.#remove(wanted, removal, deadline));
     lastChanges.set(
       this.#kafka,
       removing.catch(() => {}),
@@ -109,14 +113,21 @@ export class DeadJobs {
     return (await this.#readRanges()).reduce((sum, { removed }) => sum + removed.size, 0);
   }
 
-  async #remove(ids: ReadonlySet<string> | undefined, action: RemovalAction, deadline: Deadline): Promise<number> {
+  async #remove(
+    ids: ReadonlySet<string> | undefined,
+    { action, allowsMarkers = (keptBytes) => keptBytes > rewrittenBytesMax }: Removal,
+    deadline: Deadline,
+  ): Promise<number> {
     const isChosen = (record: StoredJob): boolean => ids?.has(readJobFields(record).id) ?? true;
     if (await isSamsaCluster(this.#kafka.cluster)) this.#writer.useLargeBatches();
     const ranges = await this.#readRanges();
     let count = 0;
     for (const range of ranges) {
       if (range.start === range.end) continue;
-      const plan = ids === undefined ? { range, deleteBelow: range.end } : await this.#plan(range, isChosen, deadline);
+      const plan =
+        ids === undefined
+          ? { range, deleteBelow: range.end }
+          : await this.#plan(range, isChosen, allowsMarkers, deadline);
       if (plan !== undefined) count += await this.#apply(plan, isChosen, action, deadline);
     }
     // Obsolete markers do no harm, so a failure is left to the next call.
@@ -129,6 +140,7 @@ export class DeadJobs {
   async #plan(
     range: DeadRange,
     isChosen: (record: StoredJob) => boolean,
+    allowsMarkers: (keptBytes: number) => boolean,
     deadline: Deadline,
   ): Promise<RemovalPlan | undefined> {
     let chosen: { readonly start: number; readonly end: number } | undefined;
@@ -144,7 +156,7 @@ export class DeadJobs {
     if (chosen === undefined) return undefined;
     const keepsOthers =
       chosen.end <= firstKept ||
-      (keptBytes > rewrittenBytesMax && (await prepareMarkers(this.#kafka, this.#queue, this.#writer)));
+      (allowsMarkers(keptBytes) && (await prepareMarkers(this.#kafka, this.#queue, this.#writer)));
     return keepsOthers ? { range: { ...range, ...chosen }, deleteBelow: firstKept } : { range, deleteBelow: range.end };
   }
 
@@ -152,7 +164,7 @@ export class DeadJobs {
   async #apply(
     { range, deleteBelow }: RemovalPlan,
     isChosen: (record: StoredJob) => boolean,
-    action: RemovalAction,
+    action: "retry" | "discard",
     deadline: Deadline,
   ): Promise<number> {
     const writer = this.#writer;

@@ -21,7 +21,7 @@ import { copyRecord, validateHeaders, validateKeyOrValue } from "../producer/pla
 import { json } from "../values/json.ts";
 import { createTypeHeaderAppender } from "../values/type-headers.ts";
 import { encodeValue, textOrBytes, type ValueType } from "../values/value-type.ts";
-import { type DeadJob, DeadJobs, type DeadJobsOptions, type RemovalAction } from "./dead-jobs.ts";
+import { type DeadJob, DeadJobs, type DeadJobsOptions, type Removal } from "./dead-jobs.ts";
 import { deadTopicOf, delayedTopicOf, type JobToWrite, withoutJobHeaders } from "./job-record.ts";
 import { errorCharactersMax } from "./job-runner.ts";
 import { JobWriter, jobProducerOptions } from "./job-writer.ts";
@@ -180,26 +180,29 @@ export class Queue<Value, Input = never> {
 
   /** Makes the jobs that are dead now pending again, with all their attempts. Resolves with their number. */
   redrive(options: CallOptions = {}): Promise<number> {
-    return this.#within(options, "redriven", (deadline) => this.#dead.remove("all", "retry", deadline));
+    return this.#within(options, "redriven", (deadline) => this.#dead.remove("all", { action: "retry" }, deadline));
   }
 
   /** Makes the dead jobs with these ids pending again, with all their attempts. Resolves with the number found. */
   retry(ids: string | readonly string[], options: CallOptions = {}): Promise<number> {
-    return this.#within(options, "retried", (deadline) => this.#dead.remove([ids].flat(), "retry", deadline));
+    return this.#within(options, "retried", (deadline) =>
+      this.#dead.remove([ids].flat(), { action: "retry" }, deadline),
+    );
   }
 
   /** Deletes the dead jobs with these ids. Resolves with the number found. */
   discard(ids: string | readonly string[], options: CallOptions = {}): Promise<number> {
-    return this.#within(options, "discarded", (deadline) => this.#dead.remove([ids].flat(), "discard", deadline));
+    return this.#within(options, "discarded", (deadline) =>
+      this.#dead.remove([ids].flat(), { action: "discard" }, deadline),
+    );
   }
 
   /**
-   * Like `retry` or `discard`, for the command line and the console. These take turns by a lock, because two of them at
-   * once could each write the other dead jobs again.
+   * Like `retry` or `discard`, for a tool that does not know whether the queue's application may read markers.
    * @internal
    */
-  async removeDeadJobs(ids: readonly string[], action: RemovalAction): Promise<number> {
-    return this.#locked(() => this.#dead.remove(ids, action, this.#deadline({})));
+  async removeDeadJobs(ids: readonly string[], removal: Required<Removal>): Promise<number> {
+    return this.#locked(() => this.#dead.remove(ids, removal, this.#deadline({})));
   }
 
   /**

@@ -82,7 +82,7 @@ test("commands that discard different dead jobs at once duplicate none, and leav
   assert.equal(await offsetAt("earliest"), await offsetAt("latest"));
 });
 
-test("a discarded job is deleted at once among small jobs, and by purge among large ones", async () => {
+test("a reader without markers sees no discarded job, or the command says so and purge removes it", async () => {
   await using node = await startNode();
   await using kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
   const call = (...args: string[]) => callCommand({ brokers: node.bootstrapServers }, ["queues", ...args]);
@@ -97,12 +97,12 @@ test("a discarded job is deleted at once among small jobs, and by purge among la
     for await (const { headers } of consumer) ids += headers["samsa.job.id"];
     return ids;
   };
-  await addDead("small", 1000);
-  await call("discard", "small", "4");
+  await addDead("small", 100_000);
+  assert.doesNotMatch(JSON.stringify(await call("discard", "small", "4")), /Warning/);
   assert.equal(await storedIds("small"), "012356789");
 
   await addDead("large", 600_000);
-  await call("discard", "large", "4");
+  assert.match(JSON.stringify(await call("discard", "large", "4")), /Warning: .* samsa queues purge large/);
   assert.equal(String((await call("purge", "large", "--dry-run")).output), "Would purge 1 marked job of large.\n");
   assert.equal(await storedIds("large"), "0123456789");
   assert.equal(String((await call("purge", "large")).output), "Purged 1 marked job of large.\n");

@@ -19,6 +19,8 @@ type QueuesOptions = AddJobsOptions & DryRunOptions & { readonly only?: keyof Qu
 
 const states = ["pending", "delayed", "dead"] as const;
 const deadJobsMax = 100;
+/** Up to so much of the other dead jobs is written again, so that a removal is also seen by clients that may not read the markers. */
+const rewrittenBytesMax = 4 * 1024 * 1024;
 const jobArguments = { "<name>": "the queue", "<ids...>": "the ids of dead jobs" };
 
 export function defineCommand(command: Command, terminal: Terminal): void {
@@ -121,7 +123,16 @@ function removeAction(terminal: Terminal, action: "retry" | "discard"): Action<Q
       withQueues([name], options, async (kafka) => {
         const found = await findDeadJobs(terminal, kafka, name, ids);
         if (found.length === 0) return;
-        const jobs = options.dryRun ? found.length : await kafka.queue(name).removeDeadJobs(ids, action);
+        const allowsMarkers = (keptBytes: number): boolean => {
+          if (keptBytes <= rewrittenBytesMax) return false;
+          terminal.writeMessage(
+            `Warning: ${name} has many dead jobs, so these only get a marker. A client without access to ${name}.dead.removed would still redrive them, unless you run: samsa queues purge ${name}`,
+          );
+          return true;
+        };
+        const jobs = options.dryRun
+          ? found.length
+          : await kafka.queue(name).removeDeadJobs(ids, { action, allowsMarkers });
         const what = countDeadJobs(jobs, name);
         if (options.dryRun) printDryRun(terminal, options, { name, jobs }, [`${action} ${what}`]);
         else

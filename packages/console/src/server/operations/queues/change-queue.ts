@@ -25,7 +25,8 @@ export const removeDeadJob = defineApiOperation({
   }),
   handle: ({ kafka }, { name, id, action }) =>
     changeQueue(kafka, name, async (queue) => {
-      if ((await queue.removeDeadJobs([id], action)) === 0)
+      // The application may lack the ACL for the topic of markers.
+      if ((await queue.removeDeadJobs([id], { action, allowsMarkers: () => false })) === 0)
         throw new KafkaError("BAD_OPTION", `the queue ${name} has no dead job ${id}`);
     }),
 });
