@@ -112,15 +112,8 @@ test("kafka.close aborts an application that waits for its topic, and run then r
   await assert.rejects(run(reading("missing"), options), { code: "CLOSED" });
 });
 
-test("with brokers, run ignores a field kafka, as 0.7 did", async () => {
-  await createTopics({ plain: 1 });
-  const options = {
-    applicationId: "plain",
-    brokers: node.bootstrapServers,
-    logger: silentLogger,
-    stateDirectory,
-    kafka: { retries: 3 },
-  };
-  await using application = await run(reading("plain"), options);
-  await application.running();
+test("run refuses a client together with brokers", async () => {
+  await using both = new Kafka({ brokers: node.bootstrapServers });
+  const options = { applicationId: "plain", brokers: node.bootstrapServers, stateDirectory, kafka: both };
+  await assert.rejects(run(reading("plain"), options), { code: "BAD_OPTION", message: /brokers/ });
 });

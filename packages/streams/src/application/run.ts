@@ -52,11 +52,13 @@ const lookAgainMs = 500;
  */
 export async function run(builder: Builder, options: RunOptions | RunWithClientOptions): Promise<Application> {
   const { kafka, ...own }: Partial<RunOptions & RunWithClientOptions> = options ?? {};
-  // Programs of 0.7 may pass an object that has `brokers` and any field `kafka`.
-  const ignoresKafka = kafka !== undefined && own.brokers !== undefined;
-  checkCall(functions.run, [builder, ignoresKafka ? own : options]);
-  if (ignoresKafka) loggerFromOptions(own).warn("run: options.kafka is ignored, because brokers is set");
-  if (kafka && !ignoresKafka) return runWithClient(builder, kafka, own);
+  checkCall(functions.run, [builder, options]);
+  if (kafka !== undefined && own.brokers !== undefined)
+    throw new KafkaError(
+      "BAD_OPTION",
+      "run: options.kafka and options.brokers exclude each other. Remove one of them.",
+    );
+  if (kafka) return runWithClient(builder, kafka, own);
   return runWithStateStorage(builder, options as RunOptions);
 }
 
