@@ -98,3 +98,14 @@ export function affectedSuites(
     return changed.includes(file) || [dirname(file), ...suite.covers].some(hasChanged);
   });
 }
+
+/** Wider than `affectedSuites`, for a release: a suite runs code all over the packages in which it covers a folder. */
+export function suitesOfChangedPackages(changed: readonly string[]): readonly Suite[] {
+  if (changed.some((file) => affectsAll.test(file))) return allSuites;
+  const sources = changed.filter((file) => file.startsWith("packages/") && !/\.(test\.ts|md)$/.test(file));
+  const packages = new Set(sources.map(packageOf));
+  const affected = affectedSuites(changed, allSuites);
+  return allSuites.filter(
+    (suite) => affected.includes(suite) || suite.covers.some((path) => packages.has(packageOf(path))),
+  );
+}

@@ -1,11 +1,11 @@
 /** Finds the steps that must run before a release. */
 import { suiteSteps } from "../../tests/interop/src/suite-steps.ts";
 import type { Step } from "../steps.ts";
-import { affectedSuites, affectedTests, allSuites, filesThatDifferFrom } from "./changed.ts";
+import { affectedTests, filesThatDifferFrom, suitesOfChangedPackages } from "./changed.ts";
 import { readPasses, recordsOfRuns } from "./passes.ts";
 import { npmTestStep } from "./test-steps.ts";
 
-/** A step is due if it has no pass, or if the changes since its last pass affect it, as for `npm test -- --changed`. */
+/** A step is due if it has no pass, or if one of its packages has changed since its last pass. */
 export function dueSteps<T extends Step>(steps: readonly T[]): T[] {
   const passes = readPasses();
   const due = new Set<T>();
@@ -20,7 +20,7 @@ export function dueSteps<T extends Step>(steps: readonly T[]): T[] {
 function affectedSince(commit: string): Set<string> | undefined {
   const changed = filesThatDifferFrom(commit)?.filter((file) => !recordsOfRuns.includes(file));
   if (changed === undefined) return undefined;
-  const suites = affectedSuites(changed, allSuites).flatMap((suite) => suiteSteps(suite));
+  const suites = suitesOfChangedPackages(changed).flatMap((suite) => suiteSteps(suite));
   // The checks of `npm test` read every file.
   const others = changed.length > 0 ? [npmTestStep] : [];
   return new Set([...affectedTests(changed), ...[...suites, ...others].map(({ name }) => name)]);

@@ -45,7 +45,7 @@ const projectFiles: Readonly<Record<string, string>> = {
   "tests/browser/src/second.browser.test.ts": testFile,
   "tests/interop/src/install.ts": "export const install = () => {};",
   "tests/interop/src/suites.ts": `import { both, covering } from "./suites/suite.ts";
-    export const suites = covering(["packages/a"], [
+    export const suites = covering(["packages/a/src/covered"], [
       { name: "first", brokers: both, short: { only: /one/ } },
       { name: "long-first", file: "first", soak: true },
     ]);`,

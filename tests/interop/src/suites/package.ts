@@ -6,7 +6,7 @@ const packageUsers: Suite["needs"] = ["node-20", "node-22", "bun", "deno", "pyth
 
 export const packageSuites: readonly Suite[] = [
   ...covering(
-    ["Dockerfile", "packages/samsa/src/settings", "packages/samsa/src/storage"],
+    ["Dockerfile", "packages/samsa/src/container", "packages/samsa/src/settings", "packages/samsa/src/storage"],
     [{ name: "built-image", needs: ["buildah"] }, { name: "testcontainers" }, { name: "container", needs: ["kafka"] }],
   ),
   ...covering(
