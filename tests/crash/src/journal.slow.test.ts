@@ -38,7 +38,7 @@ const plantedBugs: readonly (readonly [name: string, file: string, from: string,
     "async close(): Promise<void> {",
     'async close() { Object.defineProperty(this, "name", { value: "other-0" });',
   ],
-  ["a full disk acknowledges the round", "journal", "if (isDiskFull(failure)) await this.#empty();", "if (true);"],
+  ["a full disk acknowledges the round", "journal", "await this.#empty();\n    else", ";else"],
 ];
 
 for (const [name, file, from, to] of plantedBugs) {

@@ -7,7 +7,7 @@
  * first are flushed in the background to free it.
  *
  * Invariants: one round runs at a time; an entry stays valid until its log is flushed or has released the entry; the
- * older file is freed before the newer file, which may have its releases; an error other than a full disk fails the
+ * older file is freed before the newer file, which may have its releases; a disk error fails the
  * directory, and leaves the files for the next start.
  */
 import type { FileSystemError, Timer } from "@samsa/env";
@@ -150,10 +150,10 @@ export class Journal {
     }
   }
 
-  /** A full disk has no room for the frame. Flushing all logs and emptying both files has the same effect. */
+  /** Without room for the frame or a free descriptor, flushing all logs and emptying both files has the same effect. */
   async #writeFailed(error: unknown): Promise<void> {
     const failure = asFileSystemError(error);
-    if (isDiskFull(failure)) await this.#empty();
+    if (isDiskFull(failure) || failure.code === "EMFILE") await this.#empty();
     else this.#fail(failure);
   }
 

@@ -95,8 +95,9 @@ export class LogSyncer {
   roundEnded(batches: UnsyncedBatches, failure: FileSystemError | undefined): void {
     const { endOffset: offset, segment, position, sizeInBytes } = batches;
     const state = this.#state;
-    if (failure === undefined && offset > state.durableEnd.offset)
-      state.durableEnd = { offset, segment, position: position + sizeInBytes };
+    // Otherwise a later batch could be acknowledged behind those that have failed.
+    if (failure !== undefined) state.fail(failure);
+    else if (offset > state.durableEnd.offset) state.durableEnd = { offset, segment, position: position + sizeInBytes };
     this.#notify(batches.waiting, failure);
   }
 
