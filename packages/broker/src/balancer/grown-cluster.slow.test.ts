@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Admin, Kafka } from "@samsa/client";
+import { createTopic } from "@samsa/client/internals";
 import { minInSyncAutoKey } from "@samsa/metadata/configuration";
 import type { PartitionImage } from "@samsa/metadata/image";
 import type { NodeConfig, NodeRole } from "../configuration/node-config.ts";
@@ -91,11 +92,12 @@ test("internal topics and those with the default number get three replicas when 
     await kafka.producer({ transactionalId: "t" }).transaction((each) => each.send("orders", { value: "a" }));
     for await (const { value } of kafka.consumer({ topics: "orders", group: "g", from: "earliest", until: "end" }))
       assert.equal(`${value}`, "a");
+    await createTopic(kafka, { name: "_schemas", partitions: 1, configs: {} });
     // The mark of the default number is read from the disk.
     await cluster.stop(1);
     await cluster.start([1]);
     await cluster.start([2, 3]);
-    const grown = ["orders", "__consumer_offsets", "__transaction_state"];
+    const grown = ["orders", "_schemas", "__consumer_offsets", "__transaction_state"];
     await cluster.untilInSync(3, ...grown);
     for (const name of grown) assert.equal(await cluster.minimumOf(name), "2", name);
     for (const name of ["placed", "chosen"]) assert.equal(cluster.partitionsOf(name)[0]?.replicas.length, 1, name);

@@ -30,13 +30,19 @@ export async function createTopic(kafka: Kafka, settings: ReplayedTopicSettings)
   const { clock } = kafka.cluster.world;
   const create = async (replicationFactor: number) =>
     (await topics.create([{ ...topic, replicationFactor }], { waitForQuota: "within-timeout" }))[0]?.error;
-  const validateDefault = async () => (await topics.create([topic], { validateOnly: true }))[0]?.error;
+  const validateDefault = async () => (await topics.create([topic], { validateOnly: true }))[0];
   let error = await create(requested ?? replicasMax);
   if (requested === undefined && lacksBrokers(error)) {
     const endMs = clock.monotonicMs() + brokersTimeoutMs;
-    while (lacksBrokers(await validateDefault()) && clock.monotonicMs() < endMs) await sleep(clock, pauseMs);
+    let byDefault = await validateDefault();
+    while (lacksBrokers(byDefault?.error) && clock.monotonicMs() < endMs) {
+      await sleep(clock, pauseMs);
+      byDefault = await validateDefault();
+    }
     // The controller also counts brokers that are down, which the metadata does not list.
-    for (let replicas = replicasMax; replicas > 0 && lacksBrokers(error); replicas--) error = await create(replicas);
+    for (let replicas = replicasMax; replicas > 0 && lacksBrokers(error); replicas--)
+      // A topic that took the default number gets more replicas when the cluster grows.
+      error = await create(replicas === byDefault?.replicationFactor ? -1 : replicas);
   }
   if (error !== undefined && error.code !== "TOPIC_ALREADY_EXISTS") throw error;
   // The topic is usable with the cluster's limits too.
