@@ -359,8 +359,12 @@ async function refuseAnother({ admin, options }: Run): Promise<void> {
 
 async function begin({ terminal, admin, options }: Run, changes: readonly PartitionReplicasChange[]) {
   const { throttle, disallowReplicationFactorChange } = options;
-  // The balancer would add the replicas again, up to three.
-  const reduced = changes.filter(({ before, after }) => after.replicas.length < Math.min(3, before.replicas.length));
+  // The balancer would add the replicas again, up to three. That is right if there are only too few brokers for them now.
+  const staying = (await admin.cluster.describe()).brokers.filter(({ id }) => !options.removeBroker?.includes(id));
+  const isChosen = (replicas: number): boolean => replicas < Math.min(3, staying.length);
+  const reduced = changes.filter(
+    ({ before, after }) => after.replicas.length < before.replicas.length && isChosen(after.replicas.length),
+  );
   const reducedTopics = [...new Set(reduced.map(({ after }) => after.topic))].map((name) => ({ name }));
   if (reduced.length > 0 && disallowReplicationFactorChange !== true)
     await keepPlacement(terminal, admin, reducedTopics);
