@@ -9,7 +9,7 @@ import { readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Kafka } from "@samsa/client";
 import { type BrokerKind, freePorts, type NodeSetup, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
-import { Broker, type BrokerOptions } from "./brokers.ts";
+import { Broker, type BrokerOptions, withoutSyncs } from "./brokers.ts";
 import { produceUntilAcknowledged } from "./raw-load.ts";
 
 export const nodeIds: readonly number[] = [1, 2, 3];
@@ -53,6 +53,8 @@ export class NodeCluster implements AsyncDisposable {
           "controller.quorum.voters": voters,
           listeners: `PLAINTEXT://${addressOf(at)},CONTROLLER://${addressOf(nodeIds.length + at)}`,
           "advertised.listeners": `PLAINTEXT://${addressOf(at)}`,
+          // Replicas on one machine stand in for those on three.
+          ...withoutSyncs,
           ...settings,
         };
         return { ...(await setUpNode({ formatBy: "samsa", properties })), bootstrap: addressOf(at) };

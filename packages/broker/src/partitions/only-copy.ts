@@ -1,8 +1,8 @@
 /**
  * Makes records durable before they are acknowledged, or before something else relies on them
- * (docs/internals/power-failures.md). A record that a second replica has survives this node's power failure there.
+ * (docs/internals/power-failures.md). A record that another machine has survives a power failure there.
  *
- * Invariant: only records that no other replica and no store has are synced. The logs of a directory share their syncs.
+ * Invariant: only records that no other machine and no store has are synced. The logs of a directory share their syncs.
  */
 import { errorCode } from "@samsa/protocol";
 import type { OffsetWaitCallback } from "./offset-waits.ts";
@@ -10,7 +10,7 @@ import type { HostedPartition } from "./partition.ts";
 
 /** Whether a power failure of this node could lose committed records below the offset. */
 export function needsSync(partition: HostedPartition, endOffset: number): boolean {
-  return partition.inSyncReplicas === 1 && !partition.isDiskless && partition.log.needsSyncBelow(endOffset);
+  return partition.isOnOneMachine && !partition.isDiskless && partition.log.needsSyncBelow(endOffset);
 }
 
 /** For committed records. `done` gets an error code, synchronously if no sync is needed. */

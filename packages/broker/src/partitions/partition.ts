@@ -106,6 +106,8 @@ export interface PartitionContext extends PartitionLeaderContext {
   /** Undefined unless the node is diskless. */
   readonly journal?: DirectoryJournal | undefined;
   readonly traffic: TrafficCounters;
+  /** Whether the broker advertises the same hosts as this one, so that both would lose their power together. */
+  isOnThisMachine(brokerId: number): boolean;
   /** Runs `callback` at the end of the turn. */
   defer(callback: () => void): void;
   /** Sends the change to the controller, and its response to `Partition.onInSyncSetResponse`. */
@@ -133,6 +135,8 @@ export class HostedPartition {
   /** The most in-sync replicas that `min.insync.replicas` can require. */
   #requirableCount = 0;
   #automaticMinInSync = 1;
+  /** Undefined until it is needed, because the brokers of a new image become visible after its partitions. */
+  #isOnOneMachine: boolean | undefined;
   /** Undefined if another node leads, or if there are no other replicas. */
   #leadership: PartitionLeadership | undefined;
   /** On a diskless node the store replaces the other replicas. */
@@ -187,6 +191,7 @@ export class HostedPartition {
     this.#epoch = image.leaderEpoch;
     this.#leads = isElected && (this.#leads || !this.#isHeldBack());
     this.#inSyncCount = image.isr.length;
+    this.#isOnOneMachine = undefined;
     this.#replicaCount = image.replicas.length;
     // Unlike in Kafka, a single new replica does not count, or a partition with fewer replicas than the minimum would
     // refuse producers during the copy. It never becomes an eligible leader: the move ends when it is in sync.
@@ -492,6 +497,13 @@ export class HostedPartition {
   /** Whether another leader would lack records that their producers do not send again. */
   get hasUnreplicatedAcknowledgements(): boolean {
     return this.acknowledgedEndOffset > this.log.highWatermark;
+  }
+
+  /** Whether one power failure would hit all in-sync replicas. */
+  get isOnOneMachine(): boolean {
+    this.#isOnOneMachine ??=
+      this.#inSyncCount === 1 || this.#image.isr.every((id) => this.#context.isOnThisMachine(id));
+    return this.#isOnOneMachine;
   }
 
   get isAtMinInSyncReplicas(): boolean {

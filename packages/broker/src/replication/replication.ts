@@ -9,6 +9,7 @@
 import type { BrokerAddress, ConnectionSettings } from "@samsa/client/connections";
 import { ConnectionPool } from "@samsa/client/connections";
 import type { DirectoryJournal, Logger, Timer, World } from "@samsa/env";
+import { machineNameOfEndpoints } from "@samsa/metadata/balancing";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { type BrokerRegistration, emptyMetadataImage, type MetadataImage } from "@samsa/metadata/image";
 import { TrafficCounters } from "../metrics/topic-counters.ts";
@@ -170,6 +171,11 @@ export class ReplicationService implements PartitionContext, ReplicaFetcherConte
 
   broker(id: number): BrokerRegistration | undefined {
     return this.#image.cluster.broker(id);
+  }
+
+  isOnThisMachine(brokerId: number): boolean {
+    const machineOf = (id: number): string => machineNameOfEndpoints(this.#image.cluster.broker(id)?.endPoints ?? []);
+    return machineOf(brokerId) === machineOf(this.nodeId);
   }
 
   alterInSyncSet(partition: HostedPartition, change: IsrChange): void {

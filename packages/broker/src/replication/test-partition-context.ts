@@ -26,6 +26,10 @@ export class TestPartitionContext implements PartitionContext {
     return { epoch: 100 + id, fenced: false, inControlledShutdown: false, logDirs: [] };
   }
 
+  isOnThisMachine(): boolean {
+    return false;
+  }
+
   defer(callback: () => void): void {
     this.#clock.defer(callback);
   }

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface, type Interface } from "node:readline";
@@ -112,10 +112,17 @@ test("start --brokers 3 runs three nodes, restarts a killed node, stops all node
   const admin = kafka.admin();
   const [created] = await admin.topics.create([{ name: "orders", partitions: 1 }]);
   assert.equal(created?.replicationFactor, 3);
-  const [described] = await admin.configs.describe([{ type: "topic", name: "orders" }], {
-    keys: ["min.insync.replicas"],
-  });
-  assert.equal(described?.configs?.[0]?.value, "2");
+  const hasMinimum = async (): Promise<void> => {
+    const keys = ["min.insync.replicas"];
+    const [described] = await admin.configs.describe([{ type: "topic", name: "orders" }], { keys });
+    assert.equal(described?.configs?.[0]?.value, "2");
+  };
+  // The broker that responds may not know the topic yet.
+  await context.waitFor(hasMinimum, { timeout: 30_000 });
+  // One power failure would hit all three replicas, so the leader syncs.
+  await kafka.producer().send("orders", { value: "synced order" });
+  const journals = globSync(join(directory, "**/.samsa_journal_0"));
+  assert(journals.some((path) => readFileSync(path).includes("synced order")));
   const { clusterId } = await admin.cluster.describe();
   const [pid] = await nodePids(directory);
   const again = waitForLine(first, "Samsa is ready");

@@ -128,7 +128,7 @@ export const samsaNodeSettingKeys: readonly SettingDefinition[] = [
     key: syncEnableKey,
     defaultValue: true,
     description:
-      "Whether the node [syncs what no other replica has](../operate/production.md#a-single-node) before it acknowledges it. With `false`, a power failure loses recent records, jobs, offsets and parts of transactions, as in Apache Kafka.",
+      "Whether the node [syncs what no other machine has](../operate/production.md#a-single-node) before it acknowledges it. With `false`, a power failure loses recent records, jobs, offsets and parts of transactions, as in Apache Kafka.",
   },
   { key: disklessEnableKey, description: "`true` keeps all data in remote storage, like `--diskless`." },
   {
