@@ -89,7 +89,10 @@ test("each replica has a restored partition after a power failure", () =>
     await restorePartition({ client, location, transfer: { add() {} }, usedProducerIds: 0 }, saved);
     for (const id of cluster.ids) {
       cluster.simulation.crash(simulatedHostName(id), { unsynced: "lost" });
-      assert.equal(cluster.filesOf(id).content("/data/t-0/00000000000000000000.log")?.length, batch.length);
+      // A start would let the replica copy the batch from another one, so the test looks at its files.
+      const paths = ["/data/t-0/00000000000000000000.log", "/data/.samsa_journal_0"];
+      const fromChecksum = batch.subarray(17);
+      assert(paths.some((path) => cluster.filesOf(id).content(path)?.includes(fromChecksum)));
     }
   }));
 

@@ -53,10 +53,12 @@ for (const release of releasesSince("0.4"))
       });
       const [storedRecord] = await readValues(kafka, "LEVELS");
       const value = await new Registry({ url, logger: silentLogger }).avro("readings-value");
-      for await (const record of kafka.consumer({ topics: "readings", from: "earliest", until: "end", value })) {
-        assert.partialDeepStrictEqual(record.value, { id: "00000000-0000-4000-8000-000000000001", level: 7 });
-        await kafka.producer({ value }).send("readings", { value: record.value });
-      }
+      const readings = kafka.consumer({ topics: "readings", from: "earliest", until: "end", value });
+      // The consumer could also deliver a record that is sent while it runs.
+      const read = [];
+      for await (const record of readings) read.push(record.value);
+      assert.partialDeepStrictEqual(read, [{ id: "00000000-0000-4000-8000-000000000001", level: 7 }]);
+      for (const reading of read) await kafka.producer({ value }).send("readings", { value: reading });
       const isRepeated = async () => assert.deepEqual(await readValues(kafka, "LEVELS"), [storedRecord, storedRecord]);
       await inner.waitFor(isRepeated, { timeout: 120_000, interval: 200 });
     });

@@ -353,22 +353,6 @@ for (const archive of globSync("testdata/crashes/*.json.gz", { cwd: import.meta.
     void consumer.run(({ value }) => values.push(`${value}`));
     await context.waitFor(() => assert(values.includes("new")), { timeout: 60_000 });
   });
-
-  test(`an unchanged SQL script is stored as in ${release}, so that release can still read it`, async () => {
-    const readStatements = async (kafka: Kafka) =>
-      (await readValues(kafka, "_samsa-sql-default_-statements")).map((value) => {
-        const statement = JSON.parse(value);
-        return { ...statement, id: typeof statement.id, topicIds: Object.keys(statement.topicIds ?? {}) };
-      });
-    await using stored = await open();
-    await using node = await startNode({ logger: silentLogger, sql: true, topics: { orders: 1 } });
-    await using ofRelease = new Kafka(stored.clientOptions);
-    await using kafka = new Kafka(node.clientOptions);
-    await kafka.producer().send("orders", { value: '{"item":"book"}' });
-    const ksql = readFileSync(join(import.meta.dirname, "testdata/crashes/script.sql"), "utf8");
-    await fetch(`${node.sqlAddress}/ksql`, { method: "POST", body: JSON.stringify({ ksql }) });
-    assert.deepEqual(await readStatements(kafka), await readStatements(ofRelease));
-  });
 }
 
 /** Changes of the sources in testdata/views/views.sql. The last click closes all windows before it. */

@@ -382,7 +382,12 @@ scenario(
     await sql.fill("t", 30_000);
     await wait("t", "one");
     const impatient = "SET samsa.wait.timeout.ms = 1;";
-    assert.match(await sql.run(`${impatient} CREATE INDEX by_n ON t (n)`), /still being built/);
+    // A build takes no virtual time, so its server is frozen meanwhile.
+    sql.node.simulation.freeze("one");
+    const created = sql.run(`${impatient} CREATE INDEX by_n ON t (n)`, "two");
+    await sql.node.sleep(100);
+    sql.node.simulation.thaw("one");
+    assert.match(await created, /still being built/);
     await wait("t", "one");
     const copies = () => [...sql.on("one").tableCopies.values()];
     const { steps, task } = copies()[0]?.view ?? assert.fail("no copy");
