@@ -7,8 +7,7 @@ import type { PartitionLog } from "../partition-log.ts";
 import type { LogStoreLimits } from "../store/log-store.ts";
 import { TestStore, topicId } from "../store/test-store.ts";
 import { buildTestBatch } from "../test-log.ts";
-import { journalFileAgeMsMax } from "./journal.ts";
-import { journaledBytesMax } from "./log-syncer.ts";
+import { journaledBytesMax, journalFileAgeMsMax } from "./journal.ts";
 
 const segmentPath = "/data/t-0/00000000000000000000.log";
 

@@ -20,8 +20,10 @@ import { copyBatches, type UnsyncedBatches } from "./unsynced-batches.ts";
 
 /** Each change of files costs a sync for each log, so a file should last for most of a second under full load. */
 export const defaultJournalFileBytesMax: number = 64 * 1024 * 1024;
-/** On a small disk, both files together take at most a quarter of the reserve. */
-const reserveShare = 1 / 8;
+/** For more bytes, a sync of the log's own file costs less than writing them twice. */
+export const journaledBytesMax: number = 512 * 1024;
+/** Of the disk's reserve, so that both files together take about a quarter of it on a small disk. */
+const reserveShares = { file: 1 / 8, entry: 1 / 32 };
 /** Further logs wait for the next round, so that copying does not block the event loop. */
 const frameBytesMax = 4 * 1024 * 1024;
 /** A deleted record is gone from both files after three times this age. */
@@ -99,8 +101,16 @@ export class Journal {
   }
 
   get #bytesMax(): number {
-    const { reserveBytes } = this.#context.reserve;
-    return reserveBytes > 0 ? Math.min(this.#fileBytesMax, reserveBytes * reserveShare) : this.#fileBytesMax;
+    return Math.min(this.#fileBytesMax, this.#reserveBytes * reserveShares.file);
+  }
+
+  get entryBytesMax(): number {
+    return Math.min(journaledBytesMax, this.#reserveBytes * reserveShares.entry);
+  }
+
+  /** Infinite without a reserve, which then limits nothing. */
+  get #reserveBytes(): number {
+    return this.#context.reserve.reserveBytes || Number.POSITIVE_INFINITY;
   }
 
   async #round(): Promise<void> {

@@ -16,9 +16,6 @@ import type { UnsyncedBatches } from "./unsynced-batches.ts";
 
 export type SyncCallback = (error: FileSystemError | undefined) => void;
 
-/** For more bytes, a sync of the log's own file costs less than writing them twice. */
-export const journaledBytesMax: number = 512 * 1024;
-
 export class LogSyncer {
   readonly #state: PartitionLogState;
   readonly #flusher: LogFlusher;
@@ -51,7 +48,7 @@ export class LogSyncer {
     const { context, durableEnd, segments, failure, isClosed } = this.#state;
     if (context.journal?.takesBatches !== true || this.#isLeaving || isClosed || failure !== undefined) return false;
     const { active } = segments;
-    return durableEnd.segment === active && active.sizeInBytes - durableEnd.position <= journaledBytesMax;
+    return durableEnd.segment === active && active.sizeInBytes - durableEnd.position <= context.journal.entryBytesMax;
   }
 
   /** The partitions of a new topic share this sync. */
