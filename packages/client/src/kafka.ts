@@ -21,7 +21,6 @@ import {
 } from "#parts";
 import type { AdminOptions } from "./admin/admin.ts";
 import { setCallWarningLogger } from "./check-calls.ts";
-import { refuseRemovedOptions } from "./check-options.ts";
 import { Cluster } from "./cluster/cluster.ts";
 import { type CallOptions, Deadline } from "./cluster/deadline.ts";
 import { createBootstrapResolver, parseBrokerAddresses } from "./connections/broker-address.ts";
@@ -158,12 +157,7 @@ export class Kafka {
 
   /** Manages topics, configurations, groups and everything else in the cluster. */
   admin(options: AdminOptions = {}): Admin {
-    refuseRemovedOptions("kafka.admin", options, { patienceMs: "use brokerTimeoutMs" });
-    const admin = new Admin(this.#cluster, {
-      timeoutMs: this.#settings.timeoutMs,
-      brokerTimeoutMs: options.brokerTimeoutMs,
-      logger: this.#logger,
-    });
+    const admin = new Admin(this.#cluster, { ...options, timeoutMs: this.#settings.timeoutMs, logger: this.#logger });
     for (const subject of Object.values(admin)) setCallWarningLogger(this.#logger, subject);
     return admin;
   }
