@@ -47,6 +47,8 @@ async function readAll(kafka: Kafka): Promise<void> {
   }
 }
 
+/** By default, nothing can be read until the late broker is back. */
+const withoutLateReplicas = { "samsa.election.wait.for.all.replicas": "false" };
 const separate: RolesByNodeId = { 1: ["broker"], 2: ["broker"], 3: ["broker"], 4: ["controller"] };
 
 for (const [name, roles] of Object.entries({
@@ -59,15 +61,19 @@ for (const [name, roles] of Object.entries({
 })) {
   for (const lost of [1, 2, 3]) {
     test(`no record is lost when all brokers lose power ${name}, and broker ${lost} returns late with an empty disk`, () =>
-      withRecords(roles, async (cluster, kafka) => {
-        for (const id of [1, 2, 3]) cluster.losePower(id);
-        await cluster.start([1, 2, 3].filter((id) => id !== lost));
-        await readAll(kafka);
-        cluster.loseDisk(lost);
-        await cluster.start([lost]);
-        await cluster.until(() => cluster.isWhole);
-        await readAll(kafka);
-      }));
+      withRecords(
+        roles,
+        async (cluster, kafka) => {
+          for (const id of [1, 2, 3]) cluster.losePower(id);
+          await cluster.start([1, 2, 3].filter((id) => id !== lost));
+          await readAll(kafka);
+          cluster.loseDisk(lost);
+          await cluster.start([lost]);
+          await cluster.until(() => cluster.isWhole);
+          await readAll(kafka);
+        },
+        withoutLateReplicas,
+      ));
   }
 }
 
@@ -206,7 +212,9 @@ for (const when of ["in sync", "out of sync", "after its next restart"]) {
       const keptBytes = segmentOf(1)?.length ?? 0;
       await kafka.producer().send("led", { value: "lost" });
       for (const id of cluster.ids) cluster.kill(id);
-      (await simulation.restart(host).files.open(segment, "write")).truncateNow(keptBytes);
+      const { files } = simulation.restart(host);
+      (await files.open(segment, "write")).truncateNow(keptBytes);
+      await files.remove("/data/.samsa_journal_0");
       simulation.kill(host);
       await cluster.start([1, 4]);
       await kafka.producer({ acks: 1, idempotent: false }).send("led", { value: "other" });

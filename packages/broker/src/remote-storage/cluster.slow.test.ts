@@ -374,7 +374,7 @@ test("a new replica continues after a remote segment that has lost its records a
     cluster.kill(1);
     const { files } = simulation.restart(host);
     files.openNow(segment, "write").truncateNow(0);
-    await files.removeTree("/data/paid-0/leader-epoch-checkpoint");
+    for (const name of ["paid-0/leader-epoch-checkpoint", ".samsa_journal_0"]) await files.removeTree(`/data/${name}`);
     simulation.kill(host);
     await cluster.start();
     const set = { "remote.storage.enable": "true", "local.retention.bytes": "1" };

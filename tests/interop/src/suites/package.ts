@@ -74,7 +74,7 @@ export const packageSuites: readonly Suite[] = [
     [
       { name: "deploy-files", needs: ["prometheus", "systemd"], core: true },
       { name: "docker", needs: ["buildah", "guest"], soak: true },
-      { name: "kubernetes", needs: ["kubernetes"], short: { only: /warns about tables/ } },
+      { name: "kubernetes", needs: ["kubernetes"], short: { only: /requires a choice/ } },
     ],
   ),
 ];

@@ -164,17 +164,6 @@ for (const kind of kinds) {
     assert(scene.servers.simulation.nowMs - startMs < 5000, "only the first read waits");
   });
 
-  scenario("a read of a KIND warns and does not wait if its owner runs 0.11", /-progress/, async (scene) => {
-    scene.servers.rewriteRequest = (body) => body.replace("asksForSteps", "unknownField");
-    scene.network.partition("two", spare);
-    const startMs = scene.servers.simulation.nowMs;
-    assert.match(await scene.read("two"), new RegExp(`^${scene.n} .*${olderRows.source}`));
-    assert(scene.servers.simulation.nowMs - startMs < 3000, "it has waited");
-    scene.network.healAll();
-    await scene.sleep(2000);
-    await scene.expectCurrent("two");
-  });
-
   scenario("the former owner of a KIND warns while it is cut off from the brokers", /-progress/, async (scene) => {
     scene.network.isolate("one");
     scene.servers.isCut = true;

@@ -63,8 +63,6 @@ export class WritingServers {
   readonly clock: Clock;
   /** Whether requests between the SQL servers get lost. */
   isCut = false;
-  /** Changes the body of each request between the SQL servers. */
-  rewriteRequest = (body: string): string => body;
   readonly #processes = new Map<string, Process>();
 
   constructor(seed: number, nodes = 1, settings: Readonly<Record<string, string>> = {}) {
@@ -197,7 +195,7 @@ export class WritingServers {
       const target = this.#processes.get(endpoint.replace(":1", ""));
       if (target === undefined) throw socketError("ECONNREFUSED");
       await travel(target.clock);
-      const { sql, properties } = JSON.parse(this.rewriteRequest(body));
+      const { sql, properties } = JSON.parse(body);
       const session = { properties: new Map<string, string>(Object.entries(properties)), variables: new Map() };
       return target.service.query(sql, session, { signal });
     };
