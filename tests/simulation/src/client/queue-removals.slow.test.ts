@@ -85,12 +85,12 @@ test("a tool waits a minute for the lock of one that was killed, and the next on
     await scene.kafka.producer().send("locked.dead.removed", { value: "lock" });
     const secondsOf = async (id: string): Promise<number> => {
       const startMs = scene.simulation.nowMs;
-      assert.equal(await queue.removeDeadJobs([id], "discard"), 1);
+      assert.equal(await queue.removeDeadJobs([id], { action: "discard", allowsMarkers: () => false }), 1);
       return (scene.simulation.nowMs - startMs) / 1000;
     };
     const [first, second] = [await secondsOf("5"), await secondsOf("7")];
     assert(first > 60 && first < 65 && second < 5, `${first} and ${second} s`);
-    assert.equal((await deadIds(queue)).length, 197);
+    assert.equal(await storedRecords("locked.dead"), 197);
   }));
 
 test("the markers of a deleted dead topic hide no job of its successor", () =>
