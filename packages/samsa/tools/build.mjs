@@ -47,6 +47,8 @@ const requiredOfNode = {
 async function buildModules() {
   const { outputFiles, metafile } = await build({
     ...bundling,
+    // `asCommonJs` breaks the lines. It would keep a break from this pass, also in the middle of a `throw`.
+    lineLimit: 0,
     outdir,
     metafile: true,
     write: false,
