@@ -19,7 +19,6 @@ export {
   readMetaProperties,
   writeMetaProperties,
 } from "./files/meta-properties.ts";
-export { isDiskFull } from "./files/storage-error.ts";
 export {
   defaultTruncatedBytesMax,
   type KeptTruncation,

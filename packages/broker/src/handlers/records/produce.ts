@@ -6,7 +6,7 @@
  * transactions, part two (KIP-890); 13: topic ids (KIP-516).
  *
  * The first records of a transaction in a partition wait until its coordinator has verified or added the partition
- * (`produce-verification.ts`). With `acks=all`, records are synced if no other replica has them.
+ * (`produce-verification.ts`). With `acks=all`, records are synced if no other machine has them.
  */
 import type { SharedBuffer } from "@samsa/env";
 import { Append, type AppendSource, type RecordError } from "@samsa/log";
