@@ -183,7 +183,7 @@ test("streams and global tables fetch unknown schemas as records arrive", async 
   assert.deepEqual(ids, [101, 102, 103]);
 });
 
-test("the registry client warns once of invalid UTF-8, and once of a Protobuf field whose type differs from the reader's", async () => {
+test("a typed reader refuses invalid UTF-8 and a Protobuf field of another type, and value() warns once", async () => {
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
   const schemas = new Registry({ url: `http://127.0.0.1:${port}`, logger });
@@ -191,14 +191,15 @@ test("the registry client warns once of invalid UTF-8, and once of a Protobuf fi
     const bytes = Buffer.from(type.encode("x\ufffd") as Buffer);
     assert.deepEqual([type.decode(bytes), warnings], ["x\ufffd", []]);
     bytes[bytes.indexOf("x")] = 0xff;
-    assert.deepEqual([type.decode(bytes), type.decode(bytes)], ["\ufffd\ufffd", "\ufffd\ufffd"]);
+    assert.throws(() => type.decode(bytes), /has invalid UTF-8/);
+    const any = schemas.value();
+    assert.deepEqual([any.decode(bytes), any.decode(bytes)], ["\ufffd\ufffd", "\ufffd\ufffd"]);
     assert.match(warnings.splice(0).join("\n"), /^A record with the schema \d+ has invalid UTF-8.*$/);
   }
   const old = await schemas.protobuf("p-value", 'syntax = "proto3"; message M { float a = 1; int32 b = 2; }');
   const type = await schemas.protobuf("p-value", 'syntax = "proto3"; message M { double a = 1; }');
   assert.deepEqual([type.decode(old.encode({ b: 1 }) as Buffer), warnings], [{ a: 0 }, []]);
-  type.decode(old.encode({ a: 1 }) as Buffer);
-  assert.match(warnings.join(), /has another type for the field a/);
+  assert.throws(() => type.decode(old.encode({ a: 1 }) as Buffer), /has another type for the field a/);
 });
 
 test("a Protobuf record has the message indexes of the registry's text if the registry has moved a group", async () => {

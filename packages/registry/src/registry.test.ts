@@ -351,3 +351,37 @@ for (const canList of [true, false])
     assert(server.connectionCount <= (canList ? 1 : 9), `${server.connectionCount} connections`);
     for (let id = 2; id <= 21; id++) assert.equal(type.decode(Buffer.of(0, 0, 0, 0, id, 14)).id, 7);
   });
+
+test("Avro refuses an unknown field, digits that a float lacks, and a long that a reader's double would round", async (context) => {
+  const { registry } = await start(context);
+  const recordOf = (type: string) => ({ type: "record", name: "R", fields: [{ name: "n", type }] });
+  const floats = await registry.avro("floats", recordOf("float"));
+  assert.throws(() => floats.encode({ n: 1, m: 2 }), /^Error: m is not a field of the schema/);
+  assert.throws(() => floats.encode({ n: 1234567.89 }), /n is 1234567.89, which a float would round to 1234567.9;/);
+  for (const n of [0.1, Math.fround(1 / 3), Number.NaN, -0])
+    assert.deepEqual({ ...Object(await read(floats, floats.encode({ n, m: undefined }))) }, { n: Math.fround(n) });
+  class Reading {
+    readonly stored = 2;
+    get n(): number {
+      return this.stored;
+    }
+  }
+  assert.deepEqual(floats.encode(new Reading()), floats.encode({ n: 2 }));
+
+  const longs = await registry.avro("longs", recordOf("long"));
+  const doubles = await registry.avro("doubles", recordOf("double"));
+  assert.deepEqual(await read(doubles, longs.encode({ n: 2n ** 60n })), { n: 2 ** 60 });
+  await assert.rejects(read(doubles, longs.encode({ n: 2n ** 53n + 1n })), /9007199254740993 has more digits/);
+});
+
+test("Protobuf refuses digits that a float lacks, and an integer that a reader's narrower type would change", async (context) => {
+  const { registry } = await start(context);
+  const typeOf = (type: string) =>
+    registry.protobuf(type, `syntax = "proto3"; message M { repeated M parts = 1; ${type} n = 2; }`);
+  const [floats, wide, narrow] = [await typeOf("float"), await typeOf("int64"), await typeOf("int32")];
+  assert.throws(() => floats.encode({ n: 0.1, parts: [{ n: 2 ** 24 + 1 }] }), /parts.n is 16777217, which a float/);
+  const value = { n: -5, parts: [{ n: 7, parts: [] }] };
+  assert.deepEqual(await read(narrow, wide.encode(value)), value);
+  assert.deepEqual(await read(wide, narrow.encode(value)), value);
+  await assert.rejects(read(narrow, wide.encode({ parts: [{ n: 2 ** 40 }] })), /parts.n is 1099511627776, which/);
+});

@@ -18,7 +18,7 @@ import { parseQualifiedSubject } from "./records/subject-name.ts";
 import { toPortableSchemaText } from "./schemas/json-text.ts";
 import type { SchemaReference, SchemaType } from "./schemas/schema.ts";
 import { createRegistryValueType } from "./values/registry-value.ts";
-import { createSchemaWriter } from "./values/schema-writer.ts";
+import { acceptsLosses, createSchemaWriter } from "./values/schema-writer.ts";
 import { convertStandardSchema, isStandardSchema, withStandardSchema } from "./values/standard-schema.ts";
 
 /** How a schema is registered, and how records name it. */
@@ -171,8 +171,9 @@ export class Registry {
     const reader = checksReads ? { source, messageName: options.message } : undefined;
     const guid = options.inHeader === true ? await this.#guidOf(stored, schemas) : undefined;
     const registered = schemas.get(stored.id).source;
-    const writer = createSchemaWriter(stored, { guid, message: options.message, registered });
-    return createRegistryValueType({ schemas, reader, logger: this.#logger }, writer);
+    const losses = acceptsLosses in options ? "accept" : "refuse";
+    const writer = createSchemaWriter(stored, { guid, message: options.message, registered, losses });
+    return createRegistryValueType({ schemas, reader, refusesLosses: true }, writer);
   }
 
   /** Not every registry returns it when a schema is registered. */

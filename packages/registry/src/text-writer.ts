@@ -34,7 +34,7 @@ export async function createJsonTextSerializer(
 ): Promise<JsonTextSerializer | undefined> {
   const latest = await latestSchema(createStore(options, options.logger && adaptLogger(options.logger)), subject);
   if (latest === undefined) return undefined;
-  const { encoder, prefix } = createSchemaWriter(latest, { message: undefined });
+  const { encoder, prefix } = createSchemaWriter(latest, { losses: "refuse" });
   const parse = createJsonTextParser(latest.source, undefined, onAmbiguous);
   const slab = new SlabAllocator();
   return (text) => encoder.encode(parse(text), prefix, slab);
@@ -62,7 +62,7 @@ export async function encodeEditedValue(
   if (latest === undefined) return undefined;
   requireLosslessJson(source, rest);
   const message = protobufMessageNameForEdit(source, rest, latest.source);
-  const { encoder, prefix } = createSchemaWriter(latest, { message });
+  const { encoder, prefix } = createSchemaWriter(latest, { message, losses: "refuse" });
   const shownBytes = base64TextsOf(source, rest);
   const parse = createJsonTextParser(latest.source, message, (digits, problem) => {
     if (digits === undefined || !shownBytes.has(digits)) onAmbiguous(digits, problem);

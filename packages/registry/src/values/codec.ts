@@ -1,5 +1,5 @@
 /** Encodes and decodes the values of one schema. Each format has its own file. */
-import { isMap, isOpaqueObject, isRawJsonNumber } from "@samsa/values";
+import { isMap, isOpaqueObject, isRawJsonNumber, parseFloatExactly, shortestFloat32 } from "@samsa/values";
 import type { SlabAllocator } from "./slab.ts";
 
 export interface SchemaValueEncoder {
@@ -9,6 +9,9 @@ export interface SchemaValueEncoder {
    */
   encode(value: unknown, prefix: Buffer, slab: SlabAllocator): Buffer;
 }
+
+/** What an encoder does with digits that a float lacks, and with properties that an Avro record lacks. */
+export type LossPolicy = "refuse" | "accept";
 
 /** Decodes values that were written with one schema. */
 export interface SchemaValueDecoder {
@@ -69,6 +72,13 @@ export function mapOrObjectEntries(value: unknown): Iterable<readonly [unknown, 
 export function createPropertyReader(name: string): (value: Properties) => unknown {
   if (!(name in Object.prototype)) return (value) => value[name];
   return (value) => (Object.hasOwn(value, name) ? value[name] : undefined);
+}
+
+/** Returns why a float cannot hold the number; undefined if it has all its digits, as for 0.1. */
+export function floatRoundingOf(number: number): string | undefined {
+  if (Object.is(Math.fround(number), number) || parseFloatExactly(String(number), "float32") !== undefined)
+    return undefined;
+  return `${number}, which a float would round to ${shortestFloat32(Math.fround(number))}; use a double, or round it, as with Math.fround`;
 }
 
 /** False if 32 bits would make a finite number infinite. */

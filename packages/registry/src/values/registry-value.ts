@@ -31,6 +31,8 @@ export interface SchemaReaderOptions {
   readonly exactNumbers?: boolean;
   /** If set, a value of an Avro union names its branch if its JSON looks like another one. Only without a reader. */
   readonly namesBranches?: PrintedJsonForm;
+  /** Whether invalid UTF-8, and a Protobuf field with another wire type, are errors. Otherwise `logger` gets them. */
+  readonly refusesLosses?: boolean;
   /** Gets one warning for each schema and each kind of data that its values lack. */
   readonly logger?: Logger;
   /** Gets the Protobuf fields that are skipped, in place of `logger`. */
@@ -51,7 +53,7 @@ export function createRegistryValueType<T>(
     const { source } = reading.schemas.get(key);
     let made: Readers;
     try {
-      made = readersFor(source, reading, lossWarner(key, reading.logger));
+      made = readersFor(source, reading, reading.refusesLosses ? refuseLoss : lossWarner(key, reading.logger));
     } catch (error) {
       throw new Error(`its schema ${key} is not the expected one: ${messageOf(error)}`, { cause: error });
     }
@@ -117,6 +119,10 @@ type Readers = SchemaValueDecoder | MessageReaders;
 
 /** `loss` completes the sentence "A record has …". */
 type Warn = (loss: string) => void;
+
+function refuseLoss(loss: string): never {
+  throw new Error(`the record has ${loss}; registry.value() reads it with a warning`);
+}
 
 function lossWarner(key: SchemaIdOrGuid, logger: Logger | undefined): Warn | undefined {
   if (logger === undefined) return undefined;

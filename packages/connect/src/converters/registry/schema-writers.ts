@@ -17,6 +17,7 @@ import {
   withFieldNumbers,
 } from "@samsa/registry/types";
 import {
+  acceptsLosses,
   createRegistryValueType,
   createSchemaWriter,
   readSchemaPrefix,
@@ -290,7 +291,7 @@ export class SchemaWriterCache {
 
   #typeOf(subject: string, text: string): Promise<ValueType<unknown>> {
     const { format, registers, normalizes } = this.#options;
-    const how = { register: registers, normalize: normalizes };
+    const how = { register: registers, normalize: normalizes, [acceptsLosses]: true };
     if (format.type === "AVRO") return withRegistryOutageAsError(this.#registry.avro(subject, text, how));
     if (format.type === "JSON") return withRegistryOutageAsError(this.#registry.json(subject, text, how));
     return withRegistryOutageAsError(this.#registry.protobuf(subject, text, how));

@@ -2,17 +2,17 @@
 import { parseAvro } from "../../schemas/avro/index.ts";
 import { findSchemaIncompatibilities } from "../../schemas/index.ts";
 import type { SchemaSource } from "../../schemas/schema.ts";
-import { describeValue, isBytes, type SchemaValueDecoder, type SchemaValueEncoder } from "../codec.ts";
+import { describeValue, isBytes, type LossPolicy, type SchemaValueDecoder, type SchemaValueEncoder } from "../codec.ts";
 import { resetInvalidUtf8Text } from "../invalid-utf8.ts";
 import { toAvscType } from "./library-types.ts";
 import { createAvroValueResolver } from "./resolved-values.ts";
 import { avscValueConverter } from "./written-values.ts";
 
-export function avroEncoder(source: SchemaSource): SchemaValueEncoder {
+export function avroEncoder(source: SchemaSource, losses: LossPolicy = "accept"): SchemaValueEncoder {
   const { type } = parseAvro(source, { isStored: true });
   if (type.kind === "bytes") return rawBytes;
   const library = toAvscType(type);
-  const prepare = avscValueConverter(type);
+  const prepare = avscValueConverter(type, losses);
   return {
     encode(value, prefix, slab) {
       const prepared = prepare(value);

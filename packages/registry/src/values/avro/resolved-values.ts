@@ -45,7 +45,15 @@ function compile(reader: AvroType, writer: AvroType): Resolve {
     throw new Error(`a value in ${written} cannot be read as one in ${read}`);
   if (reader.kind === writer.kind) return (value) => value;
   if (reader.kind === "bytes") return (value) => Buffer.from(value as string);
-  return reader.kind === "string" ? textOfBytes : Number;
+  return reader.kind === "string" ? textOfBytes : promotedNumber(reader.kind);
+}
+
+/** A long can have more digits than the double to which it is promoted. */
+function promotedNumber(kind: string): Resolve {
+  return (value) => {
+    if (typeof value !== "bigint" || BigInt(Number(value)) === value) return Number(value);
+    throw new Error(`the long ${value} has more digits than a ${kind}; read it with a schema that has a long there`);
+  };
 }
 
 function textOfBytes(bytes: unknown): string {

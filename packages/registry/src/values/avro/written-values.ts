@@ -20,9 +20,11 @@ import {
   createPropertyReader,
   describeValue,
   fitsFloat32,
+  floatRoundingOf,
   hasFieldsOf,
   isBytes,
   isObjectWithFields,
+  type LossPolicy,
   mapOrObjectEntries,
 } from "../codec.ts";
 import { avscBranchName, toAvscName } from "./library-types.ts";
@@ -30,15 +32,15 @@ import { avscBranchName, toAvscName } from "./library-types.ts";
 type Prepare = (value: unknown) => unknown;
 
 /** The function throws if the value does not match the type. The message contains the position. */
-export function avscValueConverter(type: AvroType): Prepare {
-  const prepare = preparerOf(type, new Map());
+export function avscValueConverter(type: AvroType, losses: LossPolicy): Prepare {
+  const prepare = preparerOf(type, { records: new Map(), losses });
   return (value) => {
     try {
       return prepare(value);
     } catch (error) {
       if (!(error instanceof Mismatch)) throw error;
       const position = error.path.length === 0 ? "the value" : error.path.toReversed().join(".");
-      throw new Error(`${position} is ${describeValue(error.value)}; the schema has ${nameOf(error.type)} there`);
+      throw new Error(`${position} is ${error.description}`);
     }
   };
 }
@@ -46,17 +48,20 @@ export function avscValueConverter(type: AvroType): Prepare {
 class Mismatch {
   /** From the inside out. */
   readonly path: (string | number)[] = [];
-  readonly type: AvroType;
-  readonly value: unknown;
+  /** Completes "… is". */
+  readonly description: string;
 
-  constructor(type: AvroType, value: unknown) {
-    this.type = type;
-    this.value = value;
+  constructor(description: string) {
+    this.description = description;
   }
 }
 
 function refuse(type: AvroType, value: unknown): never {
-  throw new Mismatch(type, value);
+  throw new Mismatch(`${describeValue(value)}; the schema has ${nameOf(type)} there`);
+}
+
+function refuseUnknownField(): never {
+  throw new Mismatch("not a field of the schema; add it there, or remove it from the value");
 }
 
 function within(key: string | number, prepare: Prepare, value: unknown): unknown {
@@ -88,9 +93,12 @@ const primitives: Readonly<Record<Exclude<AvroPrimitiveName, "bytes">, (type: Av
   string: (type) => (value) => (isString(value) ? value : refuse(type, value)),
 };
 
-type Records = Map<AvroRecordType, Prepare>;
+interface Context {
+  readonly records: Map<AvroRecordType, Prepare>;
+  readonly losses: LossPolicy;
+}
 
-function preparerOf(type: AvroType, records: Records): Prepare {
+function preparerOf(type: AvroType, context: Context): Prepare {
   switch (type.kind) {
     case "bytes":
     case "fixed":
@@ -98,12 +106,21 @@ function preparerOf(type: AvroType, records: Records): Prepare {
         if (!isBytes(value) || (type.kind === "fixed" && value.length !== type.size)) refuse(type, value);
         return Buffer.isBuffer(value) ? value : Buffer.from(value.buffer, value.byteOffset, value.length);
       };
+    case "float": {
+      const prepare = primitives.float(type);
+      if (context.losses === "accept") return prepare;
+      return (value) => {
+        const rounding = floatRoundingOf(prepare(value) as number);
+        if (rounding !== undefined) throw new Mismatch(rounding);
+        return value;
+      };
+    }
     case "enum": {
       const symbols = new Map<unknown, string>(type.symbols.map((symbol) => [symbol, toAvscName(symbol)]));
       return (value) => symbols.get(value) ?? refuse(type, value);
     }
     case "array": {
-      const prepare = preparerOf(type.items, records);
+      const prepare = preparerOf(type.items, context);
       return (value) => {
         if (!Array.isArray(value)) refuse(type, value);
         let copy: unknown[] | undefined;
@@ -117,7 +134,7 @@ function preparerOf(type: AvroType, records: Records): Prepare {
       };
     }
     case "map": {
-      const prepare = preparerOf(type.values, records);
+      const prepare = preparerOf(type.values, context);
       return (value) => {
         const result = {};
         for (const [key, item] of mapOrObjectEntries(value) ?? refuse(type, value)) {
@@ -128,19 +145,21 @@ function preparerOf(type: AvroType, records: Records): Prepare {
       };
     }
     case "union":
-      return isUnionWrapped(type) ? ofWrappedUnion(type, records) : ofBareUnion(type, records);
+      return isUnionWrapped(type) ? ofWrappedUnion(type, context) : ofBareUnion(type, context);
     case "record":
-      return records.get(type) ?? ofRecord(type, records);
+      return context.records.get(type) ?? ofRecord(type, context);
     default:
       return primitives[type.kind](type);
   }
 }
 
 /** Most values need no change, and are not copied. */
-function ofRecord(type: AvroRecordType, records: Records): Prepare {
+function ofRecord(type: AvroRecordType, context: Context): Prepare {
   const isRenamed = type.fields.some(({ name }) => toAvscName(name) !== name);
+  const names = new Set(type.fields.map(({ name }) => name));
   const prepare: Prepare = (value) => {
     if (!hasFieldsOf(value, fields)) refuse(type, value);
+    if (context.losses === "refuse") refuseUnknownFields(value, names);
     let copy: Record<string, unknown> | undefined = isRenamed ? {} : undefined;
     for (const field of fields) {
       const given = isRenamed ? field.read(value) : value[field.name];
@@ -151,15 +170,25 @@ function ofRecord(type: AvroRecordType, records: Records): Prepare {
     }
     return copy ?? value;
   };
-  records.set(type, prepare);
+  context.records.set(type, prepare);
   const fields = type.fields.map((field) => ({
     name: field.name,
     libraryName: toAvscName(field.name),
     read: createPropertyReader(field.name),
-    prepare: preparerOf(field.type, records),
+    prepare: preparerOf(field.type, context),
     default: cachedDefault(field),
   }));
   return prepare;
+}
+
+/** For each field that an instance inherits, such as a getter, one unknown property may hold its value. */
+function refuseUnknownFields(value: Readonly<Record<string, unknown>>, names: ReadonlySet<string>): void {
+  let unknownLeft: number | undefined;
+  for (const name of Object.keys(value)) {
+    if (names.has(name) || value[name] === undefined) continue;
+    unknownLeft ??= [...names].filter((each) => each in value && !(each in {}) && !Object.hasOwn(value, each)).length;
+    if (unknownLeft-- <= 0) within(name, refuseUnknownField, undefined);
+  }
 }
 
 /** Spreading would miss the getters of a class, and properties that are not enumerable. */
@@ -177,9 +206,9 @@ function cachedDefault(field: AvroField): () => unknown {
   };
 }
 
-function ofBareUnion(type: AvroUnionType, records: Records): Prepare {
+function ofBareUnion(type: AvroUnionType, context: Context): Prepare {
   const branches = new Map(
-    type.branches.map((branch) => [javaScriptKindsByAvroKind[branch.kind], preparerOf(branch, records)]),
+    type.branches.map((branch) => [javaScriptKindsByAvroKind[branch.kind], preparerOf(branch, context)]),
   );
   return (value) => {
     const prepare = branches.get(javaScriptKindOf(value));
@@ -194,9 +223,9 @@ export function javaScriptKindOf(value: unknown): JavaScriptKind {
   return typeof value === "bigint" ? "number" : (typeof value as JavaScriptKind);
 }
 
-function ofWrappedUnion(type: AvroUnionType, records: Records): Prepare {
+function ofWrappedUnion(type: AvroUnionType, context: Context): Prepare {
   const branches = new Map(
-    type.branches.map((each) => [unionBranchName(each), [avscBranchName(each), preparerOf(each, records)] as const]),
+    type.branches.map((each) => [unionBranchName(each), [avscBranchName(each), preparerOf(each, context)] as const]),
   );
   return (value) => {
     if (value === null && branches.has("null")) return null;

@@ -8,8 +8,9 @@ import {
   parseProtobuf,
 } from "../../schemas/protobuf/index.ts";
 import type { SchemaSource } from "../../schemas/schema.ts";
-import type { SchemaValueDecoder, SchemaValueEncoder } from "../codec.ts";
+import type { LossPolicy, SchemaValueDecoder, SchemaValueEncoder } from "../codec.ts";
 import { recordInvalidUtf8Text, resetInvalidUtf8Text } from "../invalid-utf8.ts";
+import { createNarrowingCheck, requireExactFloats } from "./changed-numbers.ts";
 import { fromProtobufMessage, protobufFieldShapes, toProtobufMessage } from "./protobuf-fields.ts";
 import { type SkippedFieldListener, throwOnWireTypeMismatch } from "./skipped-fields.ts";
 
@@ -26,6 +27,7 @@ export function protobufEncoder(
   source: SchemaSource,
   messageName: string | undefined,
   registered: SchemaSource = source,
+  losses: LossPolicy = "accept",
 ): ProtobufEncoder {
   const schema = parseProtobuf(source);
   const type = messageTypeByName(schema, messageName);
@@ -33,7 +35,9 @@ export function protobufEncoder(
   return {
     indexes: indexesOf(messageTypeByName(indexed, type.fullName.slice(1)), indexed),
     encode(value, prefix, slab) {
-      const data = type.encode(toProtobufMessage(type, value, "") as { [name: string]: unknown }).finish();
+      const message = toProtobufMessage(type, value, "");
+      if (losses === "refuse") requireExactFloats(type, message, "");
+      const data = type.encode(message).finish();
       const length = prefix.length + data.length;
       return slab.write((bytes, at) => {
         const missing = at + length - bytes.length;
@@ -68,6 +72,8 @@ export function protobufDecoders(
       throw new Error(`the record is a ${type.fullName.slice(1)}, not a ${read.fullName.slice(1)}`);
     const as = read ?? type;
     prepareDecoding(as);
+    const checkNarrowing = read && createNarrowingCheck(read, type);
+    if (checkNarrowing !== undefined) prepareDecoding(type);
     return {
       decode(bytes, start) {
         fieldsLeft = fieldsMax;
@@ -76,7 +82,13 @@ export function protobufDecoders(
         const message = as.decode(input);
         const number = input.droppedNumber;
         if (number !== undefined) onSkipped(number, mapEntryFieldNames[number - 1]);
-        return fromProtobufMessage(as, message, onSkipped);
+        const value = fromProtobufMessage(as, message, onSkipped);
+        if (checkNarrowing !== undefined)
+          checkNarrowing(
+            value,
+            fromProtobufMessage(type, type.decode(bytes.subarray(start)), () => {}),
+          );
+        return value;
       },
     };
   };
