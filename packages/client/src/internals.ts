@@ -167,7 +167,7 @@ export { type ReplayedRecord, ReplayedTopic, type ReplaySource } from "./replay/
 export { quietTopicWaitMs } from "./replay/topic-reader.ts";
 export { messageOfThrown, stackOf } from "./stack-of.ts";
 export { temporaryNodeFolders } from "./temporary-nodes.ts";
-export { checkedValue, checkedWithDates } from "./values/json.ts";
+export { checkedValue, checkedWithDates, isSameJson, requireReadable, strippedInput } from "./values/json.ts";
 export { createRecordOrigin, prepareDeserialization } from "./values/prepare-record.ts";
 export { createTypeHeaderAppender } from "./values/type-headers.ts";
-export { withReadCheck } from "./values/value-type.ts";
+export { stateTypeOf } from "./values/value-type.ts";

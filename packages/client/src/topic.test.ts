@@ -55,10 +55,6 @@ test("a topic refuses a value that it cannot read back, and sends the others", a
   assert.deepEqual([...(await prices.table()).rows], [["book", { cents: 1000, note: null }]]);
 });
 
-test("a producer still writes NaN as null", () => {
-  assert.equal(json().encode({ cents: Number.NaN }), '{"cents":null}');
-});
-
 test("topics that are declared for each record share one producer's connection", async () => {
   await using own = new Kafka(node.clientOptions);
   await own.topic("words").send({ value: "first" });

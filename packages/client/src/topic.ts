@@ -10,7 +10,7 @@ import type { Producer, RecordToSend, SendOptions } from "./producer/producer.ts
 import type { TableOptions } from "./table/table-options.ts";
 import type { TopicTable } from "./table/topic-table.ts";
 import { createRecordEncoding, type RecordEncoding } from "./values/type-headers.ts";
-import { text, type ValueType, withReadCheck } from "./values/value-type.ts";
+import { text, type ValueType } from "./values/value-type.ts";
 
 /** The options of `kafka.topic`. */
 export interface TopicOptions<Key, Value, KeyInput = never, ValueInput = never> {
@@ -50,13 +50,12 @@ export class Topic<Key, Value, KeyInput = Key, ValueInput = Value> {
     this.key = key ?? (text as ValueType<unknown> as ValueType<Key>);
     this.value = value ?? (text as ValueType<unknown> as ValueType<Value>);
     this.#context = context;
-    const encoding = createRecordEncoding<unknown, unknown>(withReadCheck(this.key), withReadCheck(this.value));
+    const encoding = createRecordEncoding<unknown, unknown>(this.key, this.value);
     this.#encoding = { ...encoding, refusesUndefined: true };
   }
 
   /**
-   * Sends a record, like a producer with default options. It also refuses JSON that the topic's type cannot read back,
-   * such as NaN. `kafka.close()` throws failures that nobody has awaited.
+   * Sends a record, like a producer with default options. `kafka.close()` throws failures that nobody has awaited.
    * @example
    * const { partition, offset } = await orders.send({ key: "ann", value: order });
    */

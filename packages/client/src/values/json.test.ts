@@ -1,4 +1,4 @@
-/** The values that the JSON type refuses. */
+/** A value of the JSON type arrives as it was written, or is refused. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { json } from "./json.ts";
@@ -37,8 +37,49 @@ test("json(schema) reads the dates that it has written, and leaves strings that 
   assert.throws(() => type.decode(Buffer.from(JSON.stringify({ ...order, at: "today" }))), /at: expected a date/);
 });
 
-test("json(schema) writes the schema's output only if `write` says so", () => {
-  const schema = { "~standard": { validate: () => ({ value: { id: 1 } as object }) } };
-  assert.equal(json(schema).encode({ secret: 2 }), '{"secret":2}');
-  assert.equal(json(schema, { write: "output" }).encode({ secret: 2 }), '{"id":1}');
+const read = (type: { decode(bytes: Buffer): unknown }, text: string | Uint8Array) => type.decode(Buffer.from(text));
+
+test("json() reads integers beyond 2^53 as bigints at any position, and writes them back unchanged", () => {
+  for (const id of [2n ** 53n, 2n ** 53n + 1n, -1234567890123456789n, 1234567890123456800n, 10n ** 400n])
+    for (let length = 0; length < 40; length++) {
+      const name = "9".repeat(length);
+      const text = `{"a${name}":[${id},"${id}",1e+300,0.30000000000000004,9007199254740991],"__proto__":${id}}`;
+      const value = Object(read(json(), text));
+      assert.deepEqual(Object.values(value), [[id, String(id), 1e300, 0.1 + 0.2, 2 ** 53 - 1], id]);
+      assert.equal(json().encode(value), text);
+      assert.equal(read(json(), `${" ".repeat(length)}${id}`), id);
+    }
+});
+
+test("json() writes ordinary values with the bytes of JSON.stringify, on which keys depend", () => {
+  const values = [
+    -0,
+    2 ** 60,
+    1e21,
+    new Date(0),
+    { b: undefined, a: [undefined] },
+    Buffer.of(1),
+    "\ud83d",
+    new URL("a:b"),
+  ];
+  for (const value of values) assert.equal(json().encode(value), JSON.stringify(value));
+  const withBigint = [...values, Number.MAX_VALUE, String(Number.MAX_VALUE)];
+  assert.equal(json().encode([5n, ...withBigint]), JSON.stringify([5, ...withBigint]));
+});
+
+test("json() refuses what would become null or lose its content", () => {
+  const circular: Record<string, unknown> = {};
+  circular.self = circular;
+  const refused = [
+    [Number.NaN, /a is NaN, which JSON would write as null/],
+    [[-1 / 0], /0 is -Infinity/],
+    [{ toJSON: () => Number.NaN }, /a is NaN/],
+    [new Date("soon"), /a is Invalid Date/],
+    [Object.assign(new Error("late"), { code: 1 }), /class Error/],
+    [/b/, /class RegExp/],
+    [circular, /self is circular/],
+  ] as const;
+  for (const [a, message] of refused) assert.throws(() => json().encode({ a }), message);
+  assert.throws(() => read(json(), Buffer.of(0x22, 0xe9, 0x22)), /not valid UTF-8/);
+  assert.throws(() => read(json(), "[1e400]"), /1e400 is beyond the range/);
 });

@@ -5,7 +5,9 @@
 import { messageOf } from "@samsa/env";
 import { checkCall } from "../check-calls.ts";
 import { functions } from "../generated/calls.ts";
-import type { ValueType } from "./value-type.ts";
+import { isLargeNumber, parseJsonText, printJsonText } from "./json-text.ts";
+import { withoutStrippedFields } from "./stripped-fields.ts";
+import { decodeUtf8, stateEncoders, type ValueType } from "./value-type.ts";
 
 /** The part of https://standardschema.dev that `json` uses. */
 export interface StandardSchema<Output, Input = unknown> {
@@ -22,8 +24,8 @@ type SchemaResult<Output> =
 /** The options of `json`. */
 export interface JsonOptions {
   /**
-   * `input` (the default) writes the value as it is given. `output` writes the schema's result: with its defaults, and
-   * without the fields that it strips. The schema must then accept its own result.
+   * `input` (the default) writes the value as it is given, without the fields that the schema strips. `output` writes
+   * the schema's result, with its defaults. The schema must then read its own result unchanged.
    */
   readonly write?: "input" | "output";
 }
@@ -31,8 +33,12 @@ export interface JsonOptions {
 /** The type of a schema's values. An unknown input, as in `z.ZodType<Order>`, would let wrong values compile. */
 export type SchemaValueType<Output, Input> = ValueType<Output, unknown extends Input ? never : Input>;
 
+const encodePlain = (value: unknown): string => printJsonText(value);
+stateEncoders.set(encodePlain, (value) => printJsonText(value, true));
+
 /**
  * JSON, which a Standard Schema validates if one is given. Writers pass the schema's input, and readers get its output.
+ * Integers beyond 2^53 are bigints.
  * @example
  * const payment = z.object({ cents: z.int(), method: z.string().default("card") });
  * await kafka.topic("payments", { value: json(payment) }).send({ value: { cents: 500 } });
@@ -42,77 +48,58 @@ export function json<T, Input = unknown>(
   options?: JsonOptions,
 ): SchemaValueType<T, Input> {
   checkCall(functions.json, [schema, options]);
+  if (schema === undefined) return { encode: encodePlain, decode: (bytes) => parseJsonText(decodeUtf8(bytes)) as T };
+  const read = (text: string): T => checkedWithDates(schema, parseJsonText(text), otherNumberOf);
   return {
     encode(input) {
-      const output = schema === undefined ? input : checkedValue(schema, input);
-      const value = options?.write === "output" ? output : input;
-      const written = JSON.stringify(value);
-      if (written === undefined) throw new Error(`a ${typeof value} cannot be represented in JSON`);
-      if (written.includes("{}")) JSON.stringify(value, refuseLostContent);
-      return written;
+      const output = checkedValue(schema, input);
+      const writesOutput = options?.write === "output";
+      const value = writesOutput ? output : strippedInput(schema, input, output);
+      const text = printJsonText(value);
+      if (isSameJson(value, input)) return text;
+      const again = requireReadable(() => read(text));
+      if (writesOutput && !isSameJson(again, output) && printJsonText(again) !== text)
+        throw new Error('the schema would change its own output when it is read; remove write: "output"');
+      return text;
     },
-    decode(bytes) {
-      const value = parse(bytes.toString());
-      return schema === undefined ? (value as T) : checkedWithDates(schema, value);
-    },
-    checkReadable(value, encoded) {
-      const written = String(encoded);
-      if (written.includes("null")) JSON.stringify(value, refuseFalseNull);
-      try {
-        if (schema !== undefined) checkedWithDates(schema, parse(written));
-      } catch (cause) {
-        throw new Error(`the schema would reject its JSON when it is read: ${messageOf(cause)}`, { cause });
-      }
-    },
+    decode: (bytes) => read(decodeUtf8(bytes)),
   };
 }
 
-/** `JSON.stringify` writes NaN, the infinities and an invalid Date as null, which deletes a table's row. */
-function refuseFalseNull(this: Readonly<Record<string, unknown>>, name: string, value: unknown): unknown {
-  const given = this[name];
-  const isInvalidDate = value === null && Object.prototype.toString.call(given) === "[object Date]";
-  if (!isInvalidDate && (typeof value !== "number" || Number.isFinite(value))) return value;
-  throw new Error(`${name || "the value"} is ${given}, which JSON would write as null`);
+/** Returns the input without the fields that the schema has stripped from its output. */
+export function strippedInput(schema: StandardSchema<unknown>, input: unknown, output: unknown): unknown {
+  return withoutStrippedFields(input, output, (value) => checkedValue(schema, value));
 }
 
-const escapedName = /\\.[^"\\]*"\s*:/;
-const stringOrName = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?/g;
-
-/**
- * `JSON.parse` can replace a name that has an escape by one of an earlier object, which has a backslash
- * (nodejs/node#63785). Such a text is parsed again, with numbered names.
- */
-function parse(text: string): unknown {
-  const value: unknown = JSON.parse(text);
-  if (!text.includes("\\") || !escapedName.test(text) || !JSON.stringify(value).includes("\\\\")) return value;
-  const names: string[] = [];
-  const numbered = text.replace(stringOrName, (token, name, colon) =>
-    colon === undefined ? token : `"${names.push(JSON.parse(name)) - 1}":`,
-  );
-  return JSON.parse(numbered, (_, each: unknown) =>
-    typeof each !== "object" || each === null || Array.isArray(each)
-      ? each
-      : Object.fromEntries(Object.entries(each).map(([index, member]) => [names[Number(index)], member])),
-  );
+/** Returns the result of `read`, which parses what is about to be written. */
+export function requireReadable<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (cause) {
+    throw new Error(`the schema would reject its JSON when it is read: ${messageOf(cause)}`, { cause });
+  }
 }
 
-/** `JSON.stringify` writes a Map, a Set and similar objects as `{}`. */
-function refuseLostContent(name: string, value: unknown): unknown {
-  if (typeof value !== "object" || value === null || Array.isArray(value) || Object.keys(value).length > 0)
-    return value;
-  const { size, byteLength } = value as { readonly size?: unknown; readonly byteLength?: unknown };
-  const hasContent = Symbol.iterator in value || "then" in value || "arrayBuffer" in value || byteLength !== undefined;
-  if (!hasContent || (size ?? byteLength) === 0 || isEmptyCollection(value)) return value;
-  throw new Error(
-    `${name || "the value"} is an object of the class ${value.constructor?.name}, which cannot be represented in JSON`,
+/** Whether the JSON of `written` is certain to be read as `expected`. Dates count, because a schema gets them back. */
+export function isSameJson(written: unknown, expected: unknown): boolean {
+  if (typeof written !== "object" || written === null)
+    return written === expected && written !== undefined && typeof written !== "bigint" && !isLargeNumber(written);
+  if (written.constructor !== Object && !Array.isArray(written))
+    return Object.prototype.toString.call(written) === "[object Date]" && written === expected;
+  if (typeof expected !== "object" || expected?.constructor !== written.constructor) return false;
+  const names = Object.keys(written);
+  return (
+    (written === expected || names.length === Object.keys(expected).length) &&
+    names.every((name) => isSameJson(Reflect.get(written, name), Reflect.get(expected, name)))
   );
 }
 
-/** An iterator can be read only once. */
-const isEmptyCollection = (value: object): boolean =>
-  Symbol.iterator in value &&
-  !("next" in value) &&
-  (value as Iterable<unknown>)[Symbol.iterator]().next().done === true;
+/** JSON does not say whether an integer was a number or a bigint, so a schema that rejects one gets the other. */
+function otherNumberOf(part: unknown): unknown {
+  if (Number.isSafeInteger(part)) return BigInt(part as number);
+  const number = typeof part === "bigint" && Number(part);
+  return isLargeNumber(number) && String(number) === String(part) ? number : part;
+}
 
 /** Returns the schema's result, or throws its issues. */
 export function checkedValue<T>(schema: StandardSchema<T>, value: unknown): T {

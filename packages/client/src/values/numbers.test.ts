@@ -30,3 +30,10 @@ test("the types of numbers accept the text of a number, and refuse other texts a
   }
   assert.deepEqual(float64.encode("NaN" as never), float64.encode(Number.NaN));
 });
+
+test("a float refuses digits that it cannot hold", () => {
+  for (const value of [1 / 3, 2 ** 24 + 1, 1234567.89, 1e-50])
+    assert.throws(() => float32.encode(value), /has more digits than a float/);
+  assert.equal(float32.decode(float32.encode(Math.fround(1 / 3)) as Buffer), Math.fround(1 / 3));
+  assert.throws(() => float64.encode("9007199254740993" as never), /has more digits than a number/);
+});

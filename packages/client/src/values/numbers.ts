@@ -24,6 +24,8 @@ function toNumber(value: number): number {
   if (typeof value === "number") return value;
   const [number, text] = [+value, String(value).trim()];
   if (text === "" || (Number.isNaN(number) && text !== "NaN")) throw new Error(`"${text}" is not a number`);
+  if (/^[+-]?\d+$/.test(text) && !(Number.isFinite(number) && BigInt(number) === BigInt(text)))
+    throw new Error(`"${text}" has more digits than a number; use bigint64 or text`);
   return number;
 }
 
@@ -72,12 +74,21 @@ export const bigint64: ValueType<bigint> = fixed<bigint>("an int64", 8, {
   read: (bytes) => bytes.readBigInt64BE(),
 });
 
-/** A number that is rounded to Java's `Float`. */
+/** True if the nearest float has all digits of the number, as for 0.1. */
+function fitsFloat32(number: number): boolean {
+  const float = Math.fround(number);
+  if (Object.is(float, number)) return true;
+  return Number(float.toPrecision(number.toExponential().replace(/e.*|\D/g, "").length)) === number;
+}
+
+/** A number, as Java's `Float`. It refuses digits that a float cannot hold, so round results with `Math.fround`. */
 export const float32: ValueType<number> = fixed<number>("a float", 4, {
   write(bytes, value) {
     const number = toNumber(value);
     if (Number.isFinite(number) && !Number.isFinite(Math.fround(number)))
       throw new Error(`${number} is beyond the range of a float`);
+    if (!fitsFloat32(number))
+      throw new Error(`${number} has more digits than a float; use float64, or round it with Math.fround`);
     bytes.writeFloatBE(number);
   },
   read: (bytes) => bytes.readFloatBE(),

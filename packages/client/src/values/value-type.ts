@@ -32,11 +32,6 @@ export interface ValueType<T, Input = never> {
   readonly isNullable?: boolean;
   /** Carries `Input` for the compiler, and is never set. */
   "~input"?(value: Input): void;
-  /**
-   * Throws if `decode` would fail for the result of `encode`, or would lose a part of the value.
-   * @internal
-   */
-  checkReadable?(value: unknown, encoded: string | Uint8Array): void;
 }
 
 /** What writers pass to a `ValueType<T, Input>`. */
@@ -64,15 +59,28 @@ export const bytes: ValueType<Uint8Array> = {
   decode: (value) => value,
 };
 
-/** A string in UTF-8. */
+/** A string in UTF-8. Invalid bytes and half of a surrogate pair are refused. */
 export const text: ValueType<string> = {
-  encode: (value) => value,
-  decode: (value) => value.toString(),
+  encode: requireWellFormed,
+  decode: decodeUtf8,
 };
+
+/** `Buffer` would write half of a surrogate pair as U+FFFD. */
+function requireWellFormed<T>(value: T): T {
+  if (typeof value !== "string" || value.isWellFormed()) return value;
+  throw new Error("it has half of a surrogate pair, which UTF-8 cannot represent; use toWellFormed()");
+}
+
+/** `Buffer` would read all invalid bytes as U+FFFD, so that different keys become equal. */
+export function decodeUtf8(value: Buffer): string {
+  const decoded = value.toString();
+  if (!decoded.includes("\ufffd") || Buffer.from(decoded).equals(value)) return decoded;
+  throw new Error("it is not valid UTF-8; use the type that it was written with, or bytes");
+}
 
 /** Strings, bytes or null: the default type of a producer. */
 export const textOrBytes: ValueType<string | Uint8Array | null> = {
-  encode: (value) => value ?? "",
+  encode: (value) => requireWellFormed(value ?? ""),
   decode: (value) => value,
   isNullable: true,
 };
@@ -84,27 +92,27 @@ export function nullable<T, Input = never>(type: ValueType<T, Input>): ValueType
   return { ...copyOf<T | null>(type), isNullable: true };
 }
 
-/** Returns the same type, but it refuses to write a value that it cannot read back. */
-export function withReadCheck<T>(type: ValueType<T>): ValueType<T> {
-  if (type.checkReadable === undefined) return type;
-  return {
-    ...copyOf(type),
-    encode(value) {
-      const encoded = type.encode(value);
-      type.checkReadable?.(value, encoded);
-      return encoded;
-    },
-  };
+type Encode = (value: never) => string | Uint8Array;
+
+/**
+ * For an `encode`, the variant that also throws if `decode` would return another type. It is no member of the type,
+ * because `{ ...json(), encode }` would keep it, and so would bypass its own `encode`.
+ */
+export const stateEncoders: WeakMap<Encode, Encode> = new WeakMap();
+
+/** Returns the type for values that their writer reads back, as from a store or a repartition topic. */
+export function stateTypeOf<T>(type: ValueType<T>): ValueType<T> {
+  const encode = stateEncoders.get(type.encode) as ValueType<T>["encode"] | undefined;
+  return encode === undefined ? type : { ...copyOf(type), encode };
 }
 
 /** A type may be an instance of a class, whose methods a spread would lose. */
 function copyOf<T>(type: ValueType<T>): ValueType<T> {
   return {
-    encode: (value) => type.encode(value),
+    encode: stateEncoders.has(type.encode) ? type.encode : (value) => type.encode(value),
     decode: (value, origin) => type.decode(value, origin),
     ...(type.prepare === undefined ? {} : { prepare: (value, origin) => type.prepare?.(value, origin) }),
     ...(type.headers === undefined ? {} : { headers: (part) => type.headers?.(part) ?? [] }),
-    ...(type.checkReadable === undefined ? {} : { checkReadable: (...given) => type.checkReadable?.(...given) }),
     isNullable: type.isNullable === true,
   };
 }

@@ -185,7 +185,8 @@ const checkedJson = json();
 function jsonOf(field: string, value: unknown, write?: (value: unknown) => string): string {
   const message = `The source has yielded a batch whose ${field} is not a JSON object. Write a bigint as a string, and a Map or Set as a list.`;
   try {
-    const text = checkedJson.encode(value) as string;
+    const text = JSON.stringify(value);
+    if (text === undefined || text.includes("{}")) checkedJson.encode(value);
     return write?.(value) ?? text;
   } catch (error) {
     throw new TaskStopped(message, { cause: error });

@@ -62,7 +62,9 @@ function headerListOf(headers: IHeaders): AtomicWriteRecord["headers"] {
 }
 
 function bytesOf(value: unknown, field: string): string | Uint8Array | null {
-  if (value === null || typeof value === "string" || Buffer.isBuffer(value)) return value;
+  // kafkajs writes half of a surrogate pair as U+FFFD, which the client would refuse.
+  if (typeof value === "string") return value.toWellFormed();
+  if (value === null || Buffer.isBuffer(value)) return value;
   if (ArrayBuffer.isView(value)) return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
   const message = `the ${field} of a message must be a string or a Buffer, not of type ${typeof value}`;
   throw Object.assign(new TypeError(message), { code: "ERR_INVALID_ARG_TYPE" });

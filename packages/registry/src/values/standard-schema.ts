@@ -1,7 +1,6 @@
 /** Schemas of zod, arktype and other libraries that follow https://standardschema.dev, as JSON Schemas. */
 import type { StandardSchema, ValueType } from "@samsa/client";
-import { checkedValue, checkedWithDates } from "@samsa/client/internals";
-import { messageOf } from "@samsa/env";
+import { checkedValue, checkedWithDates, isSameJson, requireReadable, strippedInput } from "@samsa/client/internals";
 import { parseJson } from "@samsa/values";
 import { jsonTextOf } from "./json-codec.ts";
 
@@ -42,9 +41,10 @@ export function withStandardSchema<T>(type: ValueType<unknown>, schema: Standard
     ...type,
     encode(input) {
       const output = checkedValue(schema, input);
-      const value = writes === "output" ? output : input;
+      const value = writes === "output" ? output : strippedInput(schema, input, output);
       const encoded = type.encode(value);
-      if (changesInJson(value)) requireReadable(schema, value);
+      if (!isSameJson(value, writes === "output" ? output : input))
+        requireReadable(() => checkedWithDates(schema, parseJson(jsonTextOf(value).text), otherFormOf));
       return encoded;
     },
     decode: (bytes, origin) => checkedWithDates(schema, type.decode(bytes, origin), otherFormOf),
@@ -67,20 +67,4 @@ function isExactLargeNumber(integer: bigint): boolean {
 
 function isPlainObject(value: unknown): value is object {
   return typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
-}
-
-/** Whether a part is read as another type. Dates always come back. */
-function changesInJson(value: unknown): boolean {
-  if (typeof value === "number") return Math.abs(value) > Number.MAX_SAFE_INTEGER;
-  if (typeof value !== "object" || value === null) return typeof value === "bigint";
-  if (Array.isArray(value) || isPlainObject(value)) return Object.values(value).some(changesInJson);
-  return Object.prototype.toString.call(value) !== "[object Date]";
-}
-
-function requireReadable(schema: StandardSchema<unknown>, value: unknown): void {
-  try {
-    checkedWithDates(schema, parseJson(jsonTextOf(value).text), otherFormOf);
-  } catch (cause) {
-    throw new Error(`the schema would reject its JSON when it is read: ${messageOf(cause)}`, { cause });
-  }
 }

@@ -1,7 +1,6 @@
 /** A stream of records, and the steps that process it. */
 
 import type { ValueType } from "@samsa/client";
-import { withReadCheck } from "@samsa/client/internals";
 import type { Synchronous } from "../checks/synchronous.ts";
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 import type { JoinSide } from "../formats/index.ts";
@@ -377,8 +376,8 @@ export class Stream<Key, Value> {
    */
   to(topic: string | TopicNameExtractor<Key, Value> | SinkTopic<Key, Value>, options: Produced<Key, Value> = {}): void {
     if (typeof topic === "object") {
-      const key = options.key ?? (withReadCheck(topic.key) as ValueType<Key>);
-      const value = options.value ?? (withReadCheck(topic.value) as ValueType<Value>);
+      const key = options.key ?? (topic.key as ValueType<Key>);
+      const value = options.value ?? (topic.value as ValueType<Value>);
       this.to(topic.name, { ...options, key, value });
       return;
     }

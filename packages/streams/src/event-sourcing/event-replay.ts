@@ -1,6 +1,7 @@
 /** Computes the states of a decider with a version from its events. */
+
 import { KafkaError } from "@samsa/client";
-import { createRecordOrigin, prepareDeserialization } from "@samsa/client/internals";
+import { createRecordOrigin, prepareDeserialization, stateTypeOf } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import { requireSynchronous } from "../checks/synchronous.ts";
 import { serializeValue, serializeWithoutWrappingError } from "../records/record-bytes.ts";
@@ -66,7 +67,7 @@ export function createEventReplay<Id, Command, Event, State>(
       const state = evolved(record, value, row?.value);
       let bytes: Buffer | null;
       try {
-        bytes = state === null ? null : serializeWithoutWrappingError(types.state, state);
+        bytes = state === null ? null : serializeWithoutWrappingError(stateTypeOf(types.state), state);
       } catch (cause) {
         unstored = { key, state, offset: unstored?.offset ?? offset, error: errorAt(offset, cause) };
         return;

@@ -14,8 +14,6 @@ export interface TaskStoresContext {
   readonly applicationId: string;
   readonly partition: number;
   readonly logger: Logger;
-  /** Gets the warnings about bugs in the program, which a test without a logger must show too. */
-  readonly bugLogger?: Logger | undefined;
   /** `step` is the sending step, and `source` the record that the result comes from; undefined for timers. */
   readonly send: (record: OutgoingRecord, step: string, source: TopicRecord | undefined) => void;
   readonly limits?: TaskCacheContext["limits"];
@@ -59,7 +57,7 @@ export class TaskStores {
     if (global !== undefined) return global;
     const definition = this.#topology.stores.get(name);
     if (definition === undefined) throw new Error(`the topology has no store ${name}`);
-    const { applicationId, partition, send, openRows, logger, bugLogger = logger } = this.#context;
+    const { applicationId, partition, send, openRows } = this.#context;
     const topic = changelogTopicName(applicationId, name);
     const noteEffect = this.#effects?.ofStore(name);
     const writeChange: ChangelogWriter = (key, value, timestamp, headers = []) => {
@@ -76,6 +74,6 @@ export class TaskStores {
         const refusal = limits.refusalOf({ topic, timestamp }, bytes);
         if (refusal !== undefined) throw refusal;
       });
-    return definition.open({ name, rows: openRows(name, definition), writeChange, checkChange, logger: bugLogger });
+    return definition.open({ name, rows: openRows(name, definition), writeChange, checkChange });
   }
 }

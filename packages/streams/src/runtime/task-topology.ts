@@ -1,7 +1,7 @@
 /** The connected steps of one task, and the context that they use. An error names the step that has thrown it. */
 
 import { KafkaError } from "@samsa/client";
-import { createRecordOrigin, createTypeHeaderAppender, Deadline } from "@samsa/client/internals";
+import { createRecordOrigin, createTypeHeaderAppender, Deadline, stateTypeOf } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf } from "@samsa/env";
 import { requireSynchronous } from "../checks/synchronous.ts";
 import { isCacheable } from "../graph/cache-plan.ts";
@@ -10,7 +10,6 @@ import { resolveTopicName } from "../graph/internal-topics.ts";
 import type { TimePlan } from "../graph/time-plan.ts";
 import { parentStepNames, type TopicNameExtractor, type Topology, type TopologyStep } from "../graph/topology.ts";
 import { type Operator, type OperatorContext, OperatorStartError, type Origin } from "../operators/operator.ts";
-import { createLostDateCheck } from "../records/lost-dates.ts";
 import { deserializeValue, serializeValue } from "../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
@@ -401,10 +400,8 @@ export class TaskTopology {
     const noteEffect = this.#effects?.ofSink(name);
     const partitionOf = this.#topology.partitioners.get(name);
     const completeHeaders = createTypeHeaderAppender<StreamRecord["headers"]>(types as never);
-    const checkDates =
-      typeof to === "string" && this.#topology.repartitionTopics.has(to)
-        ? createLostDateCheck(types.value, `the topic ${fixedTopic}`, this.#context.bugLogger ?? this.#context.logger)
-        : undefined;
+    const isRepartition = typeof to === "string" && this.#topology.repartitionTopics.has(to);
+    const valueType = isRepartition ? stateTypeOf(types.value) : types.value;
     return (record) => {
       const { key, value, timestamp, headers } = record;
       try {
@@ -415,11 +412,10 @@ export class TaskTopology {
             partitionOf &&
             ((partitionCount: number) => requireSynchronous(partitionOf(record, partitionCount)) ?? undefined),
           key: key === null ? null : serializeValue(types.key, key, () => `a key for the topic ${topic}`),
-          value: value === null ? null : serializeValue(types.value, value, () => `a value for the topic ${topic}`),
+          value: value === null ? null : serializeValue(valueType, value, () => `a value for the topic ${topic}`),
           timestamp,
           headers: completeHeaders(isTimed ? this.#withInputHeader(record) : headers),
         };
-        checkDates?.(value, result.value);
         this.#context.send(result, name, this.#task.record);
         noteEffect?.();
       } catch (error) {

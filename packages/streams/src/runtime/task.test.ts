@@ -84,7 +84,7 @@ test("a streams record that cannot be deserialized or serialized fails like any 
     builder.stream("in", { key: text, value: int32 }).to("out", { value: int32 });
     builder
       .stream("other", texts)
-      .mapValues(() => 1n)
+      .mapValues(() => Number.NaN)
       .to("out2", { value: json() });
   });
   add("in", 7, "much too long");

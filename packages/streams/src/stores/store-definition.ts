@@ -1,6 +1,5 @@
 /** Defines what a store contains and how it is opened. Each task opens its own stores. */
 
-import type { Logger } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { KeyPrefixLengthFunction, StoreRows } from "./rows.ts";
@@ -22,8 +21,6 @@ export interface StoreContext {
    * @internal
    */
   readonly checkChange?: ((bytes: number, timestamp: number) => void) | undefined;
-  /** @internal */
-  readonly logger?: Logger;
 }
 
 /** A record of the changelog. */

@@ -1,6 +1,6 @@
 /** Serializes the keys and values of one store. Errors contain the store's name. */
 
-import { createLostDateCheck } from "../records/lost-dates.ts";
+import { stateTypeOf } from "@samsa/client/internals";
 import { deserializeValue, serializeValue } from "../records/record-bytes.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { ValueAndTimestamp } from "./key-value-store.ts";
@@ -9,12 +9,10 @@ import type { StoreContext } from "./store-definition.ts";
 export class StoreSerde<Key, Value> {
   readonly #types: RecordTypes<Key, Value>;
   readonly #store: string;
-  readonly #checkDates: (value: Value, bytes: Buffer) => void;
 
-  constructor(types: RecordTypes<Key, Value>, { name, logger }: StoreContext) {
-    this.#types = types;
+  constructor(types: RecordTypes<Key, Value>, { name }: StoreContext) {
+    this.#types = { key: types.key, value: stateTypeOf(types.value) };
     this.#store = name;
-    this.#checkDates = createLostDateCheck(types.value, `the store ${name}`, logger);
   }
 
   ofKey(key: Key): Buffer {
@@ -26,9 +24,7 @@ export class StoreSerde<Key, Value> {
   }
 
   ofValue(value: Value): Buffer {
-    const bytes = serializeValue(this.#types.value, value, this.#valueName);
-    this.#checkDates(value, bytes);
-    return bytes;
+    return serializeValue(this.#types.value, value, this.#valueName);
   }
 
   toValue(bytes: Buffer): Value {

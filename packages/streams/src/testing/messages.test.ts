@@ -2,8 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inspect } from "node:util";
-import { silentLogger } from "@samsa/env";
-import { Builder, test as drive, json, type StepError, text, type ValueType } from "../index.ts";
+import { Builder, test as drive, json, nullable, type StepError, text, type ValueType } from "../index.ts";
 
 test("a StepError names the call with its line, keeps the generated step, and prints the record as text", () => {
   const builder = new Builder({ key: text, value: json() });
@@ -14,7 +13,7 @@ test("a StepError names the call with its line, keeps the generated step, and pr
         .topic("scans")
         .send({ key: "p1", value: { kilos: 2 } }),
     (error: StepError) => {
-      assert.equal(error.message, "mapValues (messages.test.ts:10) failed at offset 0 of scans-0: no depot");
+      assert.equal(error.message, "mapValues (messages.test.ts:9) failed at offset 0 of scans-0: no depot");
       assert.equal(error.step, "KSTREAM-MAPVALUES-0000000001");
       assert.equal(String(error.record?.key), "p1");
       assert.match(inspect(error), /key: 'p1', value: '{"kilos":2}'/);
@@ -24,31 +23,30 @@ test("a StepError names the call with its line, keeps the generated step, and pr
   );
 });
 
-function warningsOf(at: unknown, value: ValueType<unknown>): string[] {
-  const warnings: string[] = [];
+/** Returns what a later step gets from a repartition topic or a store. */
+function readBack(place: "topic" | "store", at: unknown, value: ValueType<unknown> = json()): unknown {
   const builder = new Builder({ key: text, value });
-  const scans = builder.stream("scans", { value: text }).mapValues(() => ({ scan: { at } }));
-  scans
-    .repartition({ name: "all" })
-    .mapValues(() => ({ last: at }))
-    .toTable({ store: "latest" });
-  const driver = drive(builder, {
-    logger: { ...silentLogger, warn: (message: string) => void warnings.push(message) },
-  });
-  for (const key of ["a", "b"]) driver.topic("scans").send({ key, value: "" });
-  return warnings;
+  const scans = builder.stream("scans", { value: text }).mapValues(() => ({ at }));
+  let read: unknown;
+  if (place === "topic") scans.repartition({ name: "all" }).mapValues((scan) => (read = scan));
+  else scans.groupByKey().reduce((stored) => (read = stored), { store: "latest" });
+  const driver = drive(builder);
+  for (const key of ["a", "a"]) driver.topic("scans").send({ key, value: "" });
+  return Object(read).at;
 }
 
-test("a Date that a store or a repartition topic returns as a string gets one warning with its field", () => {
-  const [ofTopic = "", ofStore = "", ...others] = warningsOf(new Date(0), json());
-  assert.match(ofTopic, /^The field scan.at is a Date, but comes back from the topic .*all-repartition as a string/);
-  assert.match(ofStore, /^The field last is a Date, but comes back from the store latest/);
-  assert.deepEqual(others, []);
-});
+for (const place of ["topic", "store"] as const) {
+  test(`a ${place} of json() refuses a value that would come back with another type`, () => {
+    assert.throws(() => readBack(place, new Date(0)), /at is a Date, which would come back as a string; use/);
+    assert.throws(() => readBack(place, Buffer.of(1)), /at is bytes/);
+    assert.throws(() => readBack(place, 5n, nullable(json())), /at is a bigint below 2\^53/);
+    assert.throws(() => readBack(place, Number.NaN), /at is NaN/);
+  });
 
-test("a time as a string, and a Date that its type revives, get no warning", () => {
-  assert.deepEqual(warningsOf(new Date(0).toISOString(), json()), []);
-  const decode = (bytes: Buffer): unknown =>
-    JSON.parse(String(bytes), (_, part) => (typeof part === "string" ? new Date(part) : part));
-  assert.deepEqual(warningsOf(new Date(0), { encode: JSON.stringify, decode }), []);
-});
+  test(`a ${place} returns large numbers and bigints, and a Date that its type revives`, () => {
+    for (const at of [2 ** 60, 2n ** 60n + 1n, new Date(0).toISOString()]) assert.equal(readBack(place, at), at);
+    const decode = (bytes: Buffer): unknown =>
+      JSON.parse(String(bytes), (_, part) => (typeof part === "string" ? new Date(part) : part));
+    assert.deepEqual(readBack(place, new Date(0), { encode: JSON.stringify, decode }), new Date(0));
+  });
+}

@@ -6,7 +6,7 @@
 
 import type { ExternalLogger } from "@samsa/client";
 import { KafkaError } from "@samsa/client";
-import { adaptLogger, checkCall, loggerFromOptions } from "@samsa/client/internals";
+import { adaptLogger, checkCall } from "@samsa/client/internals";
 import { type Logger, silentLogger } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { Builder } from "../dsl/builder.ts";
@@ -133,7 +133,6 @@ export class TestDriver {
       handleFailure: (error) => void this.#failures.push(error),
       applicationId,
       logger: adaptLogger(logger ?? silentLogger),
-      bugLogger: logger === undefined ? loggerFromOptions({}) : undefined,
       partition: 0,
       clock: this.#clock,
       emitIntervalMs: 0,

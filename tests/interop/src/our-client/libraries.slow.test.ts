@@ -61,6 +61,12 @@ test("a transformation of a zod schema is applied once", async () => {
   assert.deepEqual(await read(type, type.encode({ cents: 2 })), { cents: 200 });
 });
 
+test("a zod schema with a transformation does not store the fields that it strips", async () => {
+  const type = await registry.json("tags-value", z.object({ tags: z.string().transform((tags) => tags.split(",")) }));
+  const written = type.encode({ tags: "a,b", password: "made-up" } as never);
+  assert.equal(Buffer.from(written as Buffer).toString("utf8", 5), '{"tags":"a,b"}');
+});
+
 test("a subject with zod's internals, as 0.6 registered them, stays usable", async () => {
   const User = z.object({ name: z.string() });
   const earlier = await registry.json("users-value", JSON.parse(JSON.stringify(User)));
@@ -90,7 +96,10 @@ test("the errors of send, add and reading have the issues of a failed zod check,
   );
   await assert.rejects(payments.table(), hasIssues);
   const isWithoutIssues = (error: KafkaError): boolean => error.issues === undefined;
-  await assert.rejects(async () => kafka.producer({ value: json() }).send("payments", { value: 1n }), isWithoutIssues);
+  await assert.rejects(
+    async () => kafka.producer({ value: json() }).send("payments", { value: 1 / 0 }),
+    isWithoutIssues,
+  );
 });
 
 test("bigints, large numbers, dates, bytes and Maps of a zod schema are read as they were written", async () => {

@@ -1,5 +1,7 @@
 /** The ten steps of a join by foreign key, and the two topics between its sides. */
+
 import type { ValueType } from "@samsa/client";
+import { stateTypeOf } from "@samsa/client/internals";
 import { decodeSubscriptionResponse, encodeSubscriptionResponse } from "../../formats/index.ts";
 import type { StepNamePrefix } from "../../graph/names.ts";
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
@@ -110,11 +112,12 @@ export function addForeignKeyJoin<Key, Value, ForeignKey, Other, Result>(
 }
 
 function responseType<Other>(type: ValueType<Other>): ValueType<ForeignKeyResponse<Other>> {
+  const stateType = stateTypeOf(type);
   return {
     encode: ({ hash, foreignValue }) =>
       encodeSubscriptionResponse({
         hash,
-        foreignValue: foreignValue === null ? null : serializeWithoutWrappingError(type, foreignValue),
+        foreignValue: foreignValue === null ? null : serializeWithoutWrappingError(stateType, foreignValue),
       }),
     decode(bytes) {
       const { hash, foreignValue } = decodeSubscriptionResponse(bytes);

@@ -2,7 +2,9 @@
  * Unmatched records of a left or outer join, the oldest first. Both sides of the join share the store and its times;
  * each task has its own.
  */
+
 import type { ValueType } from "@samsa/client";
+import { stateTypeOf } from "@samsa/client/internals";
 import {
   concatJoinBufferValues,
   decodeJoinBufferKey,
@@ -112,7 +114,7 @@ export function defineUnmatchedRecordStore<Key, Left, Right>(
         encodeJoinBufferValues(
           list.map(({ side, value }) => ({
             side,
-            value: serializeWithoutWrappingError(values[side] as ValueType<Left | Right>, value),
+            value: serializeWithoutWrappingError(stateTypeOf(values[side] as ValueType<Left | Right>), value),
           })),
         ),
       decode: (bytes) =>
