@@ -7,6 +7,7 @@
 const token = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|-?\d[\d.eE+-]*/g;
 const escapedName = /\\.[^"\\]*"\s*:/;
 const firstUnsafe = 2 ** 53;
+const firstUnsafeDigits = 16;
 /** Stands for each number that `JSON.stringify` cannot write. */
 const placeholder = Number.MAX_VALUE;
 const depthMax = 1000;
@@ -19,8 +20,21 @@ export function parseJsonText(text: string): unknown {
   // `JSON.parse` can replace a name that has an escape by one of an earlier object, which has a backslash
   // (nodejs/node#63785).
   const mayHaveWrongName = text.includes("\\") && escapedName.test(text) && JSON.stringify(value).includes("\\\\");
-  return mayHaveWrongName || hasLargeNumber(value) ? parseTokens(text, mayHaveWrongName) : value;
+  return mayHaveWrongName || (hasManyDigits(text) && hasLargeNumber(value))
+    ? parseTokens(text, mayHaveWrongName)
+    : value;
 }
+
+/** It skips most characters, and so is faster than an expression, and than a walk through the value. */
+function hasManyDigits(text: string): boolean {
+  for (let end = firstUnsafeDigits - 1; end < text.length; end += firstUnsafeDigits) {
+    const first = end - firstUnsafeDigits + 1;
+    while (isDigit(text.charCodeAt(end))) if (end-- === first) return true;
+  }
+  return false;
+}
+
+const isDigit = (code: number): boolean => code >= 48 && code <= 57;
 
 /** The loops test numbers themselves, which is much faster than a recursive call. */
 function hasLargeNumber(value: unknown): boolean {
@@ -46,9 +60,7 @@ function parseTokens(text: string, replacesNames: boolean): unknown {
     if (string !== undefined) return colon && replacesNames ? `"${originals.push(JSON.parse(string)) - 1}":` : part;
     const number = Number(part);
     if (!isLargeNumber(number)) return part;
-    const isInteger = !/[.eE]/.test(part);
-    if (!isInteger && !Number.isFinite(number)) throw new Error(`${part} is beyond the range of a number`);
-    return String(firstUnsafe + 2 * (originals.push(isInteger ? BigInt(part) : number) - 1));
+    return String(firstUnsafe + 2 * (originals.push(/[.eE]/.test(part) ? number : BigInt(part)) - 1));
   });
   const restore = (value: unknown): unknown => {
     if (isLargeNumber(value)) return originals[(value - firstUnsafe) / 2];

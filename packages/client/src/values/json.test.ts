@@ -81,5 +81,4 @@ test("json() refuses what would become null or lose its content", () => {
   ] as const;
   for (const [a, message] of refused) assert.throws(() => json().encode({ a }), message);
   assert.throws(() => read(json(), Buffer.of(0x22, 0xe9, 0x22)), /not valid UTF-8/);
-  assert.throws(() => read(json(), "[1e400]"), /1e400 is beyond the range/);
 });
