@@ -17,9 +17,10 @@ test("json(schema) returns an integer as the type of its schema, unless that wou
 });
 
 test("json(schema) leaves out the fields that the schema strips, and keeps the order of the others", () => {
+  let lastId = 0;
   const password = "made-up";
   const user = z.object({
-    id: z.number().default(Math.random),
+    id: z.number().default(() => ++lastId),
     name: z.string(),
     friends: z.array(z.object({ n: z.int() })),
   });
