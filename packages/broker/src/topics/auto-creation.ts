@@ -16,14 +16,12 @@ import { isInternalTopic } from "./internal-topics.ts";
 import { unknownTopicErrorCode } from "./unknown-topic.ts";
 
 const createTopicsVersion = 7;
-const controllerDefault = -1;
 
 export class AutoTopicCreator {
   readonly #controller: ControllerRequests;
   readonly #config: NodeConfig;
   readonly #logger: Logger;
   readonly #audit: AuditTrail | undefined;
-  readonly #brokerCount: () => number;
   readonly #inFlight = new Set<string>();
 
   constructor(options: {
@@ -31,10 +29,7 @@ export class AutoTopicCreator {
     config: NodeConfig;
     logger: Logger;
     audit?: AuditTrail | undefined;
-    /** Includes the brokers that are down. */
-    brokerCount: () => number;
   }) {
-    this.#brokerCount = options.brokerCount;
     this.#audit = options.audit;
     this.#controller = options.controller;
     this.#config = options.config;
@@ -57,19 +52,7 @@ export class AutoTopicCreator {
 
   async #request(names: readonly string[], context: RequestContext): Promise<void> {
     try {
-      let topics = await this.#createTopics(names, this.#config.topics.autoCreated.replicationFactor, context);
-      const fallback = this.#fallbackReplicationFactor();
-      const refused = topics.filter((topic) => topic.errorCode === errorCode.INVALID_REPLICATION_FACTOR);
-      if (fallback !== undefined && refused.length > 0) {
-        const retried = await this.#createTopics(
-          refused.map(({ name }) => name),
-          fallback,
-          context,
-        );
-        for (const { name } of retried.filter((topic) => topic.errorCode === errorCode.NONE))
-          this.#logger.warn(`Topic ${name} has fewer replicas than default.replication.factor: too few brokers exist`);
-        topics = [...topics.filter((topic) => !refused.includes(topic)), ...retried];
-      }
+      const topics = await this.#createTopics(names, context);
       for (const { name, errorCode: error } of topics) {
         if (error === errorCode.NONE && context.client !== undefined)
           this.#audit?.recordRequest(context.client, "CreateTopics", [
@@ -84,21 +67,8 @@ export class AutoTopicCreator {
     }
   }
 
-  /**
-   * Until 0.7, a replication factor above 1 applied only if both the broker and the controller had one. Clusters in
-   * which only one of them asks for more replicas than there are brokers must still get their topics. A broker that is
-   * shutting down causes the same error, but no fallback: the topic would keep too few replicas.
-   */
-  #fallbackReplicationFactor(): number | undefined {
-    const { autoCreated, defaultReplicationFactorMax } = this.#config.topics;
-    const brokers = this.#brokerCount();
-    if (autoCreated.replicationFactor > brokers) return controllerDefault;
-    const setsNone = autoCreated.replicationFactor === controllerDefault && defaultReplicationFactorMax === 1;
-    return setsNone ? brokers : undefined;
-  }
-
-  async #createTopics(names: readonly string[], replicationFactor: number, context: RequestContext) {
-    const numPartitions = this.#config.topics.autoCreated.partitions;
+  async #createTopics(names: readonly string[], context: RequestContext) {
+    const { partitions: numPartitions, replicationFactor } = this.#config.topics.autoCreated;
     const { topics } = await this.#controller.createTopics(
       {
         topics: names.map((name) => ({ name, numPartitions, replicationFactor, assignments: [], configs: [] })),

@@ -70,21 +70,10 @@ test("an automatically created topic has the defaults of its broker, or else tho
     assert.deepEqual(shapes, ["3×1", "4×2"]);
   }));
 
-test("a broker that asks for more replicas than there are brokers falls back to the controller's default", () =>
+test("no topic is created automatically with fewer replicas than the broker or the controller asks for", () =>
   withCluster(
     async (cluster) => {
-      const { partitions } = await cluster.createAutomatically(2, "orders");
-      assert.equal(partitions.get(0)?.replicas.length, 1);
-    },
-    { 2: threeReplicas },
-  ));
-
-test("a controller's default above the number of brokers applies only to a broker that asks for it too", () =>
-  withCluster(
-    async (cluster) => {
-      const { partitions } = await cluster.createAutomatically(3, "orders");
-      assert.equal(partitions.get(0)?.replicas.length, 2);
-      await assert.rejects(cluster.createAutomatically(2, "refused"), /refused was not created/);
+      for (const id of [2, 3]) await assert.rejects(cluster.createAutomatically(id, "orders"), /was not created/);
     },
     { 1: threeReplicas, 2: threeReplicas },
   ));
