@@ -63,7 +63,7 @@ standby:
 # An existing service account, for example with a role for a bucket.
 serviceAccountName: ""
 
-# Keys of server.properties. They override those of the chart. `listeners` applies only with the inter-broker listener.
+# Keys of server.properties. They override those of the chart. `listeners` needs the inter-broker listener.
 config: {}
 # For secrets, such as KAFKA_SAMSA_METRICS_TOKEN, and for keystores.
 extraEnv: []

@@ -1,11 +1,9 @@
 {{- include "samsa.check" . -}}
 {{- $config := include "samsa.config" . | fromYaml }}
-{{- $ownListeners := $config.listeners }}
 {{- range $key, $value := .Values.config }}{{ $_ := set $config $key $value }}{{ end }}
-{{- /* No node starts without its inter-broker listener. 0.5 ignored such a list, and these values must still work. */}}
 {{- $listeners := include "samsa.value" $config.listeners | nospace }}
 {{- if not (contains (printf ",%v:" (get $config "inter.broker.listener.name") | upper) (printf ",%s" $listeners | upper)) }}
-{{- $listeners = $ownListeners }}
+{{- fail (printf "config.listeners lacks the inter-broker listener %v, without which no node starts. Add it, or remove config.listeners." (get $config "inter.broker.listener.name")) }}
 {{- end }}
 {{- $ofBrokers := list }}
 {{- range splitList "," $listeners }}

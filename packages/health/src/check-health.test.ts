@@ -44,6 +44,18 @@ function verdict(state: ClusterState, ...nodeIds: number[]): string {
   return [mayStop ? "may stop" : "wait", ...obstacles.map(({ kind }) => kind)].join(" ");
 }
 
+const healthy = {
+  disks: [],
+  diskLatencies: [],
+  failedLinks: [],
+  certificates: [],
+  remoteStorage: null,
+  clientState: [],
+  truncatedRecords: [],
+  endedTransactions: [],
+  ineffectiveSettings: [],
+};
+
 test("the health check forbids stopping a node until another replica has caught up enough to keep min.insync.replicas", () => {
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2, 3], 2), 4), "may stop");
   assert.equal(verdict(withPartition([4, 2, 3], [4, 2], 2), 4), "wait below-min-insync-replicas");
@@ -86,7 +98,7 @@ test("the health check reports a voter as replaced if its node id fetches with a
 });
 
 test("the health check reports a diskless node that refuses records as critical", () => {
-  const health = { disks: [], remoteStorage: null, certificates: [], journalProblem: "The store is unavailable." };
+  const health = { ...healthy, journalProblem: "The store is unavailable." };
   const brokers = [{ id: 1, address: undefined, status: "up", health, servers: [] } as const];
   assert.deepEqual(
     checkHealth(stateWith({ brokers })).map(({ code, severity, cause }) => [code, severity, cause]),
@@ -95,7 +107,7 @@ test("the health check reports a diskless node that refuses records as critical"
 });
 
 test("the health check reports an expired certificate and a failed SQL server as critical, but not a failed console", () => {
-  const health = { disks: [], remoteStorage: null, certificates: [{ listener: "USERS", expiresMs: nowMs - 60_000 }] };
+  const health = { ...healthy, certificates: [{ listener: "USERS", expiresMs: nowMs - 60_000 }] };
   const servers = ["console", "sql"].map(
     (name) => ({ name, state: "failed", url: null, requiresLogin: false }) as const,
   );
@@ -157,7 +169,7 @@ test("a full disk with partitions below two segments gets a retention that frees
 function findingsWithSlowDisk(writeMs: number, inSyncReplicas: number[]): string {
   const disk = { path: "/d", writeMs, syncMs: 900, slowMs: 900, unsyncedBytes: 0, isDelayed: true, isHanging: false };
   const state = withPartition([1, 2, 3], inSyncReplicas, 2);
-  const health = { disks: [], certificates: [], remoteStorage: null, diskLatencies: [disk] };
+  const health = { ...healthy, diskLatencies: [disk] };
   const brokers = state.brokers.map((broker) => (broker.id === 3 ? { ...broker, health } : broker));
   return checkHealth({ ...state, brokers })
     .map(({ severity, code, cause }) => `${severity} ${code}: ${cause}`)
@@ -215,7 +227,7 @@ test("min.insync.replicas=1 is corrected for each topic once the cluster's defau
 
 test("a failed link is a finding unless its target is down", () => {
   const failedLinks = [{ brokerId: 3, address: "c:9092", reason: "timeout", durationMs: 4000 }];
-  const health = { disks: [], certificates: [], remoteStorage: null, failedLinks };
+  const health = { ...healthy, failedLinks };
   const codesWith = (quorumLagMs: number): string[] => {
     const state = stateWith({ quorum: quorumOf([replica(1), replica(2), replica(3, quorumLagMs)]) }, 3);
     const brokers = state.brokers.map((broker) => (broker.id === 1 ? { ...broker, health } : broker));

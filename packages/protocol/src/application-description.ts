@@ -1,6 +1,6 @@
 /**
  * Samsa's streams describe their steps in a client tag, which any broker shows while the member runs. Samsa's
- * coordinator keeps the last one in a tagged field, which Apache Kafka and releases before 0.9 skip.
+ * coordinator keeps the last one in a tagged field, which Apache Kafka skips.
  */
 import { encodeMessage, type MessageCodec } from "./codec.ts";
 import type { Encodable } from "./encodable.ts";

@@ -34,7 +34,7 @@ const withBalancer = new WeakSet<BrokerRegistration>();
 const abilities = new WeakMap<BrokerRegistration, Pick<BrokerLoadReport, "hasRemoteStorage" | "writesTables">>();
 
 /**
- * Apache Kafka and older releases of Samsa hide the values of the balancer's settings. Rejects with `KafkaError` if
+ * Apache Kafka hides the values of the balancer's settings. Rejects with `KafkaError` if
  * there is no valid response.
  */
 export async function brokerSupportsBalancer(brokers: InterBrokerClient, broker: BrokerRegistration): Promise<boolean> {

@@ -6,7 +6,7 @@ export function notReadyReasons(services: NodeServices): string[] {
   const { config, partitions, raft } = services;
   const reasons = expiredCertificateReasons(services);
   const { cluster, provenance } = partitions.visible;
-  for (const { path, isHanging } of services.health().diskLatencies ?? [])
+  for (const { path, isHanging } of services.health().diskLatencies)
     if (isHanging) reasons.push(`The disk of ${path} hangs.`);
   if (raft.leader.leaderId < 0) reasons.push("This node knows of no active controller.");
   const behind = (raft.quorumHighWatermark ?? 0) - provenance.lastContainedOffset - 1;

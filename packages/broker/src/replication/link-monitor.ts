@@ -142,7 +142,7 @@ export class LinkMonitor {
         includeServers: true,
         includeHealth: true,
       }));
-      const isReported = ofBroker?.health?.failedLinks?.some((link) => link.brokerId === nodeId) === true;
+      const isReported = ofBroker?.health?.failedLinks.some((link) => link.brokerId === nodeId) === true;
       return { kind: isReported ? "inbound failure" : "works" };
     } catch (error) {
       return { kind: "outbound failure", address: formatBrokerAddress(address), reason: messageOf(error) };

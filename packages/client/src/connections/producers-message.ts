@@ -1,6 +1,6 @@
 /**
- * DescribeProducers with a tagged field that selects producers, of which a partition can have millions. Apache Kafka and
- * releases before 0.8 ignore the field and return all.
+ * DescribeProducers with a tagged field that selects producers, of which a partition can have millions. Apache Kafka
+ * ignores the field and returns all.
  */
 import type { MessageCodec, Reader } from "@samsa/protocol";
 import {

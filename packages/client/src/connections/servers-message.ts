@@ -100,10 +100,8 @@ export interface IneffectiveSetting {
 /** What health checks need to know about a broker, and Kafka's protocol does not report. */
 export interface BrokerHealth {
   readonly disks: readonly DiskHealth[];
-  /** Undefined before 0.7. */
-  readonly diskLatencies?: readonly DiskLatency[];
-  /** Undefined before 0.8. */
-  readonly failedLinks?: readonly FailedLink[];
+  readonly diskLatencies: readonly DiskLatency[];
+  readonly failedLinks: readonly FailedLink[];
   readonly certificates: readonly { readonly listener: string; readonly expiresMs: number }[];
   /** Null if the broker has none. The lag counts the closed segments of the partitions that it leads. */
   readonly remoteStorage: {
@@ -114,14 +112,11 @@ export interface BrokerHealth {
   } | null;
   /** Why a diskless broker refuses appends; undefined if it does not. */
   readonly journalProblem?: string | undefined;
-  /** Undefined before 0.8. */
-  readonly clientState?: readonly ClientStateUsage[];
-  /** Undefined before 0.11. */
-  readonly truncatedRecords?: readonly TruncatedRecordsReport[];
-  /** Those of the last day. Undefined before 0.11. */
-  readonly endedTransactions?: readonly EndedTransaction[];
-  /** Undefined before 0.12. */
-  readonly ineffectiveSettings?: readonly IneffectiveSetting[];
+  readonly clientState: readonly ClientStateUsage[];
+  readonly truncatedRecords: readonly TruncatedRecordsReport[];
+  /** Those of the last day. */
+  readonly endedTransactions: readonly EndedTransaction[];
+  readonly ineffectiveSettings: readonly IneffectiveSetting[];
 }
 
 export interface BrokerServersReport {
@@ -149,7 +144,7 @@ export interface DescribeServersRequest extends DescribeClusterRequest {
   readonly includeServers?: boolean;
   /** Requires `includeServers`. */
   readonly includeHealth?: boolean;
-  /** Requires `includeServers` and CLUSTER_ACTION, and excludes `includeHealth`. Releases before 0.8 ignore it. */
+  /** Requires `includeServers` and CLUSTER_ACTION, and excludes `includeHealth`. */
   readonly serverRequest?: PeerServerRequest;
 }
 

@@ -179,7 +179,8 @@ export async function findServerInCluster(kafka: Kafka, search: Search): Promise
       `The ${kind.title} at ${server.url} requires a login but does not use HTTPS, so no password is sent to it.`,
     );
   if (login !== undefined) return found;
-  // Servers before 0.7 need a delegation token instead. The command reports a server that does not respond.
+  // A server can refuse unsigned OAuth tokens, and then needs a delegation token. The command reports a server that
+  // does not respond.
   if (oauthToken !== undefined && (await acceptsLogin(server.url, found.access).catch(() => true))) return found;
   if (search.isForHint === true) throw new ServerNotFoundError("unusable", `The ${kind.title} requires a login.`);
   const token = await createTokenLogin(kafka, server.brokerId).catch((error: unknown) => {

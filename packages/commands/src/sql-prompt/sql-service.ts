@@ -149,9 +149,9 @@ export class SqlRestClient {
     return new Response(status === 204 ? null : ReadableStream.from(body), init);
   }
 
-  /** Returns undefined if the server lacks that report, as ksqlDB does. */
-  async liveReport(name: "queries" | "statements", signal: AbortSignal): Promise<unknown> {
-    const response = await this.#request(`samsa/live/${name}`, undefined, signal);
+  /** Returns undefined if the server lacks this report, as ksqlDB does. */
+  async liveQueries(signal: AbortSignal): Promise<unknown> {
+    const response = await this.#request("samsa/live/queries", undefined, signal);
     return this.#contentOf(response).catch((error: unknown) =>
       response.status === 404 ? undefined : Promise.reject(error),
     );

@@ -12,7 +12,7 @@ export interface IcebergTableStatus {
   readonly uuid: string | null;
   /** Whether it has only the latest row of each key. */
   readonly isLatest: boolean;
-  /** The text of `--columns`, as far as the server knows. Servers of earlier releases send none. */
+  /** The text of `--columns`, as far as the server knows. */
   readonly listedColumns?: string;
   /** Whether a new table would have other column types. */
   readonly hasOutdatedColumns?: boolean;
@@ -22,8 +22,7 @@ export interface IcebergTableStatus {
   readonly bytes: number;
   readonly unfitRows: number;
   readonly lag: number | null;
-  /** Servers of earlier releases send none. */
-  readonly warnings?: readonly string[];
+  readonly warnings: readonly string[];
   readonly problem: string | null;
   /** Whether the problem remains until somebody changes something. */
   readonly isRefused: boolean;

@@ -114,7 +114,7 @@ function shown(tables: readonly IcebergTableStatus[], duckdbLine: string): strin
     "LAG (RECORDS)": ({ lag }) => lag ?? unknownCellText,
     "ONE ROW PER": ({ isLatest }) => (isLatest ? "key" : "record"),
   });
-  const problems = tables.flatMap(({ name, problem, warnings = [] }) =>
+  const problems = tables.flatMap(({ name, problem, warnings }) =>
     [...(problem === null ? [] : [problem]), ...warnings].map((text) => `\n${name}: ${text}\n`),
   );
   return `${rows}${problems.join("")}\n${duckdbLine}\n`;

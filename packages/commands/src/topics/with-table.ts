@@ -187,7 +187,7 @@ async function findCatalog(options: IcebergTableOptions, terminal: Terminal): Pr
     return await findServer(options.tablesUrl, search);
   } catch (error) {
     if (!(error instanceof ServerNotFoundError)) throw error;
-    // Brokers of earlier releases do not report their catalog.
+    // Apache Kafka reports no catalog.
     if (error.reason === "unknown") return findServerAtAddress(search.kind.defaultUrl, search);
     terminal.writeMessage(`Cannot check whether the table exists: ${error.message}`);
     return undefined;

@@ -21,7 +21,7 @@ export interface SqlCompletionNames {
 
 export interface PersistentQuerySummary {
   readonly id: string;
-  /** The materialized view that it computes. Servers before 0.10 do not name it. */
+  /** The materialized view that it computes, if any. */
   readonly view?: string | undefined;
   readonly statement: string;
   /** `RUNNING`, `PAUSED` or `ERROR`. */
@@ -70,9 +70,12 @@ export interface SqlView {
 
 /** `LiveQueryReport` of the SQL package explains the fields. */
 export interface SqlLiveQueries {
-  readonly queries: readonly (SqlLiveStatement & Partial<SqlLiveMeasurements>)[];
+  readonly queries: readonly SqlLiveStatement[];
   readonly missingServers: readonly { readonly server: string; readonly reason: string }[];
 }
+
+type Spread = { readonly median: number; readonly max: number } | null;
+type Measurement = "firstResultMs" | "delayMs" | "sourceDelayMs" | "waitMs" | "runMs" | "rowsRead" | "rowsReturned";
 
 interface SqlLiveStatement {
   readonly text: string;
@@ -84,13 +87,6 @@ interface SqlLiveStatement {
   readonly load: number;
   readonly refusals: number;
   readonly advice: readonly string[];
-}
-
-type Spread = { readonly median: number; readonly max: number } | null;
-type Measurement = "firstResultMs" | "delayMs" | "sourceDelayMs" | "waitMs" | "runMs" | "rowsRead" | "rowsReturned";
-
-/** A server before 0.12 has none of them. */
-interface SqlLiveMeasurements {
   readonly names: readonly string[];
   readonly server: string | null;
   readonly state: "failed" | "loading" | "live" | "closed";

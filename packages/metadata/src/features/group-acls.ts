@@ -2,7 +2,7 @@
  * Keeps nodes that ignore the ACLs of groups out of a cluster that uses them, because they would also ignore a DENY.
  *
  * Nodes declare their support and their use as features of their registration. Nobody finalizes these, so Apache Kafka
- * and earlier releases accept them.
+ * accepts them.
  */
 import { groupsClaimKey, readGroupsClaim } from "../configuration/authorizer-settings.ts";
 import type { ClusterImage, FeatureRange } from "../image/cluster-image.ts";
@@ -30,14 +30,14 @@ export function groupsClaimError(
   const nodes = [...brokers.values(), ...voterIds.flatMap((id) => controllers.get(id) ?? [])];
   const other = nodes.find((node) => node.id !== nodeId && !has(node, supportFeature));
   if (other === undefined) return undefined;
-  return `${groupsClaimKey} is refused, because node ${other.id} runs Apache Kafka or a release before 0.8, which would ignore the ACLs of groups. Upgrade or remove that node first.`;
+  return `${groupsClaimKey} is refused, because node ${other.id} runs Apache Kafka, which would ignore the ACLs of groups. Replace or remove that node first.`;
 }
 
 /** Returns why the node may not register. */
 export function groupAclsRegistrationError({ brokers }: ClusterImage, node: Registration): string | undefined {
   if (has(node, supportFeature)) return undefined;
   const user = [...brokers.values()].find((broker) => broker.id !== node.id && has(broker, useFeature));
-  return user && `Broker ${user.id} has ${groupsClaimKey}, which needs Samsa 0.8 or later on all nodes.`;
+  return user && `Broker ${user.id} has ${groupsClaimKey}, which needs Samsa on all nodes.`;
 }
 
 function has({ features }: Registration, feature: string): boolean {

@@ -24,7 +24,7 @@ test("the Helm chart installs, does a rolling restart with slow followers, and s
 test("the Helm chart with TLS serves a client outside during a rollout with a pod down, larger volumes, a new volume and a backup, and scales to 0", (context) =>
   runScenario(context, "second-day-scenario.ts"));
 
-test("the Helm chart requires a choice of security and of a location for tables, and accepts the listeners that 0.5 ignored", async () => {
+test("the Helm chart requires a choice of security and of a location for tables, and its inter-broker listener", async () => {
   const chart = join(import.meta.dirname, "../../../../deploy/helm");
   const rendered = async (values: string, ...options: string[]) => {
     const args = ["template", "kafka", chart, `--set=image=samsa,securityProtocol=PLAINTEXT,${values}`, ...options];
@@ -40,6 +40,6 @@ test("the Helm chart requires a choice of security and of a location for tables,
   assert.doesNotMatch(await rendered("replicas=3"), /MIN_INSYNC|MIN_ISR/);
   assert.doesNotMatch(await rendered("controllers=1"), /KAFKA_DEFAULT_REPLICATION_FACTOR/);
   assert.match(await rendered("servers={tables},config.samsa\\.tables\\.location=s3://lake/t"), /s3:\/\/lake\/t/);
-  assert.match(await rendered("config.listeners=PLAINTEXT://:9092"), /KAFKA_LISTENERS='BROKER:\/\/:9092'/);
+  await assert.rejects(rendered("config.listeners=PLAINTEXT://:9092"), /lacks the inter-broker listener BROKER/);
   assert.match(await rendered("config.listeners={BROKER://:9092,USERS://:9094}"), /KAFKA_LISTENERS='BROKER.*,USERS/);
 });

@@ -48,7 +48,7 @@ export interface TransactionLookupOptions {
 }
 
 interface Description extends DescribeTransactionsResponseTransactionState {
-  /** Apache Kafka and releases before 0.11 do not report it. */
+  /** Apache Kafka does not report it. */
   readonly transactionVersion?: number | undefined;
 }
 

@@ -116,7 +116,7 @@ export function* writeHealthMetrics(
   text: PrometheusTextWriter,
   { health, raft, world, partitions, producerBudget, hangingTransactions }: NodeServices,
 ): IncrementalMetricsWrite {
-  const { disks, diskLatencies = [], certificates, clientState = [], truncatedRecords = [] } = health();
+  const { disks, diskLatencies, certificates, clientState, truncatedRecords } = health();
   const truncations = truncatedRecords.reduce((sum, { count }) => sum + count, 0);
   yield* text.write(ofTruncations, [{ labels: "", subject: truncations }]);
   yield* text.write(

@@ -36,7 +36,7 @@ test("a node with the groups claim does not start beside an older broker, but be
     await cluster.start([2]);
     assert.equal(await registerOld(cluster, "broker"), errorCode.NONE);
     settings[groupsClaimKey] = "groups";
-    await assert.rejects(cluster.join(3), /groups\.claim is refused, because node 9 runs Apache Kafka or a release/);
+    await assert.rejects(cluster.join(3), /groups\.claim is refused, because node 9 runs Apache Kafka/);
   });
 });
 

@@ -45,7 +45,7 @@ export interface NodeServiceDependencies {
   readonly brokerEpoch: () => number;
   readonly recoveries: TopicRecoveryService | undefined;
   readonly producerBudget: NodeServices["producerBudget"];
-  readonly health: NodeServices["health"];
+  readonly health: () => Omit<ReturnType<NodeServices["health"]>, "clientState" | "endedTransactions">;
 }
 
 export function createNodeServices(startup: NodeStartupContext, parts: NodeServiceDependencies): NodeServices {
@@ -138,7 +138,6 @@ export function createNodeServices(startup: NodeStartupContext, parts: NodeServi
       config,
       audit,
       logger: world.logger.child("AutoCreation"),
-      brokerCount: () => partitions.visible.cluster.brokers.size,
     }),
     applicationTopics: new StreamsInternalTopicCreator({
       clock,

@@ -68,7 +68,7 @@ export class RecordTimestamps {
     return this.#found;
   }
 
-  /** Errors are left to the fetch. Releases before 0.8 return one, and remote records are not found. */
+  /** Errors and remote records, which are not found, are left to the fetch. */
   async #list(positions: readonly TopicPartitionOffset[]): Promise<void> {
     const topics = groupPartitionsByTopic(positions, ({ partition, offset }) => ({
       partitionIndex: partition,

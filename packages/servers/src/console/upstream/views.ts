@@ -41,13 +41,8 @@ export function createViewClient(
     },
     async liveQueries() {
       await authorize();
-      const signal = AbortSignal.timeout(timeoutMs);
-      const report = await service.liveReport("queries", signal);
-      const ofOlder = async () => ({
-        queries: (await service.liveReport("statements", signal)) ?? [],
-        missingServers: [],
-      });
-      return (report ?? (await ofOlder())) as SqlLiveQueries;
+      const report = await service.liveQueries(AbortSignal.timeout(timeoutMs));
+      return (report ?? { queries: [], missingServers: [] }) as SqlLiveQueries;
     },
     async followRows({ view, columns, limit, isLive }, listener, signal) {
       await authorize();

@@ -425,7 +425,7 @@ export async function ensureInternalTopic(
   if (found?.error !== undefined) await createTopic(kafka, { name, partitions: 1, configs: settings });
 }
 
-/** Topics with outdated columns are apart, so the views on a server of 0.10 wait until they are reloaded. */
+/** The stored records, and the servers of 0.12, have the topics with outdated columns apart. */
 function encodeEnds(ends: TopicEnds, outdatedColumns: OutdatedColumns): object {
   const partial = Array.from(outdatedColumns, ([topic, columns]) => [
     topic,

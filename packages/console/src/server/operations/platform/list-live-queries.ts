@@ -16,13 +16,13 @@ export const listLiveQueries = defineApiOperation({
     const words = find.toLowerCase().split(/\s+/).filter(Boolean);
     const has = (texts: readonly string[]): boolean =>
       words.every((word) => texts.join(" ").toLowerCase().includes(word));
-    const found = queries.filter(({ names = [], text, sources = [] }) =>
+    const found = queries.filter(({ names, text, sources }) =>
       has([...names, text, ...sources.map(({ name }) => name)]),
     );
     // A query is often named after a table that others read too.
-    const rankOf = ({ names = [], state, findings = [] }: Statement): number =>
+    const rankOf = ({ names, state, findings }: Statement): number =>
       4 * Number(!has(names)) + 2 * Number(state === "closed") + Number(findings.length === 0);
-    const titleOf = ({ names = [], text, server }: Statement): string => `${names[0] ?? "\uffff"} ${text} ${server}`;
+    const titleOf = ({ names, text, server }: Statement): string => `${names[0] ?? "\uffff"} ${text} ${server}`;
     const byRank = (one: Statement, other: Statement): number => rankOf(one) - rankOf(other);
     // The limit keeps the costliest. An order by cost would move them with each refresh.
     const statements = found

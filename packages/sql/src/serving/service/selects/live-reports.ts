@@ -156,7 +156,6 @@ export class LiveReports {
       for await (const line of forwardQuery({ endpoint, body, signal: ending.signal })) {
         if (!isRowLine(endpoint, line)) continue;
         const [text] = JSON.parse(line);
-        if (typeof text !== "string") throw new Error("It is older than Samsa 0.12.");
         items.push(JSON.parse(text));
       }
       return items;

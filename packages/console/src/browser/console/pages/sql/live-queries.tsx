@@ -58,7 +58,7 @@ function LiveQueries() {
             statement.kind,
             statement.text,
             statement.names,
-            statement.sources?.length,
+            statement.sources.length,
           ])}
           statement={statement}
           showsServer={hasServers}

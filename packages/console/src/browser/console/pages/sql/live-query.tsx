@@ -9,8 +9,8 @@ import { nameToPathSegment } from "../../parts/name-path.ts";
 import { currentMs } from "../flow/flow-picture.tsx";
 
 type Statement = ApiResult<"listLiveQueries">["statements"][number];
-type PlanSteps = NonNullable<Statement["plan"]>;
-type Spread = NonNullable<Statement["recent"]>["runMs"];
+type PlanSteps = Statement["plan"];
+type Spread = Statement["recent"]["runMs"];
 
 interface StatementProps {
   readonly statement: Statement;
@@ -32,7 +32,7 @@ const formatTime = (ms: number): string => (ms < 10 ? `${ms.toFixed(1)} ms` : fo
 const counted = (count: number, noun: string): string => `${formatCount(count)} ${noun}${count === 1 ? "" : "s"}`;
 
 export function LiveQuery({ statement, showsServer, isOpen }: LiveQueryProps) {
-  const { names = [], text, state = "live", stateMs = 0, subscribers, inputs = 0, server, kind } = statement;
+  const { names, text, state, stateMs, subscribers, inputs, server, kind } = statement;
   const [className, label] = marks[state];
   const facts = [
     state === "closed" ? `${formatDuration(stateMs)} ago` : counted(subscribers, "subscriber"),
@@ -56,14 +56,8 @@ export function LiveQuery({ statement, showsServer, isOpen }: LiveQueryProps) {
   );
 }
 
-function Findings({ statement: { findings, advice, refusals } }: StatementProps) {
-  const ofOlderServer = [
-    ...(refusals > 0
-      ? [{ code: "failed", message: `It was refused as too costly: ${counted(refusals, "time")}.` }]
-      : []),
-    ...(advice.length > 0 ? [{ code: "missing-index", message: "It would read fewer rows with an index." }] : []),
-  ];
-  return (findings ?? ofOlderServer).map(({ code, message }, at) => (
+function Findings({ statement: { findings, advice } }: StatementProps) {
+  return findings.map(({ code, message }, at) => (
     // biome-ignore lint/suspicious/noArrayIndexKey: a message changes with its figures
     <div key={at} className={`notice ${code === "failed" ? "trouble" : "warning"}`}>
       <p>{message}</p>
@@ -91,10 +85,8 @@ function figureOf(spread: Spread, format: (value: number) => string): ReactNode 
   );
 }
 
-function Figures({ statement: { recent, kind, load, runMs, rowsRead } }: StatementProps) {
+function Figures({ statement: { recent, kind, load } }: StatementProps) {
   const ofRuns = kind === "runs" && { "Share of the server": `${(100 * load).toFixed(1)} %` };
-  if (recent === undefined)
-    return ofRuns && <MetricList values={{ Run: formatTime(runMs), "Rows read": formatCount(rowsRead), ...ofRuns }} />;
   const values = {
     "First result": figureOf(recent.firstResultMs, formatTime),
     "Delay of a change": figureOf(recent.delayMs, formatTime),
@@ -107,8 +99,8 @@ function Figures({ statement: { recent, kind, load, runMs, rowsRead } }: Stateme
 }
 
 function Details({ statement }: StatementProps) {
-  const { text, plan = [], sources = [], advice, findings } = statement;
-  const hasShownAdvice = findings?.some(({ code }) => code.endsWith("-index")) ?? true;
+  const { text, plan, sources, advice, findings } = statement;
+  const hasShownAdvice = findings.some(({ code }) => code.endsWith("-index"));
   return (
     <div className="stack">
       {plan.length > 0 && <Plan steps={plan} />}
@@ -130,8 +122,8 @@ function Details({ statement }: StatementProps) {
 }
 
 function notesOf(statement: Statement): string[] {
-  const { kind, runs, recent, temporaryViews = 0, temporaryViewBytes = 0, lastFailure, state } = statement;
-  const { sourceDelayMs, waitMs } = recent ?? {};
+  const { kind, runs, recent, temporaryViews, temporaryViewBytes, lastFailure, state } = statement;
+  const { sourceDelayMs, waitMs } = recent;
   const wait = waitMs ? `, and then waits ${formatTime(waitMs.median)} for its run` : "";
   return [
     sourceDelayMs && `A change reaches its sources in ${formatTime(sourceDelayMs.median)}${wait}.`,
@@ -163,7 +155,7 @@ function Plan({ steps }: { readonly steps: PlanSteps }) {
   );
 }
 
-function Sources({ sources }: { readonly sources: NonNullable<Statement["sources"]> }) {
+function Sources({ sources }: { readonly sources: Statement["sources"] }) {
   return (
     <table>
       <thead>
