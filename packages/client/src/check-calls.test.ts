@@ -6,9 +6,7 @@ import { createSimulation } from "@samsa/env/simulated";
 import { Kafka, type KafkaOptions } from "./index.ts";
 
 const world = createSimulation({ seed: 1 }).world("client");
-const warnings: string[] = [];
-const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
-const kafka = new Kafka({ brokers: "nowhere", world, logger });
+const kafka = new Kafka({ brokers: "nowhere", world, logger: silentLogger });
 const { topics, acls, users } = kafka.admin();
 const consumer = kafka.consumer({ group: "readers", topics: "orders" });
 after(() => kafka.close());
@@ -21,6 +19,15 @@ const calls: Readonly<Record<string, readonly [call: () => Promise<unknown>, exp
     () => acls.create([{ ...rule, opration: "READ" } as never]),
     /acls\[0\]\.operation is missing; expected one of .*; opration is unknown$/,
   ],
+  "a misspelt optional field": [
+    () => topics.create([{ name: "orders", partitons: 3 } as never]),
+    /topics\[0\] has no field partitons; did you mean partitions\?$/,
+  ],
+  "a setting beside the fields of a topic": [
+    () => topics.create([{ name: "orders", retentionMs: 3 } as never]),
+    /has no field retentionMs; expected one of name, partitions, /,
+  ],
+  "an unknown option": [() => topics.list({ timeout: 5 } as never), /no field timeout; did you mean timeoutMs\?$/],
   "a password that is not a string": [
     () => users.alter([{ name: "ann", mechanism: "SCRAM-SHA-256", password: 1234 as never }]),
     /password is a number; expected a string$/,
@@ -38,17 +45,11 @@ describe("a call with invalid arguments is rejected with BAD_OPTION", () => {
       assert.rejects(call(), { code: "BAD_OPTION", message }));
 });
 
-test("an unknown field in the options of an admin call is ignored, with a warning that suggests a similar name", async () => {
-  const signal = AbortSignal.abort();
-  const options = { signal, timeout: 5, other: 1 };
-  const seen = [{ name: "orders", partitons: 3, id: "of an earlier answer" }];
-  await assert.rejects(topics.create(seen, options as never), /the call was aborted/);
-  assert.deepEqual(warnings, [
-    "admin.topics.create: topics[0] has no field partitons; did you mean partitions?",
-    "admin.topics.create: options has no field timeout; did you mean timeoutMs?",
-    "admin.topics.create: options has no field other",
-  ]);
-});
+test("a position may have the other fields of a record", () =>
+  assert.rejects(
+    consumer.seek({ topic: "orders", partition: 0, offset: 1, key: "ann", headers: {} } as never),
+    ({ message }) => !message.includes("has no field"),
+  ));
 
 describe("invalid broker addresses are rejected", () => {
   const create = (options: KafkaOptions) => new Kafka({ world, logger: silentLogger, ...options });

@@ -4,12 +4,10 @@
  *
  * `checkMethods` adds the check to the methods of a class. A standalone function starts with `checkCall`.
  *
- * Undefined and null both mean that a value is omitted. Unknown fields are ignored with a warning, because
- * programs may pass objects that have more fields.
+ * Undefined and null both mean that a value is omitted. Unknown fields are refused, except in the objects that
+ * `mayHaveOtherFields` describes.
  */
-import type { Logger } from "@samsa/env";
-import { abortSignalRule, findClosestName, formatOptionValue, isObject } from "./check-options.ts";
-import { loggerFromOptions } from "./console-logger.ts";
+import { abortSignalRule, findClosestName, formatOptionValue, isObject, suggestName } from "./check-options.ts";
 import { KafkaError } from "./kafka-error.ts";
 
 /**
@@ -66,29 +64,25 @@ const kinds = {
   signal: abortSignalRule,
 } as const satisfies Readonly<Record<string, Kind>>;
 
+/** The required fields of a position, a store, a view of a store, and an aggregator. */
+const openFields: readonly string[] = ["partition", "open", "store", "initial"];
+
 /** The values of these fields never appear in error messages. */
 const secretNames = /password|passphrase|secret|hmac/i;
 
-const loggers = new WeakMap<object, Logger>();
-
-/** Sends warnings about calls of `part` to this logger instead of the console. */
-export function setCallWarningLogger(logger: Logger, part: object): void {
-  loggers.set(part, logger);
-}
-
 /** Throws KafkaError BAD_OPTION, which names the first invalid argument or field. */
-export function checkCall(
-  { caller, parameters }: FunctionShape,
-  given: readonly unknown[],
-  logger = loggerFromOptions({}),
-): void {
+export function checkCall({ caller, parameters }: FunctionShape, given: readonly unknown[]): void {
   for (const [index, { name, shape, isOptional }] of parameters.entries()) {
     const value = given[index];
     if (isOptional && kinds.nothing.admits(value)) continue;
-    const problem = errorIn(shape, value, name);
+    const problem = errorIn(shape, value, name) ?? unknownFieldIn(shape, value, name);
     if (problem !== undefined) throw new KafkaError("BAD_OPTION", `${caller}: ${problem}`);
-    for (const unknown of unknownFields(shape, value, name)) logger.warn(`${caller}: ${unknown}`);
   }
+}
+
+/** For stored data, to which a later release may have added fields. */
+export function hasShape(shape: Shape, value: unknown): boolean {
+  return errorIn(shape, value, "") === undefined;
 }
 
 /** Adds the check to the methods of the class. */
@@ -100,7 +94,7 @@ export function checkMethods(
     const { value: method, ...property } = Object.getOwnPropertyDescriptor(type.prototype, name) ?? {};
     const checked = function (this: object, ...given: readonly unknown[]): unknown {
       try {
-        checkCall(shape, given, loggers.get(this));
+        checkCall(shape, given);
         return method.apply(this, withDefaults(shape, given));
       } catch (error) {
         if (shape.isPromise) return Promise.reject(error);
@@ -139,28 +133,36 @@ function errorIn(shape: Shape, value: unknown, name: string): string | undefined
     const given = (value as Readonly<Record<string, unknown>>)[own];
     if (given !== undefined && given !== null) return errorIn(each, given, `${name}.${own}`);
     const missing = own === field ? errorIn(each, given, `${name}.${own}`) : undefined;
-    const meant = Object.keys(value).find((key) => !hasField(shape, key) && findClosestName(key, [own]) !== "");
+    const meant = Object.keys(value).find((key) => !hasField(shape, key) && findClosestName(key, [own]));
     return missing === undefined || meant === undefined ? missing : `${missing}; ${meant} is unknown`;
   });
 }
 
-/** Returns a sentence for each field that the shape does not have. */
-function unknownFields(shape: Shape, value: unknown, name: string): readonly string[] {
-  if (typeof shape === "string" || !isObject(value)) return [];
-  if ("list" in shape)
-    return Array.isArray(value)
-      ? value.flatMap((item, index) => unknownFields(shape.list, item, `${name}[${index}]`))
-      : [];
+/** Returns a sentence about the first field that the shape does not have. */
+function unknownFieldIn(shape: Shape, value: unknown, name: string): string | undefined {
+  if (typeof shape === "string" || !isObject(value)) return undefined;
+  if (Array.isArray(value))
+    return "list" in shape
+      ? firstError(value.entries(), ([index, item]) => unknownFieldIn(shape.list, item, `${name}[${index}]`))
+      : undefined;
   const fields = fieldsOf(shape);
-  if (fields.length === 0) return [];
-  const missing = fields.map(nameOf).filter((field) => !Object.hasOwn(value, field));
-  // Results of one call are often passed to the next one with all their fields. Options are written by hand.
-  const isOptions = fields.every((field) => field.endsWith("?"));
-  return Object.keys(value)
-    .filter((key) => !hasField(shape, key))
-    .map((key) => ({ key, meant: findClosestName(key, missing) }))
-    .filter(({ meant }) => isOptions || meant !== "")
-    .map(({ key, meant }) => `${name} has no field ${key}${meant}`);
+  if (fields.length === 0) return undefined;
+  const names = [...new Set(fields.map(nameOf))];
+  const isOpen = name !== "options" && mayHaveOtherFields(fields);
+  const missing = names.filter((each) => !(each in value));
+  return firstError(Object.keys(value), (key) => {
+    if (names.includes(key) || (isOpen && !findClosestName(key, missing))) return undefined;
+    if (Reflect.get(value, key) === undefined) return undefined;
+    return `${name} has no field ${key}${suggestName(key, isOpen ? missing : names)}`;
+  });
+}
+
+/**
+ * Records and results are passed on as positions with all their fields, and an aggregator or a store has its own state.
+ * Where every field is required, a misspelt one is reported as missing.
+ */
+function mayHaveOtherFields(fields: readonly string[]): boolean {
+  return fields.some((field) => openFields.includes(field)) || !fields.some((field) => field.endsWith("?"));
 }
 
 function fieldsOf(shape: Shape): readonly string[] {

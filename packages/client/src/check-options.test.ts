@@ -30,15 +30,23 @@ describe("an invalid option is rejected with its name", () => {
   }
 });
 
-test("undefined and null select a client option's default, and an unknown option gets a warning with a suggestion", async () => {
-  const warnings: string[] = [];
-  const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
-  const options = { brokers, logger, timeoutMs: undefined, requestTimeoutMs: null, clientid: "a", retries: 5 };
-  await new Kafka(options as never).close();
-  assert.deepEqual(warnings, [
-    "new Kafka has no option clientid; did you mean clientId?",
-    "new Kafka has no option retries",
-  ]);
+test("undefined and null select a client option's default, and an unknown option is refused", async () => {
+  await new Kafka({ brokers, timeoutMs: undefined, requestTimeoutMs: null, other: undefined } as never).close();
+  const create = (options: object) => () => new Kafka({ brokers, ...options });
+  assert.throws(create({ clientid: "a" }), { message: "new Kafka has no option clientid; did you mean clientId?" });
+  assert.throws(create({ retries: 5 }), /has no option retries; expected one of brokers, /);
+  await create({ tls: { honorCipherOrder: true } })().close();
+});
+
+test("consumers, sends and commits refuse an unknown option", async () => {
+  await using kafka = new Kafka({ brokers, logger: silentLogger });
+  const orders = kafka.topic("orders");
+  assert.throws(() => orders.consumer({ groupId: "billing" } as never), /no option groupId; did you mean group\?/);
+  const partitions = [{ topic: "orders", partition: 0, ofset: 5 }];
+  assert.throws(() => kafka.consumer({ partitions }), { code: "BAD_OPTION" });
+  await assert.rejects(async () => orders.send({ value: "a" }, { key: "b" } as never), /send has no option key/);
+  const committing = orders.consumer({ group: "billing" }).commit(undefined, { timeout: 5 } as never);
+  await assert.rejects(committing, /did you mean timeoutMs/);
 });
 
 test("the client rejects an invalid timeoutMs or signal, and caps an infinite timeout at three weeks", () => {
@@ -56,9 +64,9 @@ test("the client option ssl without tls is refused, because the connection would
 test("a removed option is refused with its replacement, instead of being ignored", async () => {
   await using kafka = new Kafka({ brokers, logger: silentLogger });
   for (const [call, message] of [
-    [() => kafka.consumer({ topics: "a", maxWaitMs: 0 } as never), /maxWaitMs was removed; use fetchWaitMsMax$/],
-    [() => kafka.consumer({ topics: "a", partitionBytes: 1 } as never), /use fetchPartitionBytesMax$/],
-    [() => kafka.admin({ patienceMs: 500 } as never), /patienceMs was removed; use brokerTimeoutMs$/],
+    [() => kafka.consumer({ topics: "a", maxWaitMs: 0 } as never), /has no option maxWaitMs/],
+    [() => kafka.consumer({ topics: "a", partitionBytes: 1 } as never), /has no option partitionBytes/],
+    [() => kafka.admin({ patienceMs: 500 } as never), /no field patienceMs; expected one of brokerTimeoutMs$/],
   ] as const)
     assert.throws(call, { code: "BAD_OPTION", message });
   assert.doesNotThrow(() => kafka.admin({ patienceMs: undefined } as never));

@@ -5,13 +5,12 @@
  *
  * ```ts
  * const rules: OptionRules<PauseOptions> = { delayMs: atLeast(0), signal: abortSignalRule };
- * checkOptions("pause", options, rules, logger);
+ * checkOptions("pause", options, rules);
  * ```
  *
- * Undefined and null stand for the default. A name that is not in the table is logged as a warning and has no effect,
- * because programs may pass objects that have more fields.
+ * Undefined and null stand for the default. A name that is not in the table is refused, because the program would
+ * otherwise run with a default that its author meant to change.
  */
-import type { Logger } from "@samsa/env";
 import { editDistance } from "./edit-distance.ts";
 import { KafkaError } from "./kafka-error.ts";
 
@@ -85,22 +84,25 @@ export function checkOptions<Options extends object>(
   caller: string,
   options: Options,
   rules: OptionRules<Options>,
-  logger: Logger,
 ): void {
   if (!isObject(options))
     throw new KafkaError("BAD_OPTION", `${caller} expects an object with options, not ${formatOptionValue(options)}`);
-  for (const name of Object.keys(options)) {
-    if (!Object.hasOwn(rules, name))
-      logger.warn(`${caller} has no option ${name}${findClosestName(name, Object.keys(rules))}`);
-  }
-  for (const [name, rule] of Object.entries<OptionValidationRule>(rules)) {
+  for (const [name, value] of Object.entries(options))
+    if (value !== undefined && !Object.hasOwn(rules, name))
+      throw new KafkaError("BAD_OPTION", `${caller} has no option ${name}${suggestName(name, Object.keys(rules))}`);
+  for (const [name, rule] of Object.entries<OptionValidationRule>(rules))
     checkOption(caller, name, (options as Readonly<Record<string, unknown>>)[name], rule);
-  }
 }
 
+/** For the calls that take only the limits of a wait. */
+export const callOptionRules: OptionRules<{ timeoutMs?: number; signal?: AbortSignal }> = {
+  timeoutMs: minimumRule(0),
+  signal: abortSignalRule,
+};
+
 /**
- * Throws BAD_OPTION for an option that was removed, because the warning for an unknown name is easy to miss. The
- * values of `removed` say what to do instead.
+ * Throws BAD_OPTION for a removed option whose replacement has no similar name. The values of `removed` say what to do
+ * instead.
  */
 export function refuseRemovedOptions(
   caller: string,
@@ -135,9 +137,15 @@ export function formatOptionValue(value: unknown): string {
 }
 
 /** Returns the known name that is most like the wrong one, if one is close enough. */
-export function findClosestName(name: string, known: readonly string[]): string {
+export function findClosestName(name: string, known: readonly string[]): string | undefined {
   const distances = known.map((each) => ({ each, distance: editDistance(name.toLowerCase(), each.toLowerCase()) }));
   const [nearest] = distances.toSorted((a, b) => a.distance - b.distance);
   const isNear = nearest !== undefined && nearest.distance <= Math.ceil(nearest.each.length / 3);
-  return isNear ? `; did you mean ${nearest.each}?` : "";
+  return isNear ? nearest.each : undefined;
+}
+
+/** Returns the end of a message about an unknown name. */
+export function suggestName(name: string, known: readonly string[]): string {
+  const meant = findClosestName(name, known);
+  return meant === undefined ? `; expected one of ${known.join(", ")}` : `; did you mean ${meant}?`;
 }

@@ -33,6 +33,7 @@ export {
   checkCall,
   checkMethods,
   type FunctionShape,
+  hasShape,
   type ParameterShape,
   type Shape,
 } from "./check-calls.ts";

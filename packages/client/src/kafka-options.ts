@@ -1,9 +1,10 @@
 /** The options of a client: how it reaches its cluster. */
 
-import { type Logger, type SocketFactory, silentLogger, type TlsOptions, type World } from "@samsa/env";
+import type { Logger, SocketFactory, TlsOptions, World } from "@samsa/env";
 import {
   anyOfRule,
   booleanRule,
+  checkOption,
   checkOptions,
   functionRule,
   int32Max,
@@ -151,20 +152,21 @@ export interface KafkaSettings {
 }
 
 /** Throws KafkaError BAD_OPTION. */
-export function resolveKafkaSettings(options: KafkaOptions, logger: Logger): KafkaSettings {
+export function resolveKafkaSettings(options: KafkaOptions): KafkaSettings {
   refuseSsl(options);
-  checkOptions("new Kafka", options, rules, logger);
+  checkOptions("new Kafka", options, rules);
   const { tls, sasl } = options;
   const isEncrypted = tls !== undefined && tls !== null && tls !== false;
   const tlsOptions = isEncrypted ? (tls === true ? {} : tls) : undefined;
   // Node has more TLS options than these. They are passed on without a check.
-  if (tlsOptions !== undefined) checkOptions("new Kafka, tls", tlsOptions, tlsRules, silentLogger);
+  for (const [name, rule] of Object.entries(tlsRules))
+    checkOption("new Kafka, tls", name, tlsOptions?.[name as keyof TlsOptions], rule);
   if (options.createSocket && (isEncrypted || options.world))
     throw new KafkaError("BAD_OPTION", "new Kafka: createSocket cannot be combined with tls or world");
-  if (sasl && "authenticate" in sasl) checkOptions("new Kafka, sasl", sasl, customRules, logger);
-  else if (sasl?.mechanism === "OAUTHBEARER") checkOptions("new Kafka, sasl", sasl, tokenRules, logger);
-  else if (sasl && "credentials" in sasl) checkOptions("new Kafka, sasl", sasl, renewedRules, logger);
-  else if (sasl) checkOptions("new Kafka, sasl", sasl, passwordRules, logger);
+  if (sasl && "authenticate" in sasl) checkOptions("new Kafka, sasl", sasl, customRules);
+  else if (sasl?.mechanism === "OAUTHBEARER") checkOptions("new Kafka, sasl", sasl, tokenRules);
+  else if (sasl && "credentials" in sasl) checkOptions("new Kafka, sasl", sasl, renewedRules);
+  else if (sasl) checkOptions("new Kafka, sasl", sasl, passwordRules);
   return {
     clientId: options.clientId ?? "samsa-client",
     tls: tlsOptions,

@@ -20,7 +20,6 @@ import {
   ShareConsumer,
 } from "#parts";
 import type { AdminOptions } from "./admin/admin.ts";
-import { setCallWarningLogger } from "./check-calls.ts";
 import { Cluster } from "./cluster/cluster.ts";
 import { type CallOptions, Deadline } from "./cluster/deadline.ts";
 import { createBootstrapResolver, parseBrokerAddresses } from "./connections/broker-address.ts";
@@ -115,8 +114,7 @@ export class Kafka {
   /** Does not connect yet. Throws KafkaError if an option or an address is invalid. */
   constructor(options: KafkaOptions) {
     this.#logger = loggerFromOptions(options);
-    setCallWarningLogger(this.#logger, this);
-    this.#settings = resolveKafkaSettings(options, this.#logger);
+    this.#settings = resolveKafkaSettings(options);
     this.#options = pickKafkaOptions(options);
     const { sasl, metadataAgeMsMax, allowAutoTopicCreation } = this.#settings;
     const world = options.world ?? createRealWorld({ logger: this.#logger, createSocket: options.createSocket });
@@ -157,9 +155,7 @@ export class Kafka {
 
   /** Manages topics, configurations, groups and everything else in the cluster. */
   admin(options: AdminOptions = {}): Admin {
-    const admin = new Admin(this.#cluster, { ...options, timeoutMs: this.#settings.timeoutMs, logger: this.#logger });
-    for (const subject of Object.values(admin)) setCallWarningLogger(this.#logger, subject);
-    return admin;
+    return new Admin(this.#cluster, { ...options, timeoutMs: this.#settings.timeoutMs, logger: this.#logger });
   }
 
   /**
@@ -211,7 +207,6 @@ export class Kafka {
       value: options.value ?? (textOrBytes as unknown as ValueType<Value>),
     };
     const producer = new Producer<Key, Value>(context, types, options);
-    setCallWarningLogger(this.#logger, producer);
     this.#parts.add(producer);
     return producer;
   }
@@ -224,7 +219,7 @@ export class Kafka {
    */
   consumer<Key = Buffer | null, Value = Buffer | null>(given: ConsumerOptions<Key, Value>): Consumer<Key, Value> {
     const { timeoutMs } = this.#settings;
-    const options = validateConsumerOptions(given, this.#logger);
+    const options = validateConsumerOptions(given);
     const settings = resolveConsumerSettings(options as ConsumerOptions<never, never>, ++this.#numbers, this.#cluster);
     const cluster = this.#cluster;
     const logger = this.#logger;
@@ -247,7 +242,6 @@ export class Kafka {
       value: options.value ?? (textOrBytes as unknown as ValueType<Value>),
     };
     const consumer = new Consumer<Key, Value>(context, types, options);
-    setCallWarningLogger(this.#logger, consumer);
     this.#consumers.add(consumer);
     return consumer;
   }
@@ -264,7 +258,6 @@ export class Kafka {
     const settings = resolveShareConsumerSettings(options as ShareConsumerOptions<never, never>, {
       number: ++this.#numbers,
       isBehindGateway: cluster.isBehindGateway,
-      logger,
     });
     const closed = (part: Part) => {
       this.#consumers.delete(part);
@@ -277,7 +270,6 @@ export class Kafka {
     const admin = () => this.admin();
     const context = { cluster, logger, settings, timeoutMs: this.#settings.timeoutMs, admin, closed };
     const consumer = new ShareConsumer<Key, Value>(context, types, options);
-    setCallWarningLogger(this.#logger, consumer);
     this.#consumers.add(consumer);
     return consumer;
   }
@@ -297,7 +289,6 @@ export class Kafka {
     const closed = (): void => void this.#parts.delete(table);
     const context = { kafka: this, logger: this.#logger, timeoutMs: this.#settings.timeoutMs, closed };
     const table = new Table(context, topic, options as TableOptions<unknown, unknown, Row, RowKey>);
-    setCallWarningLogger(this.#logger, table);
     this.#parts.add(table);
     await table.load(options);
     return table;
@@ -315,7 +306,6 @@ export class Kafka {
       name,
       options,
     );
-    setCallWarningLogger(this.#logger, queue);
     this.#queues.add(queue);
     return queue;
   }
@@ -380,7 +370,7 @@ export class Kafka {
     readonly explainWait: WaitExplainer;
     readonly closed: () => void;
   } {
-    const settings = resolveConsumerSettings(validateConsumerOptions(options, this.#logger), ++this.#numbers, {
+    const settings = resolveConsumerSettings(validateConsumerOptions(options), ++this.#numbers, {
       world: this.#cluster.world,
     });
     const closed = () => this.#connections.endOf(`consumer ${settings.number}`);

@@ -56,7 +56,7 @@ export class Registry {
   /** Does not connect yet. Throws KafkaError if an option is invalid. */
   constructor(options: RegistryOptions) {
     const logger = loggerFromOptions(options);
-    const settings = resolveRegistryOptions(options, logger);
+    const settings = resolveRegistryOptions(options);
     const world = options.world ?? createRealWorld({ logger });
     this.#api = new RegistryApi(world, logger, settings);
     this.#clock = world.clock;

@@ -12,7 +12,7 @@ export function createJsonTextValueType(
   hasLongsAsStrings: boolean,
 ): ValueType<unknown> {
   const world = createRealWorld({ logger });
-  const schemas = new SchemaStore(new RegistryApi(world, logger, resolveRegistryOptions(options, logger)), world.clock);
+  const schemas = new SchemaStore(new RegistryApi(world, logger, resolveRegistryOptions(options)), world.clock);
   return createRegistryValueType(
     { schemas, reader: undefined, logger, exactNumbers: true, namesBranches: { hasLongsAsStrings } },
     undefined,

@@ -81,7 +81,7 @@ export async function encodeEditedValue(
 
 function createStore(options: RegistryOptions, logger = silentLogger): SchemaStore {
   const world = createRealWorld({ logger: silentLogger });
-  return new SchemaStore(new RegistryApi(world, logger, resolveRegistryOptions(options, silentLogger)), world.clock);
+  return new SchemaStore(new RegistryApi(world, logger, resolveRegistryOptions(options)), world.clock);
 }
 
 function latestSchema(store: SchemaStore, subject: string): Promise<StoredSchema | undefined> {

@@ -10,7 +10,6 @@
  * A call about several things returns a result or an `error` for each of them. It rejects only when no broker responds.
  * A call about one thing rejects when that fails.
  */
-import { refuseRemovedOptions } from "../check-options.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { AclsAdmin } from "./access/acls.ts";
 import { QuotasAdmin } from "./access/quotas.ts";
@@ -67,7 +66,6 @@ export class Admin {
 
   /** @internal */
   constructor(cluster: Cluster, options: AdminRequestSenderOptions) {
-    refuseRemovedOptions("kafka.admin", options, { patienceMs: "use brokerTimeoutMs" });
     const requests = new AdminRequestSender(cluster, options);
     this.topics = new TopicsAdmin(requests);
     this.partitions = new PartitionsAdmin(requests);

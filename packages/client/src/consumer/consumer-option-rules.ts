@@ -1,10 +1,10 @@
 /** The rules for the options of a consumer. */
-import type { Logger } from "@samsa/env";
 import {
   anyOfRule,
   booleanRule,
   checkOption,
   checkOptions,
+  findClosestName,
   functionRule,
   listRule,
   minimumRule,
@@ -12,7 +12,6 @@ import {
   type OptionValidationRule,
   objectRule,
   oneOfRule,
-  refuseRemovedOptions,
   requiredRule,
   stringRule,
   wholeNumberRule,
@@ -40,7 +39,11 @@ const partition: OptionValidationRule = {
   admits: (value) => {
     if (!objectRule.admits(value)) return false;
     const caller = value as Partial<TopicPartition & { readonly offset: number }>;
-    const isOffset = caller.offset === undefined || offset.admits(caller.offset);
+    // A record or a result may be passed with all its fields, so only a misspelt offset is refused.
+    const isOffset =
+      caller.offset === undefined
+        ? !Object.keys(caller).some((name) => name !== "offset" && findClosestName(name, ["offset"]))
+        : offset.admits(caller.offset);
     return nonEmptyNameRule.admits(caller.topic) && wholeNumberRule(0).admits(caller.partition) && isOffset;
   },
   expected: "in the form { topic, partition } or { topic, partition, offset }",
@@ -119,18 +122,12 @@ const rulesWithoutGroup: typeof consumerOptionRules = {
   autoCommit: { admits: () => false, expected: "no value without a `group`" },
 };
 
-const removedOptions = { maxWaitMs: "use fetchWaitMsMax", partitionBytes: "use fetchPartitionBytesMax" };
-
 /**
  * Returns the options without those that are null, because null stands for the default. Throws KafkaError BAD_OPTION.
  */
-export function validateConsumerOptions<Key, Value>(
-  options: ConsumerOptions<Key, Value>,
-  logger: Logger,
-): ConsumerOptions<Key, Value> {
+export function validateConsumerOptions<Key, Value>(options: ConsumerOptions<Key, Value>): ConsumerOptions<Key, Value> {
   const rules = (options?.group ?? null) === null ? rulesWithoutGroup : consumerOptionRules;
-  refuseRemovedOptions("kafka.consumer", options, removedOptions);
-  checkOptions("kafka.consumer", options as ConsumerOptions<never, never>, rules, logger);
+  checkOptions("kafka.consumer", options as ConsumerOptions<never, never>, rules);
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== null));
 }
 

@@ -17,6 +17,7 @@ import { EndOffsetWatcher } from "#end-offset-watcher";
 import { traceRecordHandler, traceRecordLoop } from "#traced-processing";
 import { writeToSink } from "#write-to-sink";
 import { releaseIfDeadlocked } from "../callers/release-if-deadlocked.ts";
+import { callOptionRules, checkOptions } from "../check-options.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
@@ -469,6 +470,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
    * }
    */
   async commit(records?: CommittableRecord | readonly CommittableRecord[], options: CallOptions = {}): Promise<void> {
+    checkOptions("consumer.commit", options, callOptionRules);
     const given = records === undefined ? undefined : toRecordList("consumer.commit", records);
     await this.#commits.commit(given, this.#deadline(options));
   }

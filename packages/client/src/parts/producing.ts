@@ -1,5 +1,5 @@
 /** The producer with its transactions, as web pages load it. */
-import { checkMethods, setCallWarningLogger } from "../check-calls.ts";
+import { checkMethods } from "../check-calls.ts";
 import { methodsOfProducer, methodsOfTransaction } from "../generated/calls.ts";
 import { Producer } from "../producer/producer.ts";
 import { Transaction } from "../producer/transactions/transaction.ts";
@@ -12,7 +12,5 @@ checkMethods(Transaction, methodsOfTransaction);
 export function createProducer<Key, Value>(
   ...given: ConstructorParameters<typeof Producer<Key, Value>>
 ): Producer<Key, Value> {
-  const producer = new Producer<Key, Value>(...given);
-  setCallWarningLogger(given[0].logger, producer);
-  return producer;
+  return new Producer<Key, Value>(...given);
 }

@@ -1,5 +1,5 @@
 /** The consumer of share groups, as web pages load it. */
-import { checkMethods, setCallWarningLogger } from "../check-calls.ts";
+import { checkMethods } from "../check-calls.ts";
 import { methodsOfShareConsumer } from "../generated/calls.ts";
 import { ShareConsumer } from "../share-consumer/share-consumer.ts";
 
@@ -8,7 +8,5 @@ checkMethods(ShareConsumer, methodsOfShareConsumer);
 export function createShareConsumer<Key, Value>(
   ...given: ConstructorParameters<typeof ShareConsumer<Key, Value>>
 ): ShareConsumer<Key, Value> {
-  const consumer = new ShareConsumer<Key, Value>(...given);
-  setCallWarningLogger(given[0].logger, consumer);
-  return consumer;
+  return new ShareConsumer<Key, Value>(...given);
 }

@@ -1,5 +1,4 @@
 /** The options of a producer. Unless stated otherwise, the defaults are those of Kafka's Java producer. */
-import type { Logger } from "@samsa/env";
 import { zstdCompressionRefusal } from "@samsa/protocol/records";
 import {
   anyOfRule,
@@ -161,8 +160,8 @@ const gzipLevel = wholeNumberRule(-1, 9);
 const longestMs = 2_000_000_000;
 
 /** Throws KafkaError BAD_OPTION. */
-export function resolveProducerSettings(options: ProducerOptions<never, never>, logger: Logger): ProducerSettings {
-  checkOptions("kafka.producer", options, producerOptionRules, logger);
+export function resolveProducerSettings(options: ProducerOptions<never, never>): ProducerSettings {
+  checkOptions("kafka.producer", options, producerOptionRules);
   checkTogether(options);
   const acks = options.durable ? -1 : (options.acks ?? -1);
   const deliveryTimeoutMs = Math.min(options.deliveryTimeoutMs ?? 120_000, longestMs);

@@ -8,6 +8,7 @@
  */
 import type { Logger } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
+import { callOptionRules, checkOptions } from "../check-options.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { TopicInfo } from "../cluster/cluster-metadata.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
@@ -109,7 +110,7 @@ export class Producer<Key, Value> {
     this.#context = context;
     this.#encoding = createRecordEncoding(types.key, types.value);
     this.#settings = {
-      ...resolveProducerSettings(options as ProducerOptions<never, never>, logger),
+      ...resolveProducerSettings(options as ProducerOptions<never, never>),
       ...context.limits,
     };
     const settings = this.#settings;
@@ -333,6 +334,8 @@ export class Producer<Key, Value> {
     options: SendOptions | undefined,
   ): Delivery {
     try {
+      for (const name in options)
+        if (name !== "signal" && name !== "timeoutMs") checkOptions("send", options, callOptionRules);
       const signal = options?.signal;
       const timeoutMs = options?.timeoutMs;
       this.#checkSending(signal);

@@ -86,7 +86,7 @@ export class Queue<Value, Input = never> {
   constructor(context: QueueContext, name: string, options: QueueOptions<Value>) {
     const { kafka, world, logger } = context;
     checkOption("kafka.queue", "name", name, requiredRule(nonEmptyNameRule));
-    checkOptions("kafka.queue", options as QueueOptions<never>, queueOptionRules, logger);
+    checkOptions("kafka.queue", options as QueueOptions<never>, queueOptionRules);
     this.name = name;
     this.#context = context;
     this.#type = options.value ?? json<Value>();
@@ -109,7 +109,7 @@ export class Queue<Value, Input = never> {
   }
 
   async #add(value: Value, options: AddJobOptions): Promise<string> {
-    checkOptions("queue.add", options, addJobOptionRules, this.#context.logger);
+    checkOptions("queue.add", options, addJobOptionRules);
     const deadline = (options.timeoutMs ?? options.signal) === undefined ? undefined : this.#deadline(options);
     deadline?.check();
     let job = this.#createJob(value, options);
@@ -137,7 +137,7 @@ export class Queue<Value, Input = never> {
    */
   async work(handler: (job: Job<Value>) => unknown, options: WorkOptions = {}): Promise<void> {
     const { kafka, world, logger, workers } = this.#context;
-    checkOptions("queue.work", options, workOptionRules, logger);
+    checkOptions("queue.work", options, workOptionRules);
     if (this.#closing !== undefined) throw new KafkaError("CLOSED", "the queue is closed");
     let waitsLongWhenIdle = false;
     try {

@@ -1,5 +1,4 @@
 /** The options of a share consumer, and the rules for them. */
-import type { Logger } from "@samsa/env";
 import {
   booleanRule,
   checkOptions,
@@ -114,13 +113,9 @@ const gatewayWaitMs = 5000;
 /** Throws KafkaError BAD_OPTION. */
 export function resolveShareConsumerSettings(
   options: ShareConsumerOptions<never, never>,
-  {
-    number,
-    isBehindGateway,
-    logger,
-  }: { readonly number: number; readonly isBehindGateway: boolean; readonly logger: Logger },
+  { number, isBehindGateway }: { readonly number: number; readonly isBehindGateway: boolean },
 ): ShareConsumerSettings {
-  checkOptions("kafka.shareConsumer", options, rules, logger);
+  checkOptions("kafka.shareConsumer", options, rules);
   const handlerTimeoutMs = options.handlerTimeoutMs ?? 300_000;
   return {
     number,

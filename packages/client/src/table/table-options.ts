@@ -1,5 +1,4 @@
 /** The options of a table, and the rules for them. */
-import type { Logger } from "@samsa/env";
 import {
   abortSignalRule,
   anyOfRule,
@@ -57,8 +56,8 @@ const rules: OptionRules<TableOptions<never, never>> = {
   signal: abortSignalRule,
 };
 
-export function checkTableOptions<Row, Key>(options: TableOptions<unknown, unknown, Row, Key>, logger: Logger): void {
-  checkOptions<typeof options>("kafka.table", options, rules, logger);
+export function checkTableOptions<Row, Key>(options: TableOptions<unknown, unknown, Row, Key>): void {
+  checkOptions<typeof options>("kafka.table", options, rules);
   if (!options.initial !== !options.evolve)
     throw new KafkaError("BAD_OPTION", "kafka.table needs both `initial` and `evolve`, or neither");
 }

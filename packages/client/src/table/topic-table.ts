@@ -58,7 +58,7 @@ export class TopicTable<Key, Row> {
   constructor(context: TableContext, topic: string, options: TableOptions<unknown, unknown, Row, Key>) {
     const { kafka, logger } = context;
     checkOption("kafka.table", "topic", topic, requiredRule(nonEmptyNameRule));
-    checkTableOptions(options, logger);
+    checkTableOptions(options);
     this.topic = topic;
     this.#context = context;
     this.#rows = new TableRows(topic, options, logger, (key) => {

@@ -27,7 +27,7 @@ export async function warnIfTopicHasSchema(
     const search = { kind: sidecarServerKinds.registry, options, terminal, isOptional: true, isForHint: true };
     await using found = await findServerInCluster(kafka, search);
     const { RegistryApi, resolveRegistryOptions } = await import("@samsa/registry/api");
-    const settings = resolveRegistryOptions(registryOptionsForServer(found), silentLogger);
+    const settings = resolveRegistryOptions(registryOptionsForServer(found));
     const api = new RegistryApi(kafka.cluster.world, silentLogger, settings);
     const once = { forMs: 0, requestMs: Math.max(1, deadline.leftMs) };
     return await api.request("GET", `/subjects/${encodeURIComponent(subject)}/versions`, once);

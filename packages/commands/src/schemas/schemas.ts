@@ -175,7 +175,7 @@ function registryAt(found: ServerUrlAndLogin, options: SchemasOptions): Registry
     throw new StartError(`${message.replace(/^new Registry: url/, "--registry")}${hint}`, { cause: error });
   };
   try {
-    const settings = resolveRegistryOptions(registryOptionsForServer(found), silentLogger);
+    const settings = resolveRegistryOptions(registryOptionsForServer(found));
     const api = new RegistryApi(createRealWorld({ logger: silentLogger }), silentLogger, settings);
     // A user sees the first failure at once, and can retry.
     const retry = { forMs: 0, requestMs: options.timeout };

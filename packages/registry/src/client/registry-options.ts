@@ -72,8 +72,8 @@ export interface RegistryClientSettings {
 }
 
 /** Throws KafkaError BAD_OPTION. */
-export function resolveRegistryOptions(options: RegistryOptions, logger: Logger): RegistryClientSettings {
-  checkOptions("new Registry", options, rules, logger);
+export function resolveRegistryOptions(options: RegistryOptions): RegistryClientSettings {
+  checkOptions("new Registry", options, rules);
   const given = typeof options.url === "string" ? options.url.split(",") : options.url;
   const urls = given.map((url) => addressOf(url.trim()));
   const [first] = urls;

@@ -209,7 +209,7 @@ const warningsOnly = (): Logger =>
  */
 export async function startNode(options: StartNodeOptions = {}): Promise<RunningNode> {
   try {
-    checkCall(functions.startNode, [options], options?.logger && adaptLogger(options.logger));
+    checkCall(functions.startNode, [options]);
   } catch (error) {
     throw KafkaError.is(error) ? new StartError(error.message) : error;
   }

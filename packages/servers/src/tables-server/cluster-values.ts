@@ -5,7 +5,7 @@
 import type { Kafka, KafkaOptions } from "@samsa/client";
 import { listFencedBrokers } from "@samsa/commands/connection";
 import { ServerNotFoundError, sidecarServerKinds, waitForServer } from "@samsa/commands/servers";
-import { messageOf, silentLogger, type World } from "@samsa/env";
+import { messageOf, type World } from "@samsa/env";
 import { createRegistryValueReader, LakeError, type ValueReader } from "@samsa/lake";
 import { RegistryApi, type RegistryOptions, resolveRegistryOptions } from "@samsa/registry/api";
 import { SchemaStore } from "@samsa/registry/values";
@@ -28,16 +28,14 @@ export function configuredRegistryOptions(
   const originOf = (text: string) => URL.parse(text)?.origin.replace("//localhost", "//127.0.0.1");
   const ownOrigins = [own.url, own.publicUrl].map(originOf);
   // The setting may be a list, and its URLs may omit the scheme.
-  const named = resolveRegistryOptions({ url }, silentLogger).urls.find(({ href }) =>
-    ownOrigins.includes(originOf(href)),
-  );
+  const named = resolveRegistryOptions({ url }).urls.find(({ href }) => ownOrigins.includes(originOf(href)));
   if (named === undefined) return { url };
   // The path may name a context, which has its own ids.
   return { ...siblingRegistryOptions(own), url: own.url + named.pathname.replace(/\/$/, "") };
 }
 
 export function valueReaderForRegistry(options: RegistryOptions, world: World): ValueReader {
-  const api = new RegistryApi(world, world.logger, resolveRegistryOptions(options, world.logger));
+  const api = new RegistryApi(world, world.logger, resolveRegistryOptions(options));
   return createRegistryValueReader(new SchemaStore(api, world.clock));
 }
 

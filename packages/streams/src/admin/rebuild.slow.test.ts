@@ -72,7 +72,7 @@ test("after a rebuild each record counts once, also without a changelog, behind 
   };
   assert.deepEqual(await count(false), [3, 3]);
   const options = { applicationId: "counter", kafka };
-  await assert.rejects(rebuild({ ...options, dryrun: true } as never), /dryrun is not one of/);
+  await assert.rejects(rebuild({ ...options, dryrun: true } as never), /no field dryrun; did you mean dryRun/);
   const plan = await rebuild({ ...options, dryRun: true });
   assert.deepEqual(plan.outputs, ["between"]);
   await assert.rejects(count(true), /KSTREAM-AGGREGATE-STATE-STORE/);

@@ -34,18 +34,6 @@ export interface RebuildOptions extends CallOptions, RebuildStart {
 
 const defaultTimeoutMs = 60_000;
 const lookAgainMs = 50;
-const optionNames: readonly string[] = [
-  "kafka",
-  "applicationId",
-  "fromMs",
-  "fromStart",
-  "fromEnd",
-  "dryRun",
-  "acceptMovedKeys",
-  "stateDirectory",
-  "timeoutMs",
-  "signal",
-];
 
 /**
  * Lets a stopped application compute everything again at its next start: resets its offsets, and deletes its stores and
@@ -54,11 +42,7 @@ const optionNames: readonly string[] = [
  * const { outputs } = await rebuild({ applicationId: "shop", kafka });
  */
 export async function rebuild(options: RebuildOptions): Promise<RebuildPlan> {
-  checkCall(functions.rebuild, [options], silentLogger);
-  // A misspelled `dryRun` or `fromMs` must not delete anything.
-  const unknown = Object.keys(options).find((name) => !optionNames.includes(name));
-  if (unknown !== undefined)
-    throw new KafkaError("BAD_OPTION", `rebuild: ${unknown} is not one of ${optionNames.join(", ")}`);
+  checkCall(functions.rebuild, [options]);
   const { kafka, applicationId, fromMs, stateDirectory = defaultStateDirectory, timeoutMs, signal } = options;
   const { clock } = kafka.cluster.world;
   if (fromMs !== undefined && !(Number.isInteger(fromMs) && fromMs >= 0 && fromMs <= clock.nowMs()))

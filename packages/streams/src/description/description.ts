@@ -1,6 +1,5 @@
 /** What an instance tells its group about its program, so that tools can show it. Later releases may add fields. */
-import { checkCall, type Shape } from "@samsa/client/internals";
-import { silentLogger } from "@samsa/env";
+import { hasShape, type Shape } from "@samsa/client/internals";
 
 export interface KeyFormat {
   /** A built-in type such as `int64`; undefined for JSON and for the program's own. */
@@ -83,8 +82,7 @@ const shape: Shape = {
 export function decodeDescription(text: string): ApplicationDescription | undefined {
   try {
     const description: ApplicationDescription = JSON.parse(text, (_, value: unknown) => value ?? undefined);
-    const parameters = [{ name: "description", shape, isOptional: false }];
-    checkCall({ caller: "", parameters, isPromise: false }, [description], silentLogger);
+    if (!hasShape(shape, description)) return undefined;
     const { steps } = description;
     return steps.every(({ parents }) => parents.every((index) => index in steps)) ? description : undefined;
   } catch {

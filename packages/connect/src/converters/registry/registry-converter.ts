@@ -45,7 +45,7 @@ export class RegistryConverter implements Converter {
     const { type, decimals } = options.format;
     this.structs = { hasSchema: true, sanitizesNames: type !== "JSON", dropsItemNames: type === "PROTOBUF", decimals };
     this.#part = isKey ? "key" : "value";
-    this.#schemas = new SchemaStore(new RegistryApi(world, logger, optionsOf(registry, logger)), world.clock);
+    this.#schemas = new SchemaStore(new RegistryApi(world, logger, optionsOf(registry)), world.clock);
     const onSkipped = (number: number, name: string | undefined): void => {
       throwOnWireTypeMismatch(number, name);
       this.#hasUnknownField = true;

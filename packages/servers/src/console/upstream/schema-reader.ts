@@ -33,7 +33,7 @@ export function registryOptionsForUser(
 }
 
 function takesUserLogins(url: string): boolean {
-  const { urls } = resolveRegistryOptions({ url }, silentLogger);
+  const { urls } = resolveRegistryOptions({ url });
   return !url.includes("@") && urls.every(({ protocol, hostname }) => protocol === "https:" || isLoopback(hostname));
 }
 
@@ -52,11 +52,7 @@ function ignoreForbidden(error: unknown): void {
 
 function schemaReader(options: RegistryOptions): SchemaReader {
   const type = new Registry(options).value({ exactNumbers: true });
-  const api = new RegistryApi(
-    createRealWorld({ logger: silentLogger }),
-    silentLogger,
-    resolveRegistryOptions(options, silentLogger),
-  );
+  const api = new RegistryApi(createRealWorld({ logger: silentLogger }), silentLogger, resolveRegistryOptions(options));
   const names = new Map<number | string, string>();
 
   async function findName(bytes: Buffer, origin: RecordOrigin | undefined): Promise<void> {

@@ -28,7 +28,7 @@ export function createConsoleRegistryClient(
 }
 
 function registryAt(options: RegistryOptions, kafka: Kafka, userName: string | undefined): SchemaRegistry {
-  const settings = resolveRegistryOptions(options, silentLogger);
+  const settings = resolveRegistryOptions(options);
   const api = new RegistryApi(createRealWorld({ logger: silentLogger }), silentLogger, settings);
   const permissions = createRegistryAuthorizer(userName ?? "ANONYMOUS", kafka, defaultSchemasTopic);
   const request = <Body>(method: "GET" | "POST" | "PUT", path: string, body?: object) =>

@@ -52,7 +52,7 @@ export class RemoteRegistry implements SchemaRegistry {
     this.#clock = world.clock;
     if (options === undefined) return;
     const log = loggerFromOptions({ logger });
-    const api = new RegistryApi(world, log, resolveRegistryOptions(options, log));
+    const api = new RegistryApi(world, log, resolveRegistryOptions(options));
     this.#client = { api, store: new SchemaStore(api, world.clock) };
   }
 
