@@ -201,8 +201,13 @@ export class MetadataSource {
     const awaited = [...this.#written].filter((name) => !topics.has(name));
     const others = [...new Set([...this.#read, ...this.#written])].filter((name) => !awaited.includes(name));
     if (awaited.length > 0) await this.#learn(awaited, true);
+    const refusals = [...this.#metadata.errors].filter(([name]) => awaited.includes(name));
     if (isOfAllTopics) await this.#learn(null, false);
     else if (others.length > 0 || awaited.length === 0) await this.#learn(others, false);
+    // The second response drops these errors, but the waiting records have not seen them yet.
+    const unseen = refusals.filter(([name]) => !this.#metadata.topics.has(name));
+    if (unseen.length > 0)
+      this.#metadata = { ...this.#metadata, errors: new Map([...unseen, ...this.#metadata.errors]) };
     this.#learnedMs = this.#nowMs;
     this.#isDoubted = false;
   }
