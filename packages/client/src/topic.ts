@@ -72,7 +72,7 @@ export class Topic<Key, Value, KeyInput = Key, ValueInput = Value> {
   /**
    * Creates a consumer of the topic, like `kafka.consumer`.
    * @example
-   * for await (const { value } of orders.consumer({ group: "billing", from: "earliest" })) await bill(value);
+   * for await (const { value } of orders.consumer({ group: "billing" })) await bill(value);
    */
   consumer(
     options: Omit<ConsumerOptions<Key, Value>, "topics" | "partitions" | "key" | "value"> = {},

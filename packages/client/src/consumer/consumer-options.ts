@@ -53,8 +53,8 @@ export interface ConsumerOptions<Key, Value> {
   /** Assigns exactly these partitions, even if other consumers read them too. */
   readonly partitions?: readonly (TopicPartition & { readonly offset?: number })[];
   /**
-   * Where to start if there is no committed offset, for all topics or by topic name; `latest` by default, also for
-   * topics that are not named.
+   * Where to start if there is no committed offset, for all topics or by topic name. The default, also for topics that
+   * are not named, is `earliest` with a `group` or with `until`, and otherwise `latest`.
    */
   readonly from?: StartPosition | Readonly<Record<string, StartPosition>>;
   /**
@@ -127,8 +127,8 @@ export interface ConsumerOptions<Key, Value> {
   readonly rack?: string;
   /**
    * Called when the next records were deleted, because the consumer was away for longer than the topic keeps them. It is
-   * awaited, and then reading continues at the first record that is left. Without this function the consumer starts
-   * again as `from` specifies; through a gateway it also continues there, and logs a warning.
+   * awaited, and then reading continues at the first record that is left. Without this function the consumer logs a
+   * warning with the gap. With `from: "none"` its loop throws instead.
    */
   readonly onDeleted?: (records: DeletedRecords) => unknown;
   /** Called after each rebalance of a classic group, before `onAssigned`. It is not awaited. */
@@ -155,6 +155,8 @@ export interface ConsumerSettings {
   readonly number: number;
   readonly group: string | undefined;
   readonly from: NonNullable<ConsumerOptions<never, never>["from"]>;
+  /** For the topics that `from` does not name. */
+  readonly defaultFrom: "earliest" | "latest";
   readonly isReadCommitted: boolean;
   readonly protocol: "classic" | "consumer";
   readonly instanceId: string | undefined;
@@ -184,10 +186,12 @@ export function resolveConsumerSettings(
   { isBehindGateway = false, world = {} }: { isBehindGateway?: boolean; world?: Pick<World, "memoryScale"> } = {},
 ): ConsumerSettings {
   const defaults = isBehindGateway ? gatewayDefaults : directDefaults;
+  const defaultFrom = (options.group ?? options.until) === undefined ? "latest" : "earliest";
   return {
     number,
     group: options.group,
-    from: options.from ?? "latest",
+    from: options.from ?? defaultFrom,
+    defaultFrom,
     isReadCommitted: options.isolation !== "read_uncommitted",
     protocol: options.protocol ?? "classic",
     instanceId: options.instanceId,
@@ -206,9 +210,9 @@ export function resolveConsumerSettings(
   };
 }
 
-export function startPositionForTopic({ from }: ConsumerSettings, topic: string): StartPosition {
+export function startPositionForTopic({ from, defaultFrom }: ConsumerSettings, topic: string): StartPosition {
   if (typeof from !== "object") return from;
-  return (Object.hasOwn(from, topic) ? from[topic] : undefined) ?? "latest";
+  return (Object.hasOwn(from, topic) ? from[topic] : undefined) ?? defaultFrom;
 }
 
 /** A timer cannot wait longer than this, so a longer interval means "never", and so does 0. */

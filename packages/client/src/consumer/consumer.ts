@@ -723,9 +723,8 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
     const { cluster, settings } = this.#context;
     const { onDeleted } = this.#options;
     const { topic, partition, fetchOffset: offset, seeks } = state;
-    const from = startPositionForTopic(settings, topic);
-    const needsReason = from !== "none" && (onDeleted !== undefined || cluster.isBehindGateway);
-    if (offset === undefined || !(needsReason || this.#onReplaced)) {
+    const mayContinue = startPositionForTopic(settings, topic) !== "none";
+    if (offset === undefined || !(mayContinue || this.#onReplaced)) {
       this.#startOver(state);
       return;
     }
@@ -737,7 +736,7 @@ export class Consumer<Key, Value> implements AsyncIterable<ConsumedRecord<Key, V
       // It may have moved to another position, or to another member.
       if (state.isUnassigned || state.seeks !== seeks) return;
       if (first !== undefined && first.offset < offset) this.#onReplaced?.({ topic, partition, offset });
-      if (first === undefined || first.offset <= offset || !needsReason) this.#startOver(state);
+      if (first === undefined || first.offset <= offset || !mayContinue) this.#startOver(state);
       else {
         const deleted = { topic, partition, offset, nextOffset: first.offset };
         if (onDeleted === undefined)

@@ -18,26 +18,28 @@ export interface ConsumerSettingOptions {
   readonly group?: string;
   readonly include?: string;
   readonly partition?: number;
+  readonly untilEnd?: true;
   readonly isolationLevel?: (typeof isolationLevels)[number];
 }
 
 type Settings = Pick<ConsumerOptions<never, never>, "group" | "autoCommit" | "isolation" | "from">;
 
-/** Options override settings. Throws `StartError`. */
+/** Options override settings, and Kafka's script has Kafka's defaults. Throws `StartError`. */
 export function resolveConsumerSettings(
   options: ConsumerSettingOptions,
   settings: ClientSettings,
-  logger: Logger,
+  { logger, isForKafkaScripts }: { readonly logger: Logger; readonly isForKafkaScripts: boolean },
 ): Settings {
   const group = options.group ?? settings.ofPairs.get("group.id");
   // The file may be that of an application, whose records the command must not take.
   const unused = group === undefined ? settings.ofFile.get("group.id") : undefined;
   if (unused) logger.warn(`group.id in --command-config is not used. To join that group, add --group ${unused}`);
-  const from = startPositionOf(options, settings) ?? "latest";
+  const readsAll = !isForKafkaScripts && (group ?? options.untilEnd) !== undefined;
+  const from = startPositionOf(options, settings) ?? (readsAll ? "earliest" : "latest");
   const isolation =
     options.isolationLevel ??
     settings.fromPairsOrFile("isolation.level", createChoiceParser(isolationLevels)) ??
-    "read_uncommitted";
+    (isForKafkaScripts ? "read_uncommitted" : "read_committed");
   if (group === undefined) return { isolation, from: from === "none" ? "latest" : from };
   const autoCommit = settings.fromPairsOrFile("enable.auto.commit", createChoiceParser(["true", "false"]));
   return { isolation, from, group, autoCommit: autoCommit !== "false" };

@@ -69,7 +69,7 @@ export async function partitionsOf(kafka: Kafka, topic: string): Promise<TopicPa
 async function findRanges(
   kafka: Kafka,
   partitions: readonly TopicPartition[],
-  { isolation = "read_uncommitted" }: Options,
+  { isolation = "read_committed" }: Options,
 ): Promise<PartitionTail[]> {
   const offsetsAt = async (at: "earliest" | "latest"): Promise<ReadonlyMap<number, number>> => {
     const outcomes = await kafka.admin().records.offsets(partitions, at, { isolation });

@@ -55,7 +55,6 @@ interface ConsumeOptions extends ClusterOptions, ConsumerSettingOptions {
   readonly offset?: string;
   readonly maxMessages?: number;
   readonly tail?: number;
-  readonly untilEnd?: true;
   readonly timeoutMs?: number;
   readonly formatterProperty?: readonly string[];
   readonly property?: readonly string[];
@@ -81,7 +80,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .option("--include <pattern>", "all topics whose whole name matches a pattern")
     .option("--partition <number>", "only this partition", parseWholeNumber)
     .option("--offset <offset>", "the start offset: earliest, latest or a number; requires --partition")
-    .option("--from-beginning", "start at the earliest record instead of the latest")
+    .option("--from-beginning", "start at the earliest record, which is the default with --group or --until-end")
     .addOption(
       new Option("--tail [count]", "print the last records of the topic, and exit")
         .preset("10")
@@ -103,9 +102,10 @@ export function defineCommand(command: Command, terminal: Terminal): void {
     .option("--until-end", "exit after the last record that exists now")
     .option("--timeout-ms <ms>", "exit when no record has arrived for this long", parseWholeNumber)
     .addOption(
-      new Option("--isolation-level <level>", "whether to include records of open and aborted transactions").choices(
-        isolationLevels,
-      ),
+      new Option(
+        "--isolation-level <level>",
+        "read_uncommitted also prints the records of open and aborted transactions",
+      ).choices(isolationLevels),
     )
     .option(
       "--formatter-property <key=value>",
@@ -190,7 +190,11 @@ export function defineCommand(command: Command, terminal: Terminal): void {
           ...(type === undefined || types.keyType !== undefined ? {} : { key: type }),
           ...(type === undefined || types.valueType !== undefined ? {} : { value: type }),
         };
-        const settings = { ...(await consumerOptions(kafka, topic, options, given, logger)), ...read };
+        const isForKafkaScripts = terminal.isForKafkaScripts === true;
+        const settings = {
+          ...(await consumerOptions(kafka, topic, options, given, { logger, isForKafkaScripts })),
+          ...read,
+        };
         if (options.tail === undefined)
           return await printRecords(terminal, kafka, settings, {
             ...options,
@@ -228,10 +232,11 @@ async function consumerOptions(
   name: string | undefined,
   options: ConsumeOptions,
   settings: ClientSettings,
-  logger: Logger,
+  context: { readonly logger: Logger; readonly isForKafkaScripts: boolean },
 ): Promise<Options> {
+  const { logger } = context;
   const common: Options = {
-    ...resolveConsumerSettings(options, settings, logger),
+    ...resolveConsumerSettings(options, settings, context),
     ...(options.untilEnd === true ? { until: "end" } : {}),
   };
   const { partition, offset, include } = options;
