@@ -37,7 +37,13 @@ export class QueueWorker<Value> {
     this.#context = context;
     const concurrency = options.concurrency ?? defaultConcurrency;
     const fetchBytesMax = Math.max(fetchBytesMin, Math.min(concurrency, 1024) * fetchBytesPerSlot);
-    const consumer = kafka.shareConsumer({ group: queue, topics: queue, handlerTimeoutMs: 0, fetchBytesMax });
+    const consumer = kafka.shareConsumer({
+      group: queue,
+      topics: queue,
+      configureGroup: false,
+      handlerTimeoutMs: 0,
+      fetchBytesMax,
+    });
     this.#runner = new JobRunner(context, consumer, handler, {
       concurrency,
       attempts: options.attempts ?? 10,

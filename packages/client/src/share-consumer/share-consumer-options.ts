@@ -29,6 +29,12 @@ export interface ShareConsumerOptions<Key, Value> {
   /** The type of the values, such as `json()`. By default they are bytes. */
   readonly value?: ValueType<Value>;
   /**
+   * By default the consumer makes its group start at the earliest record and get only committed records, unless the
+   * group has those settings already. That needs ALTER_CONFIGS on the group. With false, it leaves the settings to an
+   * administrator.
+   */
+  readonly configureGroup?: boolean;
+  /**
    * Whether a record is accepted automatically when the loop requests the next one, or when the handler of `run` ends;
    * true by default. With false, only `accept`, `release` and `reject` acknowledge records.
    */
@@ -68,6 +74,7 @@ const rules: OptionRules<ShareConsumerOptions<never, never>> = {
   topics: requiredRule(topicsRule),
   key: objectRule,
   value: objectRule,
+  configureGroup: booleanRule,
   autoAccept: booleanRule,
   handlerTimeoutMs: minimumRule(0),
   acquireMode: oneOfRule("batch_optimized", "record_limit"),
@@ -83,6 +90,7 @@ export interface ShareConsumerSettings {
   /** The consumer's number among the consumers of its client. */
   readonly number: number;
   readonly group: string;
+  readonly configureGroup: boolean;
   readonly autoAccept: boolean;
   readonly handlerTimeoutMs: number;
   readonly acquireMode: "batch_optimized" | "record_limit";
@@ -120,6 +128,7 @@ export function resolveShareConsumerSettings(
   return {
     number,
     group: options.group,
+    configureGroup: options.configureGroup ?? true,
     autoAccept: options.autoAccept ?? true,
     // A timer cannot wait longer than this, so a longer time means "never", and so does 0.
     handlerTimeoutMs: handlerTimeoutMs > int32Max ? 0 : handlerTimeoutMs,

@@ -36,6 +36,7 @@ import type { AcknowledgeAction, RecordInProgress } from "./locked-records.ts";
 import { RecentCount } from "./recent-count.ts";
 import type { ShareConsumerOptions, ShareConsumerSettings } from "./share-consumer-options.ts";
 import { ShareFetcher } from "./share-fetcher.ts";
+import { completeShareGroupSettings } from "./share-group-settings.ts";
 import { createShareMembership } from "./share-membership.ts";
 import { deserializeShareRecord, type ShareRecord } from "./share-record.ts";
 import { ShareRun } from "./share-run.ts";
@@ -311,6 +312,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     const deadline = new Deadline(cluster.world.clock, timeoutMs);
     for (const name of this.#topics.names) cluster.trackTopic(name);
     if (!this.#isStarted) await cluster.persist("connecting", deadline, () => cluster.refreshIfOld(deadline));
+    if (!this.#isStarted) await this.#configureGroup();
     const refusals = this.#topics.refusals(cluster);
     // The first loop throws the error of a topic that is refused for good; a later one reads the others.
     const isAll = refusals.length === this.#topics.names.length;
@@ -318,6 +320,15 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     if (!this.#isStarted && this.#closing === undefined) this.#missingTopics.check();
     this.#isStarted = true;
     this.#fetcher.startOver();
+  }
+
+  async #configureGroup(): Promise<void> {
+    const { admin, settings } = this.#context;
+    const { signal } = this.#ending;
+    if (!settings.configureGroup) return;
+    await completeShareGroupSettings(admin(), settings.group, { signal }).catch((error: unknown) => {
+      if (!signal.aborted) throw error;
+    });
   }
 
   #join(): void {
