@@ -24,8 +24,8 @@ export interface AssignmentFetcherOptions {
   /** Whether each topic is read from its beginning. */
   readonly topics: ReadonlyMap<string, boolean>;
   /**
-   * Where partitions without a committed offset have started at their end. They start there again after a rebalance or
-   * a crash, so that nothing is skipped before the first commit. Undefined without `autoCommit`.
+   * Where partitions without a committed offset have started at their end. They start there again if a rebalance or
+   * a crash has prevented the commit of that position. Undefined without `autoCommit`.
    */
   readonly firstPositions: Map<string, number> | undefined;
   readonly generation: () => GroupGeneration | undefined;
@@ -49,6 +49,8 @@ export class AssignmentFetcher {
   readonly #fetcher: Fetcher;
   /** The brokers that have not responded to their last fetch. */
   readonly #fetchingBrokers = new Set<number | undefined>();
+  /** The commits of start positions that have not ended. */
+  #startCommits = 0;
 
   constructor(options: AssignmentFetcherOptions) {
     this.#options = options;
@@ -146,6 +148,7 @@ export class AssignmentFetcher {
 
   #takePositions(): void {
     const { firstPositions, topics, positioned } = this.#options;
+    const started: AssignedPartition[] = [];
     for (const partition of this.#partitions) {
       const { name, topic, fetchOffset, resolved, mayBeCommitted } = partition;
       if (resolved !== undefined || fetchOffset === undefined) continue;
@@ -155,9 +158,27 @@ export class AssignmentFetcher {
       else firstPositions?.delete(name);
       if (offset !== fetchOffset) partition.seek(offset);
       partition.resolved = partition.committed = offset;
+      if (isAtEnd && firstPositions !== undefined) started.push(partition);
     }
-    if (this.#partitions.every(({ resolved, hasFailed }) => resolved !== undefined || hasFailed)) positioned();
+    if (started.length > 0) void this.#commitStarts(started);
+    const isPositioned = ({ resolved, hasFailed }: AssignedPartition): boolean => resolved !== undefined || hasFailed;
+    if (this.#startCommits === 0 && this.#partitions.every(isPositioned)) positioned();
     this.#fetcher.wake();
+  }
+
+  /** Without this commit, the next process would start at the end again and skip a record whose handler has failed. */
+  async #commitStarts(partitions: readonly AssignedPartition[]): Promise<void> {
+    const { generation, context } = this.#options;
+    const starts = partitions.map(({ topic, partition, committed = 0 }) => ({ topic, partition, offset: committed }));
+    this.#startCommits++;
+    for (const partition of partitions) partition.pendingCommits++;
+    const committing = generation();
+    await committing
+      ?.commitStarts(starts)
+      .catch((error: unknown) => context.logger.warn(`The start offsets could not be committed: ${messageOf(error)}`));
+    for (const partition of partitions) partition.pendingCommits--;
+    this.#startCommits--;
+    if (committing === generation()) this.#takePositions();
   }
 
   #reset(partition: AssignedPartition): void {

@@ -22,7 +22,7 @@ export class AssignedPartition extends ConsumedPartitionState {
   committed: number | undefined;
   /** Whether the position is still the group's offset, because the partition was neither fetched nor moved. */
   followsCommits = true;
-  /** The number of the program's commits for the partition that have not ended. */
+  /** The number of commits that must end before the partition is fetched. */
   pendingCommits = 0;
 
   moveTo(offset: number, leaderEpoch?: number): void {
@@ -154,6 +154,14 @@ export class GroupGeneration {
    */
   replaceCommitted({ topic, partition }: TopicPartition, offset: number): Promise<void> {
     return this.#inTurn(() => this.#send([{ topic, partition, offset }]));
+  }
+
+  /** Commits where partitions without an offset start, unless the program has committed or sought meanwhile. */
+  commitStarts(starts: readonly OffsetToCommit[]): Promise<void> {
+    return this.#inTurn(async () => {
+      const unchanged = starts.filter((start) => this.partition(start)?.committed === start.offset);
+      if (unchanged.length > 0) await this.#send(unchanged);
+    });
   }
 
   markCommitted(offsets: readonly OffsetToCommit[]): void {
