@@ -93,12 +93,16 @@ test("samsa apply shortens no retention after a failed creation, and lists the a
   withNode(async (cluster) => {
     const { topics } = cluster.kafka.admin();
     await topics.create([{ name: "a" }, { name: "d" }]);
-    const { create } = topics;
-    t.mock.method(Object.getPrototypeOf(topics), "create", async (...[items, options]: Parameters<typeof create>) => {
-      // Somebody else creates the topic after the validation.
-      if (!options?.validateOnly) await create.call(topics, [{ name: "b" }]);
-      return create.call(topics, items, options);
-    });
+    const { tryCreate: create } = topics;
+    t.mock.method(
+      Object.getPrototypeOf(topics),
+      "tryCreate",
+      async (...[items, options]: Parameters<typeof create>) => {
+        // Somebody else creates the topic after the validation.
+        if (!options?.validateOnly) await create.call(topics, [{ name: "b" }]);
+        return create.call(topics, items, options);
+      },
+    );
     const file = fileOf(["a", "b", "c", "d"], () => "{ configs: { retention.ms: 100000 } }");
     const { code, output } = await cluster.samsa("apply", file, "--yes", "--json");
     const { changes, appliedCount } = JSON.parse(output) as { changes: { name: string }[]; appliedCount: number };

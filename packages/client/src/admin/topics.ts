@@ -10,6 +10,7 @@ import type { TopicInfo } from "../cluster/cluster-metadata.ts";
 import type { CallOptions } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { checkConfigValuesAreStrings } from "./configs.ts";
+import { refuseOtherSettings } from "./existing-topics.ts";
 import { type MutationQuotaOptions, sendWithinQuota } from "./requests/mutation-quota.ts";
 import {
   type AdminRequestSender,
@@ -92,12 +93,30 @@ export class TopicsAdmin {
   }
 
   /**
-   * Creates topics, with a result or an error for each.
+   * Creates topics, with a result or an error for each. A topic that exists as requested has the error
+   * TOPIC_ALREADY_EXISTS. If one exists with other partitions or settings, or with fewer replicas, the call rejects with
+   * that code, because the program would rely on what the topic does not have. The other topics are still created.
    * @example
    * for (const { name, error } of await kafka.admin().topics.create([{ name: "orders", partitions: 6 }]))
    *   if (error !== undefined) console.error(name, error.code);
    */
   async create(
+    topics: readonly TopicToCreate[],
+    options: ChangeOptions & MutationQuotaOptions = {},
+  ): Promise<Outcome<Named, CreatedTopic>[]> {
+    const deadline = this.#requests.deadline(options);
+    const outcomes = await this.tryCreate(topics, options);
+    const names = new Set(outcomes.filter(({ error }) => error?.code === "TOPIC_ALREADY_EXISTS").map(byName));
+    const existing = topics.filter(({ name }) => names.has(name));
+    if (existing.length > 0) await refuseOtherSettings(this.#requests, existing, deadline);
+    return outcomes;
+  }
+
+  /**
+   * Like `create`, for callers that handle an existing topic themselves.
+   * @internal
+   */
+  async tryCreate(
     topics: readonly TopicToCreate[],
     { validateOnly = false, ...options }: ChangeOptions & MutationQuotaOptions = {},
   ): Promise<Outcome<Named, CreatedTopic>[]> {

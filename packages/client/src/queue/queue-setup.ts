@@ -41,7 +41,7 @@ export async function createQueueTopics(admin: Admin, name: string, logger: Logg
     if (missing[0]?.name === delayedTopicOf(name)) await warnAboutForeignRecords(admin, name, logger);
     // Then every broker that knows the topics knows these too. A worker reports if they cannot be set.
     await admin.configs.alter([{ type: "group", name, set: groupConfigs }]);
-    for (const { error } of await admin.topics.create(missing, { waitForQuota: "within-timeout" }))
+    for (const { error } of await admin.topics.tryCreate(missing, { waitForQuota: "within-timeout" }))
       if (error !== undefined && error.code !== "TOPIC_ALREADY_EXISTS") throw error;
   }
   const resources = topics.map((topic) => ({ type: "topic", name: topic.name }) as const);

@@ -59,7 +59,7 @@ export async function prepareMarkers(kafka: Kafka, queue: string, writer: JobWri
   const name = removedTopicOf(queue);
   let error = (await topics.describe([name]))[0]?.error;
   if (error?.code === "UNKNOWN_TOPIC_OR_PARTITION")
-    error = (await topics.create([{ name, partitions: 1, configs: unlimited }]))[0]?.error;
+    error = (await topics.tryCreate([{ name, partitions: 1, configs: unlimited }]))[0]?.error;
   if (error !== undefined && error.code !== "TOPIC_ALREADY_EXISTS") return false;
   // An empty marker checks the permission. Otherwise each call would add the job again, and then fail.
   return writer.writeText(name, "").then(

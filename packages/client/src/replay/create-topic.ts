@@ -29,8 +29,8 @@ export async function createTopic(kafka: Kafka, settings: ReplayedTopicSettings)
   const { topics } = kafka.admin();
   const { clock } = kafka.cluster.world;
   const create = async (replicationFactor: number) =>
-    (await topics.create([{ ...topic, replicationFactor }], { waitForQuota: "within-timeout" }))[0]?.error;
-  const validateDefault = async () => (await topics.create([topic], { validateOnly: true }))[0];
+    (await topics.tryCreate([{ ...topic, replicationFactor }], { waitForQuota: "within-timeout" }))[0]?.error;
+  const validateDefault = async () => (await topics.tryCreate([topic], { validateOnly: true }))[0];
   let error = await create(requested ?? replicasMax);
   if (requested === undefined && lacksBrokers(error)) {
     const endMs = clock.monotonicMs() + brokersTimeoutMs;

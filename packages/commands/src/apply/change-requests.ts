@@ -37,7 +37,7 @@ const quota = { waitForQuota: "beyond-timeout" } as const;
 const senders: {
   readonly [Kind in keyof Items]: (admin: Admin, items: readonly Items[Kind][], options: Options) => Promise<Outcomes>;
 } = {
-  createTopic: ({ topics }, items, options) => topics.create(items, { ...options, ...quota }),
+  createTopic: ({ topics }, items, options) => topics.tryCreate(items, { ...options, ...quota }),
   addPartitions: ({ topics }, items, options) => topics.addPartitions(items, { ...options, ...quota }),
   alterConfig: ({ configs }, items, options) => configs.alter(items, options),
   deleteTopic: ({ topics }, items) => topics.delete(items, quota),

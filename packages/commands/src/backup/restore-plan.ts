@@ -104,7 +104,7 @@ export async function planRestore(
   const fresh = topics.map(({ creation }) => creation).filter(({ name }) => !target.unfinishedRestores.has(name));
   for (const creations of splitIntoCreateTopicsRequests(fresh))
     requireAllSucceeded(
-      await client.admin.topics.create(creations, { validateOnly: true, waitForQuota: "beyond-timeout" }),
+      await client.admin.topics.tryCreate(creations, { validateOnly: true, waitForQuota: "beyond-timeout" }),
     );
   const hasAcls = selection.topics === undefined && !selection.withoutAcls && manifest.acls.length > 0;
   if (hasAcls && (await client.acls()) === undefined)

@@ -30,7 +30,9 @@ export async function createTopicsForRestore(
   const creations = topics.map(({ creation }) => creation);
   const ids = new Map<string, string>();
   for (const some of splitIntoCreateTopicsRequests(creations))
-    for (const { name, id } of requireAllSucceeded(await admin.topics.create(some, { waitForQuota: "beyond-timeout" })))
+    for (const { name, id } of requireAllSucceeded(
+      await admin.topics.tryCreate(some, { waitForQuota: "beyond-timeout" }),
+    ))
       ids.set(name, id);
   await untilAllBrokersHave(client, (metadata) => hasTopics(metadata, ids));
   return ids;

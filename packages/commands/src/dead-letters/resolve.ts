@@ -139,7 +139,7 @@ class Resolution {
     const [found] = await topics.describe([name]);
     if (found?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") {
       const configs = { "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1" };
-      const [created] = await topics.create([{ name, partitions: 1, configs }]);
+      const [created] = await topics.tryCreate([{ name, partitions: 1, configs }]);
       if (created?.error !== undefined && created.error.code !== "TOPIC_ALREADY_EXISTS") throw created.error;
     }
     const producer = this.#kafka.producer<string, string>({ deliveryTimeoutMs: this.#options.timeout });

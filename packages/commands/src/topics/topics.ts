@@ -254,7 +254,7 @@ async function create(
     ...topicConfigsForTable(options, names),
     ...Object.fromEntries((options.config ?? []).map(keyAndValue)),
   };
-  const outcomes = await admin.topics.create(
+  const outcomes = await admin.topics.tryCreate(
     names.map((name) => ({
       name,
       configs,

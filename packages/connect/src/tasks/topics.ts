@@ -36,11 +36,11 @@ export class MissingTopicCreator {
         ...(partitions > 0 && { partitions }),
         ...(replicationFactor > 0 && { replicationFactor }),
       };
-      let [created] = await topics.create([{ ...topic, configs: { ...optionalConfigs, ...configs } }], {
+      let [created] = await topics.tryCreate([{ ...topic, configs: { ...optionalConfigs, ...configs } }], {
         waitForQuota: "within-timeout",
       });
       if (optionalConfigs && ["POLICY_VIOLATION", "INVALID_CONFIG"].includes(created?.error?.code ?? ""))
-        [created] = await topics.create([{ ...topic, configs }], { waitForQuota: "within-timeout" });
+        [created] = await topics.tryCreate([{ ...topic, configs }], { waitForQuota: "within-timeout" });
       const error = created?.error;
       const passes = ["TOPIC_ALREADY_EXISTS", "TOPIC_AUTHORIZATION_FAILED", "CLUSTER_AUTHORIZATION_FAILED"];
       if (KafkaError.is(error) && !passes.includes(error.code)) throw error;

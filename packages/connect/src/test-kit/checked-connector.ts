@@ -141,7 +141,7 @@ export class ConnectorUnderTest implements AsyncDisposable {
     const { topic: name, largeRecordBytes = 0 } = this.#options;
     const configs = { "max.message.bytes": String(2 ** 20 + 3 * largeRecordBytes) };
     // The connector's client may have created it since the deletion.
-    for (const { error } of await this.kafka.admin().topics.create([{ name, partitions: 1, configs }]))
+    for (const { error } of await this.kafka.admin().topics.tryCreate([{ name, partitions: 1, configs }]))
       if (error && (this.#statuses.length === 0 || error.code !== "TOPIC_ALREADY_EXISTS")) throw error;
   }
 }

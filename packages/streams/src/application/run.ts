@@ -157,11 +157,11 @@ async function createTopics(
 ): Promise<void> {
   // A refusal is ignored, because the user of an existing topic needs no permission to create it.
   if (lateRecordsTopic !== undefined)
-    await kafka.admin().topics.create([{ name: lateRecordsTopic }], deadline.remaining);
+    await kafka.admin().topics.tryCreate([{ name: lateRecordsTopic }], deadline.remaining);
   if (topicsToCreate.length === 0) return;
   for (const { error } of await kafka
     .admin()
-    .topics.create(topicsToCreate, { ...deadline.remaining, waitForQuota: "within-timeout" }))
+    .topics.tryCreate(topicsToCreate, { ...deadline.remaining, waitForQuota: "within-timeout" }))
     if (error !== undefined && error.code !== "TOPIC_ALREADY_EXISTS") throw error;
 }
 

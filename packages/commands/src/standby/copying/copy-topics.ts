@@ -137,7 +137,7 @@ export async function createCopies(link: Link, { missing, followed, target }: Pa
       [standbyStateKey]: JSON.stringify({ createdMs: link.nowMs() }),
     }));
     for (const some of splitIntoCreateTopicsRequests(creations))
-      outcomes.push(...(await admin.topics.create(some, { waitForQuota: "within-timeout" })));
+      outcomes.push(...(await admin.topics.tryCreate(some, { waitForQuota: "within-timeout" })));
   }
   // Another follower was faster.
   const failed = outcomes.filter(

@@ -17,7 +17,9 @@ export interface NewTopic {
 export async function createTopic(kafka: Kafka, logger: Logger, topic: NewTopic): Promise<void> {
   const { topics } = kafka.admin();
   const { replicationFactor, ...others } = topic;
-  const [created] = await topics.create([replicationFactor > 0 ? topic : others], { waitForQuota: "within-timeout" });
+  const [created] = await topics.tryCreate([replicationFactor > 0 ? topic : others], {
+    waitForQuota: "within-timeout",
+  });
   if (created?.error?.code === "INVALID_REPLICATION_FACTOR" && replicationFactor > 0) {
     logger.info(
       `${topic.name} gets the default replication factor, because there are fewer than ${replicationFactor} brokers`,

@@ -274,7 +274,7 @@ export class MirrorTargetTopics {
     let valid: SettingsToCopy["set"] = {};
     for (const [setting, value] of Object.entries(settings)) {
       const configs = { ...valid, [setting]: value };
-      const [tried] = await target.admin().topics.create([{ name, configs }], { validateOnly: true });
+      const [tried] = await target.admin().topics.tryCreate([{ name, configs }], { validateOnly: true });
       if (tried?.error?.code !== "INVALID_CONFIG") valid = configs;
       else logger.warn(`${name} is created without ${setting}: ${tried.error.message}`);
     }

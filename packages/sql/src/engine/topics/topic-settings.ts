@@ -52,7 +52,7 @@ async function createChangelog(kafka: Kafka, name: string, choices: Settings[], 
   const { topics } = kafka.admin();
   if ((await topics.describe([name], options))[0]?.error?.code !== "UNKNOWN_TOPIC_OR_PARTITION") return;
   for (const choice of choices) {
-    const [made] = await topics.create([{ name, partitions: 1, configs: { ...declared, ...choice } }], options);
+    const [made] = await topics.tryCreate([{ name, partitions: 1, configs: { ...declared, ...choice } }], options);
     if (!isRefusedSetting(made?.error)) return;
   }
 }

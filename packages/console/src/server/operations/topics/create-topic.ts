@@ -13,5 +13,5 @@ export const createTopic = defineApiOperation({
   }),
   needs: ({ name }) => ({ topic: ["Create", name], cluster: ["Create"] }),
   handle: async ({ admin }, topic) =>
-    collectItemErrors(await admin.topics.create([topic], { waitForQuota: "within-timeout" })),
+    collectItemErrors(await admin.topics.tryCreate([topic], { waitForQuota: "within-timeout" })),
 });

@@ -37,7 +37,7 @@ export async function ensureTopic(
     ...(replicas === undefined ? {} : { replicationFactor: replicas }),
   };
   const create = (more: Record<string, string>) =>
-    topics.create([{ ...topic, configs: { ...configs, ...more } }], { waitForQuota: "within-timeout" });
+    topics.tryCreate([{ ...topic, configs: { ...configs, ...more } }], { waitForQuota: "within-timeout" });
   const lag = compactionLagMs === undefined ? [] : [{ "min.compaction.lag.ms": String(compactionLagMs) }];
   const choices = isOwned ? tableTopicSettings(properties.isStored === true) : (optionalConfigs ?? lag);
   let error: KafkaError | undefined;
