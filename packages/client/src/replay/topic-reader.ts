@@ -51,7 +51,7 @@ export class TopicReader {
         outOfRange: () => this.failAsDeleted(),
         truncated: () => this.#failAsTruncated(),
         replacedLogs: this.#detector,
-        failed: (error) => this.#fail(error),
+        failed: (error) => this.fail(error),
       },
     );
     if (pause !== undefined) pause.suspend = (isSuspended) => this.#reader.suspend(isSuspended && !this.#isBehind);
@@ -78,8 +78,14 @@ export class TopicReader {
     return this.#failure !== undefined;
   }
 
+  /** `read` throws the error. */
+  fail(error: unknown): void {
+    this.#failure = { error };
+    this.#arrival.resolve();
+  }
+
   failAsDeleted(): void {
-    this.#fail(new KafkaError("OFFSET_OUT_OF_RANGE", `The topic ${this.#topic} was deleted, or its records were.`));
+    this.fail(new KafkaError("OFFSET_OUT_OF_RANGE", `The topic ${this.#topic} was deleted, or its records were.`));
   }
 
   /** It can be called once, and closes the reader at its end. */
@@ -114,12 +120,7 @@ export class TopicReader {
   }
 
   #failAsTruncated(): void {
-    this.#fail(new KafkaError("OFFSET_OUT_OF_RANGE", `The last records of ${this.#topic} were lost.`));
-  }
-
-  #fail(error: unknown): void {
-    this.#failure = { error };
-    this.#arrival.resolve();
+    this.fail(new KafkaError("OFFSET_OUT_OF_RANGE", `The last records of ${this.#topic} were lost.`));
   }
 }
 

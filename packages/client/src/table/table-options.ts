@@ -2,6 +2,7 @@
 import {
   abortSignalRule,
   anyOfRule,
+  booleanRule,
   checkOptions,
   functionRule,
   minimumRule,
@@ -35,6 +36,11 @@ export interface TableOptions<Key, Value, Row = NonNullable<Value>, RowKey = Key
    * default) the table fails. A function skips the record, unless it throws; it is not awaited.
    */
   readonly onBadRecord?: "stop" | "skip" | ((record: BadRecord) => unknown);
+  /**
+   * Accepts a topic that loses records which the rows need, as for a cache of recent values. By default the table
+   * refuses a topic with a retention, and with `evolve` also one that is compacted or has lost its first records.
+   */
+  readonly allowExpiry?: boolean;
   /** The table fails when the estimated memory of its rows exceeds this; 256 MiB by default. */
   readonly bytesMax?: number;
   /** The time limit for loading the table. By default only the first requests have one, that of the client. */
@@ -51,6 +57,7 @@ const rules: OptionRules<TableOptions<never, never>> = {
   by: functionRule,
   asOfMs: minimumRule(0),
   onBadRecord: anyOfRule('"stop", "skip" or a function', oneOfRule("stop", "skip"), functionRule),
+  allowExpiry: booleanRule,
   bytesMax: minimumRule(1),
   timeoutMs: minimumRule(0),
   signal: abortSignalRule,

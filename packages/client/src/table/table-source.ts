@@ -13,6 +13,7 @@ import { DeleteRetentions } from "../replay/delete-retentions.ts";
 import type { EndOffsets, ReplayedBatch, ReplaySource } from "../replay/replayed-topic.ts";
 import { MissedDeletionsError, TopicReader } from "../replay/topic-reader.ts";
 import { waitUntilDeserializable } from "../values/prepare-record.ts";
+import { refuseExpiringTopic } from "./expiring-topic.ts";
 import { WholeSteps, type WholeStepsOptions } from "./whole-steps.ts";
 
 export interface TableSourceOptions extends WholeStepsOptions {
@@ -23,6 +24,7 @@ export interface TableSourceOptions extends WholeStepsOptions {
   readonly needsHistory: boolean;
   /** Whether it has the last row of each key of the topic, so that a new read loses nothing. */
   readonly hasLatestRows: boolean;
+  readonly allowsExpiry: boolean;
   /** Returns a promise if the record cannot be deserialized yet. */
   readonly prepare: (record: RawRecord) => Promise<unknown> | undefined;
 }
@@ -52,13 +54,11 @@ export class TableSource implements ReplaySource<RawRecord> {
   }
 
   async open(deadline?: Deadline): Promise<EndOffsets> {
-    const { logger, needsHistory } = this.#options;
+    const { logger } = this.#options;
     this.topicId = undefined;
     this.#starts = new Map();
     const ends = await this.ends(this.#deadline(deadline?.signal, deadline?.leftMs));
     if (ends.size === 0) logger.warn(`The topic ${this.name} does not exist yet, so its table is empty`);
-    if (needsHistory && [...this.#starts.values()].some((offset) => offset > 0))
-      logger.warn(`The first records of ${this.name} were deleted, so its table is computed from the remaining ones`);
     return ends;
   }
 
@@ -140,11 +140,27 @@ export class TableSource implements ReplaySource<RawRecord> {
     if (topic.id !== this.topicId) this.#reader?.failAsDeleted();
     const partitions = [...topic.partitions.keys()];
     const added = partitions.filter((partition) => !starts.has(partition));
-    for (const [partition, offset] of await this.#offsets(added, "earliest", deadline)) {
+    const firstOffsets = await this.#offsets(added, "earliest", deadline);
+    if (starts.size === 0 && !this.#options.allowsExpiry) await this.#refuseExpiry(firstOffsets, deadline);
+    for (const [partition, offset] of firstOffsets) {
       starts.set(partition, offset);
       if (starts === this.#starts) this.#reader?.add(partition, offset);
     }
     return partitions;
+  }
+
+  /** A topic that is created after the table has loaded makes the table fail. */
+  async #refuseExpiry(firstOffsets: EndOffsets, deadline: Deadline): Promise<void> {
+    const { kafka, needsHistory, hasLatestRows } = this.#options;
+    const hasLostRecords = [...firstOffsets.values()].some((offset) => offset > 0);
+    const topic = { name: this.name, needsHistory, hasLatestRows, hasLostRecords };
+    try {
+      const checking = refuseExpiringTopic(kafka, topic, deadline.remaining);
+      await deadline.within(checking, `the settings of ${this.name} were not read`);
+    } catch (error) {
+      if (KafkaError.is(error) && error.code === "BAD_OPTION") this.#reader?.fail(error);
+      throw error;
+    }
   }
 
   async #offsets(partitions: readonly number[], at: "earliest" | "latest", deadline: Deadline): Promise<EndOffsets> {

@@ -68,6 +68,7 @@ export class TopicTable<Key, Row> {
       ...context,
       needsHistory: Boolean(options.evolve) || typeof options.asOfMs === "number",
       hasLatestRows: !options.evolve && !options.by,
+      allowsExpiry: options.allowExpiry === true,
       prepare: (record) => this.#prepare(record),
       bytesMax: options.bytesMax ?? defaultBytesMax,
       isLoading: () => !this.#isLoaded,
