@@ -27,6 +27,7 @@ export {
   type OffsetGap,
 } from "./admin/groups/offset-gaps.ts";
 export { raiseInheritedLimits } from "./admin/inherited-limits.ts";
+export { keepRecords, noRetention, prepareDeadLetterTopic } from "./admin/keep-records.ts";
 export { findTopicsWithFixedKeys } from "./admin/moved-keys.ts";
 export type { TopicToCreate } from "./admin/topics.ts";
 export {

@@ -398,7 +398,7 @@ export class Kafka {
   }
 
   #deadLetter(topic: string, record: BadRecord, group: string | undefined): Promise<void> {
-    this.#deadLetters ??= new DeadLetterWriter(this.#cluster, this.#logger, this.producer(deadLetterProducerOptions));
+    this.#deadLetters ??= new DeadLetterWriter(this, this.#logger, this.producer(deadLetterProducerOptions));
     return this.#deadLetters.write(topic, record, group);
   }
 

@@ -34,7 +34,8 @@ export interface BadRecord extends TopicPartitionOffset {
 /**
  * How the consumer treats a bad record. `stop` (the default) throws the error out of the loop, and the record is
  * delivered again. `skip` continues with the next record. A dead-letter topic receives the record unchanged, with
- * headers for the reason and the origin; then the partition continues.
+ * headers for the reason and the origin; then the partition continues. That topic keeps its records, unless it has a
+ * retention of its own.
  */
 export type OnBadRecord = "stop" | "skip" | { readonly deadLetterTopic: string } | ((record: BadRecord) => unknown);
 

@@ -1,13 +1,14 @@
 /**
  * Writes records that cannot be deserialized or processed to a dead-letter topic, unchanged, with headers for their
- * origin and the error. A letter has the time of the failure, because its retention counts from its timestamp.
+ * origin and the error. A letter has the time of the failure, because a retention would count from its timestamp.
  *
  * Invariant: no record is too large for the topic. Whatever the topic rejects is left out, because the
  * original record stays where it was read.
  */
 import type { Logger } from "@samsa/env";
 import { murmur2PartitionForKey } from "@samsa/protocol";
-import type { Cluster } from "../cluster/cluster.ts";
+import { keepRecords, prepareDeadLetterTopic } from "../admin/keep-records.ts";
+import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 
 import type { Producer, RecordToSend } from "../producer/producer.ts";
@@ -18,17 +19,21 @@ type Bytes = string | Uint8Array | null;
 type Letter = RecordToSend<Bytes, Bytes>;
 
 export class DeadLetterWriter {
-  readonly #cluster: Cluster;
+  readonly #kafka: Kafka;
   readonly #logger: Logger;
   readonly #producer: Producer<Bytes, Bytes>;
+  /** By topic. All letters wait for the same promise, so they keep their order. */
+  readonly #prepared = new Map<string, Promise<void>>();
+  readonly #topicIds = new Map<string, string | undefined>();
 
-  constructor(cluster: Cluster, logger: Logger, producer: Producer<Bytes, Bytes>) {
-    this.#cluster = cluster;
+  constructor(kafka: Kafka, logger: Logger, producer: Producer<Bytes, Bytes>) {
+    this.#kafka = kafka;
     this.#logger = logger;
     this.#producer = producer;
   }
 
   async write(topic: string, record: BadRecord, group: string | undefined): Promise<void> {
+    await this.#prepare(topic);
     const { key, value, timestamp, headerList, error } = record;
     const origin = [
       { key: "dead-letter.topic", value: record.topic },
@@ -43,6 +48,7 @@ export class DeadLetterWriter {
     while (letter !== undefined) {
       try {
         await this.#producer.send(topic, letter);
+        await this.#keepIfNew(topic);
         return;
       } catch (refusal) {
         letter = KafkaError.is(refusal) ? withoutRefused(refusal.code, letter, origin) : undefined;
@@ -56,9 +62,27 @@ export class DeadLetterWriter {
     }
   }
 
+  #prepare(topic: string): Promise<void> {
+    let preparing = this.#prepared.get(topic);
+    if (preparing === undefined) {
+      preparing = prepareDeadLetterTopic(this.#kafka, topic, this.#logger);
+      this.#prepared.set(topic, preparing);
+      preparing.catch(() => this.#prepared.delete(topic));
+    }
+    return preparing;
+  }
+
+  /** If the topic was deleted since its preparation, the send has created it with the cluster's retention. */
+  async #keepIfNew(topic: string): Promise<void> {
+    const id = this.#kafka.cluster.metadata.topics.get(topic)?.id;
+    const before = this.#topicIds.get(topic) ?? id;
+    this.#topicIds.set(topic, id ?? before);
+    if (id !== before) await keepRecords(this.#kafka, [topic], this.#logger);
+  }
+
   /** By key as usual, but only among partitions with a leader, so that the other records need not wait. */
   #partitionOf(topic: string, key: Buffer | null): { readonly partition?: number } {
-    const all = this.#cluster.metadata.topics.get(topic)?.partitions ?? [];
+    const all = this.#kafka.cluster.metadata.topics.get(topic)?.partitions ?? [];
     const led = all.filter(({ leader }) => leader >= 0);
     if (key === null || led.length === 0) return {};
     const chosen = led[murmur2PartitionForKey(key, led.length)];

@@ -11,6 +11,7 @@ import { type DryRunOptions, dryRunNotice } from "../cluster-command/dry-run.ts"
 import { printResult, resultOrKafkaError } from "../terminal/output.ts";
 import { createProgressPrinter } from "../terminal/progress.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { deleteOldResolved } from "./delete-resolved.ts";
 import { isOutage, LetterSender, type SenderOptions, type SendOutcome } from "./letter-sender.ts";
 import { findReadingGroups } from "./reading-groups.ts";
 import { type CheckOptions, OutdatedLetter, RedriveCheck } from "./redrive-check.ts";
@@ -58,6 +59,8 @@ export async function resolveDeadLetters(
   } finally {
     for (const restore of restores) restore?.();
   }
+  // The letters stay resolved if this fails, as it does without DELETE on the topic.
+  if (!options.dryRun && run.stopReason === undefined) await resultOrKafkaError(deleteOldResolved(kafka, topic));
   const { letters, outdated, refused, refusals, stopReason } = run;
   const { alreadyResolved } = selection;
   const targets = await describeTargets(terminal, kafka, sender);

@@ -261,7 +261,12 @@ class SinkTask {
     this.#bad = new BadRecordReporter(context);
     const { framework } = context.configuration;
     const replicationFactor = framework["errors.deadletterqueue.topic.replication.factor"];
-    this.#topics = new MissingTopicCreator(context.kafka, () => ({ partitions: 1, replicationFactor, configs: {} }));
+    this.#topics = new MissingTopicCreator(context.kafka, () => ({
+      partitions: 1,
+      replicationFactor,
+      configs: {},
+      hasDeadLetters: true,
+    }));
   }
 
   async run(

@@ -144,7 +144,8 @@ class SourceTask {
     this.#topics = new MissingTopicCreator(context.kafka, (topic) => {
       const own = newTopicSettingsOf(topic);
       // A compacted topic would refuse dead letters without a key, and drop others.
-      if (topic === framework["errors.deadletterqueue.topic.name"]) return { ...own, configs: {} };
+      if (topic === framework["errors.deadletterqueue.topic.name"])
+        return { ...own, configs: {}, hasDeadLetters: true };
       const defaults = options.interceptor.topics?.defaultsOf(topic);
       return { ...own, ...defaults, configs: { ...defaults?.configs, ...own.configs } };
     });

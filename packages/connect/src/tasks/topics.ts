@@ -1,5 +1,6 @@
 /** Creates topics that are missing, since many clusters do not create them by themselves. */
 import { type Kafka, KafkaError } from "@samsa/client";
+import { keepRecords, noRetention } from "@samsa/client/internals";
 
 export interface NewTopicSettings {
   /** -1: the broker's default. */
@@ -8,6 +9,8 @@ export interface NewTopicSettings {
   readonly configs: Readonly<Record<string, string>>;
   /** They are left out if the cluster refuses them, as hosted services do. `configs` take precedence. */
   readonly optionalConfigs?: Readonly<Record<string, string>> | undefined;
+  /** The topic gets no retention, and an existing one loses the retention that it inherits. */
+  readonly hasDeadLetters?: boolean;
 }
 
 /** Kafka's default of `max.message.bytes`, without the batch's header. A lower limit is found by sending. */
@@ -30,7 +33,8 @@ export class MissingTopicCreator {
     const { topics } = this.#kafka.admin();
     const [found] = await topics.describe([name]);
     if (found?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") {
-      const { partitions, replicationFactor, configs, optionalConfigs } = this.#settingsOf(name);
+      const { partitions, replicationFactor, configs, ...more } = this.#settingsOf(name);
+      const optionalConfigs = more.hasDeadLetters ? noRetention : more.optionalConfigs;
       const topic = {
         name,
         ...(partitions > 0 && { partitions }),
@@ -44,7 +48,8 @@ export class MissingTopicCreator {
       const error = created?.error;
       const passes = ["TOPIC_ALREADY_EXISTS", "TOPIC_AUTHORIZATION_FAILED", "CLUSTER_AUTHORIZATION_FAILED"];
       if (KafkaError.is(error) && !passes.includes(error.code)) throw error;
-    }
+    } else if (this.#settingsOf(name).hasDeadLetters)
+      await keepRecords(this.#kafka, [name], this.#kafka.cluster.world.logger);
     this.#known.add(name);
     return true;
   }
