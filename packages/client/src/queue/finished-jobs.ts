@@ -1,5 +1,5 @@
 /**
- * Deletes the finished jobs of a queue, for `removeFinished`.
+ * Deletes the finished jobs of a queue, whose topic has no retention.
  *
  * Invariant: only records are deleted that the share group has finished, according to its stored state.
  */
@@ -13,30 +13,40 @@ import { readRanges } from "./offset-ranges.ts";
 
 const intervalMs = 5000;
 
-/** Runs until the signal aborts, and never rejects. */
+/** Runs until the signal aborts, and never rejects. It sends no request while the queue is empty and the worker idle. */
 export async function removeFinishedJobs(
   { kafka, queue, world, logger }: Omit<DelayMoverContext, "writer">,
+  receivedJobs: () => number,
   signal: AbortSignal,
 ): Promise<void> {
   const stopping = new Deadline(world.clock, Number.POSITIVE_INFINITY, signal);
   let hasWarned = false;
-  while (!signal.aborted) {
-    const removing = removeOnce(kafka.admin(), queue, { timeoutMs: intervalMs, signal }).catch((error: unknown) => {
+  /** The number of received jobs when there was last nothing more to do. */
+  let doneAt: number | undefined;
+  const remove = async (): Promise<void> => {
+    const received = receivedJobs();
+    try {
+      if (await removeOnce(kafka.admin(), queue, { timeoutMs: intervalMs, signal })) doneAt = received;
+    } catch (error) {
       const isRefused = KafkaError.is(error) && /AUTHORIZATION_FAILED|POLICY_VIOLATION/.test(error.code);
       const level = isRefused && !hasWarned ? "warn" : "debug";
       hasWarned ||= isRefused;
-      logger[level]("Finished jobs cannot be deleted, so they stay until the retention ends", { queue, error });
-    });
-    await stopping.wait(removing);
+      if (isRefused) doneAt = received;
+      logger[level]("Finished jobs cannot be deleted, so the topic grows", { queue, error });
+    }
+  };
+  while (!signal.aborted) {
+    if (receivedJobs() !== doneAt) await stopping.wait(remove());
     await stopping.sleep(intervalMs).catch(() => {});
   }
 }
 
-async function removeOnce(admin: Admin, topic: string, options: CallOptions): Promise<void> {
+/** Resolves with whether the topic had no records. */
+async function removeOnce(admin: Admin, topic: string, options: CallOptions): Promise<boolean> {
   const ranges = (await readRanges(admin, topic, { isolation: "read_committed" })).filter(
     ({ start, end }) => start < end,
   );
-  if (ranges.length === 0) return;
+  if (ranges.length === 0) return true;
   // The stored start offset is one acknowledgement behind. A lag of 0 covers all that was there before this request.
   const states = successful(await admin.shareGroups.offsets(topic, options));
   const finished = ranges.flatMap(({ partition, start, end }) => {
@@ -45,4 +55,5 @@ async function removeOnce(admin: Admin, topic: string, options: CallOptions): Pr
     return offset > start ? { topic, partition, offset } : [];
   });
   if (finished.length > 0) successful(await admin.records.delete(finished, options));
+  return false;
 }

@@ -55,6 +55,8 @@ export class JobRunner<Value> implements UndecodedRecordHandler {
   readonly #running = new Map<Attempt, Running>();
   readonly #rescues = new Set<Promise<void>>();
   #isAbandoned = false;
+  /** The number of jobs that the worker has received. */
+  receivedJobs = 0;
 
   constructor(
     context: JobRunnerContext<Value>,
@@ -105,6 +107,7 @@ export class JobRunner<Value> implements UndecodedRecordHandler {
 
   /** Never rejects. */
   async run(taken: RecordInProgress): Promise<void> {
+    this.receivedJobs++;
     if (taken.deliveryCount >= failingDelivery) return this.#rescue(taken);
     if (this.#rescues.size > 0) {
       const deadline = new Deadline(this.#context.world.clock, rescueMsMax);

@@ -51,8 +51,8 @@ export interface WorkOptions {
    */
   readonly onBadJob?: "dead" | "retry";
   /**
-   * Deletes finished jobs every five seconds, up to the oldest unfinished one. It needs DELETE on the queue's topic. By
-   * default they stay until the topic's retention ends.
+   * By default finished jobs are deleted every five seconds, up to the oldest unfinished one. With false they stay, for
+   * another group that reads the queue's topic.
    */
   readonly removeFinished?: boolean;
 }

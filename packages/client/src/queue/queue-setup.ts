@@ -4,29 +4,30 @@ import type { Logger } from "@samsa/env";
 import { exportMetadataRequest } from "@samsa/protocol/messages/export-metadata-request";
 import { exportMetadataResponse } from "@samsa/protocol/messages/export-metadata-response";
 import type { Admin } from "../admin/admin.ts";
+import { keepRecords, noRetention } from "../admin/keep-records.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { Deadline } from "../cluster/deadline.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
+import { safeShareGroupConfigs as groupConfigs } from "../share-consumer/share-group-settings.ts";
 import { deadTopicOf, delayedTopicOf, delayLevels } from "./job-record.ts";
 import { readRanges } from "./offset-ranges.ts";
 
-const groupConfigs = { "share.auto.offset.reset": "earliest", "share.isolation.level": "read_committed" };
-export const unlimited: Readonly<Record<string, string>> = { "retention.ms": "-1", "retention.bytes": "-1" };
 /** Kafka's default of `max.message.bytes`. */
 const defaultRecordBytesMax = 1_048_588;
 const recreationPauseMs = 1000;
 const connectMsMax = 5000;
 
 /** Resolves with the size of the largest record that all topics of the queue accept. */
-export async function createQueueTopics(admin: Admin, name: string, logger: Logger): Promise<number> {
+export async function createQueueTopics(kafka: Kafka, name: string, logger: Logger): Promise<number> {
+  const admin = kafka.admin();
   await admin.cluster.requireCapability("share groups", `the queue ${name}`);
-  const delayedConfigs = { ...unlimited, "message.timestamp.type": "LogAppendTime" };
+  const delayedConfigs = { ...noRetention, "message.timestamp.type": "LogAppendTime" };
   const topics = [
     // The assignor ties workers to partitions, so only one partition gives each job to any free worker.
-    { name, partitions: 1 },
+    { name, partitions: 1, configs: noRetention },
     { name: delayedTopicOf(name), partitions: delayLevels, configs: delayedConfigs },
-    { name: deadTopicOf(name), partitions: 1, configs: unlimited },
+    { name: deadTopicOf(name), partitions: 1, configs: noRetention },
   ];
   const found = await admin.topics.describe(topics.map((topic) => topic.name));
   const levels = found[1]?.partitions?.length ?? delayLevels;
@@ -38,34 +39,31 @@ export async function createQueueTopics(admin: Admin, name: string, logger: Logg
   if (invalid !== undefined) throw invalid.error;
   const missing = topics.filter((_, index) => found[index]?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION");
   if (missing.length > 0) {
-    if (missing[0]?.name === delayedTopicOf(name)) await warnAboutForeignRecords(admin, name, logger);
-    // Then every broker that knows the topics knows these too. A worker reports if they cannot be set.
-    await admin.configs.alter([{ type: "group", name, set: groupConfigs }]);
+    // Then every broker that knows the topics knows these too.
+    const refusal = await configureQueueGroup(admin, name);
+    // A worker that may not check the settings relies on the queue's creator.
+    if (refusal !== undefined && missing.length === topics.length) throw refusal;
     for (const { error } of await admin.topics.tryCreate(missing, { waitForQuota: "within-timeout" }))
       if (error !== undefined && error.code !== "TOPIC_ALREADY_EXISTS") throw error;
   }
+  const existing = topics.filter((topic) => !missing.includes(topic)).map((topic) => topic.name);
+  if (existing.length > 0) await keepRecords(kafka, existing, logger);
   const resources = topics.map((topic) => ({ type: "topic", name: topic.name }) as const);
   const described = await admin.configs.describe(resources, { keys: ["max.message.bytes"] });
   return Math.min(...described.map(({ configs }) => Number(configs?.[0]?.value ?? defaultRecordBytesMax)));
 }
 
-/**
- * Warns if the topic has records but is no queue yet. This is no refusal, because they may be jobs that another client
- * has added. Never rejects.
- */
-export async function warnAboutForeignRecords(admin: Admin, name: string, logger: Logger): Promise<void> {
-  try {
-    const [delayed] = await admin.topics.describe([delayedTopicOf(name)]);
-    if (delayed?.error?.code !== "UNKNOWN_TOPIC_OR_PARTITION") return;
-    const records = (await readRanges(admin, name)).reduce((sum, { start, end }) => sum + end - start, 0);
-    if (records === 0) return;
-    logger.warn(
-      `The topic ${name} already has records. The queue of that name takes them for jobs, and its empty() deletes them. If they are not jobs, give the queue another name`,
-      { topic: name, records },
-    );
-  } catch (error) {
-    logger.debug("The topic of a queue could not be checked for records", { topic: name, error });
-  }
+/** Rejects if the topic has had records but is no queue, because workers would run its events and then delete them. */
+export async function refuseTopicOfEvents(admin: Admin, name: string): Promise<void> {
+  const isQueue = async (): Promise<boolean> =>
+    (await admin.topics.describe([delayedTopicOf(name)]))[0]?.error?.code !== "UNKNOWN_TOPIC_OR_PARTITION";
+  if ((await isQueue()) || (await readRanges(admin, name)).every(({ end }) => end === 0)) return;
+  // Another process may have created the queue and added a job meanwhile.
+  if (await isQueue()) return;
+  throw new KafkaError(
+    "BAD_OPTION",
+    `The topic ${name} has records but is no queue, and a queue would run and delete them. Give the queue another name. If the records are jobs, run: samsa topics create ${delayedTopicOf(name)} --partitions ${delayLevels} --config message.timestamp.type=LogAppendTime`,
+  );
 }
 
 /** A job for a deleted topic creates the queue again. A broker would create the topic with the wrong settings. */
@@ -75,7 +73,7 @@ export function recreateDeletedTopics(kafka: Kafka, name: string, logger: Logger
   const create = async (): Promise<void> => {
     if (world.clock.monotonicMs() < pausedUntilMs) return;
     pausedUntilMs = Number.POSITIVE_INFINITY;
-    await createQueueTopics(kafka.admin(), name, logger).catch((error: unknown) =>
+    await createQueueTopics(kafka, name, logger).catch((error: unknown) =>
       logger.warn("The deleted topics of a queue could not be created again", { queue: name, error }),
     );
     pausedUntilMs = world.clock.monotonicMs() + recreationPauseMs;
@@ -91,17 +89,20 @@ export function isSamsaCluster(cluster: Cluster): Promise<boolean> {
   );
 }
 
-/** Without these settings the group would skip the jobs from before its first worker, and run aborted ones. */
-export async function configureQueueGroup(admin: Admin, name: string, logger: Logger): Promise<void> {
+/**
+ * Without these settings the group would skip the jobs from before its first worker, and run aborted ones. Rejects if
+ * they are wrong and cannot be changed. Resolves with the error if the user may neither check nor change them.
+ */
+export async function configureQueueGroup(admin: Admin, name: string): Promise<KafkaError | undefined> {
   const group = { type: "group", name } as const;
   const [described] = await admin.configs.describe([group], { keys: Object.keys(groupConfigs) });
   const current = new Map(described?.configs?.map((entry) => [entry.name, entry.value]));
-  if (Object.entries(groupConfigs).every(([key, value]) => current.get(key) === value)) return;
+  if (Object.entries(groupConfigs).every(([key, value]) => current.get(key) === value)) return undefined;
   const [{ error } = {}] = await admin.configs.alter([{ ...group, set: groupConfigs }]);
-  if (error === undefined) return;
+  if (error === undefined) return undefined;
   const settings = Object.entries(groupConfigs).map((entry) => entry.join("="));
   const need = `The queue ${name} needs ${settings.join(" and ")} in the settings of the group ${name}`;
   if (described?.error?.code !== "GROUP_AUTHORIZATION_FAILED")
     throw new KafkaError(error.code, `${need}: ${error.message}`, { cause: error });
-  logger.warn(`${need}. This user may not check them`);
+  return new KafkaError(error.code, `${need}. This user may not check them`, { cause: error });
 }

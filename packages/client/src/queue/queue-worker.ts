@@ -52,7 +52,8 @@ export class QueueWorker<Value> {
       onBadJob: options.onBadJob ?? "dead",
     });
     this.ended = this.#run(consumer, concurrency);
-    if (options.removeFinished) void removeFinishedJobs(context, this.#stopping.signal);
+    if (options.removeFinished !== false)
+      void removeFinishedJobs(context, () => this.#runner.receivedJobs, this.#stopping.signal);
   }
 
   get isCalling(): boolean {

@@ -41,7 +41,7 @@ import {
   createQueueTopics,
   isSamsaCluster,
   recreateDeletedTopics,
-  warnAboutForeignRecords,
+  refuseTopicOfEvents,
 } from "./queue-setup.ts";
 import { type QueueCounts, readQueueCounts } from "./queue-state.ts";
 import { QueueWorker, type StoppableWorker } from "./queue-worker.ts";
@@ -142,7 +142,8 @@ export class Queue<Value, Input = never> {
     let waitsLongWhenIdle = false;
     try {
       await this.#createTopics();
-      await configureQueueGroup(kafka.admin(), this.name, logger);
+      const refusal = await configureQueueGroup(kafka.admin(), this.name);
+      if (refusal !== undefined) logger.warn(refusal.message);
       // Apache Kafka does not read from a connection while its fetch waits, so that fetch could acquire jobs after its
       // worker has stopped.
       waitsLongWhenIdle = await isSamsaCluster(kafka.cluster);
@@ -218,7 +219,7 @@ export class Queue<Value, Input = never> {
     const admin = this.#context.kafka.admin();
     const topics = { delayed: delayedTopicOf(this.name), pending: this.name, dead: deadTopicOf(this.name) };
     return this.#within(options, "deleted", async (deadline) => {
-      await warnAboutForeignRecords(admin, this.name, this.#context.logger);
+      await refuseTopicOfEvents(admin, this.name);
       const counts = await readQueueCounts(this.#context.kafka, this.name);
       // This is the order in which jobs move.
       for (const state of only ? [only] : (["delayed", "pending", "dead"] as const)) {
@@ -283,19 +284,21 @@ export class Queue<Value, Input = never> {
   }
 
   #createTopics(): Promise<number> {
-    this.#setUp ??= createQueueTopics(this.#context.kafka.admin(), this.name, this.#context.logger).then(
-      async (bytesMax) => {
-        if (await isSamsaCluster(this.#context.kafka.cluster)) this.#writer.useLargeBatches();
-        this.#recordBytesMax = bytesMax;
-        recreateDeletedTopics(this.#context.kafka, this.name, this.#context.logger);
-        return bytesMax;
-      },
-      (error: unknown) => {
-        this.#setUp = undefined;
-        throw error;
-      },
-    );
+    this.#setUp ??= this.#setUpTopics().catch((error: unknown) => {
+      this.#setUp = undefined;
+      throw error;
+    });
     return this.#setUp;
+  }
+
+  async #setUpTopics(): Promise<number> {
+    const { kafka, logger } = this.#context;
+    await refuseTopicOfEvents(kafka.admin(), this.name);
+    const bytesMax = await createQueueTopics(kafka, this.name, logger);
+    if (await isSamsaCluster(kafka.cluster)) this.#writer.useLargeBatches();
+    this.#recordBytesMax = bytesMax;
+    recreateDeletedTopics(kafka, this.name, logger);
+    return bytesMax;
   }
 
   #createJob(value: Value, { delayMs, headers }: AddJobOptions): JobToWrite {

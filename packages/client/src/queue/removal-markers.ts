@@ -7,12 +7,12 @@
  * Invariant: a marker applies only to the dead topic with its id, so it never hides a job of a recreated queue.
  */
 import { sleep } from "@samsa/env";
+import { noRetention } from "../admin/keep-records.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { deadTopicOf, removedTopicOf, type StoredJob } from "./job-record.ts";
 import type { JobWriter } from "./job-writer.ts";
 import { type PartitionRange, readRange, readRanges } from "./offset-ranges.ts";
-import { unlimited } from "./queue-setup.ts";
 
 /** The holder of a lock has ended if it keeps it for longer. */
 const lockMsMax = 60_000;
@@ -59,7 +59,7 @@ export async function prepareMarkers(kafka: Kafka, queue: string, writer: JobWri
   const name = removedTopicOf(queue);
   let error = (await topics.describe([name]))[0]?.error;
   if (error?.code === "UNKNOWN_TOPIC_OR_PARTITION")
-    error = (await topics.tryCreate([{ name, partitions: 1, configs: unlimited }]))[0]?.error;
+    error = (await topics.tryCreate([{ name, partitions: 1, configs: noRetention }]))[0]?.error;
   if (error !== undefined && error.code !== "TOPIC_ALREADY_EXISTS") return false;
   // An empty marker checks the permission. Otherwise each call would add the job again, and then fail.
   return writer.writeText(name, "").then(
