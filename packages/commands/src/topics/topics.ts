@@ -20,6 +20,7 @@ import { printResult, successfulOutcomes } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type DescribeTopicsFilters, describeTopics, hasDescribeFilter } from "./topics-describe.ts";
+import { refuseUnnamedLoss } from "./unnamed-loss.ts";
 import {
   addUnsupportedTableHint,
   describeTableConfigs,
@@ -175,7 +176,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         run: onTopics(alter),
       },
       delete: {
-        description: "delete topics with all their records",
+        description: "delete topics with all their records; a pattern deletes only empty topics",
         arguments: topicArguments,
         options: [...selectionOptions(), dryRunOption()],
         example: "samsa topics delete payments",
@@ -415,6 +416,7 @@ async function remove(
       topics.map(({ name }) => `delete topic ${name}`),
     );
   if (topics.length === 0) return printResult(terminal, options, [], () => "");
+  if (terminal.isForKafkaScripts !== true) await refuseUnnamedLoss(admin, topics, requested);
   const outcomes = await admin.topics.delete(
     topics.map(({ name }) => name),
     { waitForQuota: "within-timeout" },
