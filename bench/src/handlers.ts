@@ -55,7 +55,7 @@ export async function runHandlersBench([commit, ...words]: readonly string[]): P
 
 async function fill(brokers: string): Promise<void> {
   await using kafka = new Kafka({ brokers });
-  await kafka.admin().topics.create([{ name: "backlog", partitions: 3 }]);
+  await kafka.admin().topics.create([{ name: "backlog", partitions: 3, configs: { "retention.ms": "-1" } }]);
   const producer = kafka.producer();
   const value = "v".repeat(100);
   for (let sent = 1; sent <= records; sent++) {

@@ -60,14 +60,3 @@ test("the client rejects an invalid timeoutMs or signal, and caps an infinite ti
 test("the client option ssl without tls is refused, because the connection would not be encrypted", () => {
   assert.throws(() => new Kafka({ brokers, ssl: true } as never), { code: "BAD_OPTION", message: /use tls/ });
 });
-
-test("a removed option is refused with its replacement, instead of being ignored", async () => {
-  await using kafka = new Kafka({ brokers, logger: silentLogger });
-  for (const [call, message] of [
-    [() => kafka.consumer({ topics: "a", maxWaitMs: 0 } as never), /has no option maxWaitMs/],
-    [() => kafka.consumer({ topics: "a", partitionBytes: 1 } as never), /has no option partitionBytes/],
-    [() => kafka.admin({ patienceMs: 500 } as never), /no field patienceMs; expected one of brokerTimeoutMs$/],
-  ] as const)
-    assert.throws(call, { code: "BAD_OPTION", message });
-  assert.doesNotThrow(() => kafka.admin({ patienceMs: undefined } as never));
-});

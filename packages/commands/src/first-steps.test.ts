@@ -26,10 +26,10 @@ test("consume --tail prints the newest records of all partitions in order, also 
     });
     await assert.rejects(aborted, /aborted/);
     await cluster.pause(100);
-    assert.equal(await tail("3"), "klx");
-    assert.equal(await tail("3", "--isolation-level", "read_committed"), "jkl");
+    assert.equal(await tail("3"), "jkl");
+    assert.equal(await tail("3", "--isolation-level", "read_uncommitted"), "klx");
     assert.equal(await tail("2", "--partition", "1"), "jl");
-    assert.deepEqual([await tail(), await tail("99"), await tail("0")], ["defghijklx", "abcdefghijklx", ""]);
+    assert.deepEqual([await tail(), await tail("99"), await tail("0")], ["cdefghijkl", "abcdefghijkl", ""]);
     assert.match((await cluster.samsa("consume", "orders", "--tail", "--group", "billing")).stderr, /cannot be used/);
   }));
 
@@ -73,4 +73,34 @@ test("a valid name is never a pattern, except in Kafka's scripts", (t) =>
     process.env.SAMSA_OUTPUT = "kafka";
     t.after(() => delete process.env.SAMSA_OUTPUT);
     assert.equal((await cluster.samsa("topics", "--list", "--topic", "orders.eu")).output, "orders-eu\n");
+  }));
+
+test("a pattern deletes no topic with records", () =>
+  SimulatedCommands.run(options, async (cluster) => {
+    await cluster.samsa("topics", "create", "shop-empty", "shop-orders", "trial");
+    await cluster.kafka.producer().send("shop-orders", { value: "lamp" });
+    const { stderr } = await cluster.samsa("topics", "delete", "shop-.*");
+    assert.match(stderr, /with records: shop-orders\. .*samsa topics delete shop-empty shop-orders/);
+    assert.equal((await cluster.samsa("topics", "delete", "tri.*")).output, "Deleted topic trial.\n");
+    await cluster.samsa("topics", "delete", "shop-.*", "shop-orders");
+    assert.equal((await cluster.samsa("topics", "list", "--exclude-internal")).output, "");
+  }));
+
+test("samsa consume prints the existing committed records, and Kafka's script has Kafka's defaults", (t) =>
+  SimulatedCommands.run(options, async (cluster) => {
+    await cluster.samsa("topics", "create", "orders");
+    await cluster.kafka.producer().send("orders", { value: "lamp" });
+    const aborting = cluster.kafka.producer({ transactionalId: "shop" }).transaction(async (transaction) => {
+      await transaction.send("orders", { value: "aborted" });
+      throw new Error("no");
+    });
+    await assert.rejects(aborting, /no/);
+    const consume = async (...flags: string[]) => (await cluster.samsa("consume", "orders", ...flags)).output;
+    assert.equal(await consume("--until-end"), "lamp\n");
+    assert.equal(await consume("--tail"), "lamp\n");
+    assert.equal(await consume("--group", "new", "--max-messages", "1"), "lamp\n");
+    process.env.SAMSA_OUTPUT = "kafka";
+    t.after(() => delete process.env.SAMSA_OUTPUT);
+    assert.equal(await consume("--until-end", "--from-beginning"), "lamp\naborted\n");
+    assert.equal(await consume("--until-end", "--group", "other"), "");
   }));

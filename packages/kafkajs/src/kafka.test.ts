@@ -15,10 +15,9 @@ let node: RunningNode;
 
 before(async () => {
   const topics = Object.fromEntries(
-    ["order", "missing", "slow", "first", "stopped", "assigner", "aborted", "hung", "lasting", "grown"].map((name) => [
-      name,
-      1,
-    ]),
+    ["order", "missing", "slow", "first", "stopped", "assigner", "aborted", "hung", "lasting", "grown", "failed"].map(
+      (name) => [name, 1],
+    ),
   );
   const properties = {
     "group.initial.rebalance.delay.ms": "0",
@@ -70,6 +69,23 @@ const next = (consumer: Consumer, name: keyof Consumer["events"]) =>
 const numbers = (count: number) => Array.from({ length: count }, (_, number) => String(number));
 
 describe("the kafkajs adapter", { concurrency: true }, () => {
+  test("a new kafkajs group gets its first record again after that record's handler has failed", async (context) => {
+    const producer = await producerOf(context);
+    await producer.send({ topic: "failed", messages: [{ value: "earlier" }] });
+    const config = { maxWaitTimeInMs: 100, retry: { retries: 0, restartOnFailure: async () => false } };
+    const first = await consumerOf(context, "failed", config, false);
+    const crash = next(first, "CRASH");
+    await first.run({ eachMessage: () => Promise.reject(new Error("the bank is down")) });
+    await producer.send({ topic: "failed", messages: [{ value: "first" }] });
+    await crash;
+    await first.disconnect();
+    const second = await consumerOf(context, "failed", config, false);
+    const { promise, resolve } = Promise.withResolvers<string>();
+    await second.run({ eachMessage: async ({ message }) => resolve(String(message.value)) });
+    await producer.send({ topic: "failed", messages: [{ value: "second" }] });
+    assert.equal(await promise, "first");
+  });
+
   test("concurrent kafkajs sends are batched, and keep their order even if their acks and compression differ", async (context) => {
     const producer = await producerOf(context);
     let requests = 0;

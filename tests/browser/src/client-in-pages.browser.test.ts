@@ -57,6 +57,7 @@ test("the timers of a web page fire between the synchronous handlers of a backlo
 });
 
 test("a table in a web page loads its topic, and reads the page's own write", async () => {
+  await kafka.admin().topics.create([{ name: "stock", configs: { "retention.ms": "-1" } }]);
   await kafka.producer().send("stock", { key: "apples", value: "1" });
   const page = await openPage("vite");
   const count = await page.evaluate(async () => {

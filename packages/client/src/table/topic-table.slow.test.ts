@@ -7,7 +7,10 @@ import { alterResponses } from "../testing/altered-responses.ts";
 
 let node: RunningNode;
 before(async () => {
-  node = await startNode({ topics: { products: 3, sales: 2, late: 2, grown: 1 } });
+  node = await startNode({
+    topics: { products: 3, sales: 2, late: 2, grown: 1 },
+    properties: { "log.retention.ms": "-1" },
+  });
 });
 after(() => node?.stop());
 

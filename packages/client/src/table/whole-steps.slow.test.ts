@@ -34,7 +34,13 @@ test("a table that opens before a view's first step shows only whole steps, and 
   await using kafka = connect();
   const view = await createWrittenView(kafka, "bank");
   const table = await kafka.table("bank", { value });
-  const counts = await kafka.table("bank", { value, by: () => "all", initial: () => 0, evolve: (count) => count + 1 });
+  const counts = await kafka.table("bank", {
+    value,
+    allowExpiry: true,
+    by: () => "all",
+    initial: () => 0,
+    evolve: (count) => count + 1,
+  });
   const totals = new Set<number>();
   const looping = collect(table.changes(), () => totals.add((table.rows.get("a") ?? 0) + (table.rows.get("b") ?? 0)));
   for (let step = 1; step <= 10; step++) {

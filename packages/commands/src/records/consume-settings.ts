@@ -2,6 +2,7 @@
 import type { ConsumerOptions } from "@samsa/client";
 import type { Logger } from "@samsa/env";
 import { parseDurationMs } from "@samsa/metadata/configuration";
+import { processTerminal } from "../terminal/terminal.ts";
 import { type ClientSettings, createChoiceParser, type SettingParser } from "./client-settings.ts";
 
 export const isolationLevels = ["read_uncommitted", "read_committed"] as const;
@@ -28,8 +29,9 @@ type Settings = Pick<ConsumerOptions<never, never>, "group" | "autoCommit" | "is
 export function resolveConsumerSettings(
   options: ConsumerSettingOptions,
   settings: ClientSettings,
-  { logger, isForKafkaScripts }: { readonly logger: Logger; readonly isForKafkaScripts: boolean },
+  logger: Logger,
 ): Settings {
+  const { isForKafkaScripts } = processTerminal;
   const group = options.group ?? settings.ofPairs.get("group.id");
   // The file may be that of an application, whose records the command must not take.
   const unused = group === undefined ? settings.ofFile.get("group.id") : undefined;

@@ -190,11 +190,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
           ...(type === undefined || types.keyType !== undefined ? {} : { key: type }),
           ...(type === undefined || types.valueType !== undefined ? {} : { value: type }),
         };
-        const isForKafkaScripts = terminal.isForKafkaScripts === true;
-        const settings = {
-          ...(await consumerOptions(kafka, topic, options, given, { logger, isForKafkaScripts })),
-          ...read,
-        };
+        const settings = { ...(await consumerOptions(kafka, topic, options, given, logger)), ...read };
         if (options.tail === undefined)
           return await printRecords(terminal, kafka, settings, {
             ...options,
@@ -232,11 +228,10 @@ async function consumerOptions(
   name: string | undefined,
   options: ConsumeOptions,
   settings: ClientSettings,
-  context: { readonly logger: Logger; readonly isForKafkaScripts: boolean },
+  logger: Logger,
 ): Promise<Options> {
-  const { logger } = context;
   const common: Options = {
-    ...resolveConsumerSettings(options, settings, context),
+    ...resolveConsumerSettings(options, settings, logger),
     ...(options.untilEnd === true ? { until: "end" } : {}),
   };
   const { partition, offset, include } = options;

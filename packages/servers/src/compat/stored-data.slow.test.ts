@@ -414,7 +414,7 @@ for (const archive of globSync("testdata/views/*.json.gz", { cwd: import.meta.di
               .replace(/2024-05-04T(.{8})\.000/, "$1"),
           );
           assert.deepEqual({ [view]: texts.sort() }, { [view]: expected });
-          await using table = await kafka.table(view, { key: text, value: text });
+          await using table = await kafka.table(view, { key: text, value: text, allowExpiry: true });
           assert.equal(table.rows.size, expected.length, view);
         }, waiting);
       await context.waitFor(async () => {

@@ -76,7 +76,7 @@ async function checkService(context: TestContext, args: readonly string[], { con
   assert.equal(await last, 201, service.output());
   await ended;
 
-  const { rows } = await kafka.table("orders", { key: text, value: json() });
+  const { rows } = await kafka.table("orders", { key: text, value: json(), allowExpiry: true });
   assert.deepEqual([...rows.keys()], ["first", "late", "after", "last"]);
   if (!consumes) return;
   const [group] = await kafka.admin().groups.describe(["billing"]);

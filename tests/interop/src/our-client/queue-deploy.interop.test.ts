@@ -72,7 +72,7 @@ test("old and new workers run each job once, whichever release has added, delaye
   };
   void oldQueue.work(handlerOf(done.old, released.PermanentError));
   await add(500);
-  void newQueue.work(handlerOf(done.new, PermanentError), { removeFinished: true });
+  void newQueue.work(handlerOf(done.new, PermanentError));
   for (let rounds = 0; done.old.length < 100 || done.new.length < 100; rounds++) {
     assert(rounds < 120, "both workers get jobs");
     await add(100).then(() => sleep(500));

@@ -47,6 +47,7 @@ test("a transaction of a million rows stays whole with heaps of 256 MB", async (
   );
   const history = await kafka.table("ledger", {
     value: json<{ n: number; total: number }>(),
+    allowExpiry: true,
     by: () => "all",
     initial: (): string[] => [],
     evolve: (states, { n, total }) => [...states, `${n},${total}`],

@@ -52,7 +52,7 @@ async function assertViewsEqualDuckDb(t: TestContext, sent: readonly AuctionEven
     await t.test(query.target.topic, async () => {
       await t.waitFor(() => assert.notEqual(query.tasks.length, 0), { timeout: waiting.timeoutMs });
       await kafka.admin().groups.caughtUp(query.applicationId, waiting);
-      const table = await kafka.table(query.target.topic, { value: json<object>() });
+      const table = await kafka.table(query.target.topic, { value: json<object>(), allowExpiry: true });
       const rows = comparable([...table.rows.values()]);
       await table.close();
       assert.notEqual(rows.length, 0);

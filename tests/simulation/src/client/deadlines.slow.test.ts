@@ -9,13 +9,13 @@ const { node, simulation, sleep, until } = scene;
 
 before(async () => {
   await scene.start();
-  await scene.play(() => scene.createTopic("orders", 100));
+  await scene.play(() => scene.createTopic("orders", 100, { configs: { "retention.ms": "-1" } }));
 });
 after(() => scene.stop());
 
 test("kafka.close() lets handlers use queues, tables and transactions, so deploys lose and repeat nothing", () =>
   scene.play(async () => {
-    await scene.createTopic("bills", 0);
+    await scene.createTopic("bills", 0, { configs: { "retention.ms": "-1" } });
     const done: string[] = [];
     while (done.length < 100) {
       const kafka = scene.connect({ logger: silentLogger });

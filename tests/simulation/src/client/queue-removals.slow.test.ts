@@ -128,14 +128,14 @@ test("without READ on the markers, marked jobs count as dead, and a redrive is r
     await assert.rejects(queue.redrive(), { code: "TOPIC_AUTHORIZATION_FAILED" });
   }));
 
-test("removeFinished deletes the jobs before the oldest unfinished one, and at last the segment", () =>
+test("a worker deletes the jobs before the oldest unfinished one, and at last the segment", () =>
   scene.play(async () => {
     await using kafka = scene.connect();
     const queue = kafka.queue<string>("finished");
     await Promise.all(numbers(0, 100).map((value) => queue.add(value)));
     const slow = Promise.withResolvers<void>();
     const done: string[] = [];
-    void queue.work(({ value }) => (value === "60" ? slow.promise : done.push(value)), { removeFinished: true });
+    void queue.work(({ value }) => (value === "60" ? slow.promise : done.push(value)));
     await until("the other jobs have run", () => done.length === 99);
     await sleep(6000);
     assert.deepEqual([await storedRecords("finished"), (await queue.counts()).pending], [40, 1]);
@@ -150,17 +150,17 @@ test("removeFinished deletes the jobs before the oldest unfinished one, and at l
     await until("the next job runs", () => done.includes("next"));
   }));
 
-test("removeFinished without DELETE warns once, and the jobs run", () =>
+test("a worker without DELETE warns once, and the jobs run", () =>
   scene.play(async () => {
     const warnings: string[] = [];
     await using kafka = scene.connect({ logger: { ...silentLogger, warn: (message) => void warnings.push(message) } });
     const queue = kafka.queue("kept");
     await queue.add("job");
     await deny("kept", "DELETE");
-    void queue.work(() => {}, { removeFinished: true });
+    void queue.work(() => {});
     await sleep(30_000);
     assert.deepEqual(
       [await storedRecords("kept"), (await queue.counts()).pending, warnings],
-      [1, 0, ["Finished jobs cannot be deleted, so they stay until the retention ends"]],
+      [1, 0, ["Finished jobs cannot be deleted, so the topic grows"]],
     );
   }));

@@ -1,7 +1,6 @@
 /** A queue whose topic exists before it. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { silentLogger } from "@samsa/env";
 import { OneNode } from "./one-node.ts";
 
 const scene = new OneNode({ "share.coordinator.state.topic.num.partitions": "1" });
@@ -9,17 +8,16 @@ const scene = new OneNode({ "share.coordinator.state.topic.num.partitions": "1" 
 before(() => scene.start());
 after(() => scene.stop());
 
-test("the first use of a queue warns if its topic has records, and takes them for jobs all the same", () =>
+test("a queue refuses a topic that has records, until its delayed topic says that they are jobs", () =>
   scene.play(async () => {
-    const warnings: string[] = [];
-    await using kafka = scene.connect({ logger: { ...silentLogger, warn: (message) => void warnings.push(message) } });
+    await using kafka = scene.connect();
     await scene.createTopic("prepared", 0);
-    for (const name of ["orders", "payments"]) await scene.createTopic(name, 3);
-    for (const name of ["new", "prepared", "orders", "orders"]) await kafka.queue(name).add("job");
-    assert.equal((await kafka.queue("orders").counts()).pending, 5);
-    for (const name of ["prepared", "payments"]) await kafka.queue(name).empty();
-    assert.deepEqual(
-      warnings.map((warning) => warning.split(".")[0]),
-      ["The topic orders already has records", "The topic payments already has records"],
-    );
+    await scene.createTopic("orders", 3);
+    for (const name of ["new", "prepared"]) await kafka.queue(name).add("job");
+    const orders = kafka.queue("orders");
+    for (const use of [() => orders.add("job"), () => orders.work(() => {}), () => orders.empty()])
+      await assert.rejects(use, /has records but is no queue.*samsa topics create orders\.delayed --partitions 20/);
+    await scene.createTopic("orders.delayed", 0, { partitions: 20 });
+    await orders.add("job");
+    assert.equal((await orders.counts()).pending, 4);
   }));

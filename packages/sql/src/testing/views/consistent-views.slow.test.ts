@@ -59,6 +59,7 @@ test("a view on views and a SELECT from two views never show a wrong total, on e
   }
   await using totals = await kafka.table("balance", {
     value: json<{ total: number }>(),
+    allowExpiry: true,
     by: ({ total: each }) => String(each),
     initial: () => 0,
     evolve: (count) => count + 1,
