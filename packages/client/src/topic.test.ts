@@ -4,7 +4,10 @@ import { after, test } from "node:test";
 import { startNode } from "samsa";
 import { int32, json, Kafka, nullable, type StandardSchema, silentLogger } from "./index.ts";
 
-const node = await startNode({ topics: { payments: 1, prices: 1, mixed: 1, words: 1 } });
+const node = await startNode({
+  topics: { payments: 1, prices: 1, mixed: 1, words: 1 },
+  properties: { "log.retention.ms": "-1" },
+});
 const kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
 after(async () => {
   await kafka.close();

@@ -30,6 +30,7 @@ let kafka: Kafka;
 before(async () => {
   node = await startNode({
     properties: {
+      "log.retention.ms": "-1",
       "group.consumer.min.session.timeout.ms": `${timeoutMs}`,
       "group.consumer.session.timeout.ms": `${timeoutMs}`,
       "group.consumer.min.heartbeat.interval.ms": "500",
@@ -67,8 +68,6 @@ describe("synchronous handlers", { concurrency: true }, () => {
       const values = Array.from({ length: records }, (_, number) => `record ${number}`);
       const admin = kafka.admin();
       if (kind !== "a queue") await admin.topics.create([{ name, partitions: 2 }]);
-      if (kind.includes("share"))
-        await admin.configs.alter([{ type: "group", name, set: { "share.auto.offset.reset": "earliest" } }]);
       if (kind !== "a table's changes") await write(kind, name, values);
       const workerData: BusyTask = { ...task, name, brokers: node.bootstrapServers, sessionTimeoutMs: timeoutMs };
       const worker = new Worker(new URL("./testdata/busy-consumer.ts", import.meta.url), { workerData });

@@ -139,7 +139,7 @@ async function play(
     await using kafka = new Kafka({ brokers: "broker-0,broker-1", world, logger: silentLogger });
     const refused: number[] = [];
     const consumer = kafka.shareConsumer({
-      ...{ group: "workers", topics: "jobs", value: text },
+      ...{ group: "workers", topics: "jobs", value: text, configureGroup: false },
       onRefused: (records) => void refused.push(...records.map(({ offset }) => offset)),
       ...options,
     });

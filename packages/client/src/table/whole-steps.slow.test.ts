@@ -10,6 +10,7 @@ import { alterResponses } from "../testing/altered-responses.ts";
 
 const node = await startNode({
   properties: {
+    "log.retention.ms": "-1",
     "log.cleaner.backoff.ms": "50",
     "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "allow.everyone.if.no.acl.found": "true",

@@ -24,7 +24,7 @@ for (const protocol of ["classic", "consumer"] as const) {
   /** Resolves when the member has a position in each of its partitions. */
   async function join(group: string, topics: string[], autoCommit = true) {
     const kafka = scene.connect();
-    const consumer = kafka.consumer({ group, topics, protocol, autoCommit, value: text });
+    const consumer = kafka.consumer({ group, topics, protocol, autoCommit, value: text, from: "latest" });
     const { read, over } = follow(consumer);
     const isIdle = () => consumer.assignment.length > 0 && consumer.lag().every(({ records }) => records === 0);
     await until("the member has read its partitions", isIdle);
@@ -88,7 +88,7 @@ for (const protocol of ["classic", "consumer"] as const) {
         await send(topic, 1, "new");
         await using kafka = scene.connect();
         const identity = { groupId: topic, memberId: "", instanceId: null, generation: -1 };
-        const consumer = kafka.consumer({ group: topic, topics: topic, protocol, value: text });
+        const consumer = kafka.consumer({ group: topic, topics: topic, protocol, value: text, from: "latest" });
         const read: string[] = [];
         let over: Promise<void> | undefined;
         await kafka.producer({ transactionalId: topic }).transaction(async (transaction) => {
