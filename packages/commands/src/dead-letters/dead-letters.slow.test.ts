@@ -256,3 +256,17 @@ for (const [days, retention, keepsTime, flags = "--all"] of [
       );
     }
   });
+
+test("resolving deletes the resolved letters that are older than a week, up to the first unresolved one", async () => {
+  await createTopics("aged", { deadConfigs: { "retention.ms": "-1" } });
+  const headers = { "dead-letter.topic": "aged", "dead-letter.partition": "0", "dead-letter.offset": "0" };
+  const letters = [9, 9, 9, 1].map((days) => ({ value: "x", headers, timestamp: Date.now() - days * 86_400_000 }));
+  await producer.send("aged-dead", letters);
+  const startAfter = async (line: string) => {
+    assert.equal((await samsa(line)).code, 0);
+    return (await kafka.admin().records.offsets([{ topic: "aged-dead", partition: 0 }], "earliest"))[0]?.offset;
+  };
+  assert.equal(await startAfter("discard aged-dead 0:0 0:2"), 1);
+  assert.equal(await startAfter("discard aged-dead --all --dry-run"), 1);
+  assert.equal(await startAfter("discard aged-dead --all"), 3);
+});

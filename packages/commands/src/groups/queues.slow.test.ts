@@ -34,6 +34,7 @@ test("samsa queues counts jobs, shows and redrives dead ones, and samsa health n
   ]);
   assert(!(await samsa("health", "--json")).includes("jobs-dead"));
 
+  await kafka.admin().topics.create([{ name: "older", configs: { "retention.ms": `${7 * 86_400_000}` } }]);
   await kafka.queue("older").add("recent");
   await kafka.admin().records.delete([{ topic: "older", partition: 0, offset: 1 }]);
   await kafka.producer().send("older", { value: "1", timestamp: Date.now() - 4 * 86_400_000 });

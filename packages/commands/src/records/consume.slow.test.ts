@@ -71,8 +71,9 @@ test("samsa consume warns of the options and settings that it does not use, and 
 test("auto.offset.reset in --command-config does not change where samsa consume --partition starts", async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), "samsa-consume-"));
   const file = join(folder.path, "client.properties");
-  await writeFile(file, "auto.offset.reset=earliest\n");
-  assert.equal((await consume("orders", "--partition", "0", "--command-config", file, "--until-end")).output, "");
+  await writeFile(file, "auto.offset.reset=latest\n");
+  const { output } = await consume("orders", "--partition", "0", "--command-config", file, "--until-end");
+  assert.equal(output, "a\nb\n");
 });
 
 test("auto.offset.reset=by_duration starts samsa consume at the first record of that period", async () => {

@@ -51,7 +51,7 @@ test("topics beyond controller_mutation_rate are created, enlarged and deleted a
     const { topics } = kafka.admin();
     const wait = { waitForQuota: "within-timeout" } as const;
     const created = await topics.create(
-      ["a", "b", "orders", "c"].map((name) => ({ name, partitions: 12 })),
+      ["a", "b", "orders", "c"].map((name) => ({ name, partitions: name === "orders" ? 1 : 12 })),
       wait,
     );
     assert.deepEqual(codesOf(created), ["a ok", "b ok", "orders TOPIC_ALREADY_EXISTS", "c ok"]);

@@ -11,6 +11,8 @@ after(() => scene.stop());
 
 /** Returns what a member reads until `meanwhile` has run and the group has had time for its changes. */
 async function read(topic: string, meanwhile = async () => {}): Promise<string[]> {
+  const set = { "share.auto.offset.reset": "latest" };
+  await scene.kafka.admin().configs.alter([{ type: "group", name: topic, set }]);
   const consumer = scene.kafka.shareConsumer({ group: topic, topics: topic, value: text });
   const { read: values, over } = follow(consumer);
   await scene.sleep(20_000);
