@@ -40,7 +40,8 @@ export class Producer {
 
 export class DeadLetterWriter {
   constructor(...given: Given<typeof parts.DeadLetterWriter>) {
-    const load = () => import("./producing.ts").then((loaded) => new loaded.DeadLetterWriter(...given));
+    const load = () =>
+      import("../dead-letters/dead-letter-writer.ts").then((loaded) => new loaded.DeadLetterWriter(...given));
     // biome-ignore lint/correctness/noConstructorReturn: see lazy-proxy.ts
     return createLazyProxy<parts.DeadLetterWriter>(load);
   }

@@ -6,8 +6,8 @@ import { TopicTable } from "../table/topic-table.ts";
 
 export { Admin } from "../admin/admin.ts";
 export { explainWait } from "../admin/groups/explain-wait.ts";
-export { DeadLetterWriter } from "../consumer/dead-letters.ts";
 export { GroupMember } from "../consumer/group/classic/group-member.ts";
+export { DeadLetterWriter } from "../dead-letters/dead-letter-writer.ts";
 export { FencedWriter } from "../producer/fenced-writer.ts";
 export { Producer } from "../producer/producer.ts";
 export { Queue } from "../queue/queue.ts";

@@ -4,8 +4,6 @@ import { methodsOfProducer, methodsOfTransaction } from "../generated/calls.ts";
 import { Producer } from "../producer/producer.ts";
 import { Transaction } from "../producer/transactions/transaction.ts";
 
-export { DeadLetterWriter } from "../consumer/dead-letters.ts";
-
 checkMethods(Producer, methodsOfProducer);
 checkMethods(Transaction, methodsOfTransaction);
 

@@ -8,12 +8,11 @@
 import type { Logger } from "@samsa/env";
 import { murmur2PartitionForKey } from "@samsa/protocol";
 import { keepRecords, prepareDeadLetterTopic } from "../admin/keep-records.ts";
+import type { BadRecord } from "../consumer/consumer-options.ts";
+import { reasonOf } from "../consumer/failure-reason.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
-
 import type { Producer, RecordToSend } from "../producer/producer.ts";
-import type { BadRecord } from "./consumer-options.ts";
-import { reasonOf } from "./failure-reason.ts";
 
 type Bytes = string | Uint8Array | null;
 type Letter = RecordToSend<Bytes, Bytes>;
