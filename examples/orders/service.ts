@@ -31,7 +31,7 @@ export async function serve<State>({ version, order, projections }: Release<Stat
     if (type === "placed") await receipts.add({ id, cents });
   });
   const stateDirectory = `samsa-streams/${port}`;
-  const application = await run(builder, { applicationId: "shop", kafka, stateDirectory, guarantee: "exactly-once" });
+  const application = await run(builder, { applicationId: "shop", kafka, stateDirectory });
 
   const views = new Map<string, Pick<TopicTable<string, unknown>, "rows" | "caughtUp">>();
   views.set("prices", await prices.table());

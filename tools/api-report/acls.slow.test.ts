@@ -289,7 +289,6 @@ describe("with the released ACLs", { concurrency: 2 }, () => {
         ...node.clientOptions,
         sasl: { mechanism: "PLAIN", username: "streams", password },
         applicationId: "counter",
-        guarantee: "exactly-once",
         stateDirectory: join(directory, `streams-${count}`),
         logger: silentLogger,
       });

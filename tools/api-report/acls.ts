@@ -72,8 +72,7 @@ export const neededAcls: Readonly<Record<string, UserNeeds>> = {
   },
   streams: {
     title: "Streams applications",
-    introduction:
-      "`--owner` covers an application whose id and topics have the prefix. Otherwise it needs these ACLs; the transactional ids are for exactly-once.",
+    introduction: "`--owner` covers an application whose id and topics have the prefix. Otherwise it needs these ACLs.",
     needs: [
       ["topic", "INPUT", "READ"],
       ["topic", "OUTPUT", "WRITE"],

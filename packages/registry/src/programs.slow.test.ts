@@ -166,7 +166,7 @@ test("streams and global tables fetch unknown schemas as records arrive", async 
   await producer.send("known", { key: "a", value: { id: 100 } });
   for (const id of [1, 2, 3]) await producer.send("in", { key: "a", value: { id } });
   const builder = new Builder();
-  const known = builder.globalTable("known", { key, value: read });
+  const known = builder.globalTable("known", { key, value: read, allowExpiry: true });
   builder
     .stream("in", { key, value: registry().value<Order>() })
     .join(known, ({ id }, other) => ({ id: id + other.id }), { on: (_order, each) => each, value: orders })

@@ -32,7 +32,7 @@ export type { GroupedTable } from "./dsl/aggregations/grouped-table.ts";
 export type { SessionAggregations } from "./dsl/aggregations/session-aggregations.ts";
 export type { WindowOptions } from "./dsl/aggregations/windowed-aggregation.ts";
 export { hopping, session, sliding, tumbling, unlimited } from "./dsl/aggregations/windows.ts";
-export { Builder, type BuilderOptions, type SourceOptions } from "./dsl/builder.ts";
+export { Builder, type BuilderOptions, type SourceOptions, type TableTopicOptions } from "./dsl/builder.ts";
 export { checkTopics } from "./dsl/check-topics.ts";
 export { type CustomStore, sessionStore, windowStore } from "./dsl/custom-stores.ts";
 export type { SinkTopic, SourceTopic } from "./dsl/declared-topics.ts";

@@ -18,7 +18,7 @@ test("an application's page shows its steps and a store's windows, and rebuilds 
   await producer.send("depots", { key: "d1", value: "<b>Oslo", timestamp: nowMs - 9_000_000 });
   for (const ageMs of [0, 0, 8_000_000])
     await producer.send("scans", { key: "d1", value: "x", timestamp: nowMs - ageMs });
-  const builder = new Builder({ key: text, value: text, watermarks: true });
+  const builder = new Builder({ key: text, value: text });
   builder
     .stream("scans")
     .join(builder.table("depots", { store: "depots" }), (_, city) => city)

@@ -28,7 +28,6 @@ test("the data flow graph shows a streams application between its topics, hides 
   await using _ = await run(builder, {
     brokers: bootstrap,
     applicationId: "counter",
-    guarantee: "exactly-once",
     stateDirectory: state.path,
   });
   const page = await openPage("/flow");

@@ -29,7 +29,7 @@ function noticeOf(topics: Record<string, string>): string {
 }
 
 test("the notice of late records names watermarks only if the application mixes partitions without them", () => {
-  assert.match(noticeOf({ a: metadataOf(late), b: metadataOf(late) }), /shop has had 4 late records.*watermarks: true/);
+  assert.match(noticeOf({ a: metadataOf(late), b: metadataOf(late) }), /shop has had 4 late records.*With watermarks/);
   assert.match(noticeOf({ a: metadataOf(late) }), /A longer graceMs/);
   assert.match(noticeOf({ a: metadataOf({ ":mark": 5 }), b: metadataOf(late) }), /A longer graceMs/);
 });

@@ -18,7 +18,7 @@ export function checkLateRecords({ applicationOffsets, nowMs }: ClusterState): H
     const mixesPartitions = all.some(({ topic }) => topic !== all[0]?.topic);
     const wouldWatermarksHelp = mixesPartitions && all.every(({ watermarkMs }) => watermarkMs === undefined);
     const remedy = wouldWatermarksHelp
-      ? "Its fastest partition closes the windows. With new Builder({ watermarks: true }) they wait for the slowest."
+      ? "Its fastest partition closes the windows. With watermarks, the default of samsa/streams, they wait for the slowest."
       : "A longer graceMs accepts such records.";
     return createFinding("late-records", "notice", {
       cause: `The streams application ${id} has had ${count} late record${count === 1 ? "" : "s"}, the last one ${readableDuration(agoMs)} ago. Its windows or joins lack them.`,

@@ -39,7 +39,7 @@ export function checkStreamsApplications({ stalledApplications = [] }: ClusterSt
   return stalledApplications.map(({ id, hosts }) =>
     createFinding("application-stalled", "warning", {
       cause: `The streams application ${id} makes no progress on ${hosts.join(", ")}, because its commits keep failing.`,
-      advice: "Its log and application.problem have the reason. If a step is slow, raise transactionTimeoutMs.",
+      advice: "Its log and application.problem have the reason. If a step blocks the event loop, make it asynchronous.",
     }),
   );
 }

@@ -46,7 +46,6 @@ function startCounting(user: string): Promise<Application> {
   return run(builder, {
     ...optionsOf(user),
     applicationId: `${user}.count`,
-    guarantee: "exactly-once",
     stateDirectory: folder.path,
     startTimeoutMs: 60_000,
   });
@@ -107,10 +106,14 @@ test("a refused transaction names its id, and keeps its error code", async () =>
   );
 });
 
-test("a streams application warns of each permission that it waits for, and runs once it has them", async (t) => {
+test("a streams application prints the ACL for its transactions, warns of those that it waits for, and runs once it has them", async (t) => {
   const prefixed = "--resource-pattern-type prefixed";
   await allow("app", "--operation READ --group app.count");
-  await allow("app", `--operation WRITE --topic app.out --transactional-id app.count ${prefixed}`);
+  await allow("app", "--operation WRITE --topic app.out");
+  await allow("app", "--operation READ --topic app.in");
+  const refusal = await startCounting("app").then(() => assert.fail("it has started"), String);
+  assert.equal(await samsa("admin", refusal.split("Run: samsa ")[1] ?? refusal), "");
+  await samsa("admin", "acls remove --allow User:app --operation READ --topic app.in --force");
   await allow("app", `--operation READ --operation WRITE --operation DELETE --topic app.count- ${prefixed}`);
   const starting = startCounting("app");
   await t.waitFor(() => assert.match(warnings.join(), /READ on the topic app\.in/), patience);

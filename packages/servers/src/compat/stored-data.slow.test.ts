@@ -209,7 +209,7 @@ for (const archive of globSync("testdata/services/*.json.gz", { cwd: import.meta
       const evolved: number[] = [];
       const { builder, accounts } = buildAccounts(evolved);
       const options = { brokers: node.bootstrapServers, stateDirectory: join(folder, state), logger: silentLogger };
-      await using bank = await run(builder, { ...options, applicationId: "bank", guarantee: "exactly-once" });
+      await using bank = await run(builder, { ...options, applicationId: "bank" });
       assert.deepEqual(await bank.send(accounts, "alice", 500, { commandId: "deposit" }), [500]);
       await assert.rejects(bank.send(accounts, "alice", -700, { commandId: "refused" }), { code: "NOT_COVERED" });
       await assert.rejects(bank.send(accounts, "alice", -1000), /the balance is 800/);

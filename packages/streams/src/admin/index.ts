@@ -3,6 +3,7 @@
 export { defaultStateDirectory } from "../application/options.ts";
 export { fetchApplication, fetchApplications, fetchSqlQueries } from "./application-group.ts";
 export { type ApplicationStatus, fetchApplicationStatus, type InputProgress } from "./application-status.ts";
+export { deletedOffset, findDoubleCounting, type MovedOffset } from "./kept-stores.ts";
 export type { ReadableKey } from "./readable-key.ts";
 export { rebuild } from "./rebuild.ts";
 export { type RereadTimeOf, rereadTimesOf } from "./rebuild-offsets.ts";

@@ -37,7 +37,7 @@ export async function planRebuild(
     );
   if (description?.hasWatermarks === false && application.windowedChangelogs.length > 0 && repartitionTopics.length > 0)
     warnings.push(
-      "The application has run without watermarks, so its windows can drop records of a backlog as late. Set new Builder({ watermarks: true }) before you start it.",
+      "The application has run without watermarks, so its windows can drop records of a backlog as late. Start it without { watermarks: false }.",
     );
   if (description?.hasComputedOutputs) warnings.push("Topics that a function chooses will also be written again.");
   return {

@@ -110,6 +110,7 @@ test("a rebuild from a time reads tables from their start, and warns of deleted 
     String((await rebuild({ ...options, dryRun: true })).warnings),
     /^scans has deleted its first 2 records/,
   );
+  await assert.rejects(rebuild(options), /deleted records of scans.*--accept-lost-records.*Nothing was changed/);
   const { steps } = await fetchApplicationStatus(kafka, "parcels", deadline());
   assert.deepEqual(
     steps.map(({ method, parents }) => `${method}${parents}`),
@@ -200,7 +201,7 @@ test("an application with a decider is not rebuilt", async () => {
   const builder = newBuilder();
   const decider = { initial: () => 0, decide: () => [], evolve: (state: number) => state };
   builder.decider("accounts", decider, { id: text, command: text, event: text, state: int32 });
-  await using application = await run(builder, { applicationId: "bank", kafka, guarantee: "exactly-once" });
+  await using application = await run(builder, { applicationId: "bank", kafka });
   await application.running();
   await assert.rejects(rebuild({ applicationId: "bank", kafka, dryRun: true }), /runs the decider accounts/);
 });

@@ -10,6 +10,7 @@ import { defaultStateDirectory } from "../application/options.ts";
 import { functions } from "../generated/calls.ts";
 import { removeDeadInstances } from "../group/dead-instances.ts";
 import { fetchApplication, withoutHiddenTopics } from "./application-group.ts";
+import { findLostRecords } from "./lost-records.ts";
 import { findMovedKeys } from "./moved-keys.ts";
 import { planRebuild } from "./plan-rebuild.ts";
 import { type MarkedOffset, markOffsets } from "./rebuild-offsets.ts";
@@ -25,6 +26,8 @@ export interface RebuildOptions extends CallOptions, RebuildStart {
   readonly dryRun?: boolean;
   /** Rebuilds although an input of a store has got more partitions; false by default. The program must repartition it. */
   readonly acceptMovedKeys?: boolean | undefined;
+  /** Rebuilds although an input has deleted records, which the new stores will then lack; false by default. */
+  readonly acceptLostRecords?: boolean | undefined;
   /**
    * The application's `stateDirectory`, if it is on this machine; `./samsa-streams` by default. A killed instance is
    * recognized there, so its session need not expire first.
@@ -51,8 +54,10 @@ export async function rebuild(options: RebuildOptions): Promise<RebuildPlan> {
   const application = await withoutHiddenTopics(kafka, await fetchApplication(kafka, applicationId, deadline));
   const plan = await planRebuild(kafka, application, options, deadline);
   const moved = options.acceptMovedKeys === true ? [] : await findMovedKeys(kafka, application, plan, deadline);
-  if (options.dryRun === true) return { ...plan, warnings: [...plan.warnings, ...moved] };
-  if (moved.length > 0) throw new KafkaError("BAD_OPTION", `${moved.join(" ")} Nothing was changed.`);
+  const lost = options.acceptLostRecords === true ? [] : await findLostRecords(kafka, application, plan, deadline);
+  const refusals = [...moved, ...lost];
+  if (options.dryRun === true) return { ...plan, warnings: [...plan.warnings, ...refusals] };
+  if (refusals.length > 0) throw new KafkaError("BAD_OPTION", `${refusals.join(" ")} Nothing was changed.`);
   await checkPermissions(kafka, plan, deadline);
   if (plan.instances > 0) {
     const isExactlyOnce = application.description?.guarantee === "exactly-once";

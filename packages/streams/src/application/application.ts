@@ -6,6 +6,7 @@ import {
   Deadline,
   type HeartbeatMembership,
   type PartitionReader,
+  prepareDeadLetterTopic,
 } from "@samsa/client/internals";
 import { type Logger, messageOf } from "@samsa/env";
 import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/messages/streams-group-heartbeat-request";
@@ -19,12 +20,14 @@ import type { Topology } from "../graph/topology.ts";
 import type { AssignedTask } from "../group/assigned-task.ts";
 import { updateGroupTopology } from "../group/changed-topology.ts";
 import { transactionalIdOf } from "../group/dead-instances.ts";
-import { fetchTargetTasks } from "../group/describe-group.ts";
+import { fetchOtherOwner, fetchTargetTasks } from "../group/describe-group.ts";
 import { FormerMembers } from "../group/former-members.ts";
 import { GroupStatusHandler } from "../group/group-statuses.ts";
 import type { InstanceLock } from "../group/instance-locks.ts";
 import { KeyLocator } from "../group/key-locator.ts";
 import { createStreamsMembership } from "../group/streams-membership.ts";
+import { WaitingSteps } from "../operators/waiting-steps.ts";
+import type { OutgoingRecord } from "../records/topic-record.ts";
 import { GlobalTables } from "../runtime/global-tables.ts";
 import { InteractiveQueries, type Reader, type View } from "../runtime/queries.ts";
 import { StepError } from "../runtime/step-error.ts";
@@ -34,7 +37,7 @@ import { type ApplicationState, ApplicationStateTracker } from "./application-st
 import { AssignmentCompletenessCheck } from "./assignment-completeness-check.ts";
 import { type BadRecordContext, handleBadRecord, isStorageError } from "./bad-records.ts";
 import { CommitPacing } from "./commit-pacing.ts";
-import { AddedPartitionsCheck, followGlobalTables } from "./follow-global-tables.ts";
+import { GlobalTableFollower } from "./follow-global-tables.ts";
 import { ApplicationInstance } from "./instance.ts";
 import { parseEndpoint, type RunSettings } from "./options.ts";
 import { createAtLeastOnceProducer, createExactlyOnceProducer, type StreamsProducer } from "./output/output.ts";
@@ -89,7 +92,7 @@ export class Application implements AsyncDisposable {
   readonly #reader: PartitionReader;
   readonly #followers: PartitionTailers;
   readonly #globalTables: GlobalTables;
-  readonly #addedPartitions: AddedPartitionsCheck;
+  readonly #globalTableFollower: GlobalTableFollower;
   readonly #pacing: CommitPacing;
   readonly #opener: TaskOpener;
   readonly #instance: ApplicationInstance;
@@ -100,6 +103,7 @@ export class Application implements AsyncDisposable {
   readonly #keyLocator: KeyLocator;
   /** The command senders, by the name of their decider. */
   readonly #senders = new Map<string, CommandSender<unknown, unknown, unknown>>();
+  readonly #deadLetterTopics = new Set<string>();
   readonly #ended = Promise.withResolvers<void>();
   readonly #statuses: GroupStatusHandler;
   readonly #assignmentCheck: AssignmentCompletenessCheck;
@@ -125,8 +129,16 @@ export class Application implements AsyncDisposable {
       handlesBadRecords || topology.watermarks ? new TopicLimits(kafka, topology, applicationId) : undefined;
     const changelogs = Array.from(topology.stores.keys(), (store) => changelogTopicName(applicationId, store));
     const compressedTopics = settings.openWholeTask ? changelogs : [];
+    const waitingSteps = new WaitingSteps(topology.operators);
+    const holdsRecords = (): boolean => settings.holdsResults && waitingSteps.mayWait;
     this.#output = isExactlyOnce
-      ? createExactlyOnceProducer(kafka, { transactionalId, transactionTimeoutMs, compressedTopics, compressionOf })
+      ? createExactlyOnceProducer(kafka, {
+          transactionalId,
+          transactionTimeoutMs,
+          holdsRecords,
+          compressedTopics,
+          compressionOf,
+        })
       : createAtLeastOnceProducer(
           kafka,
           handlesBadRecords
@@ -168,11 +180,24 @@ export class Application implements AsyncDisposable {
     this.#reader = createReader(failed);
     this.#followers = new PartitionTailers(kafka, logger, failed);
     this.#globalTables = new GlobalTables(topology, (_store, { groupBytes }) => new InMemoryStoreRows(groupBytes));
-    this.#addedPartitions = new AddedPartitionsCheck(kafka, logger);
+    this.#globalTableFollower = new GlobalTableFollower({
+      kafka,
+      followers: this.#followers,
+      tables: this.#globalTables,
+      handleFailure: (error) =>
+        handleBadRecord(error, settings.onBadRecord, { ...this.#badRecordContext, send: undefined }),
+      failed,
+    });
     const refused = new RejectedOutputRecords();
-    const callMsMax = isExactlyOnce ? transactionTimeoutMs : Number.POSITIVE_INFINITY;
+    const commitMsMax = isExactlyOnce ? transactionTimeoutMs : Number.POSITIVE_INFINITY;
     const { clock } = kafka.cluster.world;
-    this.#pacing = new CommitPacing({ ...settings, clock, transactionTimeoutMs: callMsMax });
+    this.#pacing = new CommitPacing({
+      ...settings,
+      clock,
+      transactionTimeoutMs: commitMsMax,
+      // Only the results of a transaction wait for their commit.
+      commitsAfterPause: isExactlyOnce && settings.commitsAfterPause,
+    });
     const timePlan = new TimePlan(topology, applicationId);
     const repartitionTopics = new Set(graph.flatMap((each) => each.repartitionSourceTopics.map(({ name }) => name)));
     const formerMembers = settings.hasQuickFailover ? new FormerMembers({ kafka, logger, applicationId }) : undefined;
@@ -190,7 +215,8 @@ export class Application implements AsyncDisposable {
       followers: this.#followers,
       globalTables: this.#globalTables,
       wake,
-      callMsMax,
+      drainMsGoal: commitMsMax / 4,
+      waitingSteps,
       cachingTaskCount: () => this.#instance.tasks.filter(({ task }) => task.hasCache).length,
       openWholeTask: settings.openWholeTask,
       stateTopics: settings.repartitionsState ? repartitionTopics : undefined,
@@ -228,6 +254,7 @@ export class Application implements AsyncDisposable {
     this.#queries = new InteractiveQueries({
       tasks: () => [...this.#instance.tasks.map(({ task }) => task), this.#globalTables],
       isOpening: (store) => this.#instance.opening.some((task) => opener.hasStore(task, store)),
+      absenceOf: (view, key) => this.#absenceOf(view, key),
       turn: () => new Promise((resolve) => kafka.cluster.world.clock.defer(resolve)),
     });
     this.#keyLocator = new KeyLocator(topology, applicationId, kafka.cluster);
@@ -272,7 +299,7 @@ export class Application implements AsyncDisposable {
       description: encodeDescription(describeTopology(topology, settings)),
       heartbeatReceived: (statuses, heartbeatIntervalMs) => {
         this.#statuses.update(statuses, heartbeatIntervalMs);
-        this.#addedPartitions.warn();
+        this.#globalTableFollower.checkPartitions();
         if (statuses.length === 0) this.#instance.renewOffsets();
         this.#update();
       },
@@ -284,6 +311,7 @@ export class Application implements AsyncDisposable {
       endpointsChanged: (endpoints) => this.#keyLocator.update(endpoints),
       graphRefused: (deadline) =>
         updateGroupTopology(kafka, applicationId, graph, {
+          topology,
           logger,
           deadline,
           movedStores: settings.movedStores,
@@ -338,7 +366,7 @@ export class Application implements AsyncDisposable {
   }
 
   /**
-   * Reads the rows that the tasks of this instance have: `read(table.view)`.
+   * Reads the rows of a table: `read(table.view)`. A read of rows that another instance has is rejected.
    * @example
    * const count = await application.read(counts.view).get("ann");
    */
@@ -359,10 +387,27 @@ export class Application implements AsyncDisposable {
    * rows of the table. False while the tasks are being restored.
    */
   hasRows<Key>(view: View<Key, unknown>, key?: Key): boolean {
+    return this.#missingPartitions(view, key)?.length === 0;
+  }
+
+  /** Undefined while the number of partitions is unknown. */
+  #missingPartitions<Key>(view: View<Key, unknown>, key: Key | undefined): readonly number[] | undefined {
     const owners = this.#instance.tasks.filter(({ task }) => task.store(view.store) !== undefined);
     const here = new Set(owners.map(({ partition }) => partition));
     const needed = this.#keyLocator.partitionsOf(view, key);
-    return needed.length > 0 && needed.every((partition) => here.has(partition));
+    return needed.length === 0 ? undefined : needed.filter((partition) => !here.has(partition));
+  }
+
+  #absenceOf<Key>(view: View<Key, unknown>, key: Key | undefined): Promise<string | undefined> | undefined {
+    const { kafka, topology, settings, processId } = this.#parts;
+    if (!topology.stores.has(view.store)) return undefined;
+    const partitions = this.#missingPartitions(view, key);
+    if (partitions?.length === 0) return undefined;
+    if (partitions === undefined || this.#closing !== undefined) return Promise.resolve(undefined);
+    const isWanted = (task: AssignedTask): boolean =>
+      partitions.includes(task.partition) && this.#opener.hasStore(task, view.store);
+    const deadline = new Deadline(kafka.cluster.world.clock, targetTimeoutMs);
+    return fetchOtherOwner(kafka, { groupId: settings.applicationId, processId }, isWanted, deadline);
   }
 
   /**
@@ -460,10 +505,7 @@ export class Application implements AsyncDisposable {
     const failing = Promise.withResolvers<never>();
     this.#failStart = failing.reject;
     const { kafka, settings } = this.#parts;
-    const following = followGlobalTables(kafka, this.#followers, this.#globalTables, this.#addedPartitions, (error) =>
-      handleBadRecord(error, settings.onBadRecord, { ...this.#badRecordContext, send: undefined }),
-    );
-    const loading = Promise.race([failing.promise, following]);
+    const loading = Promise.race([failing.promise, this.#globalTableFollower.load()]);
     const deadline = new Deadline(kafka.cluster.world.clock, Number.POSITIVE_INFINITY, settings.signal);
     await deadline.within(loading, "the global tables did not load");
     this.#failStart = undefined;
@@ -473,7 +515,17 @@ export class Application implements AsyncDisposable {
   get #badRecordContext(): BadRecordContext {
     const { kafka, logger, settings } = this.#parts;
     const nowMs = Math.floor(kafka.cluster.world.clock.nowMs());
-    return { logger, applicationId: settings.applicationId, nowMs, send: (record) => this.#output.send(record) };
+    return { logger, applicationId: settings.applicationId, nowMs, send: (letter) => this.#sendDeadLetter(letter) };
+  }
+
+  /** A function can choose a topic that the start has not prepared. */
+  #sendDeadLetter(letter: OutgoingRecord): void {
+    const { kafka, logger, settings } = this.#parts;
+    const { topic } = letter;
+    void this.#output.send(letter);
+    if (typeof settings.onBadRecord !== "function" || this.#deadLetterTopics.has(topic)) return;
+    this.#deadLetterTopics.add(topic);
+    prepareDeadLetterTopic(kafka, topic, logger).catch(() => this.#deadLetterTopics.delete(topic));
   }
 
   /** Throws if the application must end. */
@@ -538,16 +590,22 @@ export class Application implements AsyncDisposable {
 
   /** Closes everything, even if a part fails or takes too long. */
   async #close(timeoutMs: number): Promise<void> {
-    const { kafka, storage, lock } = this.#parts;
+    const { kafka, storage, lock, settings } = this.#parts;
     const { clock } = kafka.cluster.world;
     const deadline = new Deadline(clock, timeoutMs);
     this.#purge.stop();
     this.#watermarkRounds?.stop();
     this.#queries.close();
+    // The other half of the time is for the commit, and for leaving the group.
+    const abandoning =
+      settings.holdsResults && settings.guarantee === "exactly-once"
+        ? clock.setTimer(timeoutMs / 2, () => this.#instance.abandonCalls())
+        : undefined;
     await this.#group.leave(deadline);
     const hasLeft = !deadline.isOver;
     const stopping = this.#instance.stop();
     await deadline.wait(stopping);
+    abandoning?.cancel();
     this.#reader.close();
     this.#followers.close();
     const failures: unknown[] = [];

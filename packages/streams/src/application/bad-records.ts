@@ -54,7 +54,7 @@ export function isStorageError({ cause }: StepError): boolean {
   return KafkaError.is(cause) && cause.code === "KAFKA_STORAGE_ERROR";
 }
 
-/** The first six headers are those of Kafka Streams. The letter has the current time, from which its retention counts. */
+/** The first six headers are those of Kafka Streams. The letter has the current time, from which a retention would count. */
 function deadLetter(
   { cause, message }: StepError,
   record: TopicRecord,

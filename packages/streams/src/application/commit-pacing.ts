@@ -11,6 +11,8 @@ export interface CommitPacingOptions {
   readonly clock: Clock;
   readonly commitIntervalMs: number;
   readonly backlogCommitIntervalMs?: number | undefined;
+  /** Whether the interval begins with the end of the last commit, and not with the first record after it. */
+  readonly commitsAfterPause?: boolean;
   /** Infinite without transactions. */
   readonly transactionTimeoutMs: number;
 }
@@ -19,6 +21,7 @@ export class CommitPacing {
   readonly #options: CommitPacingOptions;
   /** When the work or the commit began. */
   #startMs = 0;
+  #intervalStartMs: number;
   #requested: CommitUrgency | undefined;
   #lastDurationMs = 0;
   #failures = 0;
@@ -30,6 +33,7 @@ export class CommitPacing {
 
   constructor(options: CommitPacingOptions) {
     this.#options = options;
+    this.#intervalStartMs = options.clock.monotonicMs();
   }
 
   get dueInMs(): number {
@@ -37,7 +41,7 @@ export class CommitPacing {
     const { clock, commitIntervalMs: usualMs, backlogCommitIntervalMs = usualMs } = this.#options;
     const commitIntervalMs = this.hasBacklog ? backlogCommitIntervalMs : usualMs;
     const soonMs = this.#requested === "soon" ? Math.max(1, workPerCommit * this.#lastDurationMs) : commitIntervalMs;
-    return this.#startMs + Math.min(soonMs, commitIntervalMs) - clock.monotonicMs();
+    return Math.min(this.#startMs + soonMs, this.#intervalStartMs + commitIntervalMs) - clock.monotonicMs();
   }
 
   get isRequested(): boolean {
@@ -61,12 +65,14 @@ export class CommitPacing {
   /** Called before the first record after a commit, and at the start of a commit. */
   restart(): void {
     this.#startMs = this.#options.clock.monotonicMs();
+    if (!this.#options.commitsAfterPause) this.#intervalStartMs = this.#startMs;
     this.#requested = undefined;
   }
 
   /** `drainMs` is how long the commit has waited for asynchronous steps. */
   committed(drainMs: number, isProgress: boolean): void {
     this.#lastDurationMs = this.#options.clock.monotonicMs() - this.#startMs;
+    this.#intervalStartMs = this.#options.clock.monotonicMs();
     if (isProgress) this.#failures = 0;
     if (drainMs > 0 && drainMs < this.#drainMsMax / 4) this.unfinishedMax *= 2;
   }

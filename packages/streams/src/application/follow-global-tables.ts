@@ -1,7 +1,6 @@
 /** Reads the topics of global tables: completely before the first task starts, then as they grow. */
 import type { Kafka } from "@samsa/client";
 import { Deadline, listOffsetsForTimestamp, listOffsetsTimestamps, type RawRecord } from "@samsa/client/internals";
-import type { Logger } from "@samsa/env";
 import type { GlobalTables } from "../runtime/global-tables.ts";
 import { StepError } from "../runtime/step-error.ts";
 import {
@@ -13,94 +12,86 @@ import {
 
 const endsMsMax = 60_000;
 
-/** Finds partitions that global tables do not read. It uses the client's metadata, which their reader refreshes. */
-export class AddedPartitionsCheck {
-  readonly #kafka: Kafka;
-  readonly #logger: Logger;
-  /** The number of partitions that are read, by topic. */
-  readonly #counts = new Map<string, number>();
-  readonly #logged = new Set<string>();
-
-  constructor(kafka: Kafka, logger: Logger) {
-    this.#kafka = kafka;
-    this.#logger = logger;
-  }
-
-  watch(topic: string, count: number): void {
-    this.#counts.set(topic, count);
-  }
-
-  /** Logs each new number of partitions once. */
-  warn(): void {
-    for (const topic of this.#counts.keys()) {
-      const problem = this.#problemOf(topic);
-      if (problem === undefined || this.#logged.has(problem)) continue;
-      this.#logged.add(problem);
-      this.#logger.warn(problem);
-    }
-  }
-
-  requireNone(topic: string): void {
-    const problem = this.#problemOf(topic);
-    if (problem !== undefined) throw new Error(problem);
-  }
-
-  #problemOf(topic: string): string | undefined {
-    const read = this.#counts.get(topic) ?? 0;
-    const count = this.#kafka.cluster.metadata.topics.get(topic)?.partitions.length ?? read;
-    if (count <= read) return undefined;
-    return `The topic ${topic} now has ${count} partitions instead of ${read}. Restart the application, so that its global table reads all of them.`;
-  }
-}
-
-/**
- * Resolves when the tables have everything that their topics have now. `handleFailure` is the same as for records that
- * tasks cannot read. `added` learns how many partitions are read.
- */
-export async function followGlobalTables(
-  kafka: Kafka,
-  followers: PartitionTailers,
-  tables: GlobalTables,
-  added: AddedPartitionsCheck,
-  handleFailure: (error: StepError) => void,
-): Promise<void> {
-  const deadline = new Deadline(kafka.cluster.world.clock, endsMsMax);
-  for (const topic of tables.topics) {
-    const { partitions } = await kafka.cluster.topic(topic, deadline);
-    added.watch(topic, partitions.length);
-    const applied = new Map(partitions.map(({ partition }) => [partition, 0]));
-    await new GlobalTopicRead({ kafka, followers, tables, added, handleFailure, topic }, applied).run(deadline);
-  }
-}
-
-interface GlobalTopic {
+export interface GlobalTableFollowerOptions {
   readonly kafka: Kafka;
   readonly followers: PartitionTailers;
   readonly tables: GlobalTables;
-  readonly added: AddedPartitionsCheck;
+  /** The same as for records that tasks cannot read. */
   readonly handleFailure: (error: StepError) => void;
+  readonly failed: (error: unknown) => void;
+}
+
+export class GlobalTableFollower {
+  readonly #options: GlobalTableFollowerOptions;
+  /** The current read of each topic. */
+  readonly #reads = new Map<string, GlobalTopicRead>();
+
+  constructor(options: GlobalTableFollowerOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves when the tables have everything that their topics have now. */
+  async load(): Promise<void> {
+    const { kafka, tables } = this.#options;
+    const deadline = new Deadline(kafka.cluster.world.clock, endsMsMax);
+    for (const topic of tables.topics) {
+      const started = (read: GlobalTopicRead): void => void this.#reads.set(topic, read);
+      await GlobalTopicRead.start({ ...this.#options, topic, started }, undefined, deadline);
+    }
+  }
+
+  /** Includes added partitions. It uses the client's metadata, which the reader of the tables refreshes. */
+  checkPartitions(): void {
+    for (const read of this.#reads.values()) read.checkPartitions();
+  }
+}
+
+interface GlobalTopic extends GlobalTableFollowerOptions {
   readonly topic: string;
+  readonly started: (read: GlobalTopicRead) => void;
 }
 
 /**
- * Reads a topic from its start. If it may have missed a deletion, another read takes over. That one compares all
- * partitions with the table, because a row does not know its partition.
+ * Reads a topic from its start. If it may have missed a deletion or the topic has changed, another read takes over. That
+ * one compares all partitions with the table, because a row does not know its partition.
  */
 class GlobalTopicRead {
   readonly #parts: GlobalTopic;
+  readonly #topicId: string;
   /** By partition: earlier reads have applied the records before this offset. */
   readonly #applied: Map<number, number>;
   readonly #tailers = new Map<number, PartitionTailer>();
   #following: Promise<unknown> | undefined;
   #next: Promise<void> | undefined;
+  /** Whether the log was truncated, so that the applied offsets can have other records now. */
+  #isTruncated = false;
 
-  constructor(parts: GlobalTopic, applied: Map<number, number>) {
+  private constructor(parts: GlobalTopic, topicId: string, applied: Map<number, number>) {
+    this.#topicId = topicId;
     this.#parts = parts;
     this.#applied = applied;
   }
 
   /** Resolves when the table has everything that the topic has now. */
-  async run(deadline: Deadline, isRepeated = false): Promise<void> {
+  static async start(parts: GlobalTopic, last: GlobalTopicRead | undefined, deadline: Deadline): Promise<void> {
+    const { id, partitions } = await parts.kafka.cluster.topic(parts.topic, deadline);
+    const kept = last !== undefined && last.#topicId === id && !last.#isTruncated ? last.#applied : undefined;
+    const applied = new Map(partitions.map(({ partition }) => [partition, kept?.get(partition) ?? 0]));
+    await new GlobalTopicRead(parts, id, applied).#run(deadline, last !== undefined);
+  }
+
+  checkPartitions(): void {
+    const { kafka, topic, failed } = this.#parts;
+    const count = kafka.cluster.metadata.topics.get(topic)?.partitions.length ?? 0;
+    if (count > this.#applied.size && this.#next === undefined) this.#handOver().catch(failed);
+  }
+
+  #handOver(): Promise<void> {
+    this.#next ??= this.#readAgain();
+    return this.#next;
+  }
+
+  async #run(deadline: Deadline, isRepeated: boolean): Promise<void> {
     const { kafka, followers, tables, topic } = this.#parts;
     const partitions = Array.from(this.#applied.keys(), (partition) => ({ topic, partition }));
     const how = { isReadCommitted: true, deadline };
@@ -111,6 +102,7 @@ class GlobalTopicRead {
         this.#tailers.set(partition, await followers.follow(this.#partitionOf(partition, isRepeated))),
       ),
     );
+    this.#parts.started(this);
     await this.#following;
     await Promise.all(ends.map(({ partition, offset }) => this.#tailers.get(partition)?.reached(offset)));
     if (this.#next !== undefined) return this.#next;
@@ -126,11 +118,11 @@ class GlobalTopicRead {
       tailer.close();
     }
     const deadline = new Deadline(this.#parts.kafka.cluster.world.clock, taskOpenTimeoutMs);
-    await new GlobalTopicRead(this.#parts, this.#applied).run(deadline, true);
+    await GlobalTopicRead.start(this.#parts, this, deadline);
   }
 
   #partitionOf(partition: number, isRepeated: boolean): TailedPartition {
-    const { tables, added, handleFailure, topic } = this.#parts;
+    const { tables, handleFailure, failed, topic } = this.#parts;
     const recordOf = ({ headers, ...raw }: RawRecord) => ({
       ...raw,
       topic,
@@ -151,14 +143,13 @@ class GlobalTopicRead {
           handleFailure(new StepError(`the global table of ${topic}`, record, error));
         }
       },
-      deletions: { phase: { name: "empty" }, isRepeated, missed: () => (this.#next ??= this.#readAgain()) },
-      // Rows stay even if the start of the topic is deleted, as in Kafka Streams.
+      deletions: { phase: { name: "empty" }, isRepeated, missed: () => this.#handOver() },
       truncated: () => {
-        added.requireNone(topic);
-        this.#applied.set(partition, 0);
+        this.#isTruncated = true;
+        if (this.#next === undefined) this.#handOver().catch(failed);
       },
       restartWarning:
-        "A global table's position no longer exists: reading the partition again from its start. The old rows stay until the application is restarted.",
+        "A global table's position no longer exists: reading its topic again, and dropping the rows that are gone",
     };
   }
 }

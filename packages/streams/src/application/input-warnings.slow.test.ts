@@ -1,4 +1,4 @@
-/** The warnings of an application that may miss records or process them twice. */
+/** An application whose offsets are lost, or whose tables lose their topics or records. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
@@ -7,7 +7,9 @@ import { silentLogger } from "@samsa/env";
 import { startApplicationFixture } from "../../tools/application-fixture.ts";
 import { Builder, type RunOptions, run } from "../index.ts";
 
-const { node, kafka, directory, createTopics } = await startApplicationFixture();
+const { node, kafka, directory, createTopics } = await startApplicationFixture({
+  "auto.create.topics.enable": "false",
+});
 const texts = { key: text, value: text };
 
 function start(builder: Builder, warnings: string[], options: Omit<RunOptions, "brokers">) {
@@ -24,7 +26,7 @@ for (const [guarantee, kind] of [
   ["at-least-once", "disk"],
   ["exactly-once", "memory"],
 ] as const)
-  test(`an ${guarantee} task with a ${kind} store warns only if it has state but no committed offset`, async () => {
+  test(`an ${guarantee} application with a ${kind} store refuses to start without its offsets`, async () => {
     await createTopics({ [kind]: 2 });
     await using producer = kafka.producer();
     /** Runs the application until it has added the value. */
@@ -48,36 +50,39 @@ for (const [guarantee, kind] of [
     };
     assert.deepEqual(await add("a"), { joined: "a", warnings: [] });
     await kafka.admin().groups.delete([kind]);
-    const { joined, warnings } = await add("b");
-    assert.deepEqual([joined, warnings.length], ["aab", 1]);
-    assert.match(warnings.join(), /Task 0_0 has state, but no committed offset for \w+-0: it starts at offset 0/);
-    assert.deepEqual(await add("c"), { joined: "aabc", warnings: [] });
+    const remedies = new RegExp(`count records twice.*topics delete ${kind}-words-changelog.*reset-offsets ${kind}`);
+    await assert.rejects(add("b"), remedies);
+    await kafka.admin().groups.alterOffsets(kind, [{ topic: kind, partition: 0, offset: 1 }]);
+    assert.deepEqual(await add("c"), { joined: "abc", warnings: [] });
+    await kafka.admin().groups.delete([kind]);
+    await kafka.admin().topics.delete([`${kind}-words-changelog`]);
+    assert.equal((await add("d")).joined, "abcd");
   });
 
-async function startWithGlobalTable(topic: string, warnings: string[]) {
-  await createTopics({ [topic]: 1, [`${topic}-events`]: 1 });
+const createTable = (name: string, partitions: number) =>
+  kafka.admin().topics.create([{ name, partitions, configs: { "cleanup.policy": "compact" } }]);
+
+test("a global table reads added partitions, and has only the rows of a recreated topic", async (t) => {
+  await createTopics({ clicks: 1 });
+  await createTable("rows", 1);
+  const put = (key: string, partition: number) => kafka.producer().send("rows", { key, value: "row", partition });
+  await put("old", 0);
   const builder = new Builder(texts);
-  builder.stream(`${topic}-events`).forEach(() => {});
-  builder.globalTable(topic, texts);
-  const application = await start(builder, warnings, { applicationId: topic, metadataAgeMsMax: 200 });
-  await application.running();
-  return application;
-}
-
-test("an application warns once each time that partitions are added to the topic of a global table", async () => {
-  const warnings: string[] = [];
-  await using application = await startWithGlobalTable("grown", warnings);
-  for (const partitions of [2, 3]) {
-    await kafka.admin().topics.addPartitions([{ name: "grown", partitions }]);
-    await waitUntil(() => warnings.join().includes(`grown now has ${partitions} partitions instead of 1`));
-  }
-  assert.deepEqual([warnings.length, application.state], [2, "running"]);
-});
-
-test("an application warns that a global table keeps its rows if its topic is recreated", async () => {
-  const warnings: string[] = [];
-  await using _application = await startWithGlobalTable("replaced", warnings);
-  await kafka.admin().topics.delete(["replaced"]);
-  await createTopics({ replaced: 1 });
-  await waitUntil(() => warnings.join().includes("old rows stay"));
+  builder.stream("clicks").forEach(() => {});
+  const { view } = builder.globalTable("rows");
+  await using application = await start(builder, [], { applicationId: "global", metadataAgeMsMax: 200 });
+  const keys = async (): Promise<unknown[]> => {
+    const found: unknown[] = [];
+    for await (const [key] of application.read(view).range()) found.push(key);
+    return found;
+  };
+  const expectKeys = (...all: string[]) =>
+    t.waitFor(async () => assert.deepEqual(await keys(), all), { timeout: 60_000 });
+  await kafka.admin().topics.addPartitions([{ name: "rows", partitions: 2 }]);
+  await put("added", 1);
+  await expectKeys("added", "old");
+  await kafka.admin().topics.delete(["rows"]);
+  await createTable("rows", 3);
+  for (const partition of [0, 1, 2]) await put(`new ${partition}`, partition);
+  await expectKeys("new 0", "new 1", "new 2");
 });

@@ -107,6 +107,8 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
   #hasFailed = false;
   /** Set once the tasks must take no more records. Resolves when none waits for an asynchronous step. */
   #finishing: PromiseWithResolvers<void> | undefined;
+  /** Ends the latest wait of a commit for asynchronous steps. */
+  #stopDraining: ((error: unknown) => void) | undefined;
   /** The number of turns that tasks have had. A slice may end before each task had one. */
   #turnCount = 0;
   readonly #turns = new Map<string | number, TaskTurn>();
@@ -208,6 +210,14 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
     if (this.#isOver) this.#finishing.resolve();
     this.wake();
     return this.#finishing.promise;
+  }
+
+  /** Gives up a commit that waits for asynchronous calls. The next owners of the tasks repeat its records. */
+  abandonCalls(): void {
+    if (this.tasks.every(({ task }) => task.isDrained)) return;
+    this.#options.logger.warn("Asynchronous calls did not end in time: the records since the last commit are repeated");
+    this.#hasFailed = true;
+    this.#stopDraining?.(new KafkaError("ABORTED", "the application closes"));
   }
 
   /** Runs the remaining requests and closes all tasks. The group has revoked them before, if that was possible. */
@@ -399,6 +409,7 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
     pacing.restart();
     const unfinished = tasks.reduce((most, { task }) => Math.max(most, task.commitBacklog), 0);
     let drainMs = 0;
+    let hasTransactionWaited = true;
     let offsets: readonly OffsetWithTopicId[][];
     try {
       if (isExactlyOnce) drainMs = await this.#drainAll(tasks);
@@ -412,10 +423,12 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
       offsets = tasks.map((task) => task.offsetsToCommit());
       const renewed = () => tasks.flatMap((task, index) => this.#offsetsToRenew(task, offsets[index] ?? []));
       const nowMs = this.#clock.monotonicMs();
+      hasTransactionWaited = output.isHolding !== true;
       await output.commit(() => this.#commitNow([...offsets.flat(), ...renewed()]));
       if (nowMs >= this.#renewalDueMs && tasks.length > 0) this.#renewalDueMs = nowMs + offsetRenewalMs;
     } catch (error) {
-      pacing.shrinkAfter(drainMs, unfinished);
+      if (this.#hasFailed && isExactlyOnce) return output.abort();
+      if (hasTransactionWaited) pacing.shrinkAfter(drainMs, unfinished);
       await this.#recover(error);
       return;
     }
@@ -445,8 +458,10 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
   /** The tasks wait concurrently, so that their times do not add up. Returns the duration. */
   async #drainAll(tasks: readonly ActiveTask[]): Promise<number> {
     const startMs = this.#clock.monotonicMs();
-    for (const outcome of await Promise.allSettled(tasks.map(({ task }) => this.#drain(task))))
-      if (outcome.status === "rejected") throw outcome.reason;
+    const draining = Promise.withResolvers<PromiseSettledResult<void>[]>();
+    this.#stopDraining = draining.reject;
+    void Promise.allSettled(tasks.map(({ task }) => this.#drain(task))).then(draining.resolve);
+    for (const outcome of await draining.promise) if (outcome.status === "rejected") throw outcome.reason;
     return this.#clock.monotonicMs() - startMs;
   }
 

@@ -39,7 +39,8 @@ async function produce(topic: string, records: Record<string, string>, timestamp
 const names = Array.from({ length: 20 }, (_, number) => `name${number}`);
 
 test("a global table is fully loaded before the first join, and then receives updates from its topic", async () => {
-  await createTopics({ people: 3, visits: 2, greetings: 1 });
+  await createTopics({ visits: 2, greetings: 1 });
+  await kafka.admin().topics.create([{ name: "people", partitions: 3, configs: { "cleanup.policy": "compact" } }]);
   await send("people", Object.fromEntries(names.map((name) => [name, name.toUpperCase()])));
   await send("visits", Object.fromEntries(names.map((name, number) => [`visit${number}`, name])));
   const builder = new Builder();

@@ -11,7 +11,7 @@ const { node, kafka, directory, createTopics } = await startApplicationFixture({
   "group.streams.min.session.timeout.ms": `${sessionMs}`,
 });
 
-test("a streams application processes a record once although it takes longer than the session timeout, and keeps running", async () => {
+test("an at-least-once application processes a record once although it takes longer than the session timeout, and keeps running", async () => {
   await createTopics({ in: 1, out: 1 });
   const texts = { key: text, value: text };
   const calls: string[] = [];
@@ -26,7 +26,12 @@ test("a streams application processes a record once although it takes longer tha
   for (const value of ["a", "b"]) producer.send("in", { key: "k", value });
   await producer.close();
   const brokers = node.bootstrapServers;
-  await using _application = await run(builder, { applicationId: "long", brokers, stateDirectory: directory });
+  await using _application = await run(builder, {
+    applicationId: "long",
+    brokers,
+    stateDirectory: directory,
+    guarantee: "at-least-once",
+  });
   const isCommitted = async (): Promise<boolean> =>
     (await kafka.admin().groups.offsets("long")).some(({ offset }) => offset === 2);
   while (!(await isCommitted()));

@@ -8,7 +8,9 @@ import { setTimeout } from "node:timers/promises";
 import { text } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { startApplicationFixture } from "../../tools/application-fixture.ts";
-import { type Application, Builder, type RunOptions, run } from "../index.ts";
+import { type Application, Builder } from "../index.ts";
+import type { InternalRunOptions } from "./options.ts";
+import { runWithStateStorage } from "./run.ts";
 
 const { node, kafka, directory, createTopics } = await startApplicationFixture({
   "message.max.bytes": "10000000",
@@ -17,9 +19,19 @@ const { node, kafka, directory, createTopics } = await startApplicationFixture({
 const texts = { key: text, value: text };
 const waiting = { timeout: 60_000 };
 
-function start(applicationId: string, builder: Builder, options: Partial<RunOptions> = {}): Promise<Application> {
+function start(
+  applicationId: string,
+  builder: Builder,
+  options: Partial<InternalRunOptions> = {},
+): Promise<Application> {
   const brokers = node.bootstrapServers;
-  return run(builder, { applicationId, brokers, stateDirectory: directory, logger: silentLogger, ...options });
+  return runWithStateStorage(builder, {
+    applicationId,
+    brokers,
+    stateDirectory: directory,
+    logger: silentLogger,
+    ...options,
+  });
 }
 
 /** Returns the committed values up to the first one that is `last`. */
@@ -52,6 +64,7 @@ test("a store that is far behind its changelog is sorted, gets the latest value 
     producer.send(changelog, { key, value });
   }
   await producer.flush();
+  await kafka.admin().groups.alterOffsets("behind", [{ topic: "behind-in", partition: 0, offset: 0 }]);
   const builder = new Builder(texts);
   const { view } = builder.table<string, string>("behind-in", { store: "rows" });
   const restored: unknown[] = [];
@@ -103,7 +116,8 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
   });
 }
 
-const shortTransactions = { guarantee: "exactly-once", transactionTimeoutMs: 1500 } as const;
+/** A transaction waits for calls only if its results were sent early, as they are when they fill the memory. */
+const shortTransactions = { transactionTimeoutMs: 1500, holdsResults: false } as const;
 
 test("the calls of a busy key fit into transactions, so none is repeated", async () => {
   await createTopics({ "busy-in": 1, "busy-out": 1 });
@@ -146,7 +160,7 @@ test("an application whose transactions keep timing out has a problem until it c
     .flatMapValues(() => numbers(8), { value: text })
     .peek(() => setTimeout(callMs))
     .to("stuck-out");
-  await using application = await start("stuck", builder, { guarantee: "exactly-once", transactionTimeoutMs: 300 });
+  await using application = await start("stuck", builder, { ...shortTransactions, transactionTimeoutMs: 300 });
   await t.waitFor(() => assert.match(application.problem ?? "", /^Its commits keep failing: /), waiting);
   const isStalledInGroup = async () => (await kafka.admin().groups.describe(["stuck"]))[0]?.members?.[0]?.isStalled;
   await t.waitFor(async () => assert.equal(await isStalledInGroup(), true), waiting);

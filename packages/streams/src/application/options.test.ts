@@ -14,7 +14,7 @@ test("a streams application's run rejects unknown or invalid options with a hint
     [{ guarantee: "exactly_once_v2" }, /"exactly_once_v2" is not one of at-least-once, exactly-once/],
     [{ onBadRecord: "continue" }, /"continue" is not one of stop, skip/],
     [{ commitIntervalMs: 0 }, /commitIntervalMs must be more than 0/],
-    [{ guarantee: "exactly-once", commitIntervalMs: 30_000 }, /must be more than commitIntervalMs \(30000\)/],
+    [{ transactionTimeoutMs: 10_000, commitIntervalMs: 30_000 }, /must be more than commitIntervalMs \(30000\)/],
     [{ endpoint: "here" }, /"here" is not in the form host:port/],
   ];
   for (const [options, message] of refused)
@@ -31,4 +31,9 @@ test("a streams application's run refuses ssl without tls, because the connectio
 test("a streams option set to undefined gets its default", () => {
   const options = { ...least, stateDirectory: undefined } as unknown as RunOptions;
   assert.equal(resolveRunSettings(options).stateDirectory, "samsa-streams");
+});
+
+test("a streams application is exactly-once by default, with transactions that outlast its commit interval", () => {
+  const { guarantee, transactionTimeoutMs } = resolveRunSettings({ ...least, commitIntervalMs: 30_000 });
+  assert.deepEqual([guarantee, transactionTimeoutMs], ["exactly-once", 60_000]);
 });

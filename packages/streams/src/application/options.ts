@@ -10,8 +10,9 @@ export interface RunOptions extends KafkaOptions {
   /** The id of the group: all instances with the same id share the work. It is also the prefix of internal topics. */
   readonly applicationId: string;
   /**
-   * `at-least-once` (the default): some records may be processed again after a crash. `exactly-once`: the results of a
-   * record, its state changes and its offset are committed together or not at all.
+   * `exactly-once` (the default): the results of a record, its state changes and its offset are committed together or
+   * not at all. `at-least-once` needs no transactions, and readers get results before their commit. But a crash or a
+   * long pause then makes counts and totals wrong, so it suits only applications without stores.
    */
   readonly guarantee?: "at-least-once" | "exactly-once";
   /**
@@ -30,12 +31,11 @@ export interface RunOptions extends KafkaOptions {
    * refuses such a command.
    */
   readonly onBadRecord?: OnBadRecord;
-  /** How often progress is committed, in milliseconds; 100 by default. */
+  /** How often progress is committed, in milliseconds; 100 by default. After a longer pause, a record is committed at once. */
   readonly commitIntervalMs?: number;
   /**
-   * The maximum duration of a transaction with exactly-once, from one commit to the next, including the calls of
-   * asynchronous steps; 10 seconds by default. If an instance crashes, consumers with `read_committed` may have to wait
-   * this long.
+   * The maximum duration of a transaction; by default 10 seconds, or twice `commitIntervalMs` if that is longer. The
+   * calls of asynchronous steps do not count. If an instance crashes, readers of its results may have to wait this long.
    */
   readonly transactionTimeoutMs?: number;
   /**
@@ -45,8 +45,8 @@ export interface RunOptions extends KafkaOptions {
   readonly rebalanceTimeoutMs?: number;
   /**
    * Generated names of stores contain a number that changes when steps are added before them. With `refuse` (the
-   * default) the application does not start if it would lose the state of such stores; the error states which names to
-   * set. With `reset` these stores start empty.
+   * default) the application does not start if such a store could lose its rows or get those of another; the error states
+   * which names to set. With `reset` these stores start empty.
    */
   readonly movedStores?: "refuse" | "reset";
   /** How long `run` waits for the topics that the application reads; 30 seconds by default. */
@@ -101,22 +101,31 @@ export interface InternalRunOptions extends RunOptions {
    * @internal
    */
   readonly repartitionsState?: boolean | undefined;
+  /** False: the caller checks the permission for transactions, lost offsets and which store has which rows. */
+  readonly checksStart?: boolean;
+  /** False: results are sent before their commit, even if a step could wait for a call. */
+  readonly holdsResults?: boolean;
+  /** False: the first record after a pause also waits for a whole `commitIntervalMs`. */
+  readonly commitsAfterPause?: boolean;
 }
 
 export const defaultStateDirectory = "samsa-streams";
 
 const defaults = {
-  guarantee: "at-least-once",
+  guarantee: "exactly-once",
   onBadRecord: "stop",
   commitIntervalMs: 100,
   transactionTimeoutMs: 10_000,
   rebalanceTimeoutMs: 300_000,
   movedStores: "refuse",
   startTimeoutMs: 30_000,
+  checksStart: true,
+  holdsResults: true,
+  commitsAfterPause: true,
 } as const;
 
 export type RunSettings = InternalRunOptions &
-  Required<Pick<RunOptions, keyof typeof defaults | "stateDirectory">> & {
+  Required<Pick<InternalRunOptions, keyof typeof defaults | "stateDirectory">> & {
     readonly movedStores: "refuse" | "reset";
     /** True unless the application has set `onBadRecord`. */
     readonly refusesBadCommands: boolean;
@@ -139,6 +148,8 @@ export function resolveRunSettings(options: RunOptions): RunSettings {
   const settings: RunSettings = {
     ...others,
     stateDirectory: options.stateDirectory ?? stateDirectoryFor(options),
+    transactionTimeoutMs:
+      options.transactionTimeoutMs ?? Math.max(defaults.transactionTimeoutMs, Math.ceil(2 * others.commitIntervalMs)),
     movedStores,
     refusesBadCommands: options.onBadRecord === undefined,
   };

@@ -71,7 +71,7 @@ test("kafka.close lets a running asynchronous step finish, commits its record, a
   assert.deepEqual([...sent.rows.keys()], ["first"]);
 });
 
-test("kafka.close aborts a step that does not finish in time, and commits the records before it", async () => {
+test("kafka.close aborts a step that does not finish in time, and with at-least-once commits the records before it", async () => {
   await createTopics({ lookups: 1 });
   const kafka = newClient();
   const inStep = Promise.withResolvers<AbortSignal>();
@@ -85,7 +85,7 @@ test("kafka.close aborts a step that does not finish in time, and commits the re
     { concurrency: 1, value: text },
   );
   await kafka.topic("lookups").send(["quick", "endless"].map((value) => ({ key: "a", value })));
-  await run(builder, { applicationId: "looking", kafka, stateDirectory });
+  await run(builder, { applicationId: "looking", kafka, stateDirectory, guarantee: "at-least-once" });
   const signal = await inStep.promise;
   await kafka.close({ timeoutMs: 4000 });
 

@@ -143,7 +143,7 @@ test("an undeserializable record of a global table fails the start, or is skippe
   await createTopics("broken-in", "broken-out", "broken-table");
   await send("broken-table", "no number");
   const builder = new Builder();
-  const table = builder.globalTable("broken-table", { key: text, value: int64 });
+  const table = builder.globalTable("broken-table", { key: text, value: int64, allowExpiry: true });
   const joined = builder.stream("broken-in", texts).join(table, (value) => value, { on: (value) => value });
   joined.to("broken-out", texts);
   await assert.rejects(start("broken", builder), /the global table of broken-table failed at offset 0/);
@@ -188,7 +188,8 @@ test("a streams application's close returns in time when the brokers are unreach
   const builder = counting("away-in", "away-out");
   const { bootstrapServers: brokers } = alone;
   const application = await run(builder, { brokers, applicationId: "away", stateDirectory: directory });
-  await application.running();
+  await client.producer().send("away-in", { key: "a", value: "a" });
+  await client.admin().groups.caughtUp("away");
   await alone.stop();
   await application.close({ timeoutMs: 100 });
   assert.equal(application.state, "closed");

@@ -119,7 +119,8 @@ async function startJoin(topic: string, results: unknown[], onRecreated = () => 
     .peek((row) => void results.push(row));
   await send(`${topic}-table`, 1);
   await send(topic, 1);
-  const application = await start(builder, topic, { onRecreated });
+  // A transaction would wait for the slow step, so the table could not be half-way.
+  const application = await start(builder, topic, { onRecreated, guarantee: "at-least-once" });
   await waitForOffset(topic, 1);
   return application;
 }
@@ -179,20 +180,6 @@ test("a barrier whose client does not read the table waits for a recreated topic
   assert.equal(waits, 2);
 });
 
-test("an application fails if the topic of a global table is recreated with more partitions", async () => {
-  await createTopics({ events: 1, global: 1 });
-  await send("global", 1);
-  const builder = forEachRecord("events");
-  builder.globalTable("global", { key: text, value: text });
-  const application = await start(builder, "events");
-  await application.running();
-  const ended = Promise.race([application.ended, setTimeout(20_000, undefined, { ref: false })]);
-  const failed = assert.rejects(ended, /global now has 2 partitions instead of 1/);
-  await kafka.admin().topics.delete(["global"]);
-  await createTopics({ global: 2 });
-  await failed.finally(() => application.close().catch(() => {}));
-});
-
 test("an application whose log was truncated during a stop continues where the committed epoch ends", async () => {
   const input = { topic: "truncated", partition: 0 };
   await createTopics({ truncated: 1 });
@@ -222,7 +209,7 @@ test("an application starts if the topic of a global table is recreated smaller 
     return recreated;
   };
   const builder = forEachRecord("loading");
-  builder.globalTable("loading-table", { key: text, value: { ...text, prepare } });
+  builder.globalTable("loading-table", { key: text, value: { ...text, prepare }, allowExpiry: true });
   const starting = start(builder, "loading");
   await waitForOffset("loading", 0);
   await (await starting).close();

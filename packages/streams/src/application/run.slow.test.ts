@@ -144,7 +144,9 @@ test("a standby instance takes over a task without restoring its stores again", 
 
 test("a global table is fully loaded before the first record is processed", async () => {
   await createTopics("looked-up", 2);
-  const [made] = await kafka.admin().topics.create([{ name: "prices", partitions: 3 }]);
+  const [made] = await kafka
+    .admin()
+    .topics.create([{ name: "prices", partitions: 3, configs: { "cleanup.policy": "compact" } }]);
   assert.equal(made?.error, undefined);
   await send("prices", "a", "b", "c", "d");
   await send("looked-up-in", "a", "b", "x", "d");
@@ -456,7 +458,7 @@ test("a signal ends the start of a streams application, but not a started one", 
   const prepare = (): Promise<void> => new Promise(() => loading.abort());
   await createTopics("signal-global", 1);
   await kafka.producer().send("signal-global-in", { key: "a", value: "1" });
-  builder.globalTable("signal-global-in", { key: text, value: { ...text, prepare } });
+  builder.globalTable("signal-global-in", { key: text, value: { ...text, prepare }, allowExpiry: true });
   await assert.rejects(start("signal", builder, { signal: loading.signal }), aborted);
 
   const late = new AbortController();

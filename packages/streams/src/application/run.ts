@@ -8,6 +8,7 @@ import {
   loggerFromOptions,
   missingTopicLogAfterMs,
   pickKafkaOptions,
+  prepareDeadLetterTopic,
   type TopicInfo,
 } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
@@ -36,6 +37,9 @@ import {
   resolveRunSettings,
 } from "./options.ts";
 import { loadProcessId, newProcessId } from "./process-id.ts";
+import { checkTableTopics } from "./start-checks/expiring-tables.ts";
+import { checkOffsetsOfState } from "./start-checks/lost-offsets.ts";
+import { checkTransactions } from "./start-checks/transactions.ts";
 
 /** A process can have dozens of views. They only append rows, so a later merge would save few writes. */
 const wholeTaskChangedBytesMax = 16 * 1024 * 1024;
@@ -45,7 +49,7 @@ const lookAgainMs = 500;
 /**
  * Starts an instance of the builder's application, which processes records until it is closed. Resolves when the topics
  * that the application reads exist and it has started to join its group. `running()` waits until its tasks run. Rejects
- * if a topic is missing, or if joined topics have different numbers of partitions.
+ * if a topic is missing, if joined topics have different numbers of partitions, or if the user may not use transactions.
  * @example
  * const application = await run(builder, { applicationId: "shop", kafka });
  * await application.running();
@@ -97,9 +101,9 @@ export async function runWithStateStorage(
   if (decider !== undefined && !isExactlyOnce)
     throw new KafkaError(
       "BAD_OPTION",
-      `the step ${decider.name} processes commands, which requires { guarantee: "exactly-once" }`,
+      `the step ${decider.name} processes commands, so it cannot run with { guarantee: "at-least-once" }`,
     );
-  const { applicationId, stateDirectory, startTimeoutMs, signal } = settings;
+  const { applicationId, stateDirectory, startTimeoutMs, onBadRecord, signal } = settings;
   const logger = loggerFromOptions(settings);
   const kafka = new Kafka({ clientId: applicationId, ...pickKafkaOptions(settings) });
   const directory = `${stateDirectory}/${applicationId}`;
@@ -114,9 +118,18 @@ export async function runWithStateStorage(
     const topics = await checkTopics(kafka, topology, settings, deadline, logger);
     if (kept === undefined)
       await removeDeadInstances(kafka, { applicationId, stateDirectory, isExactlyOnce, logger, deadline });
-    await checkDeciders({ kafka, topology, applicationId, topics, logger, deadline });
+    const starting = { kafka, topology, applicationId, topics, logger, deadline };
+    await checkDeciders(starting);
+    if (settings.checksStart) await checkTableTopics(starting);
     const graph = topologyForHeartbeat(topology, applicationId);
-    await updateGroupTopology(kafka, applicationId, graph, { logger, deadline, movedStores: settings.movedStores });
+    await updateGroupTopology(kafka, applicationId, graph, {
+      topology,
+      logger,
+      deadline,
+      movedStores: settings.movedStores,
+    });
+    if (settings.checksStart) await checkOffsetsOfState(starting);
+    if (typeof onBadRecord === "object") await prepareDeadLetterTopic(kafka, onBadRecord.deadLetterTopic, logger);
     const hasDirectory = kept === undefined && hasDiskStores(topology);
     const processId = hasDirectory
       ? await loadProcessId(directory, world, settings)
@@ -137,6 +150,8 @@ export async function runWithStateStorage(
     const lock = kept === undefined ? await lockInstance(world.files, settings, processId) : undefined;
     const application = new Application({ kafka, logger, topology, graph, settings, storage, processId, lock });
     try {
+      // The instance holds the lock of its id now, so no running one is fenced.
+      if (isExactlyOnce && settings.checksStart) await checkTransactions(kafka, settings, processId, deadline);
       await application.start();
     } catch (error) {
       // Closing may fail because of the first error, which is more informative.

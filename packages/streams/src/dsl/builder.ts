@@ -38,6 +38,15 @@ export interface SourceOptions<Key, Value> extends Typed<Key, Value> {
   readonly timestamp?: TimestampExtractor<Key, Value>;
 }
 
+/** What a table requires of its topic. */
+export interface TableTopicOptions {
+  /**
+   * Accepts a topic with a retention, as for a cache of recent rows. By default `run` refuses that for a global table,
+   * and for a new table if records are gone already.
+   */
+  readonly allowExpiry?: boolean;
+}
+
 /** The options of `new Builder`. */
 export interface BuilderOptions<Key = unknown, Value = unknown> {
   /** The default type of keys. */
@@ -52,8 +61,9 @@ export interface BuilderOptions<Key = unknown, Value = unknown> {
    */
   readonly optimize?: readonly ("merge-repartitions" | "single-store-self-join")[];
   /**
-   * Closes windows by the slowest input partition instead of the fastest, so that a backlog or a replay gives the same
-   * results as a live run. False by default, as in Kafka Streams.
+   * By default the slowest input partition closes windows, so that a backlog or a replay gives the same results as a
+   * live run. An object tunes that. With `false` the fastest one closes them, as in Kafka Streams, and a backlog can be
+   * dropped as late; that is needed only beside instances in Java, which pass no watermarks on.
    */
   readonly watermarks?: boolean | WatermarkOptions;
   /**
@@ -80,11 +90,12 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
   /** `key` and `value` are the default types for sources and steps that specify none. */
   constructor(options: BuilderOptions<DefaultKey, DefaultValue> = {}) {
     checkCall(functions["new Builder"], [options]);
-    const { optimize = [], watermarks = false, lateRecordsTopic, cacheBytes = 0, ...types } = options;
+    const { optimize = [], watermarks, lateRecordsTopic, cacheBytes = 0, ...types } = options;
     checkWholeNumbers({ cacheBytes }, 0);
     this.#mergesRepartitions = optimize.includes("merge-repartitions");
     this.#topology = new TopologyBuilder(types);
-    this.#topology.watermarks = resolveWatermarkSettings(watermarks);
+    this.#topology.watermarksOfTimedSteps = resolveWatermarkSettings(watermarks ?? true);
+    if (watermarks !== undefined) this.#topology.watermarks = this.#topology.watermarksOfTimedSteps;
     if (lateRecordsTopic === "") throw new KafkaError("BAD_OPTION", "lateRecordsTopic must not be empty");
     this.#topology.lateRecordsTopic = lateRecordsTopic;
     this.#topology.cacheBytes = cacheBytes;
@@ -129,7 +140,7 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
    */
   table<Key = DefaultKey, Value = DefaultValue>(
     topic: string | SourceTopic<Key, Value>,
-    options: MaterializedSource<Key, Value> = {},
+    options: MaterializedSource<Key, Value> & TableTopicOptions = {},
   ): Table<Key, Value> {
     const { store } = options;
     const { topic: topicName, key, value } = this.#sourceOf(topic, options);
@@ -139,6 +150,7 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
     const source = names.step("KSTREAM-SOURCE-", options.name === undefined ? undefined : `${options.name}-source`);
     const name = names.step("KTABLE-SOURCE-", options.name);
     this.#topology.addSource(source, [topicName], { key, value });
+    if (options.allowExpiry !== true) this.#topology.tableTopics.set(topicName, "table");
     const step = {
       name,
       parent: source,
@@ -157,7 +169,7 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
    */
   globalTable<Key = DefaultKey, Value = DefaultValue>(
     topic: string | SourceTopic<Key, Value>,
-    options: Typed<Key, Value> & { readonly store?: string } = {},
+    options: Typed<Key, Value> & TableTopicOptions & { readonly store?: string } = {},
   ): GlobalTable<Key, Value> {
     const { name: given, store } = options;
     const { topic: topicName, ...types } = this.#sourceOf(topic, options);
@@ -166,6 +178,7 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
     const name = names.step("KSTREAM-SOURCE-", given === undefined ? undefined : `${given}-source`);
     const processor = names.step("KTABLE-SOURCE-", given);
     this.#topology.addGlobalSource({ name, processor, topic: topicName, store: storeName }, types);
+    if (options.allowExpiry !== true) this.#topology.tableTopics.set(topicName, "global");
     return new GlobalTable(storeName);
   }
 

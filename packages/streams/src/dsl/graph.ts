@@ -2,6 +2,7 @@
 import { KafkaError } from "@samsa/client";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
 import { customProcessorOperator, type Processor, type RecordContext } from "../operators/process.ts";
+import { withWaiting } from "../operators/waiting-steps.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import type { WithStores } from "./custom-stores.ts";
 import { withDefaultTypes } from "./options.ts";
@@ -36,7 +37,7 @@ export class Graph {
     create: () => Processor<Key, Value, RecordContext<unknown, unknown>>,
     { from, stores = [] }: Behind & WithStores,
   ): this {
-    this.#topology.addProcessor(name, this.#known(from, name), customProcessorOperator(create, stores));
+    this.#topology.addProcessor(name, this.#known(from, name), withWaiting(customProcessorOperator(create, stores)));
     const storeNames = stores.map((store) => store.name);
     this.#topology.connectStores(name, storeNames);
     return this;

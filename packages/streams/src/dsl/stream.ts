@@ -30,6 +30,7 @@ import {
   selectKeyOperator,
 } from "../operators/stateless.ts";
 import { asyncCallTimeoutMs } from "../operators/suspended-step-calls.ts";
+import { withWaiting } from "../operators/waiting-steps.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import { Grouped } from "./aggregations/grouped.ts";
 import type { WithStores } from "./custom-stores.ts";
@@ -117,7 +118,7 @@ export class Stream<Key, Value> {
   /**
    * Maps each value with an asynchronous function. Up to `concurrency` calls run at once; calls for the same key run
    * one after the other, and their results stay in order. A call fails after `handlerTimeoutMs` or its alias
-   * `timeoutMs`, five minutes by default; with exactly-once, `transactionTimeoutMs` is the upper limit.
+   * `timeoutMs`, five minutes by default.
    */
   mapAsync<Result>(
     map: MapAsyncOperatorOptions<Key, Value, Result>["map"],
@@ -131,7 +132,7 @@ export class Stream<Key, Value> {
     const name = this.#addProcessor(
       "KSTREAM-PROCESSOR-",
       options,
-      mapAsyncOperator({ map, concurrency, timeoutMs: handlerTimeoutMs, keyType }),
+      withWaiting(mapAsyncOperator({ map, concurrency, timeoutMs: handlerTimeoutMs, keyType })),
     );
     return this.#next({ ...this.#step, name, key: keyType, value: options.value });
   }
@@ -141,7 +142,7 @@ export class Stream<Key, Value> {
     create: () => Processor<Key, Value, RecordContext<NewKey, Result>>,
     options: Typed<NewKey, Result> & WithStores = {},
   ): Stream<NewKey, Result> {
-    const operator = customProcessorOperator(create, options.stores);
+    const operator = withWaiting(customProcessorOperator(create, options.stores));
     const name = this.#addProcessor("KSTREAM-PROCESSOR-", options, operator);
     return this.#next({ name, key: options.key, value: options.value, hasNewKey: true });
   }
@@ -154,7 +155,7 @@ export class Stream<Key, Value> {
     create: () => Processor<Key, Value, ValueContext<Result>>,
     options: Typed<Key, Result> & WithStores = {},
   ): Stream<Key, Result> {
-    const operator = customProcessorOperator(create, options.stores);
+    const operator = withWaiting(customProcessorOperator(create, options.stores));
     const name = this.#addProcessor("KSTREAM-PROCESSVALUES-", options, operator);
     return this.#next({ ...this.#step, name, key: options.key ?? this.#step.key, value: options.value });
   }
@@ -197,13 +198,13 @@ export class Stream<Key, Value> {
 
   /** Calls `look` for each record and passes the record on unchanged. A promise is awaited first. */
   peek<Seen>(look: (value: Value, key: Key) => Seen, options: Named = {}): Stream<Key, Value> {
-    const name = this.#add("KSTREAM-PEEK-", options, peekOperator(look));
+    const name = this.#add("KSTREAM-PEEK-", options, withWaiting(peekOperator(look)));
     return this.#next({ ...this.#step, name });
   }
 
   /** Calls `look` for each record. Nothing is passed on. A promise is awaited before the next record. */
   forEach<Seen>(look: (value: Value, key: Key) => Seen, options: Named = {}): void {
-    this.#add("KSTREAM-FOREACH-", options, peekOperator(look));
+    this.#add("KSTREAM-FOREACH-", options, withWaiting(peekOperator(look)));
   }
 
   /** Logs each record, prefixed with `label` or the name of the step. */

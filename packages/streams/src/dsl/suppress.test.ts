@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { KafkaError, text } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
+import { TimePlan } from "../graph/time-plan.ts";
 import { Builder, test as drive, type Table, tumbling, type Windowed } from "../index.ts";
 import type { OutgoingRecord } from "../records/topic-record.ts";
 import { StreamTask } from "../runtime/task.ts";
@@ -36,6 +37,7 @@ function restarting(build: (builder: Builder) => void): (times: readonly number[
     }
     const out: string[] = [];
     const task = new StreamTask(topology, topology.steps, {
+      timePlan: new TimePlan(topology, "app"),
       applicationId: "app",
       partition: 0,
       logger: silentLogger,
@@ -59,7 +61,7 @@ function restarting(build: (builder: Builder) => void): (times: readonly number[
         value: Buffer.from("x"),
         headers: [],
       });
-    while (task.processNext());
+    while (task.processNext()) task.runTimers();
     for (const [store, time] of task.processorTimesMs) metadata.set(store, time);
     return out;
   };

@@ -6,6 +6,7 @@ import { murmur2PartitionForKey } from "@samsa/client/internals";
 import { type Logger, silentLogger } from "@samsa/env";
 import type { BuilderOptions } from "../dsl/builder.ts";
 import { listInternalTopics } from "../graph/internal-topics.ts";
+import { TimePlan } from "../graph/time-plan.ts";
 import type { Topology } from "../graph/topology.ts";
 import { Builder, test as drive, session, tumbling } from "../index.ts";
 import type { OutgoingRecord } from "../records/topic-record.ts";
@@ -20,6 +21,7 @@ const partitionCount = 100;
 function partitionsOf(topology: Topology, key: string, value: string): Record<string, number | undefined> {
   const sent: OutgoingRecord[] = [];
   const task = new StreamTask(topology, topology.steps, {
+    timePlan: new TimePlan(topology, "app"),
     applicationId: "app",
     partition: 0,
     logger: silentLogger,

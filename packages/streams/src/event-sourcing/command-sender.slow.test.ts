@@ -41,10 +41,10 @@ before(async () => {
   states.toStream().to("counts");
   const options = { brokers, applicationId: "counting", stateDirectory: directory };
   await assert.rejects(
-    run(builder, options),
-    /counters processes commands, which requires \{ guarantee: "exactly-once" \}/,
+    run(builder, { ...options, guarantee: "at-least-once" }),
+    /counters processes commands, so it cannot run with \{ guarantee: "at-least-once" \}/,
   );
-  application = await run(builder, { ...options, guarantee: "exactly-once" });
+  application = await run(builder, options);
 });
 
 after(async () => {

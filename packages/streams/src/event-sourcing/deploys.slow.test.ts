@@ -47,7 +47,6 @@ async function deploy(name: string, release: Release = {}) {
     applicationId: `${name}-app`,
     brokers: node.bootstrapServers,
     stateDirectory: directory,
-    guarantee: "exactly-once",
     logger: { ...silentLogger, warn: log, error: log },
     ...options,
   });

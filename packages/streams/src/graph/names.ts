@@ -53,6 +53,8 @@ export type StepNamePrefix =
   | "KTABLE-TOSTREAM-";
 
 export class StepNameGenerator {
+  /** The results of `store`. */
+  readonly stores: Set<string> = new Set();
   #next = 0;
   readonly #prefixes = new Map<string, StepNamePrefix>();
 
@@ -71,7 +73,9 @@ export class StepNameGenerator {
 
   /** `before` is the prefix of the store's step, or the topic of a table and a hyphen. */
   store(before: string): string {
-    return `${before}STATE-STORE-${this.number()}`;
+    const name = `${before}STATE-STORE-${this.number()}`;
+    this.stores.add(name);
+    return name;
   }
 
   number(): string {

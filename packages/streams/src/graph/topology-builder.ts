@@ -2,6 +2,7 @@
 import assert from "node:assert";
 import { KafkaError, type ValueType } from "@samsa/client";
 import type { OperatorFactory } from "../operators/operator.ts";
+import { timeRuleOf } from "../operators/time-rule.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
 import { keyValueStore } from "../stores/key-value-store.ts";
 import type { StoreDefinition } from "../stores/store-definition.ts";
@@ -48,6 +49,7 @@ export interface RepartitionNames {
 
 export class TopologyBuilder implements Topology {
   readonly names: StepNameGenerator = new StepNameGenerator();
+  readonly generatedStores: ReadonlySet<string> = this.names.stores;
   readonly defaultTypes: DefaultRecordTypes;
   readonly steps: TopologyStep[] = [];
   readonly labels: StepLabels = new StepLabels();
@@ -63,6 +65,12 @@ export class TopologyBuilder implements Topology {
   readonly repartitionPartitions: Map<string, number> = new Map();
   readonly awaitedTables: Map<string, string> = new Map();
   watermarks: WatermarkSettings | undefined;
+  /** They become `watermarks` with the first step that depends on time. Without one, nothing would use their cost. */
+  watermarksOfTimedSteps: WatermarkSettings | undefined;
+  hasStrictGrace = false;
+  /** Whether a left or outer join without a grace period emits a record before its match can come. */
+  emitsUnmatchedAtOnce = false;
+  readonly tableTopics: Map<string, "table" | "global"> = new Map();
   readonly untimedSources: Set<string> = new Set();
   cacheBytes = 0;
   readonly tableUses: Map<string, TableUse> = new Map();
@@ -131,6 +139,7 @@ export class TopologyBuilder implements Topology {
     // A stream that is merged with itself has its records only once, as in Kafka Streams.
     this.#add({ kind: "processor", name, parents: [...new Set(steps)], stores }, parents);
     this.operators.set(name, operator);
+    if (timeRuleOf(operator) !== undefined) this.watermarks ??= this.watermarksOfTimedSteps;
   }
 
   /** Connects stores to an existing step. */

@@ -106,6 +106,10 @@ export interface Topology {
   readonly partitioners: ReadonlyMap<string, RecordPartitioner>;
   /** The stores, by name. */
   readonly stores: ReadonlyMap<string, StoreDefinition>;
+  /** The names of stores that the program has not chosen. */
+  readonly generatedStores: ReadonlySet<string>;
+  /** The topics of `builder.table` and `builder.globalTable`, except those that may expire. */
+  readonly tableTopics: ReadonlyMap<string, "table" | "global">;
   /** Stores of global tables, by name. All tasks of an instance share them. */
   readonly globalStores: ReadonlyMap<string, StoreDefinition>;
   /** The repartition topics, without the application id. */
@@ -114,8 +118,13 @@ export interface Topology {
   readonly repartitionPartitions: ReadonlyMap<string, number>;
   /** The source topic of each table that joins wait for, by its repartition topic. */
   readonly awaitedTables: Map<string, string>;
-  /** Undefined if windows close by stream time, as in Kafka Streams. */
+  /** Undefined if no step depends on time, or if windows close by stream time, as in Kafka Streams. */
   readonly watermarks: WatermarkSettings | undefined;
+  /**
+   * With watermarks: whether sessions, sliding windows and joins refuse each record that is more than the grace period
+   * behind its partition, as in SQL. Otherwise they take it while its own window is open.
+   */
+  readonly hasStrictGrace: boolean;
   /** The sources that neither advance a watermark nor hold it back. */
   readonly untimedSources: ReadonlySet<string>;
   /** The limit of the record cache; 0 if there is none. */

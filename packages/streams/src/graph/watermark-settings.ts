@@ -1,4 +1,5 @@
 /** The option `watermarks` of a builder. */
+import { checkOptionNames } from "../checks/option-names.ts";
 import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 
 /** How event time advances in an application with watermarks. */
@@ -29,6 +30,8 @@ export type WatermarkSettings = Required<WatermarkOptions>;
 
 export function resolveWatermarkSettings(options: boolean | WatermarkOptions): WatermarkSettings | undefined {
   if (options === false) return undefined;
+  if (options !== true)
+    checkOptionNames("watermarks", options, ["idleMs", "clockLagMs", "maxAheadMs", "maxLeadRecords"]);
   const {
     idleMs = 5000,
     clockLagMs = Number.MAX_SAFE_INTEGER,

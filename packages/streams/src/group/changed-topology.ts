@@ -10,9 +10,11 @@ import type { Deadline } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import type { StreamsGroupDescribeResponseSubtopology } from "@samsa/protocol/messages/streams-group-describe-response";
 import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/messages/streams-group-heartbeat-request";
-
+import { changelogTopicName } from "../graph/internal-topics.ts";
+import { explainAmbiguousStores, unnamedStoresOf } from "../graph/renumbered-stores.ts";
+import type { Topology } from "../graph/topology.ts";
 import { describeStreamsGroup } from "./describe-group.ts";
-import { findRenumberedTopics, type RenumberedTopic } from "./renumbered-topics.ts";
+import { findAmbiguousChangelogs, findRenumberedTopics, type RenumberedTopic } from "./renumbered-topics.ts";
 
 /** The fields of a sub-topology that are in both the members' heartbeats and the description of a group. */
 type Subtopology = Pick<
@@ -21,6 +23,7 @@ type Subtopology = Pick<
 >;
 
 interface AdoptOptions {
+  readonly topology: Topology;
   readonly movedStores: "refuse" | "reset";
   readonly logger: Logger;
   readonly deadline: Deadline;
@@ -36,7 +39,7 @@ export async function updateGroupTopology(
   kafka: Kafka,
   groupId: string,
   graph: readonly StreamsGroupHeartbeatRequestSubtopology[],
-  { logger, deadline, movedStores, isRefused = false }: AdoptOptions,
+  { topology, logger, deadline, movedStores, isRefused = false }: AdoptOptions,
 ): Promise<void> {
   const group = await describeStreamsGroup(kafka, groupId, deadline);
   const kept = group?.topology?.subtopologies ?? [];
@@ -53,26 +56,37 @@ export async function updateGroupTopology(
   const taken = findRenumberedTopics(kept, graph).filter(
     ({ name, before = name }) => topics.has(name) || topics.has(before),
   );
-  if (taken.length > 0 && movedStores === "refuse") throw refusalOf(taken, groupId);
-  await deleteOldData(kafka, taken, deadline);
+  const unnamed = new Set(unnamedStoresOf(topology).map((store) => changelogTopicName(groupId, store)));
+  const ambiguous = findAmbiguousChangelogs(kept, graph, unnamed).filter(({ before }) =>
+    before.some((name) => topics.has(name)),
+  );
+  const unclear = ambiguous.flatMap((each) => each.unnamed);
+  const nameOf = (topic: string): string => topic.slice(groupId.length + 1).replace(/-(changelog|repartition)$/, "");
+  // The name of a store also names its repartition topic.
+  const others = taken.filter(({ name }) => !unclear.some((changelog) => nameOf(changelog) === nameOf(name)));
+  const reasons = [
+    ...ambiguous.map((each) =>
+      explainAmbiguousStores(topology, { unnamed: each.unnamed.map(nameOf), before: each.before.map(nameOf) }),
+    ),
+    ...others.map((topic) => explainRenumbered(topic, nameOf)),
+  ];
+  if (reasons.length > 0 && movedStores === "refuse")
+    throw new KafkaError(
+      "BAD_OPTION",
+      `the topology has changed, and steps with generated names would use the data of other steps. ${reasons.join(". ")}. Or allow it with movedStores: "reset"`,
+    );
+  await deleteOldData(kafka, [...new Set([...taken.map(({ name }) => name), ...unclear])], deadline);
   logger.info(`Since the last start, ${change}`);
   await forgetGraph(kafka, groupId, graph);
 }
 
-function refusalOf(taken: readonly RenumberedTopic[], groupId: string): KafkaError {
-  const nameOf = (topic: string): string => topic.slice(groupId.length + 1).replace(/-(changelog|repartition)$/, "");
-  const reasons = taken.map(({ name, before }) => {
-    const [option, now] = [name.endsWith("-changelog") ? "store" : "name", nameOf(name)];
-    // The name of a join is only the prefix of its stores' names.
-    if (before !== undefined && now.endsWith("-store"))
-      return `${now} was ${nameOf(before)} before and cannot keep that name: give the join a { store }`;
-    if (before === undefined) return `${now} belonged to another step: give the new one a { ${option} }`;
-    return `${now} was ${nameOf(before)} before: set { ${option}: "${nameOf(before)}" } there`;
-  });
-  return new KafkaError(
-    "BAD_OPTION",
-    `the topology has changed, and steps with generated names would use the data of other steps. ${reasons.join(". ")}. Or allow it with movedStores: "reset"`,
-  );
+function explainRenumbered({ name, before }: RenumberedTopic, nameOf: (topic: string) => string): string {
+  const [option, now] = [name.endsWith("-changelog") ? "store" : "name", nameOf(name)];
+  // The name of a join is only the prefix of its stores' names.
+  if (before !== undefined && now.endsWith("-store"))
+    return `${now} was ${nameOf(before)} before and cannot keep that name: give the join a { store }`;
+  if (before === undefined) return `${now} belonged to another step: give the new one a { ${option} }`;
+  return `${now} was ${nameOf(before)} before: set { ${option}: "${nameOf(before)}" } there`;
 }
 
 /**
@@ -80,9 +94,9 @@ function refusalOf(taken: readonly RenumberedTopic[], groupId: string): KafkaErr
  * created again when a member joins. Repartition topics only lose their records, because the group has committed
  * offsets for them.
  */
-async function deleteOldData(kafka: Kafka, taken: readonly RenumberedTopic[], deadline: Deadline): Promise<void> {
+async function deleteOldData(kafka: Kafka, taken: readonly string[], deadline: Deadline): Promise<void> {
   const { topics } = await kafka.cluster.allTopics(deadline);
-  const names = taken.map(({ name }) => name).filter((name) => topics.has(name));
+  const names = taken.filter((name) => topics.has(name));
   const changelogs = names.filter((name) => name.endsWith("-changelog"));
   const between = names.filter((name) => !changelogs.includes(name));
   const topicPartitions = between.flatMap((topic) =>

@@ -54,3 +54,25 @@ export async function fetchTargetTasks(
   )?.targetAssignment;
   return target && tasksFromIdLists(target);
 }
+
+/**
+ * Names another instance that has one of the wanted tasks, by its endpoint if it has one. Returns undefined if there is
+ * none, as during a rebalance.
+ */
+export async function fetchOtherOwner(
+  kafka: Kafka,
+  { groupId, processId }: { readonly groupId: string; readonly processId: string },
+  isWanted: (task: AssignedTask) => boolean,
+  deadline: Deadline,
+): Promise<string | undefined> {
+  const group = await describeStreamsGroup(kafka, groupId, deadline);
+  const owner = group?.members.find(
+    (member) =>
+      member.processId !== processId &&
+      tasksFromIdLists(member.assignment).some((task) => task.role === "active" && isWanted(task)),
+  );
+  if (owner === undefined) return undefined;
+  const { userEndpoint, clientHost } = owner;
+  if (userEndpoint == null) return `the instance ${owner.processId} on ${clientHost.replace(/^\//, "")}`;
+  return `the instance at ${userEndpoint.host}:${userEndpoint.port}`;
+}

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { text } from "@samsa/client";
 import { Builder, type Table } from "../index.ts";
 import { topologyForHeartbeat } from "./heartbeat-topology.ts";
-import { findRenumberedTopics } from "./renumbered-topics.ts";
+import { findAmbiguousChangelogs, findRenumberedTopics } from "./renumbered-topics.ts";
 
 type Step = (builder: Builder<string, string>, topic: string) => unknown;
 
@@ -65,4 +65,26 @@ test("adding a source topic to an aggregation does not report its internal topic
     return topologyForHeartbeat(builder.topology, "app");
   };
   assert.deepEqual(findRenumberedTopics(count("clicks"), count("clicks", "orders")), []);
+});
+
+test("unnamed stores with the same inputs are ambiguous if one is added, removed or moved, until they are named", () => {
+  const versionOf = (stores: readonly (string | undefined)[], filters = 0) => {
+    const builder = new Builder({ key: text, value: text });
+    let stream = builder.stream("orders");
+    for (let count = 0; count < filters; count++) stream = stream.filter(() => true);
+    for (const store of stores) stream.groupByKey().count(store === undefined ? {} : { store });
+    const unnamed = new Set(Array.from(builder.topology.generatedStores, (store) => `app-${store}-changelog`));
+    return { graph: topologyForHeartbeat(builder.topology, "app"), unnamed };
+  };
+  const [one, two] = [versionOf([undefined]), versionOf([undefined, undefined])];
+  const first = "KSTREAM-AGGREGATE-STATE-STORE-0000000001";
+  const isAmbiguous = (before: typeof one, { graph, unnamed }: typeof one): boolean =>
+    findAmbiguousChangelogs(before.graph, graph, unnamed).length > 0;
+  assert(isAmbiguous(one, two));
+  assert(isAmbiguous(two, one));
+  assert(isAmbiguous(two, versionOf([undefined, undefined], 2)));
+  assert(!isAmbiguous(two, two));
+  assert(!isAmbiguous(one, versionOf([undefined, "new"])));
+  assert(!isAmbiguous(one, versionOf([first, undefined])));
+  assert(!isAmbiguous(two, versionOf([first])));
 });

@@ -2,11 +2,12 @@
  * Generated names of stores and repartition topics contain a number that counts the steps before them. In a new version
  * of an application such a name can belong to another step, which would continue with the data of the old one.
  *
- * A group stores which topics lead to each internal topic in its last topology. That reveals the change, except between
- * steps with the same source topics.
+ * A group stores which topics lead to each internal topic in its last topology. That reveals the change, or at least
+ * that steps of one kind with the same source topics are no longer the same ones.
  */
 import type { StreamsGroupDescribeResponseSubtopology } from "@samsa/protocol/messages/streams-group-describe-response";
 import type { StreamsGroupHeartbeatRequestSubtopology } from "@samsa/protocol/messages/streams-group-heartbeat-request";
+import type { AmbiguousStores } from "../graph/renumbered-stores.ts";
 
 type Subtopology = Pick<
   StreamsGroupHeartbeatRequestSubtopology & StreamsGroupDescribeResponseSubtopology,
@@ -54,6 +55,30 @@ export function findRenumberedTopics(before: readonly Subtopology[], now: readon
     const isTaken =
       owner !== undefined && (hasMoved.has(topic.name) || !owner.inputs.some((input) => topic.inputs.includes(input)));
     return oldName !== undefined || isTaken ? [{ name: topic.name, before: oldName }] : [];
+  });
+}
+
+/**
+ * Finds the unnamed stores that cannot be told apart from others, if stores of their kind were added, removed or moved.
+ * `unnamed` and the results have the names of changelogs.
+ */
+export function findAmbiguousChangelogs(
+  before: readonly Subtopology[],
+  now: readonly Subtopology[],
+  unnamed: ReadonlySet<string>,
+): AmbiguousStores[] {
+  const old = numberedTopics(before);
+  const current = numberedTopics(now);
+  const pasted = new Set(current.map(({ name }) => name).filter((name) => !unnamed.has(name)));
+  const byKind = Map.groupBy(
+    current.filter(({ name }) => unnamed.has(name)),
+    ({ kind }) => kind,
+  );
+  return [...byKind].flatMap(([kind, topics]) => {
+    const names = topics.map(({ name }) => name).sort();
+    const earlier = old.flatMap((topic) => (topic.kind === kind && !pasted.has(topic.name) ? topic.name : [])).sort();
+    const isClear = earlier.length === 0 || earlier.join() === names.join() || earlier.length + names.length === 2;
+    return isClear ? [] : [{ unnamed: names, before: earlier }];
   });
 }
 

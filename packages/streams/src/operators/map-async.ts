@@ -17,8 +17,6 @@ export interface MapAsyncOperatorOptions<Key, Value, Result> {
 
 /** For each concurrent call this many records are taken, so that some are always waiting. */
 const takenPerCall = 2;
-/** A commit waits for all taken records. Their calls should need at most this share of a transaction's timeout. */
-const transactionShare = 1 / 4;
 /** The expected duration of a call follows a slower call at once, and a faster one by this share. */
 const decayShare = 1 / 8;
 
@@ -28,20 +26,19 @@ export function mapAsyncOperator<Key, Value, Result>({
   timeoutMs,
   keyType,
 }: MapAsyncOperatorOptions<Key, Value, Result>): OperatorFactory<Key, Value> {
-  return ({ forward, hold, bindRecord, clock, callMsMax }) => {
-    const limit = timeoutMs > callMsMax ? "transactionTimeoutMs" : "timeoutMs";
+  return ({ forward, hold, bindRecord, clock, drainMsGoal }) => {
     const calls = new KeyOrderedCallQueue(concurrency);
     /** Undefined until a call has ended. */
     let expectedMs: number | undefined;
-    const fitsTransaction = (): boolean => {
-      if (callMsMax === Number.POSITIVE_INFINITY) return true;
-      const rounds = expectedMs === undefined ? 1 : Math.max(1, (transactionShare * callMsMax) / expectedMs);
+    const fitsCommit = (): boolean => {
+      if (drainMsGoal === Number.POSITIVE_INFINITY) return true;
+      const rounds = expectedMs === undefined ? 1 : Math.max(1, drainMsGoal / expectedMs);
       // The next key is unknown, so one call may have to wait for its key. Otherwise none could run concurrently.
       return rounds >= calls.count + 1 || (calls.count + 1 <= rounds * concurrency && calls.longestChain <= rounds);
     };
     return {
       get isFull() {
-        return calls.count >= takenPerCall * concurrency || !fitsTransaction();
+        return calls.count >= takenPerCall * concurrency || !fitsCommit();
       },
       process(record) {
         const { key, value } = record;
@@ -53,9 +50,9 @@ export function mapAsyncOperator<Key, Value, Result>({
           const { signal } = controller;
           const startMs = clock.monotonicMs();
           try {
-            const deadline = new Deadline(clock, Math.min(timeoutMs, callMsMax), signal);
+            const deadline = new Deadline(clock, timeoutMs, signal);
             const call = new Promise<Result>((resolve) => inRecord(() => resolve(map(value, key, { signal }))));
-            const result = await deadline.within(call, `${limit}: the call did not end`);
+            const result = await deadline.within(call, "timeoutMs: the call did not end");
             resume(() => forward({ ...record, value: result }));
           } catch (error) {
             controller.abort(error);

@@ -58,6 +58,8 @@ export interface OperatorContext {
   /** The highest timestamp of all records of the task so far. */
   readonly streamTimeMs: number;
   readonly hasWatermarks: boolean;
+  /** See `Topology`. False without watermarks. */
+  readonly hasStrictGrace: boolean;
   /**
    * Whether a later step subtracts the old values of this one's table. Then a first total has none. Otherwise its old
    * value is the initial total, as in Kafka Streams.
@@ -71,10 +73,12 @@ export interface OperatorContext {
   readonly nowMs: number;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** The upper limit for the timeout of an asynchronous call, whatever the step's own timeout is. */
-  readonly callMsMax: number;
+  /** How long a commit should have to wait for the calls that a step has taken on; infinite if it waits for none. */
+  readonly drainMsGoal: number;
   /** How often a step checks, by the clock, for results that are due. 0: with each record. */
   readonly emitIntervalMs: number;
+  /** Reports whether a function of the application has returned a promise; see `WaitingSteps`. */
+  noteCall(waits: boolean): void;
   /** Forwards the record to all child steps. */
   forward(record: StreamRecord): void;
   /** Forwards a record that was buffered. Its results are attributed to its own origin, not to the current record. */

@@ -96,6 +96,7 @@ export function customProcessorOperator<Key, Value, Out extends ForwardedRecord>
       },
       process(record) {
         calls.run(record, () => processor.process(record, own));
+        context.noteCall(calls.isBlocked);
       },
       close() {
         calls.close();

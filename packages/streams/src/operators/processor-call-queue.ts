@@ -45,6 +45,7 @@ export class ProcessorCallQueue {
   }
 
   #await(result: PromiseLike<unknown>, failure: ((error: unknown) => never) | undefined): void {
+    this.#context.noteCall(true);
     this.#awaited = { origin: this.#context.origin, inRecord: this.#context.bindRecord() };
     const ended = this.#calls.limited(result).finally(() => {
       // After `close` the defaults are those of the closing.

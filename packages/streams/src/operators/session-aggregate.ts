@@ -50,12 +50,14 @@ export function sessionAggregateOperator<Key, Value, Total>(
         const { key, value, timestamp: time } = record;
         if (key === null) return skip("a record without a key cannot be aggregated");
         const streamTime = output.observe(record);
-        if (context.hasWatermarks && isLate(time, streamTime))
+        if (context.hasStrictGrace && isLate(time, streamTime))
           return context.reportLate("it is older than the grace period, so it is not counted");
         const cached = cache?.entryOf(key);
+        // A closed session may have been emitted, so a merge would count its records twice.
+        const fromMs = context.hasWatermarks ? Math.max(time, streamTime - graceMs) - gapMs : time - gapMs;
         const near =
-          (cached && cache?.sessionsTouching(cached, time - gapMs, time + gapMs)) ??
-          totals.sessionsTouching(key, time - gapMs, time + gapMs);
+          (cached && cache?.sessionsTouching(cached, fromMs, time + gapMs)) ??
+          totals.sessionsTouching(key, fromMs, time + gapMs);
         const session: Windowed<Key> = {
           key,
           startMs: Math.min(time, ...near.map(({ startMs }) => startMs)),

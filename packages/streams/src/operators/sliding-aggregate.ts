@@ -78,7 +78,7 @@ class SlidingAggregate<Key, Value, Total> {
       return;
     }
     this.#timeMs = this.#output.observe(record);
-    if (this.#hasClosed(this.#context.hasWatermarks ? time : time + differenceMs)) {
+    if (this.#hasClosed(this.#context.hasStrictGrace ? time : time + differenceMs)) {
       this.#context.reportLate("it is older than the grace period, so it is not counted");
       return;
     }

@@ -52,6 +52,7 @@ export function peekOperator<Key, Value>(look: (value: Value, key: Key) => unkno
     const calls = new BlockingAsyncCallQueue(context);
     const process = (record: StreamRecord<Key, Value>): void => {
       const result = look(record.value, record.key);
+      context.noteCall(isPromise(result));
       if (isPromise(result)) calls.wait(calls.limited(result), () => context.forward(record));
       else context.forward(record);
     };

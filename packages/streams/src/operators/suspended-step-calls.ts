@@ -54,11 +54,9 @@ export class BlockingAsyncCallQueue {
 
   /** Returns a promise that also rejects if the application's call takes too long. */
   limited(call: PromiseLike<unknown>): Promise<unknown> {
-    const { clock, callMsMax } = this.#context;
     this.#closing ??= new AbortController();
-    const deadline = new Deadline(clock, Math.min(asyncCallTimeoutMs, callMsMax), this.#closing.signal);
-    const limit = callMsMax < asyncCallTimeoutMs ? "transactionTimeoutMs: " : "";
-    return deadline.within(Promise.resolve(call), `${limit}the call did not end`);
+    const deadline = new Deadline(this.#context.clock, asyncCallTimeoutMs, this.#closing.signal);
+    return deadline.within(Promise.resolve(call), "the call did not end");
   }
 
   close(): void {

@@ -112,3 +112,17 @@ test("a table without a store cannot be queried", () => {
   const mapped = new Builder().table("in", texts).mapValues((value) => value.length);
   assert.throws(() => mapped.view, isRefused(/cannot be queried, because it is not materialized/));
 });
+
+test("a misspelt option is refused in a read, in the watermarks and in a cogroup with windows", async () => {
+  const builder = new Builder(texts);
+  const byKey = builder.stream("in").groupByKey();
+  const windows = tumbling({ sizeMs: 10, graceMs: 0 });
+  const { view } = byKey.window(windows).count();
+  const rows = drive(builder).view(view);
+  assert.throws(() => rows.range({ reversed: true } as never), isRefused(/no field reversed/));
+  await assert.rejects(rows.windows("a", { fromMS: 1 } as never).next(), isRefused(/did you mean fromMs/));
+  assert.throws(() => rows.versions({ asOf: 1 } as never), isRefused(/no field asOf/));
+  assert.throws(() => new Builder({ watermarks: { idleMS: 1 } as never }), isRefused(/did you mean idleMs/));
+  const cogrouped = byKey.cogroup((sum: number) => sum + 1).window(windows);
+  assert.throws(() => cogrouped.aggregate(() => 0, { stor: "sums" } as never), isRefused(/did you mean store/));
+});

@@ -3,6 +3,16 @@ import type { ProcessTraceEvent } from "@samsa/client";
 import { processTracingChannel } from "@samsa/client/internals";
 import type { TopicRecord } from "../records/topic-record.ts";
 
+/** Runs the work in the context of a trace. */
+export type TraceScope = (work: () => void) => void;
+
+/** They outlast the traces, because a result can be sent after its record is done. */
+const scopes = new WeakMap<TopicRecord, TraceScope>();
+
+export function traceScopeOf(record: TopicRecord): TraceScope | undefined {
+  return processTracingChannel.hasSubscribers ? scopes.get(record) : undefined;
+}
+
 export class RecordProcessingTracer {
   readonly #applicationId: string;
   /** Empty unless the channel has subscribers. */
@@ -18,6 +28,7 @@ export class RecordProcessingTracer {
     const { topic, partition, offset, headers } = record;
     const event = processTracingChannel.start({ topic, partition, offset, headers, group: this.#applicationId });
     this.#open.set(record, { event, holds: 1 });
+    if (event.run !== undefined) scopes.set(record, event.run);
     return true;
   }
 

@@ -10,6 +10,7 @@ import { resolveTopicName } from "../graph/internal-topics.ts";
 import type { TimePlan } from "../graph/time-plan.ts";
 import { parentStepNames, type TopicNameExtractor, type Topology, type TopologyStep } from "../graph/topology.ts";
 import { type Operator, type OperatorContext, OperatorStartError, type Origin } from "../operators/operator.ts";
+import type { WaitingSteps } from "../operators/waiting-steps.ts";
 import { deserializeValue, serializeValue } from "../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
@@ -23,8 +24,9 @@ import { TaskStores, type TaskStoresContext } from "./task-stores.ts";
 export interface TaskTopologyContext extends TaskStoresContext, TaskCacheContext {
   readonly logger: Logger;
   readonly clock: Clock;
-  /** The upper limit for asynchronous calls, whatever a step's own timeout is. */
-  readonly callMsMax?: number;
+  /** See `OperatorContext`. */
+  readonly drainMsGoal?: number;
+  readonly waitingSteps?: WaitingSteps;
   /** How often steps check for results that are due; once a second by default. */
   readonly emitIntervalMs?: number;
   /** Called when a processor requests an early commit. */
@@ -271,7 +273,7 @@ export class TaskTopology {
   }
 
   #operatorContext(step: string, children: ReadonlyMap<string, Process>): OperatorContext {
-    const { partition, clock, callMsMax = Number.POSITIVE_INFINITY, emitIntervalMs = 1000 } = this.#context;
+    const { partition, clock, drainMsGoal = Number.POSITIVE_INFINITY, emitIntervalMs = 1000 } = this.#context;
     const { logger, requestCommit, outputRoom = () => undefined } = this.#context;
     const task = this.#task;
     const steps = this;
@@ -281,7 +283,9 @@ export class TaskTopology {
       partition,
       clock,
       logger,
-      callMsMax,
+      drainMsGoal,
+      noteCall: (waits) => this.#context.waitingSteps?.note(step, waits),
+      hasStrictGrace: hasWatermarks && this.#topology.hasStrictGrace,
       emitIntervalMs,
       get origin() {
         return steps.#heldOrigin ?? task.record;

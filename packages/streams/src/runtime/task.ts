@@ -41,7 +41,7 @@ export class StreamTask {
   /** Committed with the offsets, and restored before the first record. */
   readonly processorTimesMs: Map<string, number> = new Map();
   readonly lateRecords: LateRecords;
-  /** Undefined without the option. */
+  /** Undefined if the topology has none. */
   readonly watermarks: TaskWatermarks | undefined;
   readonly #topicsWithOriginals: ReadonlySet<string> | undefined;
   readonly #inputTimes: InputTimes | undefined;

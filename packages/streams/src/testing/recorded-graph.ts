@@ -182,7 +182,9 @@ export function runRecordedTopology(
   optimize: BuilderOptions["optimize"] = [],
   { restarts = false }: { readonly restarts?: boolean } = {},
 ): RecordedTopologyOutputs {
-  const builder = new Builder({ optimize });
+  // These are the rules of Kafka Streams.
+  const builder = new Builder({ optimize, watermarks: false });
+  builder.topologyBuilder.emitsUnmatchedAtOnce = true;
   build(builder);
   let driver = test(builder);
   const written = new Map<string, TestRecord<Uint8Array, Uint8Array>[]>();

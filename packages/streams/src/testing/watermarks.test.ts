@@ -2,13 +2,23 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "@samsa/client";
+import { createSimulation } from "@samsa/env/simulated";
 import type { TopologyBuilder } from "../graph/topology-builder.ts";
-import { Builder, type BuilderOptions, test as drive, type Stream, type TestDriver, tumbling } from "../index.ts";
+import {
+  Builder,
+  type BuilderOptions,
+  test as drive,
+  type Stream,
+  session,
+  sliding,
+  type TestDriver,
+  tumbling,
+} from "../index.ts";
 
 const types = { key: text, value: text };
 
-function newBuilder(watermarks: BuilderOptions["watermarks"] = true): Builder<string, string> {
-  return new Builder({ ...types, watermarks, lateRecordsTopic: "late" });
+function newBuilder(watermarks?: BuilderOptions["watermarks"]): Builder<string, string> {
+  return new Builder({ ...types, ...(watermarks !== undefined && { watermarks }), lateRecordsTopic: "late" });
 }
 
 /** Counts each value in windows of 10 ms, after a repartition. */
@@ -142,7 +152,7 @@ test("a step that fails for one closed window does not lose the others", () => {
 });
 
 test("records of beforeCommit arrive before the watermark, which an operator's hold limits", () => {
-  const builder = newBuilder();
+  const builder = newBuilder(true);
   const topology = builder.topology as TopologyBuilder;
   const seen: string[] = [];
   topology.repartitionTopics.add("mixed");
@@ -167,3 +177,47 @@ test("records of beforeCommit arrive before the watermark, which an operator's h
   send(drive(builder), "a", 5, 9);
   assert.deepEqual(seen, ["5 at -1", "to 5", "9 at 5", "to 7"]);
 });
+
+test("a topology without a step that depends on time has no watermarks by default", () => {
+  const builder = newBuilder();
+  builder
+    .stream("a")
+    .groupBy((value) => value)
+    .count();
+  assert.equal(builder.topology.watermarks, undefined);
+});
+
+const timedSteps: Record<
+  string,
+  (stream: Stream<string, string>) => { forEach(look: (value: unknown, key: unknown) => void): void }
+> = {
+  sessions: (stream) =>
+    stream
+      .groupByKey()
+      .window(session({ gapMs: 10, graceMs: 0 }), { emit: "close" })
+      .count()
+      .toStream(),
+  "sliding windows": (stream) =>
+    stream
+      .groupByKey()
+      .window(sliding({ differenceMs: 10, graceMs: 0 }), { emit: "close" })
+      .count()
+      .toStream(),
+  joins: (stream) => stream.join(stream, (one, other) => `${one} ${other}`, { withinMs: 10, graceMs: 0 }),
+};
+
+for (const [name, addStep] of Object.entries(timedSteps))
+  test(`${name} take the same records out of order with and without watermarks`, () => {
+    const [withWatermarks, without] = [undefined, false].map((watermarks) => {
+      const { random } = createSimulation({ seed: 1 }).world("disorder");
+      const builder = newBuilder(watermarks);
+      const results: string[] = [];
+      addStep(builder.stream("a")).forEach((value, key) => void results.push(JSON.stringify([key, value])));
+      const input = drive(builder).topic("a");
+      for (let id = 0; id < 200; id++)
+        input.send({ key: `${random.integer(5)}`, value: `${id}`, timestamp: 100 + 2 * id - random.integer(9) });
+      input.send({ key: "last", value: "", timestamp: 1000 });
+      return results.sort();
+    });
+    assert.deepEqual(withWatermarks, without);
+  });

@@ -40,9 +40,7 @@ test("a single node on ext4 loses only records with acks=1 in a power failure, a
   const builder = new Builder({ key: text, value: text });
   builder.stream("orders").groupByKey().count({ store: "counts" }).toStream().mapValues(String).to("totals");
   const stateDirectory = join(folder, "state");
-  cleanUp.use(
-    await runApplication(builder, { ...options, applicationId: "shop", guarantee: "exactly-once", stateDirectory }),
-  );
+  cleanUp.use(await runApplication(builder, { ...options, applicationId: "shop", stateDirectory }));
   const [plain, transfers, mails] = [
     kafka.producer({ acks: 1 }),
     kafka.producer({ transactionalId: "bank" }),

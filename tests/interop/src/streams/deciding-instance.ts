@@ -10,6 +10,6 @@ const account = {
 };
 const types = { id: text, command: int64, event: int64, state: int64 };
 builder.decider("accounts", account, types, { partitions: 3 });
-const application = await run(builder, { brokers, stateDirectory, applicationId: "bank", guarantee: "exactly-once" });
+const application = await run(builder, { brokers, stateDirectory, applicationId: "bank" });
 await application.running();
 console.log("runs");

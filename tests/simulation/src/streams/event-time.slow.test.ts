@@ -33,13 +33,15 @@ for (const seed of seedsOf([1, 2])) {
       const build = ({ clock }: World): Builder => {
         const watermarks = { idleMs, clockLagMs: 0, maxLeadRecords: 8 + random.integer(100) };
         const builder = new Builder({ key: text, value: json<TimedEvent>(), watermarks, lateRecordsTopic: "late" });
+        // Only this rule is independent of the speeds for records that are more than the grace period behind.
+        builder.topologyBuilder.hasStrictGrace = true;
         const pauseMsMax = 1 + random.integer(200);
         addEventTimeSteps(builder, spans, async () => void (await sleep(clock, random.integer(pauseMsMax))));
         return builder;
       };
       const starts = Array.from({ length: 1 + random.integer(3) }, (_, index) => {
         const disk = new SimulatedDisk();
-        const options = { guarantee: "exactly-once", commitIntervalMs: 100 + random.integer(500) } as const;
+        const options = { commitIntervalMs: 100 + random.integer(500) };
         return () => node.run(`instance-${index}`, build, options, (world) => disk.storage(world));
       });
       const producer = node.kafka.producer({ key: text, value: json<TimedEvent>() });

@@ -8,7 +8,7 @@ const windowCount = 45;
 
 /** The second count of each branch loses its input if it gets the watermark of the source. */
 function windows(): Builder {
-  const builder = new Builder({ key: text, value: text, watermarks: true });
+  const builder = new Builder({ key: text, value: text });
   const grouped = builder.stream("in").groupByKey();
   for (let index = 0; index < windowCount; index++)
     grouped

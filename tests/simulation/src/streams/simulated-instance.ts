@@ -12,8 +12,8 @@ import { SimulatedDisk } from "./simulated-disk.ts";
 export interface SimulatedInstanceOptions {
   readonly host: string;
   readonly brokers: readonly string[];
-  readonly guarantee: Guarantee;
-  readonly commitIntervalMs: number;
+  readonly guarantee?: Guarantee | undefined;
+  readonly commitIntervalMs?: number;
   /** Wraps the host's world. */
   readonly around?: (world: World) => World;
 }
@@ -42,7 +42,7 @@ export class SimulatedInstance {
     this.#isDead = false;
     this.starts++;
     this.#hanging = undefined;
-    const { host, around = (world) => world, ...options } = this.#options;
+    const { host, around = (world) => world, guarantee, ...options } = this.#options;
     const world = around(this.#simulation.world(host));
     const hangs = (): boolean => {
       if (this.#hanging !== "next") return false;
@@ -51,6 +51,7 @@ export class SimulatedInstance {
     };
     const running = {
       ...options,
+      ...(guarantee && { guarantee }),
       world,
       logger: world.logger,
       applicationId,

@@ -50,9 +50,15 @@ export interface StreamsResult {
   readonly copies: number;
 }
 
+export interface StreamsScenarioOptions {
+  readonly logger?: Logger;
+  /** By default the instances set none. */
+  readonly guarantee?: Guarantee;
+}
+
 /** Rejects with the invariant that is violated. */
-export function runStreamsScenario(seed: number, options: { readonly logger?: Logger } = {}): Promise<StreamsResult> {
-  return new StreamsScenario(seed, options.logger ?? silentLogger).run();
+export function runStreamsScenario(seed: number, options: StreamsScenarioOptions = {}): Promise<StreamsResult> {
+  return new StreamsScenario(seed, options).run();
 }
 
 class StreamsScenario {
@@ -64,7 +70,7 @@ class StreamsScenario {
   readonly #logger: Logger;
   #copies = 0;
 
-  constructor(seed: number, logger: Logger) {
+  constructor(seed: number, { logger = silentLogger, guarantee }: StreamsScenarioOptions) {
     this.#seed = seed;
     const loggerOf = (host: string): Logger =>
       withTime(logger, () => `${Math.floor(this.#simulation.nowMs)} ms, ${host}: `);
@@ -75,15 +81,16 @@ class StreamsScenario {
     });
     this.#cluster = new SimulatedCluster(this.#simulation, { nodes: 3, settings });
     const { random } = this.#director;
-    this.#guarantee = random.integer(3) === 0 ? "at-least-once" : "exactly-once";
-    const guarantee = this.#guarantee;
+    this.#guarantee = guarantee ?? "exactly-once";
     const simulation = this.#simulation;
-    const commitIntervalMs = 100 + random.integer(1500);
+    const hasDefaultInterval = random.integer(3) === 1;
+    const otherIntervalMs = 100 + random.integer(1500);
+    const interval = hasDefaultInterval ? {} : { commitIntervalMs: otherIntervalMs };
     const brokers = this.#cluster.bootstrapServers;
     this.#instances = Array.from(
       { length: 2 + random.integer(2) },
       (_, index) =>
-        new SimulatedInstance(simulation, { host: `instance-${index + 1}`, brokers, guarantee, commitIntervalMs }),
+        new SimulatedInstance(simulation, { host: `instance-${index + 1}`, brokers, guarantee, ...interval }),
     );
   }
 

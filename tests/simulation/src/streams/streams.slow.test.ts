@@ -2,9 +2,6 @@
  * A Kafka Streams application under kills and disconnects: each seed runs twice, with the same result.
  *   SAMSA_SEED=17 node --test <this file>          one seed again, with the instances' log lines
  *   SAMSA_SEEDS=300 node --test <this file>        as many seeds, from 1 on
- *
- * Some seeds fail with at-least-once, such as 53 and 148: nothing fences the writes of an instance whose session has
- * expired. `docs/reference/streams.md` has that limit.
  */
 
 import assert from "node:assert";
@@ -13,10 +10,7 @@ import { isOneSeed, seedsOf } from "@samsa/env/seeds";
 import { singleSeedLogger } from "../chosen-seeds.ts";
 import { runStreamsScenario } from "./streams-scenario.ts";
 
-/** One seed for each guarantee. */
-const defaults = [1, 4];
-
-for (const seed of seedsOf(defaults)) {
+for (const seed of seedsOf([1])) {
   test(`seed ${seed}: a streams application counts every record, and the run is deterministic`, async () => {
     try {
       const first = await runStreamsScenario(seed, isOneSeed ? { logger: singleSeedLogger } : {});
@@ -29,3 +23,9 @@ for (const seed of seedsOf(defaults)) {
     }
   });
 }
+
+// Other seeds can fail, because only a transaction fences the writes of an instance whose session has expired.
+if (!isOneSeed)
+  test("with at-least-once, a streams application loses no record in kills and disconnects", async () => {
+    await runStreamsScenario(4, { guarantee: "at-least-once" });
+  });

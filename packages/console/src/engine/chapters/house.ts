@@ -26,6 +26,8 @@ export class StreamToTableScenario {
     const application = await run(builder, {
       applicationId,
       brokers: stage.cluster.bootstrapServers,
+      // The chapter shows the changelogs, in which the markers of transactions would leave gaps.
+      guarantee: "at-least-once",
       world: stage.simulation.world(host),
     });
     // After a crash, the new instance gets no tasks until the session of the old one has expired.

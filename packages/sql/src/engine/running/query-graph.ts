@@ -39,9 +39,10 @@ export function buildQueryTopology(
   const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
   const builder = new Builder(
     isKeeper
-      ? {}
+      ? { watermarks: false }
       : { watermarks: watermarksSetting(properties), ...(lateRecordsTopic !== undefined && { lateRecordsTopic }) },
   );
+  builder.topologyBuilder.hasStrictGrace = true;
   builder.topologyBuilder.keepsOriginals = lateRecordsTopic !== undefined;
   // A stream and a table over the same topic share one source, and the table needs all records.
   const tableTopics = new Set(

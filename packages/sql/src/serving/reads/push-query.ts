@@ -45,7 +45,7 @@ export async function* runPushQuery(
   { kafka, from, limit = Number.POSITIVE_INFINITY, signal, log, memory }: PushQueryOptions,
 ): AsyncGenerator<ResultRow, void, undefined> {
   if (limit === 0) return;
-  const builder = new Builder();
+  const builder = new Builder({ watermarks: false });
   const checkCompaction = createCompactionCheck(kafka, log);
   const topicsToCheck: string[] = [];
   const flow = buildTopologyOfNode(node, {

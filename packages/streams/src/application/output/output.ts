@@ -11,6 +11,7 @@ import {
 } from "@samsa/client";
 import { commitOffsets, Deadline, type GroupOffsetCommit, topicSizeLimits } from "@samsa/client/internals";
 import type { OutgoingRecord, TopicRecord } from "../../records/topic-record.ts";
+import { HeldRecord, type Sending } from "./held-record.ts";
 import { isRecordRefusal } from "./rejected-output-records.ts";
 
 type Bytes = Uint8Array | null;
@@ -19,7 +20,7 @@ export interface StreamsProducer {
   /** Must have resolved before anything is sent after a commit. */
   begin(): Promise<void>;
   /** `step` and `source` are where a result comes from, in case its topic rejects it. */
-  send(record: OutgoingRecord, step?: string, source?: TopicRecord): Promise<SentRecord>;
+  send(record: OutgoingRecord, step?: string, source?: TopicRecord): Sending;
   /**
    * Resolves when all sent records are acknowledged and the offsets committed. `now` is called for each try. After a
    * rejection no transaction is open.
@@ -34,6 +35,8 @@ export interface StreamsProducer {
   flush(): Promise<void>;
   /** True if a record since the last commit was lost. No commit can succeed then before `abort`. */
   readonly hasLost: boolean;
+  /** True while all records since the last commit are still in memory, so that the transaction's timeout has not begun. */
+  readonly isHolding?: boolean;
   /** Discards what was sent since the last commit, if the guarantee allows it. The tasks restart from that commit. */
   abort(): Promise<void>;
   /**
@@ -166,6 +169,11 @@ class PlainOutput implements StreamsProducer {
 export interface TransactionSettings {
   readonly transactionalId: string;
   readonly transactionTimeoutMs: number;
+  /**
+   * Whether to keep the next records in memory until their commit. A transaction begins with the first record that a broker gets, so
+   * a slow call then neither exceeds its timeout nor holds up the readers of its topics.
+   */
+  readonly holdsRecords?: () => boolean;
   /** Their small batches are compressed. */
   readonly compressedTopics?: readonly string[] | undefined;
   /** The codec for all batches of a topic. */
@@ -182,6 +190,8 @@ interface OpenTransaction {
   readonly end: { resolve(): void; reject(error: unknown): void };
   /** Settles when the transaction has ended. */
   readonly over: Promise<void>;
+  /** Undefined once records go to the brokers. */
+  held: HeldRecord[] | undefined;
 }
 
 /** The client runs a transaction around a function. Here the function stays open from one commit to the next. */
@@ -203,6 +213,10 @@ class TransactionalOutput implements StreamsProducer {
     return this.#open === undefined;
   }
 
+  get isHolding(): boolean {
+    return this.#open?.held !== undefined;
+  }
+
   async begin(): Promise<void> {
     if (this.#open !== undefined) return;
     const begun = Promise.withResolvers<Transaction<Bytes, Bytes>>();
@@ -215,13 +229,22 @@ class TransactionalOutput implements StreamsProducer {
       begun.reject(error);
       if (KafkaError.is(error) && error.code === "PRODUCER_FENCED") this.#replaceProducer();
     });
-    this.#open = { transaction: await begun.promise, end, over };
+    this.#open = {
+      transaction: await begun.promise,
+      end,
+      over,
+      held: this.#settings.holdsRecords?.() ? [] : undefined,
+    };
   }
 
-  send(record: OutgoingRecord): Promise<SentRecord> {
+  send(record: OutgoingRecord, _step?: string, source?: TopicRecord): Sending {
     if (this.#open === undefined)
       throw new KafkaError("INVALID_TXN_STATE", "a record cannot be sent while no transaction is open");
-    return sendTo(this.#open.transaction, record);
+    const { transaction, held } = this.#open;
+    if (held === undefined) return sendTo(transaction, record);
+    const waiting = new HeldRecord(record, source);
+    held.push(waiting);
+    return waiting;
   }
 
   async commit(now: () => GroupOffsetCommit): Promise<void> {
@@ -229,6 +252,7 @@ class TransactionalOutput implements StreamsProducer {
     if (open === undefined) return;
     this.#open = undefined;
     try {
+      releaseHeld(open);
       // If the offsets are rejected, the transaction fails, and that is awaited below. There are no offsets if only a
       // timer has written.
       if (now().offsets.length > 0) open.transaction.commitLatest(now).catch(() => {});
@@ -240,6 +264,7 @@ class TransactionalOutput implements StreamsProducer {
   }
 
   flush(): Promise<void> {
+    if (this.#open !== undefined) releaseHeld(this.#open);
     // The transaction keeps the failure.
     return this.#producer.flush().catch(() => {});
   }
@@ -267,8 +292,12 @@ class TransactionalOutput implements StreamsProducer {
   }
 
   #newProducer(): Producer<Bytes, Bytes> {
-    const { compressedTopics, compressionOf, ...settings } = this.#settings;
-    const options = { ...settings, ...(this.#isAlone ? { batchBytes: aloneBatchBytes } : {}) };
+    const { transactionalId, transactionTimeoutMs, compressedTopics, compressionOf } = this.#settings;
+    const options = {
+      transactionalId,
+      transactionTimeoutMs,
+      ...(this.#isAlone ? { batchBytes: aloneBatchBytes } : {}),
+    };
     return unlimitedProducer(this.#kafka, options, { compressedTopics, compressionOf });
   }
 
@@ -280,6 +309,12 @@ class TransactionalOutput implements StreamsProducer {
     this.#producer.close().catch(() => {});
     this.#producer = this.#newProducer();
   }
+}
+
+function releaseHeld(open: OpenTransaction): void {
+  const send = (record: OutgoingRecord): Sending => sendTo(open.transaction, record);
+  for (const record of open.held ?? []) record.release(send);
+  open.held = undefined;
 }
 
 /** A step cannot be stopped in the middle of a call, so its results are never refused. `TaskRecordCollector` limits them. */

@@ -5,8 +5,10 @@
  * result in a batch of its own, which identifies the rejected one. Then they are processed once more, and the rejected
  * result is treated as a bad record.
  */
-import { KafkaError, type KafkaErrorCode, type SentRecord } from "@samsa/client";
+
+import { KafkaError, type KafkaErrorCode } from "@samsa/client";
 import type { OutgoingRecord, TopicRecord } from "../../records/topic-record.ts";
+import type { Sending } from "./held-record.ts";
 
 /** Errors with which a topic rejects a single record. All others concern the topic, the brokers or the application. */
 const refusals: ReadonlySet<KafkaErrorCode> = new Set([
@@ -53,7 +55,7 @@ export class RejectedOutputRecords {
     return true;
   }
 
-  watch(sent: Promise<SentRecord>, result: OutgoingRecord, source: TopicRecord | undefined): void {
+  watch(sent: Sending, result: OutgoingRecord, source: TopicRecord | undefined): void {
     sent.catch((error: unknown) => {
       // In a transaction all other records fail with the same error.
       if (this.#seen.has(error)) return;

@@ -1,10 +1,11 @@
 /** The records that one task writes, and the resulting positions in its changelogs. */
-import type { SentRecord } from "@samsa/client";
+
 import type { Topology } from "../../graph/topology.ts";
 import type { OutgoingRecord, TopicRecord } from "../../records/topic-record.ts";
 import { StepError, withReadableRecord } from "../../runtime/step-error.ts";
 import type { StoreToRestore } from "../tasks/store-restorer.ts";
 import { ChangelogBuffer } from "./changelog-buffer.ts";
+import type { Sending } from "./held-record.ts";
 import type { StreamsProducer } from "./output.ts";
 import { RefusedStateError } from "./refused-state.ts";
 import type { RejectedOutputRecords } from "./rejected-output-records.ts";
@@ -29,12 +30,12 @@ export interface TaskRecordCollectorOptions {
 }
 
 export class TaskRecordCollector {
-  onSent: ((topic: string, sent: Promise<SentRecord>) => void) | undefined;
+  onSent: ((topic: string, sent: Sending) => void) | undefined;
   readonly #output: StreamsProducer;
   readonly #stores: readonly StoreToRestore[];
   readonly #changelogs: ReadonlySet<string>;
   /** The last record sent to each changelog since the last commit, by topic. */
-  readonly #last = new Map<string, Promise<SentRecord>>();
+  readonly #last = new Map<string, Sending>();
   readonly #options: TaskRecordCollectorOptions;
   readonly #buffer: ChangelogBuffer;
   /** Above 0 while a commit is sure to follow, which sends the buffered changes. */
@@ -116,7 +117,7 @@ export class TaskRecordCollector {
     if (this.uncommittedBytes > writtenBytesMax) requestCommit();
   };
 
-  #write(record: OutgoingRecord, step: string, source: TopicRecord | undefined): Promise<SentRecord> {
+  #write(record: OutgoingRecord, step: string, source: TopicRecord | undefined): Sending {
     const sent = this.#output.send(record, step, source);
     this.onSent?.(record.topic, sent);
     if (this.#changelogs.has(record.topic)) this.#last.set(record.topic, sent);

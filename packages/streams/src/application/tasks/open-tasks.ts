@@ -17,6 +17,7 @@ import type { TimePlan } from "../../graph/time-plan.ts";
 import type { Topology, TopologyStep } from "../../graph/topology.ts";
 import { type AssignedTask, formatTaskId } from "../../group/assigned-task.ts";
 import type { CommitUrgency } from "../../operators/operator.ts";
+import type { WaitingSteps } from "../../operators/waiting-steps.ts";
 import type { GlobalTables } from "../../runtime/global-tables.ts";
 import { StreamTask } from "../../runtime/task.ts";
 import { InMemoryTaskState } from "../../stores/memory/memory-storage.ts";
@@ -56,8 +57,9 @@ export interface TaskOpenerOptions extends TaskRecordCollectorOptions {
   readonly followers: PartitionTailers;
   readonly globalTables: GlobalTables;
   readonly wake: () => void;
-  /** The upper limit for asynchronous calls, because a transaction cannot last longer. */
-  readonly callMsMax: number;
+  /** See `OperatorContext`. */
+  readonly drainMsGoal: number;
+  readonly waitingSteps: WaitingSteps;
   readonly unfinishedMax: () => number;
   readonly cachingTaskCount: () => number;
   readonly stopsAtBadRecord: boolean;
@@ -281,7 +283,7 @@ export class TaskOpener {
     state: TaskState,
     output: TaskRecordCollector,
   ): StreamTask {
-    const { topology, applicationId, logger, kafka, globalTables, wake, requestCommit, callMsMax } = this.#options;
+    const { topology, applicationId, logger, kafka, globalTables, wake, requestCommit, drainMsGoal } = this.#options;
     return new StreamTask(topology, steps, {
       applicationId,
       partition,
@@ -289,7 +291,8 @@ export class TaskOpener {
       send: output.send,
       outputRoom: output.room,
       clock: kafka.cluster.world.clock,
-      callMsMax,
+      drainMsGoal,
+      waitingSteps: this.#options.waitingSteps,
       unfinishedMax: this.#options.unfinishedMax,
       cachingTaskCount: this.#options.cachingTaskCount,
       stopsAtBadRecord: this.#options.stopsAtBadRecord,

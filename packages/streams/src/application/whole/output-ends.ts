@@ -1,6 +1,7 @@
 /** The end offsets of the topics that a whole task writes. After a few records, their acknowledgements spare two requests. */
-import type { SentRecord } from "@samsa/client";
+
 import { type Cluster, Deadline, fetchHighWatermarks } from "@samsa/client/internals";
+import type { Sending } from "../output/held-record.ts";
 
 export interface TopicEndsWithId {
   readonly topicId: string;
@@ -14,13 +15,13 @@ const timeoutMs = 30_000;
 export class OutputEnds {
   readonly #cluster: Cluster;
   /** The last result for each topic, with the records since then, unless they are too many. */
-  readonly #last = new Map<string, TopicEndsWithId & { readonly records: Promise<SentRecord>[] }>();
+  readonly #last = new Map<string, TopicEndsWithId & { readonly records: Sending[] }>();
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
   }
 
-  readonly sent = (topic: string, record: Promise<SentRecord>): void => {
+  readonly sent = (topic: string, record: Sending): void => {
     if ((this.#last.get(topic)?.records.push(record) ?? 0) > recordsMax) this.#last.delete(topic);
   };
 

@@ -3,7 +3,9 @@
  * value.
  */
 import { KafkaError } from "@samsa/client";
+import { checkCall } from "@samsa/client/internals";
 import { requireSynchronous } from "../../checks/synchronous.ts";
+import { methodsOfCogrouped } from "../../generated/calls.ts";
 import type { TopologyBuilder } from "../../graph/topology-builder.ts";
 import { type AggregationDefinition, customAggregator } from "../../operators/aggregate.ts";
 import type { SessionWindows } from "../../operators/session-aggregate.ts";
@@ -97,6 +99,8 @@ export class Cogrouped<Key, Total> {
     initial: () => Total,
     options: Materialized<Key, Total>,
   ): Table<RowKey, Total> {
+    // The results of `window` are no classes, so they have no check of their own.
+    checkCall(methodsOfCogrouped.aggregate, [initial, options]);
     const { names } = this.#topology;
     const store = options.store ?? names.store("COGROUPKSTREAM-AGGREGATE-");
     const known = { key: options.key ?? this.#parts[0]?.step.key, value: options.value };

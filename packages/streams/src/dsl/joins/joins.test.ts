@@ -8,6 +8,7 @@ import { nullable, text } from "@samsa/client";
 import { murmur2PartitionForKey } from "@samsa/client/internals";
 import { type Logger, silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
+import { TimePlan } from "../../graph/time-plan.ts";
 import {
   Builder,
   type BuilderOptions,
@@ -26,11 +27,14 @@ const texts = { key: text, value: text };
 const pair = (one: string | null, other: string | null): string => `${one}+${other}`;
 
 /** Gives `key value` of each result of the call. */
-function driven(build: (builder: Builder) => Stream<string, string>): {
+function driven(
+  build: (builder: Builder) => Stream<string, string>,
+  options: BuilderOptions = {},
+): {
   readonly send: (topic: string, key: string | null, value: string | null, timestamp: number) => string[];
   readonly warnings: readonly string[];
 } {
-  const builder = new Builder();
+  const builder = new Builder(options);
   build(builder).to("out", { key: nullable(text), value: text } as typeof texts);
   const warnings: string[] = [];
   const logger: Logger = { ...silentLogger, warn: (message) => void warnings.push(message) };
@@ -42,11 +46,14 @@ function driven(build: (builder: Builder) => Stream<string, string>): {
   return { send, warnings };
 }
 
-test("a record that a stream join has emitted as unmatched can still be joined with a late record", () => {
-  const { send } = driven((builder) => {
-    const right = builder.stream("right", texts);
-    return builder.stream("left", texts).leftJoin(right, pair, { withinMs: 10, graceMs: 5 });
-  });
+test("without watermarks, a record that a stream join has emitted as unmatched can still be joined with a late record", () => {
+  const { send } = driven(
+    (builder) => {
+      const right = builder.stream("right", texts);
+      return builder.stream("left", texts).leftJoin(right, pair, { withinMs: 10, graceMs: 5 });
+    },
+    { watermarks: false },
+  );
   assert.deepEqual(send("left", "a", "1", 100), []);
   assert.deepEqual(send("left", "b", "2", 115), []);
   assert.deepEqual(send("left", "b", "3", 116), ["a 1+null"]);
@@ -113,17 +120,36 @@ test("a join window can have different beforeMs and afterMs", () => {
   assert.deepEqual(send("paid", "a", "late", 111), []);
 });
 
-test("in a stream join without graceMs, an unmatched record is emitted at once and can still be joined for a day", () => {
-  const { send } = driven((builder) => {
-    const right = builder.stream("right", texts);
-    return builder.stream("left", texts).leftJoin(right, pair, { withinMs: 10 });
-  });
+for (const kind of ["leftJoin", "outerJoin"] as const)
+  for (const grace of [{}, { graceMs: 0 }])
+    test(`${kind} with ${JSON.stringify(grace)} emits an unmatched record when its window closes, and no pair after that`, () => {
+      const { send, warnings } = driven((builder) =>
+        builder
+          .stream("left", texts)
+          [kind as "outerJoin"](builder.stream("right", texts), pair, { withinMs: 10, ...grace }),
+      );
+      assert.deepEqual(
+        [send("left", "a", "1", 100), send("left", "b", "2", 101), send("left", "c", "3", 99)],
+        [[], [], []],
+      );
+      assert.deepEqual(send("right", "a", "paid", 105), ["a 1+paid"]);
+      assert.deepEqual(send("right", "c", "out of order", 104), ["c 3+out of order"]);
+      assert.deepEqual(send("left", "d", "4", 112), []);
+      assert.deepEqual(send("right", "d", "paid", 112), ["d 4+paid", "b 2+null"]);
+      assert.deepEqual(warnings, []);
+      assert.deepEqual(send("right", "b", "late", 105), []);
+      assert.match(warnings.join(), /the window of its match has closed/);
+    });
+
+test("a stream join without graceMs accepts records for a day", () => {
+  const { send } = driven((builder) =>
+    builder.stream("left", texts).join(builder.stream("right", texts), pair, { withinMs: 10 }),
+  );
   const dayMs = 86_400_000;
-  assert.deepEqual(send("left", "a", "1", 100), ["a 1+null"]);
-  assert.deepEqual(send("right", "a", "soon", 105), ["a 1+soon"]);
-  send("left", "b", "2", 99 + dayMs);
+  send("left", "a", "1", 100);
+  for (const topic of ["left", "right"]) send(topic, topic, "later", 100 + dayMs);
   assert.deepEqual(send("right", "a", "late", 105), ["a 1+late"]);
-  send("left", "b", "3", 100 + dayMs);
+  send("right", "b", "later", 200 + dayMs);
   assert.deepEqual(send("right", "a", "too late", 105), []);
 });
 
@@ -131,7 +157,7 @@ test("a stream join without graceMs joins each record with all records processed
   const { random } = createSimulation({ seed: 7 }).world("joins");
   const { send } = driven((builder) => {
     const right = builder.stream("right", texts);
-    return builder.stream("left", texts).outerJoin(right, pair, { withinMs: { beforeMs: 3, afterMs: 8 } });
+    return builder.stream("left", texts).join(right, pair, { withinMs: { beforeMs: 3, afterMs: 8 } });
   });
   const records: { readonly isLeft: boolean; readonly key: string; readonly value: string; readonly time: number }[] =
     [];
@@ -143,7 +169,7 @@ test("a stream join without graceMs joins each record with all records processed
       .filter((other) => other.isLeft !== isLeft && other.key === key)
       .filter((other) => other.time >= time - earlierMs && other.time <= time + laterMs)
       .sort((one, other) => one.time - other.time);
-    const others = met.length === 0 ? [null] : met.map((other) => other.value);
+    const others = met.map((other) => other.value);
     const expected = others.map((other) => `${key} ${isLeft ? pair(value, other) : pair(other, value)}`);
     assert.deepEqual(send(isLeft ? "left" : "right", key, value, time), expected, `record ${number}`);
     records.push({ isLeft, key, value, time });
@@ -170,6 +196,7 @@ test("after a restart, a stream join still emits its pending unmatched records, 
   const start = (): ((topic: string, key: string, value: string, timestamp: number) => string[]) => {
     const out: string[] = [];
     const task = new StreamTask(topology, topology.steps, {
+      timePlan: new TimePlan(topology, "app"),
       applicationId: "app",
       partition: 0,
       logger: silentLogger,
@@ -183,6 +210,7 @@ test("after a restart, a stream join still emits its pending unmatched records, 
       const bytes = { key: Buffer.from(key), value: Buffer.from(value) };
       task.add({ topic, partition: 0, offset: 0, timestamp, headers: [], ...bytes });
       task.processNext();
+      task.runTimers();
       return out.splice(0);
     };
   };
@@ -192,7 +220,9 @@ test("after a restart, a stream join still emits its pending unmatched records, 
   const second = start();
   second("left", "b", "2", 100);
   assert.deepEqual(second("right", "b", "x", 105).sort(), ["b 1+x", "b 2+x"]);
-  assert.deepEqual(start()("left", "c", "3", 200), ["a alone+null"]);
+  const third = start();
+  third("right", "d", "y", 200);
+  assert.deepEqual(third("left", "c", "3", 200), ["a alone+null"]);
 });
 
 test("a foreign-key join ignores a late subscription response for a left row that has changed since", () => {

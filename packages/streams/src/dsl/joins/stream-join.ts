@@ -32,8 +32,9 @@ export interface StreamJoinOptions<Key, Result> extends Materialized<Key, Result
    */
   readonly withinMs: number | { readonly beforeMs: number; readonly afterMs: number };
   /**
-   * How long to wait for late records. An unmatched record has its result only after that. If undefined, it has its
-   * result immediately, and can still be joined for a day. That is the default.
+   * How long to wait for records that are out of order. An unmatched record has its result when its window and this
+   * time are over. By default that is the end of its window, and records are accepted for a day; only the match of a
+   * record whose window has closed is late then.
    */
   readonly graceMs?: number;
 }
@@ -55,26 +56,35 @@ export function addStreamJoin<Key, Left, Right, Result>(
   const names = joinNames(topology.names, kind, options);
   const { leftKeeper, rightKeeper, leftJoin, rightJoin, merge, leftStore, rightStore } = names;
   const retentionMs = windows.beforeMs + windows.afterMs + windows.graceMs;
-  // With watermarks the grace period starts at the record, so a wide window must not shorten it.
+  // A strict grace period starts at the record, so a wide window must not shorten it.
   const accepted = windows.hasGrace ? windows : { ...windows, graceMs: keptWithoutGraceMs };
+  const isSingleStore = topology.hasSingleStoreSelfJoins && topology.isSameStep(left.name, right.name);
+  const openFor = (ms: number): number => (topology.hasStrictGrace ? 0 : Math.max(0, ms));
+  const widerMs = Math.max(windows.beforeMs, windows.afterMs);
+  const [leftOpenMs, rightOpenMs] = [windows.afterMs, windows.beforeMs].map((ms) =>
+    openFor(isSingleStore ? widerMs : ms),
+  ) as [number, number];
+  const keepLeft = joinWindowWriteOperator(leftStore, merge, accepted, { own: leftOpenMs, other: rightOpenMs });
+  const keepRight = joinWindowWriteOperator(rightStore, merge, accepted, { own: rightOpenMs, other: leftOpenMs });
   topology.meet(merge, left.name, right.name);
   topology.addStore(leftStore, defineJoinWindowStore({ ...left, retentionMs }), options);
-  topology.addProcessor(leftKeeper, [left.name], joinWindowWriteOperator(leftStore, merge, accepted), leftStore);
-  if (topology.hasSingleStoreSelfJoins && topology.isSameStep(left.name, right.name)) {
+  topology.addProcessor(leftKeeper, [left.name], keepLeft, leftStore);
+  if (isSingleStore) {
     // Both sides of a self-join have the same type.
     const own = joiner as unknown as (one: Left, other: Left, key: Key) => Result;
-    const join = streamSelfJoinOperator({ windows, joiner: own, store: leftStore });
+    const join = streamSelfJoinOperator({ windows, joiner: own, store: leftStore, waitMs: openFor(widerMs) });
     topology.addProcessor(merge, [leftKeeper], join, leftStore);
     // It drops records without key, but they reach it.
     if (kind !== "inner") topology.leftJoins.add(merge);
     return merge;
   }
   topology.addStore(rightStore, defineJoinWindowStore({ ...right, retentionMs }), options);
-  topology.addProcessor(rightKeeper, [right.name], joinWindowWriteOperator(rightStore, merge, accepted), rightStore);
-  const unmatched = kind === "inner" || options.graceMs === undefined ? [] : [names.unmatched];
+  topology.addProcessor(rightKeeper, [right.name], keepRight, rightStore);
+  const waitsForMatch = kind !== "inner" && (windows.hasGrace || !topology.emitsUnmatchedAtOnce);
+  const unmatched = waitsForMatch ? [names.unmatched] : [];
   for (const store of unmatched)
     topology.addStore(store, defineUnmatchedRecordStore(left.key, { left: left.value, right: right.value }), options);
-  const waitMs = { inner: 0, left: windows.afterMs, outer: Math.max(windows.beforeMs, windows.afterMs) }[kind];
+  const waitMs = { inner: openFor(widerMs), left: windows.afterMs, outer: widerMs }[kind];
   const both = { windows, waitMs, unmatched: unmatched[0] };
   const leftSide: StreamJoinSide<Key, Left, Right, Result> = {
     ...both,
@@ -82,6 +92,7 @@ export function addStreamJoin<Key, Left, Right, Result>(
     joiner,
     others: rightStore,
     isOuter: kind !== "inner",
+    isOtherOuter: kind === "outer",
   };
   const rightSide: StreamJoinSide<Key, Right, Left, Result> = {
     ...both,
@@ -89,6 +100,7 @@ export function addStreamJoin<Key, Left, Right, Result>(
     joiner: (own, other, key) => joiner(other, own, key),
     others: leftStore,
     isOuter: kind === "outer",
+    isOtherOuter: kind !== "inner",
   };
   topology.addProcessor(leftJoin, [leftKeeper], streamStreamJoinOperator(leftSide), rightStore, ...unmatched);
   topology.addProcessor(rightJoin, [rightKeeper], streamStreamJoinOperator(rightSide), leftStore, ...unmatched);

@@ -9,6 +9,8 @@ export interface StreamSelfJoinOptions<Key, Value, Result> {
   readonly windows: JoinWindows;
   readonly joiner: (left: Value, right: Value, key: Key) => Result;
   readonly store: string;
+  /** See `StreamJoinSide`. */
+  readonly waitMs: number;
 }
 
 /** Results are ordered by timestamp, as with two stores. */
@@ -16,10 +18,11 @@ export function streamSelfJoinOperator<Key, Value, Result>({
   windows,
   joiner,
   store: storeName,
+  waitMs,
 }: StreamSelfJoinOptions<Key, Value, Result>): OperatorFactory<Key | null, Value | null> {
   const { beforeMs, afterMs, graceMs, hasGrace } = windows;
   const retentionMs = beforeMs + afterMs + graceMs;
-  return withTimeRule(joinResultsRule(storeName, windows, 0), (context) => {
+  return withTimeRule(joinResultsRule(storeName, windows, waitMs), (context) => {
     const { skip, store, hasWatermarks } = context;
     const forward = hasGrace ? context.forwardOnTime : context.forward;
     const records = store<JoinWindowStore<Key, Value>>(storeName);

@@ -14,9 +14,9 @@ import { lateAfter, type TimeRule, withTimeRule } from "../time-rule.ts";
 export interface JoinWindows {
   readonly beforeMs: number;
   readonly afterMs: number;
-  /** How long after its window a record is still accepted; with watermarks, how long after its timestamp. */
+  /** How long after its window a record is still accepted; with a strict grace period, how long after its timestamp. */
   readonly graceMs: number;
-  /** False if `graceMs` is the default, which is too long for later windows to wait for. */
+  /** False if `graceMs` is the default, which is too long for unmatched records and later windows to wait for. */
   readonly hasGrace: boolean;
 }
 
@@ -30,17 +30,22 @@ export interface StreamJoinSide<Key, Own, Other, Result> {
   readonly unmatched: string | undefined;
   /** Whether unmatched records of this side have a result of their own. */
   readonly isOuter: boolean;
-  /** How long after its timestamp a record of an outer side can get a match, without the grace period. */
+  readonly isOtherOuter: boolean;
+  /** How long after its timestamp a result can still come, without the grace period. */
   readonly waitMs: number;
 }
 
-/** Forwards each record before storing it, so that in a self-join a record is joined with itself only once. */
+/**
+ * Forwards each record before storing it, so that in a self-join a record is joined with itself only once. `openMs` is
+ * how long after its timestamp the grace period of a record begins.
+ */
 export function joinWindowWriteOperator<Key, Value>(
   storeName: string,
   join: string,
   { beforeMs, afterMs, graceMs }: JoinWindows,
+  openMs: { readonly own: number; readonly other: number },
 ): OperatorFactory<Key | null, Value | null> {
-  const isLate = lateAfter(graceMs);
+  const isLate = lateAfter(graceMs + openMs.own);
   return withTimeRule({ group: join, isLate }, (context) => {
     const { forward, store, hasWatermarks } = context;
     const records = store<JoinWindowStore<Key, Value>>(storeName);
@@ -52,7 +57,7 @@ export function joinWindowWriteOperator<Key, Value>(
       },
       advanceWatermark(watermarkMs) {
         observed.advance(watermarkMs);
-        records.keepFrom(watermarkMs - graceMs - Math.max(beforeMs, afterMs));
+        records.keepFrom(watermarkMs - graceMs - openMs.other - Math.max(beforeMs, afterMs));
       },
       process(record) {
         if (hasWatermarks && isLate(record.timestamp, observed.observe(record.timestamp)))
@@ -75,10 +80,13 @@ export function joinResultsRule(group: string, { graceMs, hasGrace }: JoinWindow
 export function streamStreamJoinOperator<Key, Own, Other, Result>(
   side: StreamJoinSide<Key, Own, Other, Result>,
 ): OperatorFactory<Key, Own | null> {
-  return withTimeRule(
-    joinResultsRule(side.others, side.windows, side.waitMs),
-    (context) => new StreamStreamJoin(side, context),
-  );
+  const { others, windows, waitMs, unmatched } = side;
+  const delay = unmatched === undefined ? windows : { ...windows, graceMs: graceOfUnmatched(windows), hasGrace: true };
+  return withTimeRule(joinResultsRule(others, delay, waitMs), (context) => new StreamStreamJoin(side, context));
+}
+
+function graceOfUnmatched({ graceMs, hasGrace }: JoinWindows): number {
+  return hasGrace ? graceMs : 0;
 }
 
 class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | null> {
@@ -125,7 +133,12 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
       this.#context.reportLate("the join no longer has all rows that it could match");
     const others = this.#others.between(key, Math.max(0, time - this.#beforeMs), lastMs);
     for (const other of others) {
-      unmatched?.remove({ timestamp: other.timestamp, side: side === "left" ? "right" : "left", key }, time);
+      const match = { timestamp: other.timestamp, side: side === "left" ? "right" : "left", key } as const;
+      if (this.#mayHaveBeenEmitted(match)) {
+        this.#context.reportLate("the window of its match has closed, so they are not joined");
+        continue;
+      }
+      unmatched?.remove(match, time);
       const timestamp = Math.max(time, other.timestamp);
       this.#forward({ ...record, value: joiner(value, other.value, key), timestamp });
     }
@@ -139,12 +152,21 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
     unmatched.add({ timestamp: time, side, key }, value);
   }
 
+  /** A pair must not follow the result that says there is none. Kafka Streams allows that after a grace period. */
+  #mayHaveBeenEmitted(other: UnmatchedRecordKey<Key>): boolean {
+    const { windows, isOtherOuter, waitMs } = this.#side;
+    if (!isOtherOuter || this.#observed === undefined) return false;
+    const { latestMs } = this.#observed;
+    if (this.#context.hasWatermarks) return other.timestamp + waitMs + graceOfUnmatched(windows) < latestMs;
+    return !windows.hasGrace && !this.#isOpen(other, latestMs);
+  }
+
   /** The left side emits the unmatched records of both. */
   advanceWatermark(watermarkMs: number): void {
     const unmatched = this.#unmatched;
     if (unmatched === undefined || this.#side.side === "right") return;
     this.#observed?.advance(watermarkMs);
-    const openFromMs = watermarkMs - this.#side.windows.graceMs - this.#side.waitMs;
+    const openFromMs = watermarkMs - graceOfUnmatched(this.#side.windows) - this.#side.waitMs;
     if (unmatched.earliestMs >= openFromMs) return;
     // The disk still has the records that were emitted since its last merge.
     for (const { timestamp, side, read } of unmatched.all(unmatched.earliestMs)) {
@@ -162,7 +184,7 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
    * The checks happen at the same records as in Kafka Streams.
    */
   #emitUnmatched(unmatched: UnmatchedRecordStore<Key, Own | Other>, record: StreamRecord): void {
-    const { graceMs } = this.#side.windows;
+    const graceMs = graceOfUnmatched(this.#side.windows);
     const { clock, emitIntervalMs } = this.#context;
     const nowMs = clock.monotonicMs();
     if (unmatched.earliestMs + this.#afterMs + graceMs >= record.timestamp || nowMs < unmatched.nextLookMs) return;
@@ -184,8 +206,8 @@ class StreamStreamJoin<Key, Own, Other, Result> implements Operator<Key, Own | n
   }
 
   #isOpen({ side, timestamp }: Omit<UnmatchedRecordKey<Key>, "key">, latestMs: number): boolean {
-    const { beforeMs, afterMs, graceMs } = this.#side.windows;
-    return timestamp + (side === "left" ? afterMs : beforeMs) + graceMs >= latestMs;
+    const { windows } = this.#side;
+    return timestamp + (side === "left" ? windows.afterMs : windows.beforeMs) + graceOfUnmatched(windows) >= latestMs;
   }
 
   #emit({ key, side, timestamp }: UnmatchedRecordKey<Key>, value: Own | Other, headers: StreamRecord["headers"]): void {

@@ -47,7 +47,9 @@ export function buildViewTopology(
   const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
   const isTimed = stages.flatMap(scansOf).some((scan) => scan.isTimed);
   const builder = new Builder(
-    isTimed ? { watermarks: watermarkOptionsOf(properties), ...(lateRecordsTopic && { lateRecordsTopic }) } : {},
+    isTimed
+      ? { watermarks: watermarkOptionsOf(properties), ...(lateRecordsTopic && { lateRecordsTopic }) }
+      : { watermarks: false },
   );
   addLateRecordListener(builder, (reason) => log({ doing: "leaving out a late row", reason }));
   const topology = builder.topologyBuilder;

@@ -14,7 +14,7 @@ import { TableRows } from "./table-rows.ts";
 
 /** It names no table, so it stays the same while these come and go. */
 export function buildTableSetTopology(progressTopic: string): Builder {
-  const builder = new Builder();
+  const builder = new Builder({ watermarks: false });
   const topology = builder.topologyBuilder;
   topology.addSource("progress", [progressTopic], { key: bytes, value: bytes });
   topology.addStore(sharedStoreName, memberStoreDefinition, { changelog: smallSegments });

@@ -35,7 +35,7 @@ export function buildWholeTopology(
   const format = viewRecordFormat(target, dataflow.key, isTypesHeaderEnabled(properties));
   const scans = allNodes(dataflow.root).filter((node) => node.type === "scan");
   const lateRecordsTopic = scans.some(({ isTimed }) => isTimed) && lateRowsTopicOf(properties, target.topic);
-  const builder = new Builder(lateRecordsTopic ? { lateRecordsTopic } : {});
+  const builder = new Builder({ watermarks: false, ...(lateRecordsTopic && { lateRecordsTopic }) });
   addLateRecordListener(builder, (reason) => log({ doing: "leaving out a late row", reason }));
   const topology = builder.topologyBuilder;
   topology.addSource("progress", [progressTopic], types);

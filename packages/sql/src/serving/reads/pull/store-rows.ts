@@ -37,7 +37,7 @@ class TableStore {
   async *all(): AsyncGenerator<Row, void, undefined> {
     const { view, rowOf } = this.#rows;
     if (!this.#application.hasRows(view)) throw elsewhere();
-    for await (const [key, stored] of this.#application.read(view).withTimes().range()) {
+    for await (const [key, stored] of this.#application.read(view).local().withTimes().range()) {
       const row = rowOf(key, stored);
       if (row !== null) yield row;
     }
@@ -71,7 +71,7 @@ class TableStore {
 
   async #ofKey(key: Uint8Array): Promise<Row[]> {
     const { view, rowOf, hasWindows } = this.#rows;
-    const reader = this.#application.read(view).withTimes();
+    const reader = this.#application.read(view).local().withTimes();
     if (!hasWindows) {
       const stored = await reader.get(key);
       const row = stored === null ? null : rowOf(key, stored);

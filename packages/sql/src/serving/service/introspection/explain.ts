@@ -135,7 +135,7 @@ function storageHintsOf({ sources }: PlannedStandardSelect): string[] {
 }
 
 function topologyOf(node: PlanNode, from: "earliest" | "latest"): string {
-  const builder = new Builder();
+  const builder = new Builder({ watermarks: false });
   buildTopologyOfNode(node, {
     builder,
     keyFormat: { name: "JSON" },
