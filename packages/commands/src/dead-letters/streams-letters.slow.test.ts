@@ -59,7 +59,7 @@ async function openShop(name: string, steps: Steps, { cacheBytes = 0, configs = 
   return {
     results,
     total: async () => (await results()).at(-1),
-    rebuild: () => rebuild({ applicationId: name, kafka }),
+    rebuild: () => rebuild({ applicationId: name, kafka, acceptLostRecords: true }),
     async redrive(...options: string[]): Promise<string> {
       const args = ["dead-letters", "redrive", `${name}-dead`, "--all", ...options];
       const { code, output, stderr } = await callCommand({ brokers: node.bootstrapServers }, args);

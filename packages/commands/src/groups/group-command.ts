@@ -9,11 +9,11 @@ import { type PartialResultError, printErrors, printResult, successfulOutcomes }
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type MovedGroups, type ResetOffsetsOptions, resetOffsets, resetOptions } from "./groups-reset.ts";
-import { warnOfKeptStores } from "./kept-stores.ts";
+import { doubleCountingOption, type KeptStoresOptions, refuseDoubleCounting } from "./kept-stores.ts";
 
 type GroupNoun = "group" | "share group";
 
-export interface GroupCommandOptions extends ClusterOptions, ResetOffsetsOptions {
+export interface GroupCommandOptions extends ClusterOptions, ResetOffsetsOptions, KeptStoresOptions {
   readonly group?: readonly string[];
   readonly allGroups?: true;
 }
@@ -80,7 +80,7 @@ export function describeAction<Options extends GroupCommandOptions & { readonly 
 export function resetAction(terminal: Terminal, noun: GroupNoun): Action<GroupCommandOptions> {
   return groupAction(terminal, noun, "reset-offsets", {
     description: `show new offsets for ${noun}s without members, and set them with --execute`,
-    options: resetOptions(),
+    options: [...resetOptions(), ...(noun === "group" ? [doubleCountingOption()] : [])],
     example: `${commandOf(noun)} reset-offsets ${exampleGroups[noun]} --topic orders --to-earliest --execute`,
     changes: true,
     tolerates: ["--offsets", "--members", "--topic", "--all-topics", "--export"],
@@ -93,7 +93,7 @@ export function resetAction(terminal: Terminal, noun: GroupNoun): Action<GroupCo
         {
           topics,
           groups: noun === "group" ? kafka.admin().groups : shareGroups,
-          onStreamsGroup: (group) => warnOfKeptStores(terminal, kafka, group),
+          checkStreamsGroup: (group, changes) => refuseDoubleCounting(kafka, group, changes, options),
         },
         groups,
         options,

@@ -6,6 +6,7 @@
 import type { Admin, OffsetResetTarget, Outcome, TopicPartition } from "@samsa/client";
 import { formatTopicPartition } from "@samsa/client/internals";
 import { mapConcurrently } from "@samsa/env";
+import type { MovedOffset } from "@samsa/streams/admin";
 import type { Option } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { option } from "../cluster-command/actions.ts";
@@ -32,8 +33,8 @@ export interface MovedGroups extends Pick<Admin["groups"] | Admin["shareGroups"]
 interface ResetAdmin {
   readonly topics: Admin["topics"];
   readonly groups: MovedGroups;
-  /** Called for each streams group that can be reset. */
-  readonly onStreamsGroup: (group: string) => Promise<void>;
+  /** Rejects if the streams group must not get these offsets. */
+  readonly checkStreamsGroup: (group: string, changes: readonly MovedOffset[]) => Promise<void>;
 }
 
 export interface ResetOffsetsOptions extends OutputOptions {
@@ -100,8 +101,14 @@ export async function resetOffsets(
   await mapConcurrently(targets, concurrentGroupsMax, (target) => refuseOtherTopics(admin, target, options, named));
   const plans = new Map<GroupGoal, Plan>();
   const planning = mapConcurrently(targets, concurrentGroupsMax, async (target) => {
-    await checkGroup(admin, target.group);
-    plans.set(target, await planOffsets(admin, target, options, named));
+    const type = await checkGroup(admin, target.group);
+    const plan = await planOffsets(admin, target, options, named);
+    if (type === "streams")
+      await admin.checkStreamsGroup(
+        target.group,
+        plan.flatMap((each) => (each.error === undefined ? [each] : [])),
+      );
+    plans.set(target, plan);
   });
   // The groups before a refused one are still reset, and those after it are not.
   await planning.catch(() => {});
@@ -164,17 +171,18 @@ async function refuseOtherTopics(
     );
 }
 
-async function checkGroup(admin: ResetAdmin, group: string): Promise<void> {
+/** Returns the group's type, if it exists. */
+async function checkGroup(admin: ResetAdmin, group: string): Promise<string | undefined> {
   const [described] = await admin.groups.describe([group]);
   if (described?.error !== undefined) {
-    if (described.error.code === "GROUP_ID_NOT_FOUND") return;
+    if (described.error.code === "GROUP_ID_NOT_FOUND") return undefined;
     throw described.error;
   }
   if (described !== undefined && described.members.length > 0)
     throw new StartError(
       `Group ${group} has members (${described.state}): offsets can only be reset when they have left.`,
     );
-  if (described?.type === "streams") await admin.onStreamsGroup(group);
+  return described?.type;
 }
 
 async function planOffsets(

@@ -1,7 +1,8 @@
 /** `samsa groups`: kafka-consumer-groups.sh with its options and columns. */
 
-import type { Admin } from "@samsa/client";
+import type { Admin, Kafka } from "@samsa/client";
 import { messageOf } from "@samsa/env";
+import { deletedOffset } from "@samsa/streams/admin";
 import type { Command } from "commander";
 import { RE2JS } from "re2js";
 import { StartError } from "../calling/start-error.ts";
@@ -28,6 +29,7 @@ import {
 import { type DescribeGroupOptions, describeGroups } from "./groups-describe.ts";
 import { showGroupsOverview } from "./groups-overview.ts";
 import { waitAction } from "./groups-wait.ts";
+import { doubleCountingOption, refuseDoubleCounting } from "./kept-stores.ts";
 
 interface GroupsOptions extends GroupCommandOptions, DescribeGroupOptions {
   readonly type?: string | true;
@@ -73,12 +75,13 @@ export function defineCommand(command: Command, terminal: Terminal): void {
             "a topic, or some of its partitions such as orders:0,1; may be repeated",
             collectRepeatedOption,
           ),
+          doubleCountingOption(),
           dryRunOption(),
         ],
         example: "samsa groups delete-offsets billing --topic orders",
         changes: true,
         tolerates: ["--offsets"],
-        run: (admin, groups, options) => deleteOffsets(terminal, admin, groups, options),
+        run: (admin, groups, options, kafka) => deleteOffsets(terminal, { admin, kafka }, groups, options),
       }),
       "remove-member": groupAction(terminal, "group", "remove-member", {
         description: "remove members from one group, which then rebalances",
@@ -106,13 +109,16 @@ function validateRegex(terminal: Terminal, pattern: string): void {
 
 async function deleteOffsets(
   terminal: Terminal,
-  admin: Admin,
+  { admin, kafka }: { readonly admin: Admin; readonly kafka: Kafka },
   groups: readonly string[],
   options: GroupsOptions,
 ): Promise<void> {
   const group = requireSingleGroup(groups, "Offsets are deleted");
   if (options.topic === undefined) throw new StartError("Missing --topic.");
   const partitions = await resolvePartitionArguments(admin, options.topic);
+  const [found] = await admin.groups.describe([group]);
+  if (found?.error === undefined && found?.type === "streams")
+    await refuseDoubleCounting(kafka, group, [deletedOffset], options);
   if (options.dryRun) {
     const [described] = successfulOutcomes(terminal, await admin.groups.describe([group]));
     const read = new Set(described?.members.flatMap((member) => member.partitions.map(({ topic }) => topic)));

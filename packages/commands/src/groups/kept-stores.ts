@@ -1,18 +1,24 @@
-/** A reset of offsets keeps the stores of a streams application. */
-import { type Kafka, KafkaError } from "@samsa/client";
-import { Deadline } from "@samsa/client/internals";
-import { fetchApplication } from "@samsa/streams/admin";
-import { resultOrKafkaError } from "../terminal/output.ts";
-import type { Terminal } from "../terminal/terminal.ts";
+/** Refuses a change of offsets that would count the records of a streams application twice. */
+import type { Kafka } from "@samsa/client";
+import { findDoubleCounting, type MovedOffset } from "@samsa/streams/admin";
+import type { Option } from "commander";
+import { StartError } from "../calling/start-error.ts";
+import { option } from "../cluster-command/actions.ts";
 
-const timeoutMs = 5000;
+export interface KeptStoresOptions {
+  readonly acceptDoubleCounting?: true;
+}
 
-export async function warnOfKeptStores(terminal: Terminal, kafka: Kafka, group: string): Promise<void> {
-  const found = await resultOrKafkaError(
-    fetchApplication(kafka, group, new Deadline(kafka.cluster.world.clock, timeoutMs)),
-  );
-  if (KafkaError.is(found) || (found.description?.stores ?? found.changelogs).length === 0) return;
-  terminal.writeMessage(
-    `${group} is a streams application. It keeps its stores, so records that it reads again count twice. This resets both: samsa streams rebuild ${group}`,
-  );
+export function doubleCountingOption(): Option {
+  return option("--accept-double-counting", "let a streams application add records to its stores a second time");
+}
+
+export async function refuseDoubleCounting(
+  kafka: Kafka,
+  group: string,
+  changes: readonly MovedOffset[],
+  { acceptDoubleCounting }: KeptStoresOptions,
+): Promise<void> {
+  const reason = acceptDoubleCounting ? undefined : await findDoubleCounting(kafka, group, changes);
+  if (reason !== undefined) throw new StartError(`${reason}\n--accept-double-counting changes only the offsets.`);
 }

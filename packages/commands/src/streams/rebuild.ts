@@ -18,6 +18,7 @@ export interface RebuildOptions extends StreamsOptions, DryRunOptions {
   readonly fromEnd?: readonly string[];
   readonly stateDirectory?: string;
   readonly acceptMovedKeys?: true;
+  readonly acceptLostRecords?: true;
   readonly yes?: true;
 }
 
@@ -36,6 +37,7 @@ export async function rebuildApplication(
     fromStart,
     fromEnd,
     acceptMovedKeys: options.acceptMovedKeys,
+    acceptLostRecords: options.acceptLostRecords,
     stateDirectory: resolveFromCallerDirectory(stateDirectory),
   };
   const isPreview = options.dryRun === true || options.yes !== true;

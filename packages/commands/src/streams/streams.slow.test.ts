@@ -12,7 +12,7 @@ after(async () => {
   await kafka.close();
   await node.stop();
 });
-const builder = new Builder({ key: text, value: text, watermarks: true });
+const builder = new Builder({ key: text, value: text });
 builder
   .stream("visits")
   .groupByKey()
@@ -45,8 +45,20 @@ test("consume shows the window of a key in a terminal and in JSON, and keeps the
   assert.deepEqual(JSON.parse(json).windowedKey, { key: "ann", startMs: 7_200_000, endMs: 10_800_000 });
 });
 
-test("rebuild deletes a store only after a confirmation, and a reset of offsets names it", async () => {
-  assert.match(await samsa("groups reset-offsets shop --all-topics --to-earliest"), /samsa streams rebuild shop/);
+test("the offsets of an application with a store go back only if the double counting is accepted", async () => {
+  const reset = "groups reset-offsets shop --all-topics --execute";
+  const offset = async () => (await kafka.admin().groups.offsets("shop"))[0]?.offset;
+  for (const line of [`${reset} --to-earliest`, "groups delete-offsets shop --topic visits"]) {
+    assert.match(await samsa(line), /would count twice.*samsa streams rebuild shop/);
+    assert.equal(await offset(), 2);
+  }
+  await samsa(`${reset} --to-earliest --accept-double-counting`);
+  assert.equal(await offset(), 0);
+  await samsa(`${reset} --to-latest`);
+  assert.equal(await offset(), 2);
+});
+
+test("rebuild deletes a store only after a confirmation", async () => {
   assert.match(await samsa("streams rebuild shop --dry-run --yes"), /^hourly written again/m);
   assert.match(await samsa("streams rebuild shop"), /Nothing was changed/);
   assert.match(await samsa("streams rebuild shop --yes --from 5"), /Expected a time/);

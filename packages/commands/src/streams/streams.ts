@@ -56,6 +56,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
             "--accept-moved-keys",
             "rebuild although an input has got more partitions; the program must repartition it",
           ),
+          option("--accept-lost-records", "rebuild although an input has deleted records, which the stores will lack"),
           option("--yes", "do not prompt for confirmation"),
           dryRunOption(),
         ],

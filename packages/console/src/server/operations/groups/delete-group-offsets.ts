@@ -1,6 +1,8 @@
 /**
  * Deletes the committed offsets of a group for some partitions. This fails for topics that a member is subscribed to.
  */
+import { KafkaError } from "@samsa/client";
+import { deletedOffset, findDoubleCounting } from "@samsa/streams/admin";
 import { Type } from "typebox";
 import { isShareGroup } from "../../groups/describe-any-group.ts";
 import { partitionListSchema } from "../../groups/reset-input.ts";
@@ -11,9 +13,14 @@ export const deleteGroupOffsets = defineApiOperation({
   access: "write",
   input: Type.Object({ group: Type.String(), partitions: partitionListSchema }),
   needs: ({ group }) => ({ group: ["Delete", group] }),
-  async handle({ admin }, { group, partitions }) {
-    if (!(await isShareGroup(admin, group)))
+  async handle({ admin, kafka }, { group, partitions }) {
+    if (!(await isShareGroup(admin, group))) {
+      const [found] = await admin.groups.describe([group]);
+      const isStreams = found?.error === undefined && found?.type === "streams";
+      const reason = isStreams ? await findDoubleCounting(kafka, group, [deletedOffset]) : undefined;
+      if (reason !== undefined) throw new KafkaError("BAD_VALUE", reason);
       return collectItemErrors(await admin.groups.deleteOffsets(group, partitions));
+    }
     // Share groups only forget whole topics, so the offsets of the other partitions are set again.
     const topics = new Set(partitions.map(({ topic }) => topic));
     const deleted = new Set(partitions.map(({ topic, partition }) => `${topic}-${partition}`));

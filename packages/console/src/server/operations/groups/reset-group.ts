@@ -1,5 +1,6 @@
 /** Changes the committed offsets of a group without members, unless they have changed since the preview. */
 import { KafkaError } from "@samsa/client";
+import { findDoubleCounting } from "@samsa/streams/admin";
 import { Type } from "typebox";
 import { isShareGroup } from "../../groups/describe-any-group.ts";
 import { plannedOffsetsSchema } from "../../groups/reset-input.ts";
@@ -10,7 +11,7 @@ export const resetGroup = defineApiOperation({
   access: "write",
   input: Type.Object({ group: Type.String(), offsets: plannedOffsetsSchema }),
   needs: ({ group }) => ({ group: ["Read", group] }),
-  async handle({ admin }, { group, offsets: planned }) {
+  async handle({ admin, kafka }, { group, offsets: planned }) {
     const groups = (await isShareGroup(admin, group)) ? admin.shareGroups : admin.groups;
     const [described] = await groups.describe([group]);
     const members = described?.members?.length ?? 0;
@@ -30,6 +31,10 @@ export const resetGroup = defineApiOperation({
         "BAD_VALUE",
         `The offsets of group ${group} have changed since the preview, so nothing was reset. Check the preview again.`,
       );
+    const changes = now.flatMap((each) => (each.error === undefined ? [each] : []));
+    const isStreams = described !== undefined && "type" in described && described.type === "streams";
+    const reason = isStreams ? await findDoubleCounting(kafka, group, changes) : undefined;
+    if (reason !== undefined) throw new KafkaError("BAD_VALUE", reason);
     return collectItemErrors(await groups.alterOffsets(group, offsets));
   },
 });

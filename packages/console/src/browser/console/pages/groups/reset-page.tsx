@@ -61,8 +61,8 @@ export function ResetOffsetsPage() {
       </PageHeading>
       {state?.group?.type === "streams" && (
         <p className="notice warning">
-          This is a streams application. A reset keeps its stores, so records that it reads again count twice.{" "}
-          <Link href={applicationPagePath(name)}>Rebuild it</Link> to reset both, or run{" "}
+          This is a streams application. If it has stores, it can only skip records here, because those that it reads
+          again would count twice. <Link href={applicationPagePath(name)}>Rebuild it</Link> to reset both, or run{" "}
           <code>samsa streams rebuild</code>.
         </p>
       )}
