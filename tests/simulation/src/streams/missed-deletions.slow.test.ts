@@ -48,6 +48,7 @@ function scenario(title: string, play: (driver: ReturnType<typeof driverOf>) => 
       { rows: 2 },
       async (node) => {
         const driver = driverOf(node);
+        await node.kafka.admin().configs.alter([{ type: "topic", name: "rows", set: { "cleanup.policy": "compact" } }]);
         await driver.put("gone", "1");
         await driver.put("kept", "1");
         await driver.put("other", "1", 1);
