@@ -110,7 +110,10 @@ function alterationsOf(
   const replicas = current.partitions.map((partition) => partition.replicas.length);
   // Partitions have more replicas while they are reassigned.
   if (replicationFactor !== undefined && !replicas.includes(replicationFactor))
-    fail(line, `${name} has replication factor ${replicas[0]}, not ${replicationFactor}; samsa reassign changes it`);
+    fail(
+      line,
+      `${name} has replication factor ${replicas[0]}, not ${replicationFactor}; change the file, or run samsa reassign`,
+    );
   if (partitions < replicas.length)
     fail(line, `${name} has ${replicas.length} partitions, and cannot be reduced to ${partitions}`);
   if (partitions > replicas.length)

@@ -48,7 +48,6 @@ const shop = `topics:
       samsa.table.columns: "absent"
   unlisted:
     partitions: 2
-    replication-factor: 1
 acls:
   - principal: User:müller
     topic: "*"
@@ -86,7 +85,7 @@ test("samsa apply reads files with a BOM, CRLF or UTF-16 alike, and refuses Lati
   const windows = `\ufeff${shop.replaceAll("\n", "\r\n")}`;
   for (const content of [windows, Buffer.from(windows, "utf16le"), Buffer.from(windows, "utf16le").swap16()])
     assert.deepEqual(await apply(content), matches);
-  assert.match((await apply(Buffer.from(shop, "latin1"))).stderr, /^FILE:14: The text is not valid UTF-8/);
+  assert.match((await apply(Buffer.from(shop, "latin1"))).stderr, /^FILE:13: The text is not valid UTF-8/);
 });
 
 test("samsa apply reports all errors of a file with line numbers, including the cluster's errors, and changes nothing", async () => {

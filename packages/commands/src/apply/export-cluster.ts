@@ -2,6 +2,7 @@
 import { type Admin, KafkaError } from "@samsa/client";
 import type { Acl } from "@samsa/client/internals";
 import {
+  hasDefaultReplicasKey,
   retentionResumeKey,
   standbySourceKey,
   standbyStateKey,
@@ -19,6 +20,8 @@ import {
 
 /** Brokers and servers create them by themselves. */
 const serversOwnTopics = /^(?:__|_samsa-|_schemas$|connect-(?:configs|offsets|status)$)/;
+/** The balancer adds no replicas beyond these. */
+const addedReplicasMax = 3;
 const temporaryKeys: ReadonlySet<string> = new Set([
   ...[retentionResumeKey, unfinishedRestoreKey, standbySourceKey, standbyStateKey],
   ...["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"],
@@ -53,7 +56,9 @@ function literal(text: string): string | Scalar {
 
 async function exportTopics(admin: Admin): Promise<Map<string, object>> {
   const topics = (await admin.topics.list()).filter(({ name }) => !serversOwnTopics.test(name));
-  const described = await admin.configs.describe(topics.map(({ name }) => ({ type: "topic", name })));
+  const resources = topics.map(({ name }) => ({ type: "topic", name }) as const);
+  const described = await admin.configs.describe(resources);
+  const marks = await admin.configs.describe(resources, { keys: [hasDefaultReplicasKey] });
   return new Map(
     topics.map(({ name, partitions }, index) => {
       const outcome = described[index];
@@ -62,7 +67,13 @@ async function exportTopics(admin: Admin): Promise<Map<string, object>> {
         .filter((entry) => entry.source === "DYNAMIC_TOPIC_CONFIG" && !temporaryKeys.has(entry.name))
         .map((entry) => [entry.name, literal(entry.value ?? "")]);
       const replicationFactor = partitions.reduce((least, { replicas }) => Math.min(least, replicas.length), Infinity);
-      const counts = { partitions: String(partitions.length), "replication-factor": String(replicationFactor) };
+      const tookDefault = marks[index]?.configs?.some((entry) => entry.name === hasDefaultReplicasKey) === true;
+      // Such a number only shows the size of this cluster. It would be wrong in a larger one, and when this one has grown.
+      const mayGrow = tookDefault && replicationFactor < addedReplicasMax;
+      const counts = {
+        partitions: String(partitions.length),
+        ...(!mayGrow && { "replication-factor": String(replicationFactor) }),
+      };
       return [name, own.length === 0 ? counts : { ...counts, configs: Object.fromEntries(own) }];
     }),
   );

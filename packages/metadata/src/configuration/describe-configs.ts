@@ -5,11 +5,13 @@
  * Invariants: values of PASSWORD keys and of unknown keys are never returned; internal keys are listed only if they are
  * set.
  */
+
 import { BrokerConfig, dynamicOnlyKeys, withNodeIdAndBrokerId } from "./broker-config.ts";
 import { isDynamicBrokerKey } from "./dynamic-broker-config.ts";
 import { lastBackupKey } from "./keys/backup-keys.ts";
 import { type ConfigKey, type ConfigScope, configKeysOfScope } from "./keys/config-definition.ts";
 import { type ConfigType, type ConfigValue, formatConfigValue } from "./keys/config-value.ts";
+import { hasDefaultReplicasKey } from "./keys/default-replicas-key.ts";
 import { automaticMinInSyncReplicas, hasAutomaticMinInSync, minInSyncReplicasKey } from "./keys/min-insync-keys.ts";
 import { followerReportKeyPrefix } from "./keys/standby-keys.ts";
 import { brokerConfigSynonyms, topicConfigSynonyms } from "./synonyms.ts";
@@ -58,6 +60,16 @@ export interface DescribedConfig {
   readonly synonyms: readonly DescribedSynonym[];
   readonly configType: number;
 }
+
+export const defaultReplicasMark: DescribedConfig = {
+  name: hasDefaultReplicasKey,
+  value: "true",
+  readOnly: true,
+  configSource: configSource.default,
+  isSensitive: false,
+  synonyms: [],
+  configType: typeCodes.BOOLEAN,
+};
 
 /** A topic's keys, sorted by name. `overrides`: the topic's ConfigRecords. No `wanted` keys means all. */
 export function describeTopicConfigs(

@@ -29,6 +29,7 @@ export {
   createdTopicConfigs,
   type DescribedConfig,
   type DescribedSynonym,
+  defaultReplicasMark,
   describeBrokerConfigs,
   describeClientMetricsConfigs,
   describeClusterWideBrokerConfigs,
@@ -47,6 +48,7 @@ export { lastBackupKey, remappedProducerIdBase, retentionResumeKey, unfinishedRe
 export { isNoticedByClients } from "./keys/client-facing-keys.ts";
 export { type ConfigKey, type ConfigScope, configKeysOfScope } from "./keys/config-definition.ts";
 export type { ConfigType, ConfigValue } from "./keys/config-value.ts";
+export { hasDefaultReplicasKey } from "./keys/default-replicas-key.ts";
 export { parseDurationMs } from "./keys/duration.ts";
 export { waitForAllReplicasError, waitForAllReplicasKey } from "./keys/election-keys.ts";
 export { hasEffectInSamsa } from "./keys/keys-without-effect.ts";

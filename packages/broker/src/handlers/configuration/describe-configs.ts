@@ -11,6 +11,7 @@ import {
   type ConfigScope,
   configDocumentation,
   type DescribedConfig,
+  defaultReplicasMark,
   describeBrokerConfigs,
   describeClientMetricsConfigs,
   describeClusterWideBrokerConfigs,
@@ -174,6 +175,7 @@ function topicConfigs(resource: Resource, broker: BrokerConfig, services: NodeSe
   }
   const overrides = overridesOf(resource, services);
   const rows = describeTopicConfigs(overrides, broker, configurationKeys ?? []);
+  if (image.hasDefaultReplicas && configurationKeys?.includes(defaultReplicasMark.name)) rows.push(defaultReplicasMark);
   return { configs: withAutomaticMinInSync(rows, overrides, broker, image.partitions.values()) };
 }
 
