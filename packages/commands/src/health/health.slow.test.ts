@@ -208,6 +208,25 @@ fault(
   },
 );
 
+fault("samsa health prints one command for all partitions that await the same node", async (cluster) => {
+  await cluster.join(4);
+  const topics = ["paid", "sent"];
+  for (const name of topics) await create(cluster, name, [2, 4]);
+  await create(cluster, "other", [3, 4]);
+  for (const id of [4, 3, 2]) await cluster.stop(id);
+  await cluster.start([4]);
+  const both = await cluster.findings("node-down", "node-down", "election-waiting", "election-waiting");
+  const named = both.find(({ code, nodes }) => code === "election-waiting" && nodes.includes(2)) ?? assert.fail();
+  assert.deepEqual(named.topics, topics);
+  await cluster.start([3]);
+  const [, all = assert.fail()] = await cluster.findings("node-down", "election-waiting");
+  assert.match(named.command ?? "", / unclean paid:0 sent:0 /);
+  assert.match(all.command ?? "", / unclean --all-topic-partitions /);
+  await cluster.follow(all);
+  await cluster.findings("node-down");
+  await cluster.start();
+});
+
 fault(
   "samsa health prints a command that replicates single-replica partitions, and --without names them without waiting",
   async (cluster) => {

@@ -1,6 +1,7 @@
 /** Partitions whose replicas are offline or out of sync on running brokers, and topics with too few replicas. */
 import type { ClusterState, PartitionState } from "../state/cluster-state.ts";
 import { brokersWithFailedDisks } from "./disks.ts";
+import { uncleanElectionCommand } from "./elections.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { formatNameList, formatPartitionSummary, topicNamesOfPartitions } from "./formatting.ts";
 import { describeReplicaLossImpact, downBrokerIds } from "./replicas.ts";
@@ -17,16 +18,15 @@ function offline(state: ClusterState): HealthFinding[] {
   const partitions = state.partitions.filter(
     ({ leader, replicas }) => leader < 0 && !replicas.some((id) => failed.includes(id)),
   );
-  return Array.from(
-    Map.groupBy(partitions, ({ topic }) => topic),
-    ([topic, ofTopic]) =>
-      createFinding("partitions-offline", "critical", {
-        cause: `Without a leader: ${formatPartitionSummary(ofTopic)}. Their brokers run, but none is known to have all records.`,
-        advice: "Elect the most complete replica. Records that it has not copied are lost:",
-        command: `samsa elect-leaders --election-type unclean --topic=${topic} --partition ${ofTopic.map(({ partition }) => partition).join()}`,
-        topics: [topic],
-      }),
-  );
+  if (partitions.length === 0) return [];
+  return [
+    createFinding("partitions-offline", "critical", {
+      cause: `Without a leader: ${formatPartitionSummary(partitions)}. Their brokers run, but none is known to have all records.`,
+      advice: "Elect the most complete replica. Records that it has not copied are lost:",
+      command: uncleanElectionCommand(state, partitions),
+      topics: topicNamesOfPartitions(partitions),
+    }),
+  ];
 }
 
 function outOfSync(state: ClusterState): HealthFinding[] {
