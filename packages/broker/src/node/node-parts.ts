@@ -311,7 +311,11 @@ async function join(startup: NodeStartupContext, parts: OpenedParts): Promise<vo
     whenVisible((image) => topic.update(image));
   }
   await startup.unlessBroken(unfenceBroker(startup, { ...parts, lifecycle }));
-  startup.closeWith(({ waitMsMax }) => lifecycle.leave(waitMsMax));
+  const isControlled = parts.configuration.current.boolean("controlled.shutdown.enable");
+  // A single broker has no leadership to keep from others, and its next start would wait for its old session.
+  startup.closeWith(({ waitMsMax }) =>
+    isControlled || partitions.visible.cluster.brokers.size === 1 ? lifecycle.leave(waitMsMax) : lifecycle.stop(),
+  );
   await partitions.setStrayLogsAside();
   await parts.remoteStorage?.begin();
   for (const listener of forClients) listener.open();

@@ -9,7 +9,7 @@ const patterns: readonly RegExp[] = [
   /ssl\.(protocol|provider|(key|trust)manager\.algorithm|secure\.random\.implementation)$|\.allow\.unverified\.audience$/,
   /streams\.(num\.warmup\.replicas|rack\.aware\.assignment\.tags)$/,
   /compression\.lz4\.level$|preallocate$|log\.cleaner\.io\.buffer\.size$|remote\.fetch\.max\.wait\.ms$/,
-  /controlled\.shutdown\.enable$|(log\.initial\.task\.delay|server\.max\.startup\.time|log\.dir\.failure\.timeout)\.ms$/,
+  /(log\.initial\.task\.delay|server\.max\.startup\.time|log\.dir\.failure\.timeout)\.ms$/,
 ];
 
 export function hasEffectInSamsa(setting: string): boolean {
