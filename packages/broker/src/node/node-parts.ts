@@ -27,6 +27,7 @@ import { NodeQuotas } from "../quotas/node-quotas.ts";
 import { openRemoteStorage } from "../remote-storage/open-remote-storage.ts";
 import type { RemoteStorage } from "../remote-storage/remote-storage.ts";
 import { CutOffFailover } from "../replication/cut-off-failover.ts";
+import { DepartedReplicas } from "../replication/departed-replicas.ts";
 import { LinkMonitor } from "../replication/link-monitor.ts";
 import { ReplicaLogReporter } from "../replication/replica-log-reporter.ts";
 import { TruncatedRecords } from "../replication/truncated-records.ts";
@@ -135,8 +136,16 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
   const brokerEpoch = () => broker.current?.brokerEpoch ?? -1;
   const requested = { controller: channel.controller, quorum: channel.quorum };
   const joined = { configuration, listeners, raft, ...requested, partitions, replication, brokerEpoch };
+  const departedReplicas = new DepartedReplicas(world, {
+    ...joined,
+    nodeId: config.nodeId,
+    directory: config.metadataLogDirectory,
+  });
+  opened.whenVisible((image) => departedReplicas.update(image));
+  closeLater(departedReplicas);
   const logReporter: ReplicaLogReporter = new ReplicaLogReporter(world, {
     ...joined,
+    departedReplicas,
     nodeId: config.nodeId,
     failed: startup.options.onFault,
   });

@@ -28,6 +28,7 @@ async function restart(bed: ControllerTestBed, loader: MetadataLoader, id: numbe
     {
       nodeId: id,
       brokerEpoch: () => Number(brokerEpoch),
+      departedReplicas: { supersedes: () => false },
       failed: (error) => assert.ifError(error),
       controller: {
         reportReplicaLogs(request, context) {

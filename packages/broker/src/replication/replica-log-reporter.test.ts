@@ -47,6 +47,7 @@ function broker(logOf: (index: number) => object | undefined = () => ({})) {
   };
   const reporter = new ReplicaLogReporter(simulation.world("broker"), {
     ...{ nodeId: 1, controller: { reportReplicaLogs }, partitions, brokerEpoch: () => brokerEpoch },
+    departedReplicas: { supersedes: () => false },
     failed: (error) => assert.ifError(error),
   });
   /** Returns the logs of each request that follows the records. */

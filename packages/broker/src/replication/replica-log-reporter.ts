@@ -15,6 +15,7 @@ import type {
 } from "@samsa/protocol/messages/report-replica-logs-request";
 import type { HostedPartition } from "../partitions/partition.ts";
 import type { HostedPartitions } from "../partitions/partitions.ts";
+import type { DepartedReplicas } from "./departed-replicas.ts";
 
 const retryMs = 200;
 
@@ -22,6 +23,7 @@ export interface ReplicaLogReporterOptions {
   readonly nodeId: number;
   readonly controller: Pick<ControllerRequests, "reportReplicaLogs">;
   readonly partitions: Pick<HostedPartitions, "visible" | "settled" | "getById">;
+  readonly departedReplicas: Pick<DepartedReplicas, "supersedes">;
   /** -1 until this process has registered. */
   readonly brokerEpoch: () => number;
   readonly failed: (error: unknown) => void;
@@ -102,14 +104,17 @@ export class ReplicaLogReporter implements MetadataPublisher {
   }
 
   #takeUnreported(): ReportReplicaLogsRequestTopicLogs[] {
-    const { nodeId, partitions } = this.#options;
+    const { nodeId, partitions, departedReplicas } = this.#options;
     const before = this.#sent;
     this.#sent = new Map();
     const unreported = new Map<string, ReportReplicaLogsRequestTopicLogs>();
     for (const { topic, partitionIndex, partition } of leaderlessPartitions(partitions.visible.topics)) {
       if (!partition.replicas.includes(nodeId)) continue;
       const log = describeLog(partitions.getById(topic.id, partitionIndex));
-      const report = { partitionIndex, currentLeaderEpoch: partition.leaderEpoch, ...log };
+      const supersededReplicas = partition.replicas.filter((id) =>
+        departedReplicas.supersedes({ topicId: topic.id, index: partitionIndex }, id, log.endOffset),
+      );
+      const report = { partitionIndex, currentLeaderEpoch: partition.leaderEpoch, ...log, supersededReplicas };
       const key = `${topic.id}-${partitionIndex}`;
       this.#sent.set(key, report);
       const known = before.get(key);
@@ -132,9 +137,11 @@ function changesLeaderlessPartition({ topics }: MetadataDelta): boolean {
  * A log counts up to its first gap. Its latest epoch may have no records, because a leader assigns its epoch before it
  * appends, also after a restart with a lost tail.
  */
-function describeLog(
-  partition: HostedPartition | undefined,
-): Pick<ReportReplicaLogsRequestPartitionLog, "isOffline" | "lastEpoch" | "endOffset"> {
+function describeLog(partition: HostedPartition | undefined): {
+  readonly isOffline: boolean;
+  readonly lastEpoch: number;
+  readonly endOffset: number;
+} {
   if (partition === undefined || partition.log.failure !== undefined)
     return { isOffline: true, lastEpoch: -1, endOffset: 0 };
   const { log } = partition;

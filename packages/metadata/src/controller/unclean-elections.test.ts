@@ -84,7 +84,15 @@ class Cluster {
     { brokerEpoch = this.epochOf(brokerId), ...changes } = {} as ReportChanges,
   ) {
     const { leaderEpoch: currentLeaderEpoch } = committedPartition(this.bed, this.#topicId);
-    const log = { partitionIndex: 0, currentLeaderEpoch, isOffline: false, lastEpoch: 0, endOffset, ...changes };
+    const log = {
+      partitionIndex: 0,
+      currentLeaderEpoch,
+      isOffline: false,
+      lastEpoch: 0,
+      endOffset,
+      supersededReplicas: [],
+      ...changes,
+    };
     const request = { brokerId, brokerEpoch, topics: [{ topicId: this.#topicId, partitions: [log] }] };
     const response = await this.bed.committed(
       this.bed.controller.requests.reportReplicaLogs(request, { apiVersion: 0 }),
@@ -108,7 +116,12 @@ class Cluster {
   }
 }
 
-type ReportChanges = { brokerEpoch?: number; currentLeaderEpoch?: number; isOffline?: boolean };
+type ReportChanges = {
+  brokerEpoch?: number;
+  currentLeaderEpoch?: number;
+  isOffline?: boolean;
+  supersededReplicas?: number[];
+};
 
 /** Brokers 1 and 2 are back and have reported; 2 has more. */
 async function withoutThird(prepare?: (cluster: Cluster) => Promise<void>): Promise<Cluster> {
@@ -135,6 +148,14 @@ test("a missing replica is awaited until it returns", async () => {
   await cluster.start(3);
   await cluster.report(3, 100);
   assert.strictEqual(cluster.leader, 3);
+});
+
+test("a missing replica is not awaited if the last leader supersedes it, but another replica's word does not count", async () => {
+  const cluster = await withoutThird();
+  await cluster.report(2, 80, { supersededReplicas: [3] });
+  assert.strictEqual(cluster.leader, noLeader);
+  await cluster.report(1, 50, { supersededReplicas: [3] });
+  assert.strictEqual(cluster.leader, 2);
 });
 
 test("a cluster that does not wait for all replicas awaits a missing one for one broker session", async () => {

@@ -13,6 +13,7 @@ import {
   type TopicAndPartitionImage,
 } from "../partitions/partition-elections.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
+import { AwaitedBrokersLog } from "./awaited-brokers-log.ts";
 import { PeriodicTask } from "./periodic-task.ts";
 
 /** The delay after the metadata log had no room for the records. */
@@ -46,12 +47,14 @@ interface Round {
 export class UncleanElections {
   readonly #options: UncleanElectionsOptions;
   readonly #task: PeriodicTask;
+  readonly #awaitedBrokers: AwaitedBrokersLog;
   #waits = new Map<string, Wait>();
   /** False if the last round found a leader for every partition. */
   #hasLeaderless = true;
 
   constructor(options: UncleanElectionsOptions) {
     this.#options = options;
+    this.#awaitedBrokers = new AwaitedBrokersLog(options.logger);
     this.#task = new PeriodicTask(options.clock, { intervalMs: options.intervalMs, run: () => this.#run() });
     this.#task.runWithin();
   }
@@ -81,8 +84,11 @@ export class UncleanElections {
     for (const partition of leaderless) this.#decide({ state, elections, round }, partition);
     this.#hasLeaderless = leaderless.length > 0;
     this.#waits = round.waits;
-    this.#task.runWithin(Math.ceil(round.nextDeadlineMs - state.nowMs));
     const { records, late } = round;
+    // Appended records start another round, which knows the partitions that are left.
+    if (records.length === 0)
+      round.nextDeadlineMs = Math.min(round.nextDeadlineMs, this.#awaitedBrokers.update(state, leaderless));
+    this.#task.runWithin(Math.ceil(round.nextDeadlineMs - state.nowMs));
     if (records.length === 0) return false;
     if (!append(records)) {
       this.#task.runWithin(retryMs);

@@ -182,7 +182,7 @@ export class PartitionLeaderElector {
     const policy = this.#policy(partitionOfTopic.topic);
     return decideUncleanElection({
       replicas: replicas.map((id) => replicaStatus(this.#state, change, id, partitionOfTopic)),
-      lastKnownLeader,
+      lastKnownLeader: lastKnownLeader ?? leaderSupersedingEligibleReplicas(this.#state, partitionOfTopic),
       isAllowed: election === undefined ? policy.uncleanElection : election === "unclean",
       wait: wait ?? policy.wait,
     });
@@ -206,6 +206,18 @@ export class PartitionLeaderElector {
     }
     return policy;
   }
+}
+
+/** Returns the last leader if it is known to have all acknowledged records of the eligible replicas. */
+function leaderSupersedingEligibleReplicas(
+  { replicaLogs }: ControllerState,
+  { topic, partitionIndex, partition }: TopicAndPartitionImage,
+): number | undefined {
+  const { elr, leaderEpoch } = partition;
+  const leader = lastKnownLeaderOf({ ...partition, elr: [] });
+  if (leader === undefined) return undefined;
+  const log = replicaLogs.get(leader, { topicId: topic.id, partitionIndex, leaderEpoch });
+  return typeof log === "object" && elr.every((id) => log.supersededReplicas?.includes(id)) ? leader : undefined;
 }
 
 function replicaStatus(

@@ -16,13 +16,15 @@ export const reportReplicaLogs: ControllerOperation<ReportReplicaLogsRequest, Re
     if (stale !== undefined) return { records: [], response: { errorCode: stale.code } };
     const reports: ReplicaLogReport[] = [];
     for (const { topicId, partitions } of topics) {
-      for (const { partitionIndex, currentLeaderEpoch: leaderEpoch, isOffline, lastEpoch, endOffset } of partitions) {
+      for (const { partitionIndex, currentLeaderEpoch: leaderEpoch, isOffline, ...reported } of partitions) {
+        const { lastEpoch, endOffset, supersededReplicas } = reported;
         if (typeof endOffset !== "number" || endOffset < 0 || lastEpoch < -1)
           return { records: [], response: { errorCode: errorCode.INVALID_REQUEST } };
         const partition = image.topics.partition(topicId, partitionIndex);
         if (partition?.leader !== noLeader || partition.leaderEpoch !== leaderEpoch) continue;
         if (!partition.replicas.includes(brokerId)) continue;
-        reports.push({ topicId, partitionIndex, leaderEpoch, log: isOffline ? "offline" : { lastEpoch, endOffset } });
+        const log = isOffline ? "offline" : { lastEpoch, endOffset, supersededReplicas };
+        reports.push({ topicId, partitionIndex, leaderEpoch, log });
       }
     }
     const appended = (): void => {

@@ -13,6 +13,8 @@ export interface ReplicaLog {
   /** The leader epoch of the last record; -1 if it is unknown, as when retention has deleted all records. */
   readonly lastEpoch: number;
   readonly endOffset: number;
+  /** Fenced replicas whose acknowledged records are all in this log. Only the last leader's list is up to date. */
+  readonly supersededReplicas?: readonly number[];
 }
 
 export type ReplicaStatus = { readonly id: number } & (
@@ -30,13 +32,13 @@ export type ReplicaStatus = { readonly id: number } & (
   | { readonly state: "unregistered" }
 );
 
-/** The replicas for which an election waits. `all` includes those whose return cannot change the result. */
+/** The replicas for which an election waits. `all` also waits if the default leader never reports its log. */
 export type ElectionWait = "none" | "running" | "missing" | "all";
 
 export interface UncleanElection {
   /** In the order of the assignment. */
   readonly replicas: readonly ReplicaStatus[];
-  /** Undefined while a replica is in sync or eligible. */
+  /** Undefined while a replica is in sync, or is eligible and may have more acknowledged records. */
   readonly lastKnownLeader: number | undefined;
   /** By `unclean.leader.election.enable`, or by a request. */
   readonly isAllowed: boolean;
@@ -71,7 +73,10 @@ export function decideUncleanElection(election: UncleanElection): UncleanElectio
     return areAllBack && reported.length > 0 ? elected(mostCompleteReplica(reported)) : { kind: "impossible" };
   }
   if (byDefault.state === "unknown" && wait !== "all") return elected(byDefault);
-  const awaited = replicas.filter(({ state }) => awaitedStates[wait].includes(state));
+  const superseded = reported.find(({ id }) => id === lastKnownLeader)?.log.supersededReplicas ?? [];
+  const awaited = replicas.filter(
+    ({ id, state }) => awaitedStates[wait].includes(state) && !(state === "missing" && superseded.includes(id)),
+  );
   const isAlone = candidates.length === 1 && awaited.every((replica) => replica === byDefault);
   if (awaited.length > 0 && !isAlone) return { kind: "waiting", awaited: awaited.map(({ id }) => id) };
   if (byDefault.state !== "reported") return elected(byDefault);

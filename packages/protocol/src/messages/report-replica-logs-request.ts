@@ -25,6 +25,7 @@ export interface ReportReplicaLogsRequestPartitionLog {
   isOffline: boolean;
   lastEpoch: number;
   endOffset: Int64;
+  supersededReplicas: number[];
 }
 
 export const reportReplicaLogsRequest: MessageCodec<ReportReplicaLogsRequest> = messageCodec({
@@ -68,13 +69,28 @@ function readPartitionLog(reader: Reader, _version: number): ReportReplicaLogsRe
   const isOffline = reader.bool("isOffline");
   const lastEpoch = reader.int32("lastEpoch");
   const endOffset = reader.int64("endOffset");
-  reader.skipTaggedFields();
+  let supersededReplicas: number[] = [];
+  for (let left = reader.uvarint("tagged fields"); left > 0; left--) {
+    const tag = reader.uvarint("tag");
+    const end = reader.taggedFieldEnd();
+    switch (tag) {
+      case 0: {
+        const length = reader.compactArrayLength(4, "supersededReplicas");
+        supersededReplicas = reader.int32Elements(length);
+        reader.checkTaggedFieldEnd(end, "supersededReplicas");
+        break;
+      }
+      default:
+        reader.position = end;
+    }
+  }
   return {
     partitionIndex,
     currentLeaderEpoch,
     isOffline,
     lastEpoch,
     endOffset,
+    supersededReplicas,
   };
 }
 
@@ -117,5 +133,13 @@ function writePartitionLog(
   writer.int32(lastEpoch, "lastEpoch");
   const endOffset = message.endOffset ?? 0;
   writer.int64(endOffset, "endOffset");
-  writer.uvarint(0);
+  const supersededReplicas = message.supersededReplicas ?? [];
+  const hasSupersededReplicas = supersededReplicas.length !== 0;
+  writer.uvarint((hasSupersededReplicas ? 1 : 0));
+  if (hasSupersededReplicas) {
+    const begin = writer.beginTaggedField(0);
+    writer.compactArrayLength(supersededReplicas.length);
+    writer.int32Elements(supersededReplicas, "supersededReplicas");
+    writer.endTaggedField(begin);
+  }
 }
