@@ -341,10 +341,13 @@ export class PeerRequestSender {
   /** Fetches from a random voter or bootstrap server, since every response contains the leader. */
   #findLeader(state: RaftState): PendingRequest[] {
     const { replica, network, bootstrapServers, retryBackoffMs } = this.#options;
-    const known =
-      isLocalVoter(state) || bootstrapServers.length === 0
-        ? this.#others(state).map(({ endpoints }) => addressOf(state, endpoints))
-        : [];
+    // The bootstrap servers of a broker that joined early can all be dead, while voters that came later have a leader.
+    const known = this.#others(state)
+      .flatMap(({ endpoints }) => addressOf(state, endpoints) ?? [])
+      .filter(
+        (voter) =>
+          isLocalVoter(state) || !bootstrapServers.some((each) => each.host === voter.host && each.port === voter.port),
+      );
     const stateAtRequest = [...known, ...bootstrapServers];
     if (stateAtRequest.length === 0) return [];
     const send = async (): Promise<boolean> => {
