@@ -26,6 +26,7 @@ export {
 } from "./features/feature-levels.ts";
 export { groupsClaimError, registrationFeatures } from "./features/group-acls.ts";
 export { logReportsFeature } from "./features/log-reports.ts";
+export { hasVoterThatIgnoresCores } from "./features/node-cores.ts";
 export { type MetadataImageUpdateSource, MetadataLoader, type MetadataPublisher } from "./loading/metadata-loader.ts";
 export { SnapshotGenerator, type SnapshotGeneratorOptions } from "./loading/snapshot-generator.ts";
 export type { ControllerOperation, ForwardedClient, RequestContext } from "./operation/control-operation.ts";

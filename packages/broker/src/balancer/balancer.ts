@@ -6,6 +6,7 @@
  * Invariants: it only reassigns partitions and elects preferred leaders; it changes no partition that an operator is
  * reassigning; a successor needs nothing but the metadata; a single broker has no timer.
  */
+
 import { messageOf, type Timer, type World } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
 import {
@@ -24,6 +25,7 @@ import {
 } from "@samsa/metadata/balancing";
 import { isRemoteStorageEnabled, unfinishedRestoreKey } from "@samsa/metadata/configuration";
 import { type MetadataImage, noLeader, type TopicImage } from "@samsa/metadata/image";
+import { countNodes } from "@samsa/metadata/node-brokers";
 import { configResourceType } from "@samsa/protocol";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { ConnectionSecurity } from "../other-nodes/connection-options.ts";
@@ -121,7 +123,7 @@ export class Balancer {
   }
 
   #lacksReplicas({ cluster, topics }: MetadataImage): boolean {
-    const online = cluster.aliveBrokers().length;
+    const online = countNodes(cluster.aliveBrokers());
     return [...topics.byName.values()].some(
       (topic) => (topic.partitions.get(0)?.replicas.length ?? 0) < Math.min(online, this.#replicasWanted(topic)),
     );

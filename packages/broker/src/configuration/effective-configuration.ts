@@ -18,7 +18,7 @@ import {
   dynamicConfigErrorsByKey,
   findUnsupportedFeatures,
 } from "@samsa/metadata/configuration";
-import type { MetadataImage } from "@samsa/metadata/image";
+import { dynamicPropertiesOfBroker, type MetadataImage } from "@samsa/metadata/image";
 import { configResourceType } from "@samsa/protocol";
 import type { NodeConfig } from "./node-config.ts";
 
@@ -50,7 +50,7 @@ export class EffectiveConfiguration {
    */
   at({ configurations }: MetadataImage): BrokerConfig {
     const clusterWide = configurations.properties(configResourceType.broker, "");
-    const perBroker = configurations.properties(configResourceType.broker, String(this.#nodeId));
+    const perBroker = dynamicPropertiesOfBroker(configurations, this.#nodeId);
     if (clusterWide !== this.#layers.clusterWide || perBroker !== this.#layers.perBroker) {
       this.#layers = { ...this.#layers, clusterWide, perBroker };
       this.#apply();

@@ -6,7 +6,7 @@
  * metadata image. Such keys appear here only where the node needs them before it has an image.
  */
 
-import type { PeerServerRequest, SaslOptions, ServerDescription } from "@samsa/client/connections";
+import type { PeerServerRequest, ProcessorUsage, SaslOptions, ServerDescription } from "@samsa/client/connections";
 import type { ObjectStore, World } from "@samsa/env";
 import type { ScrubConfig } from "@samsa/log";
 import type { SecurityProtocol } from "@samsa/metadata/configuration";
@@ -72,6 +72,8 @@ export interface NodeConfig {
   readonly readTokenKeys?: JwksLoader;
   /** Returns the sidecar servers of this node, for its clients. */
   readonly describeServers?: () => readonly ServerDescription[];
+  /** For the health report. */
+  readonly describeProcessor?: () => ProcessorUsage | undefined;
   /** Passes the request of another node's server to that of this node. Never rejects. */
   readonly requestServer?: (request: PeerServerRequest) => Promise<string | undefined>;
   /** The names of the TLS listeners at which this node connects to the others; undefined where it needs no TLS. */

@@ -2,9 +2,11 @@
  * Warns if another broker has other defaults for topics. Each replica applies those of its own broker, so the records
  * that a topic keeps would depend on its leader.
  */
+
 import type { Timer, World } from "@samsa/env";
 import { configSource, readTopicConfigDefaults, topicConfigSynonyms } from "@samsa/metadata/configuration";
 import type { MetadataImage } from "@samsa/metadata/image";
+import { coreOfBroker } from "@samsa/metadata/node-brokers";
 import { configResourceType, errorCode } from "@samsa/protocol";
 import { describeConfigsRequest } from "@samsa/protocol/messages/describe-configs-request";
 import { describeConfigsResponse } from "@samsa/protocol/messages/describe-configs-response";
@@ -68,6 +70,8 @@ export class TopicDefaultsMismatchWarning {
   #compareChanged(): void {
     const { cluster, configurations } = this.#image;
     for (const { id, epoch, fenced } of cluster.brokers.values()) {
+      // A further broker has the settings of its node.
+      if (coreOfBroker(id) > 1) continue;
       if (fenced || id === this.#nodeId) continue;
       const layers = ["", id, this.#nodeId].map((name) =>
         configurations.properties(configResourceType.broker, `${name}`),

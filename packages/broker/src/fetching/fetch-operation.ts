@@ -12,7 +12,7 @@ import { clusterResource } from "../authorization/authorizer.ts";
 import type { RequestResponseExchange } from "../handlers/handler.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
 import { fetchMinBytesPerPartitionMax, fetchWaitMsMax } from "../limits.ts";
-import { syncOnlyCopy } from "../partitions/only-copy.ts";
+import { needsSyncBeforeReading, syncOnlyCopy } from "../partitions/only-copy.ts";
 import { missingPartitionErrorCode } from "../topics/missing-partition.ts";
 import type { DelayedFetch } from "./delayed-fetches.ts";
 import {
@@ -157,7 +157,7 @@ export class FetchOperation {
       (results) => {
         if (this.#exchange.abandoned) this.#abort(results);
         else if (isLast || this.#isEnough(results) || !this.#park(results)) {
-          if (this.#exchange.request.isDurable) void this.#respondWhenSynced(results);
+          if (this.#needsSync(results)) void this.#respondWhenSynced(results);
           else this.#respond(results);
         }
       },
@@ -202,7 +202,15 @@ export class FetchOperation {
     return true;
   }
 
-  /** The reader stores its position elsewhere, where no start after a power failure can correct it. */
+  /** Whether the reader stores its position elsewhere, where no start after a power failure can correct it. */
+  #needsSync(results: readonly FetchedPartition[]): boolean {
+    if (this.#exchange.request.isDurable === true) return true;
+    const { visible } = this.#services.partitions;
+    return results.some(
+      ({ partition, parts }) => parts.length > 0 && partition && needsSyncBeforeReading(partition, visible),
+    );
+  }
+
   async #respondWhenSynced(results: readonly FetchedPartition[]): Promise<void> {
     const sent = results.flatMap(({ partition, parts }) => (parts.length > 0 && partition) || []);
     // An open transaction that the reader cannot see needs no sync yet.

@@ -1,4 +1,5 @@
 /** Whether clients can work with a node, and if not, why. */
+import { nodeOfBroker } from "@samsa/metadata/node-brokers";
 import type { NodeServices } from "../handlers/node-services.ts";
 
 /** Returns one sentence for each reason; empty if the node is ready. */
@@ -52,7 +53,7 @@ export function otherBrokersBehindReasons({ config: { nodeId }, partitions }: No
   for (const topic of topics.byName.values())
     for (const { replicas, isr, addingReplicas } of topic.partitions.values())
       if (isr.includes(nodeId))
-        for (const id of replicas) if (!isr.includes(id) && !addingReplicas.includes(id)) behind.add(id);
-  behind.delete(nodeId);
+        for (const id of replicas) if (!isr.includes(id) && !addingReplicas.includes(id)) behind.add(nodeOfBroker(id));
+  behind.delete(nodeOfBroker(nodeId));
   return Array.from(behind, (id) => `Node ${id} is down, or its replicas are not in sync.`);
 }

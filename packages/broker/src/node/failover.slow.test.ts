@@ -3,6 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { sleep, type World } from "@samsa/env";
+import { brokerIdOfCore } from "@samsa/metadata/node-brokers";
 import {
   formatSimulatedNode,
   simulatedClientPort,
@@ -66,6 +67,42 @@ for (const leadsQuorum of [false, true])
       await cluster.start([id]);
       await cluster.until(() => cluster.isWhole);
     }));
+
+for (const leadsQuorum of [false, true])
+  test(`both brokers of a killed node${leadsQuorum ? " with the controller" : ""} are fenced within a second`, () =>
+    withCluster(
+      { ...combined, 9000102: ["broker"], 9000202: ["broker"], 9000302: ["broker"] },
+      async (cluster, kafka) => {
+        const { leaderId } = await kafka.admin().cluster.quorum();
+        const id = leadsQuorum ? leaderId : (leaderId % 3) + 1;
+        const killed = [id, brokerIdOfCore(id, 2)];
+        for (const each of killed) cluster.kill(each);
+        await pause(cluster, 1000);
+        assert.deepStrictEqual(fencedAt(cluster, (id % 3) + 1), killed);
+      },
+    ));
+
+test("a broker whose only bootstrap server is dead finds the new controller among the voters", async () => {
+  class EarlyBrokerCluster extends TestCluster {
+    protected override configOf(id: number) {
+      const config = super.configOf(id);
+      return id === 4 ? { ...config, quorumBootstrapServers: config.quorumVoters.slice(0, 1) } : config;
+    }
+  }
+  const cluster = new EarlyBrokerCluster({ ...combined, 4: ["broker"] });
+  await cluster.settle(async () => {
+    await cluster.start();
+    // Whichever voter leads, node 1 is dead when the broker has to look for the next leader.
+    await cluster.stop(1);
+    await cluster.until(() => ![-1, 1].includes(cluster.inspect(2)?.controllerId ?? -1));
+    const leaderId = cluster.inspect(2)?.controllerId ?? assert.fail();
+    await cluster.stop(leaderId);
+    await cluster.start([leaderId]);
+    await pause(cluster, 20_000);
+    assert.deepStrictEqual(fencedAt(cluster, 2), [1]);
+    for (const id of cluster.ids) cluster.kill(id);
+  });
+});
 
 const crashes: Record<string, (cluster: TestCluster) => void> = {
   "it has lost power": (cluster) => cluster.losePower(1),

@@ -2,8 +2,15 @@
 
 import type { World } from "@samsa/env";
 import { defaultTruncatedBytesMax, type LogStore } from "@samsa/log";
-import { automaticMinInSyncFeature, type Controller, logReportsFeature, registrationFeatures } from "@samsa/metadata";
+import {
+  automaticMinInSyncFeature,
+  type Controller,
+  hasVoterThatIgnoresCores,
+  logReportsFeature,
+  registrationFeatures,
+} from "@samsa/metadata";
 import { emptyMetadataImage } from "@samsa/metadata/image";
+import { coreOfBroker } from "@samsa/metadata/node-brokers";
 import { randomUuid } from "@samsa/protocol";
 import { Balancer } from "../balancer/balancer.ts";
 import { CordonedDirectories } from "../configuration/cordoned-directories.ts";
@@ -202,6 +209,7 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
     truncatedRecords: truncatedRecords.report,
     journalProblem: world.journal?.problem,
     ineffectiveSettings: ineffectiveSettings.current,
+    processor: config.describeProcessor?.(),
   });
   const services = createNodeServices(startup, {
     ...joined,
@@ -258,7 +266,7 @@ function followMetadata(startup: NodeStartupContext, parts: OpenedParts, store: 
 
 function brokerLifecycle(
   { world, options }: NodeStartupContext,
-  { partitions, controller, advertised }: OpenedParts,
+  { partitions, controller, advertised, raft }: OpenedParts,
   {
     store,
     cordoned,
@@ -268,6 +276,9 @@ function brokerLifecycle(
   const { config, clusterId } = options;
   const directoriesThatAre = (requested: "online" | "offline") =>
     store.directories.filter(({ state }) => state === requested).map(({ id }) => id);
+  // Such a controller could put two replicas on this node, unless only the first broker takes new partitions.
+  const leavesPlacementToFirstBroker = () =>
+    coreOfBroker(config.nodeId) > 1 && hasVoterThatIgnoresCores(partitions.visible.cluster, raft.voterIds);
   return new BrokerLifecycle({
     clock: world.clock,
     logger: world.logger.child("BrokerLifecycle"),
@@ -281,7 +292,10 @@ function brokerLifecycle(
     listeners: advertised.filter(({ name }) => !isControllerListener(config, name)),
     onlineDirectoryIds: () => directoriesThatAre("online"),
     offlineDirectoryIds: () => directoriesThatAre("offline"),
-    cordonedDirectoryIds: () => cordoned.reportedIds,
+    cordonedDirectoryIds: () =>
+      cordoned.reportedIds !== null && leavesPlacementToFirstBroker()
+        ? directoriesThatAre("online")
+        : cordoned.reportedIds,
     wantsFence: () => slowDisks.wantsFence,
     previousBrokerEpoch: store.previousBrokerEpoch,
     intactSinceEpoch: () => store.intactSinceEpoch,

@@ -11,6 +11,7 @@
  * - If another error keeps an image from becoming visible, no later image becomes visible either.
  * - Retention and compaction wait until the image with their settings is visible, because tables set their holds then.
  */
+
 import { type Logger, mapConcurrently } from "@samsa/env";
 import type { LogConfig, LogDirectory, LogStore, PartitionLog } from "@samsa/log";
 import { isRemoteStorageEnabled } from "@samsa/metadata/configuration";
@@ -23,6 +24,7 @@ import {
   type PartitionImage,
   type TopicImage,
 } from "@samsa/metadata/image";
+import { isBrokerNamed } from "@samsa/metadata/node-brokers";
 import { configResourceType, errorCode, zeroUuid } from "@samsa/protocol";
 import { isDirectoryAssignmentDeferred } from "./directories/renewed-replicas.ts";
 import type { ReplicaDirectory, ReplicaDirectoryReporter } from "./directories/replica-directories.ts";
@@ -475,7 +477,8 @@ export class HostedPartitions {
     let isForAll = false;
     for (const { resourceType: type, resourceName } of delta.configurations?.changes() ?? []) {
       if (type === configResourceType.topic) changed.add(resourceName);
-      if (type === configResourceType.broker) isForAll ||= resourceName === "" || resourceName === String(nodeId);
+      if (type === configResourceType.broker)
+        isForAll ||= resourceName === "" || isBrokerNamed(nodeId, [Number(resourceName)]);
     }
     for (const topic of isForAll ? this.#byTopic.keys() : changed) {
       const config = logConfigFor(topic, image);

@@ -12,6 +12,7 @@ import { unreadablePartitionErrors } from "../fetching/fetch-operation.ts";
 import type { ClientConnection } from "../handlers/client-connection.ts";
 import type { NodeServices } from "../handlers/node-services.ts";
 import { fetchMinBytesPerPartitionMax, fetchWaitMsMax } from "../limits.ts";
+import { needsSyncBeforeReading, syncOnlyCopy } from "../partitions/only-copy.ts";
 import type { HostedPartition, PartitionWaiter } from "../partitions/partition.ts";
 import { missingPartitionErrorCode } from "../topics/missing-partition.ts";
 import type { LeaderSharePartition, SharePartitionWaiter } from "./leader-share-partition.ts";
@@ -198,7 +199,7 @@ export class ShareFetchOperation implements PartitionWaiter, SharePartitionWaite
     let left = begun.length;
     // Each partition gets an equal share, so that a large one does not prevent the others from being read.
     const each = Math.max(1, Math.floor(bytesMax / begun.length));
-    const { unsentFetchBytes: unsent } = this.#services;
+    const { unsentFetchBytes: unsent, partitions } = this.#services;
     for (const { share, offset } of begun) {
       const request = {
         offset,
@@ -209,8 +210,13 @@ export class ShareFetchOperation implements PartitionWaiter, SharePartitionWaite
       };
       share.partition.read(request, (read) => {
         readings.push({ share, offset, read: read.error === errorCode.NONE ? unsent.hold(read) : read });
-        left--;
-        if (left === 0) done(readings, this.#isEnough(readings));
+        const finish = (): void => {
+          left--;
+          if (left === 0) done(readings, this.#isEnough(readings));
+        };
+        if (needsSyncBeforeReading(share.partition, partitions.visible))
+          syncOnlyCopy(share.partition, request.upTo, finish);
+        else finish();
       });
     }
   }

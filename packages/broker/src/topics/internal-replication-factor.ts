@@ -1,5 +1,7 @@
 /** How many replicas a topic gets whose creator has chosen no number, such as the brokers' own topics. */
+
 import type { TopicImage } from "@samsa/metadata/image";
+import { coreOfBroker, countNodes, nodeOfBroker } from "@samsa/metadata/node-brokers";
 import type { EffectiveConfiguration } from "../configuration/effective-configuration.ts";
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { HostedPartitions } from "../partitions/partitions.ts";
@@ -65,21 +67,24 @@ export function internalReplicationFactor(key: string, context: ReplicationConte
 }
 
 /**
- * The configured value, or more if new topics get a replica on each broker. The default is three, as in Kafka. But a
- * cluster whose only controller is also a broker takes at most as many as there are brokers: with a single node the
- * topic could never be created. Other clusters wait for their third broker, as in Kafka: a topic with fewer replicas
- * could be lost with one broker.
+ * The configured value, or more if new topics get a replica on each node. The default is three, as in Kafka. But a
+ * cluster whose only controller is also a broker takes at most as many as there are nodes: with a single node the
+ * topic could never be created. Other clusters wait for their third node, as in Kafka: a topic with fewer replicas
+ * could be lost with one node.
  */
 function effectiveReplicationFactor(
   setting: { readonly value: number; readonly isSet: boolean },
   { config, configuration, partitions }: ReplicationContext,
 ): number {
-  const { roles, quorumVoters, quorumBootstrapServers, topics } = config;
-  const brokers = partitions.visible.cluster.brokers.size;
+  const { nodeId, roles, quorumVoters, quorumBootstrapServers, topics } = config;
+  const { cluster } = partitions.visible;
+  const nodes = countNodes(cluster.brokers.values());
   const grows = !configuration.current.isSet("default.replication.factor");
-  const factor = Math.max(setting.value, grows ? Math.min(topics.defaultReplicationFactorMax, brokers) : 1);
+  const factor = Math.max(setting.value, grows ? Math.min(topics.defaultReplicationFactorMax, nodes) : 1);
   const controllers = new Set([...quorumVoters, ...quorumBootstrapServers].map(({ host, port }) => `${host}:${port}`));
-  const mayBeAlone = roles.length === 2 && controllers.size <= 1;
+  const isOnController =
+    roles.length === 2 || (coreOfBroker(nodeId) > 1 && cluster.controllers.has(nodeOfBroker(nodeId)));
+  const mayBeAlone = isOnController && controllers.size <= 1;
   if (setting.isSet || !mayBeAlone) return factor;
-  return Math.max(1, Math.min(factor, brokers));
+  return Math.max(1, Math.min(factor, nodes));
 }

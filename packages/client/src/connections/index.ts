@@ -32,6 +32,7 @@ export {
   type FailedLink,
   type IneffectiveSetting,
   type PeerServerRequest,
+  type ProcessorUsage,
   type ServerDescription,
   type ServerState,
   type TruncatedRange,

@@ -97,6 +97,14 @@ export interface IneffectiveSetting {
   readonly command: string | null;
 }
 
+/** The cores of a broker whose event loop has been full for some seconds. */
+export interface ProcessorUsage {
+  /** The mean number of idle cores during that time. */
+  readonly idleCores: number;
+  /** How many more brokers the node could run. */
+  readonly coresWithoutBroker: number;
+}
+
 /** What health checks need to know about a broker, and Kafka's protocol does not report. */
 export interface BrokerHealth {
   readonly disks: readonly DiskHealth[];
@@ -112,6 +120,8 @@ export interface BrokerHealth {
   } | null;
   /** Why a diskless broker refuses appends; undefined if it does not. */
   readonly journalProblem?: string | undefined;
+  /** Undefined unless the event loop is full. */
+  readonly processor?: ProcessorUsage | undefined;
   readonly clientState: readonly ClientStateUsage[];
   readonly truncatedRecords: readonly TruncatedRecordsReport[];
   /** Those of the last day. */

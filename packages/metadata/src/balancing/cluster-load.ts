@@ -1,4 +1,5 @@
 /** The input of the balancer's planner: brokers with their disks, and partitions with their sizes and traffic. */
+import { nodeOfBroker } from "../replicas/node-brokers.ts";
 
 export interface DiskSpace {
   readonly totalBytes: number;
@@ -61,6 +62,6 @@ export function offlineBrokersThatPauseBalancer({ brokers, partitions }: Cluster
   // An unregistered broker was given up by an operator.
   const offline = [...used].filter((id) => byId.get(id)?.isOnline === false).sort((a, b) => a - b);
   const isOneMachine = new Set(brokers.map(({ machine }) => machine)).size === 1;
-  const failures = new Set(offline.map((id) => (isOneMachine ? id : byId.get(id)?.machine)));
+  const failures = new Set(offline.map((id) => (isOneMachine ? nodeOfBroker(id) : byId.get(id)?.machine)));
   return failures.size > 1 ? offline : [];
 }

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
+import { brokerIdOfCore, coreOfBroker, nodeOfBroker } from "../replicas/node-brokers.ts";
 import { isMoveInProgress, parseBalancerMoveBatch } from "./balancer-batch.ts";
 import {
   type BrokerLoad,
@@ -21,7 +22,9 @@ function broker(id: number, more: Partial<BrokerLoad> = {}): BrokerLoad {
   return { id, rack: null, machine: `host-${id}`, ...flags, ...disk(90), ...more };
 }
 
-function partitions(...all: (readonly [replicas: number[], more?: Partial<PartitionLoad>])[]): PartitionLoad[] {
+function partitions(
+  ...all: (readonly [replicas: readonly number[], more?: Partial<PartitionLoad>])[]
+): PartitionLoad[] {
   return all.map(([replicas, more], partition) => ({
     ...{ topic: "t", partition, replicas, inSyncReplicas: replicas, hasLeader: true, isTiered: false },
     ...{ bytes: 0, peakBytes: 0, bytesPerSecond: 0, mobility: "movable" as const, ...more },
@@ -168,4 +171,65 @@ test("the balancer adds one replica at a time, first to single copies, and none 
   );
   assert.deepEqual(shown(moves), ["1 1,3 too-few-replicas", "0 1,2,3 too-few-replicas"]);
   assert(moves.every((move) => isMoveInProgress(move, move.after, [])));
+});
+
+function node(id: number, cores: number, more: Partial<BrokerLoad> = {}): BrokerLoad[] {
+  return Array.from({ length: cores }, (_, at) =>
+    broker(brokerIdOfCore(id, at + 1), { machine: "localhost", ...more }),
+  );
+}
+
+function replicasAfterPlan(load: ClusterLoad): (readonly number[])[] {
+  const { moves } = planBalance(load, { isExact: true });
+  return load.partitions.map((each) => moves.find((move) => move.partition === each.partition)?.after ?? each.replicas);
+}
+
+test("nodes that gain cores spread their own replicas over them, and each partition has the same core everywhere", () => {
+  const all = partitions(...Array.from({ length: 24 }, (_, at) => [[0, 1, 2].map((n) => 1 + ((at + n) % 3))] as const));
+  const after = replicasAfterPlan({ brokers: [...node(1, 4), ...node(2, 4), ...node(3, 4)], partitions: all });
+  for (const replicas of after) {
+    assert.deepEqual(replicas.map(nodeOfBroker).toSorted(), [1, 2, 3]);
+    assert.equal(new Set(replicas.map(coreOfBroker)).size, 1);
+  }
+  assert.deepEqual(
+    Array.from(Map.groupBy(after.flat(), (id) => id).values(), ({ length }) => length),
+    Array(12).fill(6),
+  );
+});
+
+test("a node with more cores gets no more replicas than the others, because replicas need disks", () => {
+  const all = partitions(...Array.from({ length: 16 }, (_, at) => [[1 + (at % 2)], sized(1)] as const));
+  const after = replicasAfterPlan({ brokers: [...node(1, 4), ...node(2, 1)], partitions: all });
+  assert.deepEqual(
+    after.map(([id = -1]) => nodeOfBroker(id)),
+    all.map(({ replicas }) => replicas[0]),
+  );
+  assert.equal(new Set(after.flat()).size, 5);
+});
+
+test("the balancer separates two replicas on one node, and adds no replica to a node that has one", () => {
+  const brokers = [...node(1, 2), ...node(2, 2)];
+  const [separated] = replicasAfterPlan({ brokers, partitions: partitions([[1, 9_000_102]]) });
+  assert.deepEqual(separated?.map(nodeOfBroker).toSorted(), [1, 2]);
+  assert.deepEqual(planBalance({ brokers, partitions: partitions([[1, 2], { replicasWanted: 3 }]) }).moves, []);
+});
+
+test("a lost core is replaced on its own node, and a lost node on no other core of the remaining nodes", () => {
+  const load = { brokers: [...node(1, 2), ...node(2, 2)], partitions: partitions([[2, 9_000_102]]) };
+  assert.deepEqual(shown(planBalance(load, { lostBrokers: [9_000_102] }).moves), ["0 2,1 lost-broker"]);
+  const { moves, blocked } = planBalance(load, { lostBrokers: [1, 9_000_102], isHealingOnly: true });
+  assert.deepEqual([moves, blocked.map(({ missing }) => missing)], [[], ["broker"]]);
+});
+
+test("a full disk is relieved once for all cores of its node, and by another node", () => {
+  const brokers = [...node(1, 2, disk(12)), ...node(2, 1, { machine: "other" })];
+  const all = partitions([[1], sized(5)], [[9_000_102], sized(4)]);
+  const relieving = planBalance({ brokers, partitions: all }).moves.filter(({ reason }) => reason === "disk-space");
+  assert.deepEqual(shown(relieving), ["0 2 disk-space"]);
+});
+
+test("one node with several offline cores does not pause the balancer", () => {
+  const brokers = [...node(1, 2, { isOnline: false }), ...node(2, 2)];
+  const all = partitions([[2, 1]], [[2, 9_000_102]]);
+  assert.deepEqual(offlineBrokersThatPauseBalancer({ brokers, partitions: all }), []);
 });

@@ -1,13 +1,14 @@
 /**
  * The balancer's planner, a pure function. By priority it replaces the replicas of lost brokers, adds the replicas that
- * a grown cluster allows, spreads replicas over racks and machines, relieves disks that are nearly full, evens out the
- * replicas, and then the leaders.
+ * a grown cluster allows, spreads replicas over nodes, racks and machines, relieves disks that are nearly full, evens
+ * out the replicas, and then the leaders.
  *
  * Invariants: the number of replicas never falls; only a lost or missing replica may put more replicas of a partition
  * into one rack or onto one machine; only a lost one may put a table's replica on a broker without tables; no move uses
  * the reserve of a disk.
  */
 
+import { brokersByNode, nodeOfBroker } from "../replicas/node-brokers.ts";
 import { balanceLoadDimension } from "./balance-load-dimension.ts";
 import type { BrokerLoad, ClusterLoad } from "./cluster-load.ts";
 import { BalancePlanClusterModel, type PartitionMove, type PlannedPartition } from "./planned-cluster.ts";
@@ -29,7 +30,7 @@ export interface BlockedMove {
   readonly partition: number;
   readonly broker: number;
   readonly bytes: number;
-  /** `broker`: each online broker has a replica already, is cordoned, or lacks the remote storage of the topic. */
+  /** `broker`: each online node has a replica already, is cordoned, or lacks the remote storage of the topic. */
   readonly missing: "leader" | "broker" | "space";
 }
 
@@ -54,7 +55,7 @@ export function planBalance(load: ClusterLoad, options: BalanceOptions = {}): Ba
   addMissingReplicas(cluster, chooser);
   if (options.isHealingOnly !== true) {
     spreadReplicas(cluster, chooser);
-    for (const broker of brokers) relieveDisk(cluster, chooser, broker);
+    for (const ofNode of brokersByNode(brokers).values()) relieveDisk(cluster, chooser, ofNode);
     const countTolerance = options.isExact === true ? 0 : tolerance;
     levelReplicas(cluster, countTolerance);
     levelLeaders(cluster, countTolerance);
@@ -62,12 +63,30 @@ export function planBalance(load: ClusterLoad, options: BalanceOptions = {}): Ba
   return { moves: cluster.moves, blocked };
 }
 
+class Loads {
+  readonly #byBroker = new Map<number, number>();
+  readonly #byNode = new Map<number, number>();
+
+  add(id: number, weight: number): void {
+    this.#byBroker.set(id, this.ofBroker(id) + weight);
+    this.#byNode.set(nodeOfBroker(id), this.ofItsNode(id) + weight);
+  }
+
+  ofBroker(id: number): number {
+    return this.#byBroker.get(id) ?? 0;
+  }
+
+  ofItsNode(id: number): number {
+    return this.#byNode.get(nodeOfBroker(id)) ?? 0;
+  }
+}
+
 /** Chooses the target for a new replica, or for one that must leave its broker. */
 class TargetChooser {
   readonly #cluster: BalancePlanClusterModel;
-  /** By broker: the bytes of its large replicas, and the number of its small ones. */
-  readonly #bytes = new Map<number, number>();
-  readonly #counts = new Map<number, number>();
+  /** The bytes of the large replicas, and the number of the small ones. */
+  readonly #bytes = new Loads();
+  readonly #counts = new Loads();
 
   constructor(cluster: BalancePlanClusterModel) {
     this.#cluster = cluster;
@@ -86,9 +105,14 @@ class TargetChooser {
     const crowding = ({ id }: BrokerLoad) => cluster.crowding(id, partition, from);
     const lack = (target: BrokerLoad) => Number(cluster.lacksTables(target, partition));
     const [to] = cluster.targets
-      .filter((target) => cluster.canHost(target, partition) && accepts(target))
+      .filter((target) => cluster.canHost(target, partition, from) && accepts(target))
       .sort(
-        (a, b) => lack(a) - lack(b) || crowding(a) - crowding(b) || (loads.get(a.id) ?? 0) - (loads.get(b.id) ?? 0),
+        (a, b) =>
+          lack(a) - lack(b) ||
+          crowding(a) - crowding(b) ||
+          loads.ofItsNode(a.id) - loads.ofItsNode(b.id) ||
+          cluster.alignment(b.id, partition) - cluster.alignment(a.id, partition) ||
+          loads.ofBroker(a.id) - loads.ofBroker(b.id),
       );
     if (to === undefined) return false;
     cluster.moveReplica(partition, from, to, reason);
@@ -99,7 +123,7 @@ class TargetChooser {
 
   #count(partition: PlannedPartition, id: number, sign: number): void {
     const [loads, weight] = this.#cluster.isLarge(partition) ? [this.#bytes, partition.peakBytes] : [this.#counts, 1];
-    loads.set(id, (loads.get(id) ?? 0) + sign * weight);
+    loads.add(id, sign * weight);
   }
 }
 
@@ -118,7 +142,7 @@ function replaceLostReplicas(
     const { topic, partition, bytes, hasLeader } = each;
     for (const broker of each.replicas.filter((id) => lost.includes(id))) {
       if (hasLeader && chooser.move(each, broker, "lost-broker", (to) => cluster.hasRoom(to, each, true))) continue;
-      const lacking = cluster.targets.some((target) => cluster.canHost(target, each)) ? "space" : "broker";
+      const lacking = cluster.targets.some((target) => cluster.canHost(target, each, broker)) ? "space" : "broker";
       blocked.push({ topic, partition, broker, bytes, missing: hasLeader ? lacking : "leader" });
     }
   }
@@ -157,44 +181,59 @@ function spreadReplicas(cluster: BalancePlanClusterModel, chooser: TargetChooser
   }
 }
 
-function relieveDisk(cluster: BalancePlanClusterModel, chooser: TargetChooser, { id, space }: BrokerLoad): void {
+/** The brokers of a node share its disks. */
+function relieveDisk(cluster: BalancePlanClusterModel, chooser: TargetChooser, ofNode: readonly BrokerLoad[]): void {
+  const space = ofNode.find((broker) => broker.space !== undefined)?.space;
   let missingBytes = space === undefined ? 0 : space.totalBytes * lowSpaceShare - space.usableBytes;
   if (missingBytes <= 0) return;
   const large = cluster.partitions
-    .filter((each) => each.planned.includes(id) && cluster.isLarge(each) && cluster.isMovable(each))
+    .filter((each) => cluster.isLarge(each) && cluster.isMovable(each))
     .sort((a, b) => b.bytes - a.bytes);
   for (const partition of large) {
     if (cluster.isFull || missingBytes <= 0) return;
-    if (chooser.move(partition, id, "disk-space", (to) => mayCopy(cluster, partition, id, to)))
-      missingBytes -= partition.bytes;
+    const from = ofNode.find(({ id }) => partition.planned.includes(id))?.id;
+    if (from === undefined) continue;
+    const accepts = (to: BrokerLoad) => !ofNode.includes(to) && mayCopy(cluster, partition, from, to);
+    if (chooser.move(partition, from, "disk-space", accepts)) missingBytes -= partition.bytes;
   }
 }
 
 function mayCopy(cluster: BalancePlanClusterModel, partition: PlannedPartition, from: number, to: BrokerLoad): boolean {
   return (
-    cluster.canHost(to, partition) &&
+    cluster.canHost(to, partition, from) &&
     !cluster.lacksTables(to, partition) &&
     cluster.hasRoom(to, partition, false) &&
     cluster.crowding(to.id, partition, from) <= cluster.crowding(from, partition, from)
   );
 }
 
-/** Large and small partitions are separate loads. Otherwise one large partition would displace all empty ones. */
+/**
+ * Nodes get the same load whatever their number of cores, because replicas need disks. The cores of each node follow.
+ * Large and small partitions are separate loads. Otherwise one large partition would displace all empty ones.
+ */
 function levelReplicas(cluster: BalancePlanClusterModel, countTolerance: number): void {
-  for (const isLarge of [true, false])
-    balanceLoadDimension(cluster, {
-      partitions: cluster.partitions.filter((each) => cluster.isLarge(each) === isLarge),
-      weightOf: ({ peakBytes }) => (isLarge ? peakBytes : 1),
-      brokersOf: ({ planned }) => planned,
-      mayMove: (partition, from, to) => mayCopy(cluster, partition, from, to),
-      move: (partition, from, to) => cluster.moveReplica(partition, from, to, "replica-balance"),
-      tolerance: isLarge ? tolerance : countTolerance,
-    });
+  const nodes = [...cluster.targetNodes.values()];
+  const coresOfEachNode = nodes.map((ofNode) => ofNode.map((broker) => [broker]));
+  for (const isLarge of [true, false]) {
+    const partitions = cluster.partitions.filter((each) => cluster.isLarge(each) === isLarge);
+    for (const carriers of [nodes, ...coresOfEachNode])
+      balanceLoadDimension(cluster, {
+        carriers,
+        partitions,
+        weightOf: ({ peakBytes }) => (isLarge ? peakBytes : 1),
+        brokersOf: ({ planned }) => planned,
+        mayMove: (partition, from, to) => mayCopy(cluster, partition, from, to),
+        preferenceOf: (partition, from, to) => cluster.alignment(to.id, partition) - cluster.alignment(from, partition),
+        move: (partition, from, to) => cluster.moveReplica(partition, from, to, "replica-balance"),
+        tolerance: isLarge ? tolerance : countTolerance,
+      });
+  }
 }
 
 function levelLeaders(cluster: BalancePlanClusterModel, countTolerance: number): void {
   for (const isBusy of [true, false])
     balanceLoadDimension(cluster, {
+      carriers: cluster.targets.map((broker) => [broker]),
       partitions: cluster.partitions.filter(({ bytesPerSecond }) => bytesPerSecond >= busyBytesPerSecondMin === isBusy),
       weightOf: ({ bytesPerSecond }) => (isBusy ? bytesPerSecond : 1),
       brokersOf: ({ planned }) => planned.slice(0, 1),

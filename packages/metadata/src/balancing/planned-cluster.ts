@@ -1,9 +1,10 @@
 /**
  * The replicas and the free space of a cluster while a plan changes them.
  *
- * Invariants: no broker has two replicas of a partition; space that a move frees is never used by the same plan,
+ * Invariants: no move gives a node a second replica of a partition; space that a move frees is never used by the same plan,
  * because the old replica is deleted only after the copy.
  */
+import { brokersByNode, coreOfBroker, nodeOfBroker } from "../replicas/node-brokers.ts";
 import type { BrokerLoad, ClusterLoad, PartitionLoad } from "./cluster-load.ts";
 
 /** Why a partition is changed, by priority. */
@@ -38,6 +39,8 @@ export class BalancePlanClusterModel {
   readonly partitions: readonly PlannedPartition[];
   /** The brokers that may get replicas. */
   readonly targets: readonly BrokerLoad[];
+  /** The same brokers by the id of their node. */
+  readonly targetNodes: ReadonlyMap<number, readonly BrokerLoad[]>;
   readonly #brokers: ReadonlyMap<number, BrokerLoad>;
   readonly #isRackAware: boolean;
   readonly #largeBytesMin: number;
@@ -48,6 +51,7 @@ export class BalancePlanClusterModel {
   constructor({ brokers, partitions }: ClusterLoad, movesMax: number) {
     this.partitions = partitions.map((each) => ({ ...each, planned: [...each.replicas] }));
     this.targets = brokers.filter(({ isOnline, isCordoned }) => isOnline && !isCordoned);
+    this.targetNodes = brokersByNode(this.targets);
     this.#brokers = new Map(brokers.map((broker) => [broker.id, broker]));
     this.#isRackAware = brokers.every(({ rack }) => rack !== null);
     const disks = brokers.flatMap(({ space }) => (space === undefined ? [] : [space.totalBytes * large.share]));
@@ -79,9 +83,24 @@ export class BalancePlanClusterModel {
     return hasLeader && replicas.every((id) => inSyncReplicas.includes(id) && this.#brokers.get(id)?.isOnline === true);
   }
 
-  /** Ignores the free space. */
-  canHost({ id, hasRemoteStorage }: BrokerLoad, { planned, isTiered }: PlannedPartition): boolean {
-    return !planned.includes(id) && (hasRemoteStorage || !isTiered);
+  /** Whether the broker can take the replica on `from`, or a further one. Ignores the free space. */
+  canHost({ id, hasRemoteStorage }: BrokerLoad, { planned, isTiered }: PlannedPartition, from?: number): boolean {
+    const isOnItsNode = (other: number) => other !== from && nodeOfBroker(other) === nodeOfBroker(id);
+    return id !== from && !planned.some(isOnItsNode) && (hasRemoteStorage || !isTiered);
+  }
+
+  /**
+   * Counts the replicas on other nodes that have the same core as the broker. Such replicas share their connections with
+   * other partitions (`core-placement.ts`). Nodes with another number of cores do not count, because following them
+   * would leave cores empty.
+   */
+  alignment(id: number, { planned }: PlannedPartition): number {
+    const coreCountOf = (broker: number) => this.targetNodes.get(nodeOfBroker(broker))?.length ?? 0;
+    if (coreCountOf(id) <= 1) return 0;
+    const elsewhere = planned.filter((other) => nodeOfBroker(other) !== nodeOfBroker(id));
+    return elsewhere.filter(
+      (other) => coreOfBroker(other) === coreOfBroker(id) && coreCountOf(other) === coreCountOf(id),
+    ).length;
   }
 
   /** Such a broker does not write the table while it leads, and retention deletes nothing of its replica. */
@@ -98,8 +117,8 @@ export class BalancePlanClusterModel {
   }
 
   /**
-   * Counts the replicas, except that on `without`, that would fail together with the broker. One in the same rack
-   * outweighs all on the same machine.
+   * Counts the replicas, except that on `without`, that would fail together with the broker. One on the same node
+   * outweighs all in the same rack, and one in the same rack outweighs all on the same machine.
    */
   crowding(id: number, { planned }: PlannedPartition, without: number | undefined): number {
     const broker = this.#brokers.get(id);
@@ -107,6 +126,7 @@ export class BalancePlanClusterModel {
     for (const otherId of planned) {
       const other = this.#brokers.get(otherId);
       if (otherId === without || other === undefined) continue;
+      if (nodeOfBroker(otherId) === nodeOfBroker(id)) count += (planned.length + 1) ** 2;
       if (this.#isRackAware && other.rack === broker?.rack) count += planned.length;
       if (other.machine === broker?.machine) count++;
     }

@@ -6,6 +6,7 @@
  * Invariants: a broker is tracked from its registration on; only unfenced brokers have a session that can expire.
  */
 import assert from "node:assert";
+import { nodeOfBroker } from "../replicas/node-brokers.ts";
 
 interface TrackedBroker {
   readonly id: number;
@@ -146,11 +147,15 @@ export class BrokerHeartbeatTracker {
     return broker?.fenced === false && broker.lastContactMs <= sinceMs && broker.backSinceMs === undefined;
   }
 
-  /** Whether every other broker has sent a heartbeat after that time, or was fenced more than a session before. */
+  /**
+   * Whether every broker of the other nodes has sent a heartbeat after that time, or was fenced more than a session
+   * before. The brokers of its own node have other partitions, so their state does not matter.
+   */
   hasFailedAlone(brokerId: number, sinceMs: number): boolean {
     return [...this.#brokers.values()].every(
       ({ id, fenced, lastContactMs }) =>
-        id === brokerId || (fenced ? lastContactMs + this.#sessionTimeoutMs < sinceMs : lastContactMs > sinceMs),
+        nodeOfBroker(id) === nodeOfBroker(brokerId) ||
+        (fenced ? lastContactMs + this.#sessionTimeoutMs < sinceMs : lastContactMs > sinceMs),
     );
   }
 

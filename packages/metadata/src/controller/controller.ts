@@ -48,6 +48,7 @@ import { electionsPerRoundMax, preferredElectionRecords } from "../partitions/le
 import { ReplicaLogReports } from "../partitions/replica-log-reports.ts";
 import { ControllerMutationQuotas } from "../quotas/mutation-quotas.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
+import { nodeOfBroker } from "../replicas/node-brokers.ts";
 import { expiredTokenRecords } from "../tokens/change-delegation-token.ts";
 import { delegationTokenSecretKey } from "../tokens/token-hmac.ts";
 import { controllerActivationRecords } from "./activation.ts";
@@ -214,8 +215,9 @@ export class Controller implements RaftListener<MetadataRecord> {
     if (this.#leadership !== undefined && (!leads || this.#leadership.epoch !== leader.epoch)) this.#resign();
     if (leads && this.#leadership === undefined) {
       this.#activate(leader.epoch);
-      // The broker on the previous leader's node sent its heartbeats without a connection.
-      this.brokerConnectionClosed(this.#lastLeaderId);
+      // The brokers on the previous leader's node have had no connection to this controller.
+      for (const id of this.#log.image.cluster.brokers.keys())
+        if (nodeOfBroker(id) === this.#lastLeaderId) this.brokerConnectionClosed(id);
     }
     if (leader.leaderId >= 0) this.#lastLeaderId = leader.leaderId;
   }

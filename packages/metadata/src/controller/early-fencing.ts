@@ -3,7 +3,7 @@
  * process has ended. A broker that is only silent keeps its session.
  *
  * The fenced broker leaves the in-sync sets, although it may be the only one that has lost nothing. So the others must
- * prove with a heartbeat that they have not crashed with it, and at most one broker per session timeout is fenced early.
+ * prove with a heartbeat that they have not crashed with it, and at most one node per session timeout is fenced early.
  * A registration record without a change prompts Samsa's brokers to send that heartbeat at once. It also prompts the
  * suspect, which may be alive behind a wrong address or a firewall.
  *

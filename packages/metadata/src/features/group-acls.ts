@@ -7,6 +7,7 @@
 import { groupsClaimKey, readGroupsClaim } from "../configuration/authorizer-settings.ts";
 import type { ClusterImage, FeatureRange } from "../image/cluster-image.ts";
 import { supportedFeatures } from "./feature-levels.ts";
+import { nodeCoresFeature } from "./node-cores.ts";
 
 const supportFeature = "samsa.group.acls";
 const useFeature = "samsa.group.acls.enabled";
@@ -19,7 +20,8 @@ interface Registration {
 /** The features with which a node with these static settings registers. */
 export function registrationFeatures(properties: ReadonlyMap<string, string>): FeatureRange[] {
   const own = readGroupsClaim(properties) === undefined ? [supportFeature] : [supportFeature, useFeature];
-  return [...supportedFeatures, ...own.map((name) => ({ name, minSupportedVersion: 0, maxSupportedVersion: 1 }))];
+  const declared = own.map((name) => ({ name, minSupportedVersion: 0, maxSupportedVersion: 1 }));
+  return [...supportedFeatures, ...declared, nodeCoresFeature];
 }
 
 /** Returns why this node may not have the setting. Removed controllers stay registered, so only voters count. */

@@ -1,5 +1,6 @@
 /** The immutable cluster image and its delta: everything that readers of metadata need. */
 export { type Acl, AclIndex } from "./acl-index.ts";
+export { dynamicPropertiesOfBroker, propertiesForCore } from "./broker-properties.ts";
 export type {
   BrokerRegistration,
   ClusterDelta,

@@ -6,6 +6,7 @@ import { type DynamicConfigScope, dynamicConfigErrorsByKey } from "../configurat
 import { waitForAllReplicasKey } from "../configuration/keys/election-keys.ts";
 import { hasAutomaticMinInSync } from "../configuration/keys/min-insync-keys.ts";
 import { effectiveTopicConfigValue } from "../configuration/topic-config.ts";
+import { dynamicPropertiesOfBroker } from "../image/broker-properties.ts";
 import type { ConfigurationsImage } from "../image/configurations-image.ts";
 import type { TopicImage } from "../image/topics-image.ts";
 import type { ControllerState } from "./control-operation.ts";
@@ -40,7 +41,7 @@ export function effectiveNodeConfig(
   return new BrokerConfig({
     fixed: node.staticProperties,
     clusterWide: validKeys(configurations.properties(configResourceType.broker, ""), "cluster-wide"),
-    perBroker: validKeys(configurations.properties(configResourceType.broker, String(node.nodeId)), "per-broker"),
+    perBroker: validKeys(dynamicPropertiesOfBroker(configurations, node.nodeId), "per-broker"),
   });
 }
 

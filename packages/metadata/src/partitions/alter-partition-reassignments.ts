@@ -105,7 +105,7 @@ class Reassignments {
   }
 
   #reassigned({ partition }: TopicAndPartitionImage, replicas: readonly number[]): RequestedPartitionChange | ApiError {
-    const error = manualAssignmentError(this.#state.image.cluster, replicas, undefined);
+    const error = manualAssignmentError(this.#state.image.cluster, replicas, undefined, partition.replicas);
     if (error !== undefined) return error;
     const replicationFactor = targetReplicationFactor(partition);
     if (!this.#mayChangeReplicationFactor && replicas.length !== replicationFactor) {

@@ -17,6 +17,7 @@ import {
   noLeaderChange,
   type PartitionImage,
 } from "../image/partition-image.ts";
+import { nodeOfBroker } from "../replicas/node-brokers.ts";
 import { completeReassignment, type ReplicaAssignment } from "./reassignment.ts";
 
 /** `preferred`: the first replica if it is eligible, otherwise as `clean`. */
@@ -127,7 +128,10 @@ function electLeader(
     return { leader: preferred, unclean: false };
   }
   if (mayLead(partition.leader)) return { leader: partition.leader, unclean: false };
-  const clean = replicas.find(mayLead);
+  // If the leader has failed with its whole node, its sibling only looks alive. A planned move goes to the sibling.
+  const hasFailed = replicas.includes(partition.leader);
+  const isSuspect = (replica: number) => hasFailed && nodeOfBroker(replica) === nodeOfBroker(partition.leader);
+  const clean = replicas.find((replica) => mayLead(replica) && !isSuspect(replica)) ?? replicas.find(mayLead);
   if (clean !== undefined) return { leader: clean, unclean: false };
   const leader = uncleanLeader(replicas, elrEnabled ? lastKnownLeaderOf({ ...partition, isr, elr }) : undefined);
   return leader === undefined ? { leader: noLeader, unclean: false } : { leader, unclean: true };

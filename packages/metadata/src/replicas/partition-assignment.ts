@@ -5,8 +5,10 @@ import { leaderRecoveryState, type PartitionImage, partitionRecord } from "../im
 import type { ApiError, ControllerState } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { defaultDirectoryId, isLiveBroker } from "./broker-availability.ts";
+import { placeReplicasOnCores } from "./core-placement.ts";
 import { machineNameOfEndpoints } from "./machine.ts";
-import { placeReplicas, type UsableBroker } from "./replica-placement.ts";
+import { countNodes, nodeOfBroker } from "./node-brokers.ts";
+import type { UsableBroker } from "./replica-placement.ts";
 
 /** The replicas of each new partition, or the error if they cannot be placed. */
 export type PartitionPlacement =
@@ -18,7 +20,7 @@ export function placePartitions(
   state: ControllerState,
   requested: { partitions: number; replicationFactor: number },
 ): PartitionPlacement {
-  const placement = placeReplicas(usableBrokers(state), requested, state.random);
+  const placement = placeReplicasOnCores(usableBrokers(state), requested, state.random);
   const refused = (message: string) => ({ error: { code: errorCode.INVALID_REPLICATION_FACTOR, message } });
   if (placement.error !== undefined) return refused(placement.error);
   const isLive = (id: number) => isLiveBroker(state.image.cluster, id);
@@ -29,7 +31,7 @@ export function placePartitions(
 /** For topics created without a replication factor. */
 export function defaultReplicationFactor(state: ControllerState): number {
   const { defaultReplicationFactor: fixed, defaultReplicationFactorMax: most } = state.config;
-  return Math.max(fixed, Math.min(most, usableBrokers(state).length));
+  return Math.max(fixed, Math.min(most, countNodes(usableBrokers(state))));
 }
 
 /** Brokers that are not shutting down and have a directory for new replicas. */
@@ -46,13 +48,14 @@ function takesReplicas({ logDirs, cordonedLogDirs }: BrokerRegistration): boolea
 }
 
 /**
- * Returns INVALID_REPLICA_ASSIGNMENT unless the replicas are registered and distinct, and as many as in the other
- * partitions.
+ * Returns INVALID_REPLICA_ASSIGNMENT unless the replicas are registered, on different nodes, and as many as in the other
+ * partitions. `existing`: the current replicas, which a controller of Apache Kafka may have put on one node.
  */
 export function manualAssignmentError(
   cluster: ClusterImage,
   replicas: readonly number[],
   replicationFactor: number | undefined,
+  existing: readonly number[] = [],
 ): ApiError | undefined {
   const invalid = (rest: string) => ({
     code: errorCode.INVALID_REPLICA_ASSIGNMENT,
@@ -63,6 +66,10 @@ export function manualAssignmentError(
   for (const [index, id] of sorted.entries()) {
     if (cluster.broker(id) === undefined) return invalid(`broker ${id}, but no such broker is registered.`);
     if (id === sorted[index - 1]) return invalid(`the broker ${id} more than once.`);
+  }
+  for (const id of replicas.filter((each) => !existing.includes(each))) {
+    const sibling = replicas.find((other) => other !== id && nodeOfBroker(other) === nodeOfBroker(id));
+    if (sibling !== undefined) return invalid(`the brokers ${id} and ${sibling}, which are one node.`);
   }
   if (replicationFactor === undefined || replicas.length === replicationFactor) return undefined;
   return invalid(

@@ -7,6 +7,7 @@
 
 import { describeServersApi } from "@samsa/client/connections";
 import { type DiskLatency, type Logger, messageOf, type World } from "@samsa/env";
+import { countNodes, nodeOfBroker } from "@samsa/metadata/node-brokers";
 import type { NodeConfig } from "../../configuration/node-config.ts";
 import { isControllerListener } from "../../configuration/node-config-check.ts";
 import type { RequestListener } from "../../connections/request-listener.ts";
@@ -45,7 +46,7 @@ export class SlowDiskFailover {
   /** A broker whose disk hangs leaves its cluster until it can write again. */
   get wantsFence(): boolean {
     const { visible, store } = this.#options.partitions;
-    return visible.cluster.brokers.size > 1 && store.diskLatencies.some(({ isHanging }) => isHanging);
+    return store.diskLatencies.some(({ isHanging }) => isHanging) && countNodes(visible.cluster.brokers.values()) > 1;
   }
 
   /** Called after each measurement of the disks. */
@@ -92,7 +93,9 @@ export class SlowDiskFailover {
   /** Stepping aside needs a good report from every broker. Only a disk that counts as slow ends it. */
   async #areOthersFast(): Promise<boolean> {
     const { partitions, config } = this.#options;
-    const others = partitions.visible.cluster.aliveBrokers().filter(({ id }) => id !== config.nodeId);
+    const others = partitions.visible.cluster
+      .aliveBrokers()
+      .filter(({ id }) => nodeOfBroker(id) !== nodeOfBroker(config.nodeId));
     const reports = await Promise.all(others.map(({ id }) => this.#requestLatencies(id)));
     if (others.length === 0 || reports.some((disks) => disks?.some(({ slowMs }) => slowMs !== null))) return false;
     return this.#isAside || reports.every((disks) => disks?.every(({ isDelayed }) => !isDelayed));
