@@ -6,7 +6,13 @@ import { checkHealth } from "./check-health.ts";
 import { checkNodeErase, checkNodeStop } from "./checks/node-stop.ts";
 import { createProblem, silentSourceProblem } from "./problems/problem.ts";
 import { ownedBy } from "./problems/problem-source.ts";
-import type { ClusterState, ConfigEntry, PartitionState, QuorumDescription } from "./state/cluster-state.ts";
+import type {
+  BrokerState,
+  ClusterState,
+  ConfigEntry,
+  PartitionState,
+  QuorumDescription,
+} from "./state/cluster-state.ts";
 
 const nowMs = 1_000_000;
 
@@ -257,4 +263,43 @@ test("the stored tables behind one silent connector share their notices, and eac
   const { cause = "", problems = [] } = findings.find((each) => each.problems?.length === 50) ?? {};
   assert.match(cause, /^The query TABLE_T0_0: .*\n.*connector shop.*\n.* TABLE_T1_1, .* TABLE_T5_5 and 44 more\b.*$/);
   assert.equal(new Set(problems.map(({ owner }) => owner.name)).size, 50);
+});
+
+/** Nodes 1 to 3 have two cores each. The partition is on their second cores. */
+function withCores(
+  changes: Readonly<Record<number, Partial<BrokerState>>>,
+  replicas = [9_000_102, 9_000_202, 9_000_302],
+): ClusterState {
+  const brokers = [1, 2, 3, 9_000_102, 9_000_202, 9_000_302].map(
+    (id): BrokerState => ({ id, address: `host:${id > 3 ? 9192 : 9092}`, status: "up", ...changes[id] }),
+  );
+  return { ...withPartition(replicas, replicas, 2), brokers };
+}
+
+const codesOf = (state: ClusterState) => checkHealth(state).map(({ code, nodes }) => `${code} ${nodes}`.trim());
+
+test("a node that is down has one finding for all its cores, and a single core has a finding of its own", () => {
+  assert.deepEqual(codesOf(withCores({})), []);
+  assert.deepEqual(codesOf(withCores({ 3: { status: "fenced" }, 9000302: { status: "fenced" } })), ["node-down 3"]);
+  assert.deepEqual(codesOf(withCores({ 9000302: { status: "fenced" } })), ["core-down 3"]);
+  const [unreachable, ...others] = checkHealth(withCores({ 9000302: { status: "unreachable" } }));
+  assert.deepEqual([unreachable?.code, others], ["core-unreachable", []]);
+  assert.match(unreachable?.cause ?? "", /Node 3 runs, but does not respond at host:9192/);
+  assert.deepEqual(codesOf(withCores({}, [1, 9_000_102, 2])), ["replicas-on-one-node"]);
+});
+
+test("the check of a node's stop includes the partitions of all its cores", () => {
+  assert.equal(verdict(withCores({}), 3), "may stop");
+  assert.equal(verdict(withCores({ 9000202: { status: "fenced" } }), 3), "wait below-min-insync-replicas");
+});
+
+test("more cores are advised only if an event loop is full, cores are idle, and the node could use them", () => {
+  const withUsage = (idleCores: number, coresWithoutBroker: number) => {
+    const processor = { idleCores, coresWithoutBroker };
+    const lists = { disks: [], diskLatencies: [], failedLinks: [], certificates: [], clientState: [] };
+    const reports = { truncatedRecords: [], endedTransactions: [], ineffectiveSettings: [] };
+    const health = { ...lists, ...reports, remoteStorage: null, processor };
+    return codesOf(withCores({ 9000202: { health } }));
+  };
+  assert.deepEqual([withUsage(3, 2), withUsage(0.1, 2), withUsage(3, 0)], [["cores-unused 2"], [], []]);
 });

@@ -3,6 +3,7 @@ import { KafkaError } from "@samsa/client";
 import { checkLastBackup } from "./checks/backup.ts";
 import { checkBrokerHealthReports } from "./checks/brokers.ts";
 import { checkClientState } from "./checks/client-state.ts";
+import { checkCores } from "./checks/cores.ts";
 import { checkDeadLetters } from "./checks/dead-letters.ts";
 import { checkDisks } from "./checks/disks.ts";
 import { checkWaitingElections } from "./checks/elections.ts";
@@ -32,6 +33,7 @@ import type { ClusterState, FailedRequest, ServerWorkloads } from "./state/clust
 
 const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkNodesAndQuorum,
+  checkCores,
   checkLinks,
   checkDisks,
   checkPartitions,

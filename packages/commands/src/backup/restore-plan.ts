@@ -3,6 +3,7 @@
 import type { TopicToCreate } from "@samsa/client/internals";
 import { formatCommaList } from "@samsa/env";
 import { remappedProducerIdBase, unfinishedRestoreKey } from "@samsa/metadata/configuration";
+import { nodeOfBroker } from "@samsa/metadata/node-brokers";
 import { iterateStoredBatches, recordBatch } from "@samsa/protocol/records";
 import { StartError } from "../calling/start-error.ts";
 import { readableSize } from "../terminal/readable.ts";
@@ -82,9 +83,10 @@ export async function planRestore(
   const { excludedTopics = [] } = manifest;
   if (selection.topics === undefined && excludedTopics.length > 0)
     warnings.push(`The backup was taken without these topics: ${formatTruncatedList(excludedTopics)}.`);
+  const nodeCount = new Set(brokers.map(nodeOfBroker)).size;
   const topics = saved.map((topic) => ({
     saved: topic,
-    creation: creationOf(topic, manifest.topicDefaults, target, brokers.length, {
+    creation: creationOf(topic, manifest.topicDefaults, target, nodeCount, {
       [unfinishedRestoreKey]: manifest.id,
     }),
   }));
@@ -94,7 +96,7 @@ export async function planRestore(
   };
   warnOf(
     "The cluster has too few brokers, so these topics get fewer replicas",
-    (topic) => topic.saved.replicationFactor > brokers.length,
+    (topic) => topic.saved.replicationFactor > nodeCount,
   );
   if (!target.hasRemoteStorage)
     warnOf(

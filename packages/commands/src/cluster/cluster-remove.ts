@@ -1,13 +1,15 @@
 /**
  * `samsa cluster remove` and `unregister`. A removal cordons the node, moves its replicas away, removes its vote, and
- * unregisters it.
+ * unregisters its brokers. The id of a further broker removes that broker alone.
  *
  * Invariants: all checks come before the first change; each step is derived from the cluster's state, so the same
  * command continues after an interruption; the registration is removed last.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Admin } from "@samsa/client";
 import { type BlockedMove, type ClusterLoad, planBalance } from "@samsa/metadata/balancing";
+import { coreOfBroker, describeBroker, isBrokerNamed, nodeOfBroker } from "@samsa/metadata/node-brokers";
 import { StartError } from "../calling/start-error.ts";
 import { type DryRunOptions, printDryRun } from "../cluster-command/dry-run.ts";
 import { setBrokerCordoned } from "../reassignment/cordon.ts";
@@ -44,9 +46,10 @@ const metadataDelayMs = 500;
 export async function removeNode(removal: Removal): Promise<void> {
   const { terminal, admin, id, options } = removal;
   const [load, { voters }] = await Promise.all([describeClusterLoad(admin), admin.cluster.quorum()]);
-  const broker = load.brokers.find((each) => each.id === id);
+  const brokers = load.brokers.filter((each) => isBrokerNamed(each.id, [id]));
+  const isOnline = brokers.some((each) => each.id === id && each.isOnline);
   const voter = voters.find((each) => each.id === id);
-  if (broker === undefined && voter === undefined && !load.partitions.some(({ replicas }) => replicas.includes(id)))
+  if (brokers.length === 0 && voter === undefined && !load.partitions.some(({ replicas }) => hasAny(replicas, id)))
     throw new StartError(
       `Node ${id} is not in the cluster: it is not a registered broker or a voter, and has no replicas.`,
     );
@@ -57,22 +60,22 @@ export async function removeNode(removal: Removal): Promise<void> {
     return printDryRun(terminal, options, { id }, [`remove node ${id}${losesVote ? " and its vote" : ""}`]);
   if (terminal.isTyped && options.yes !== true && !(await promptForConfirmation(terminal, `Remove node ${id}?`)))
     return terminal.writeMessage("Nothing was changed.");
-  if (broker?.isOnline) await setBrokerCordoned(admin, id, true);
+  // Further brokers inherit the setting.
+  if (isOnline) await setBrokerCordoned(admin, id, true);
   if (!(await drain(removal)))
     return terminal.writeError(
       `Node ${id} is not removed yet. Its replicas are still being copied; run the same command again to finish.`,
     );
   if (losesVote) await removeVote(removal);
-  if (broker !== undefined) {
+  if (brokers.length > 0) {
     // Settings outlast the registration, and would cordon a later node with this id.
-    if (broker.isOnline) await resultOrKafkaError(setBrokerCordoned(admin, id, false));
-    await admin.cluster.unregister(id);
+    if (isOnline) await resultOrKafkaError(setBrokerCordoned(admin, id, false));
+    for (const broker of brokers.toSorted((a, b) => b.id - a.id)) await admin.cluster.unregister(broker.id);
     // A topic may have been created since the last plan.
     if (options.force !== true && (await planDrain(removal)).length > 0)
       throw new StartError(`Node ${id} has got new replicas during its removal. Run the same command again.`);
   }
-  const hint = broker?.isOnline ? " Stop it: at its next start it would join again as an empty broker." : "";
-  printResult(terminal, options, { id }, () => `Node ${id} is removed.${hint}\n`);
+  printResult(terminal, options, { id }, () => `${describeRemoval(id, isOnline)}\n`);
   if (options.force === true) await reportRemainingReplicas(removal);
   if (losesVote && voters.length === 3)
     terminal.writeMessage(
@@ -80,10 +83,21 @@ export async function removeNode(removal: Removal): Promise<void> {
     );
 }
 
+/** Whether one of the brokers is removed with this id. */
+function hasAny(brokerIds: readonly number[], id: number): boolean {
+  return brokerIds.some((each) => isBrokerNamed(each, [id]));
+}
+
+function describeRemoval(id: number, isOnline: boolean): string {
+  const core = coreOfBroker(id);
+  if (core > 1) return `Broker ${id} is removed. Restart node ${nodeOfBroker(id)} with fewer than ${core} cores.`;
+  return `Node ${id} is removed.${isOnline ? " Stop it: at its next start it would join again as an empty broker." : ""}`;
+}
+
 /** `--force` leaves the replicas that it can neither copy nor drop, and the node's disk may have their only records. */
 async function reportRemainingReplicas({ terminal, admin, id }: Removal): Promise<void> {
   const topics = (await admin.topics.list())
-    .filter(({ partitions }) => partitions.some(({ replicas }) => replicas.includes(id)))
+    .filter(({ partitions }) => partitions.some(({ replicas }) => hasAny(replicas, id)))
     .map(({ name }) => name);
   if (topics.length > 0)
     terminal.writeMessage(
@@ -118,13 +132,13 @@ async function removeVote({ admin, id, options }: Removal): Promise<void> {
 async function drain(removal: Removal): Promise<boolean> {
   const { terminal, admin, id, options } = removal;
   // An interrupted run may have left its throttles, which only apply if this one requests them again.
-  const isResumed = (await admin.partitions.reassignments()).some(({ removing }) => removing.includes(id));
+  const isResumed = (await admin.partitions.reassignments()).some(({ removing }) => hasAny(removing, id));
   for (;;) {
     const changes = (await planDrain(removal)).slice(0, changesPerRequestMax);
     if (changes.length === 0) return true;
     const { throttle } = options;
     const isOnlyReassignment = async () =>
-      (await admin.partitions.reassignments()).every(({ removing }) => removing.includes(id));
+      (await admin.partitions.reassignments()).every(({ removing }) => hasAny(removing, id));
     if (isResumed && throttle === undefined && (await isOnlyReassignment())) await removeThrottles(terminal, admin);
     const withoutThrottle =
       throttle === undefined ? [] : await setReplicationThrottles(terminal, admin, changes, throttle);
@@ -149,7 +163,9 @@ async function planDrain({ admin, id, options }: Removal): Promise<PartitionRepl
   const reverted = (each: Reassignment) => (each.adding.every(isOnline) ? each : { ...each, removing: each.adding });
   const load = withoutSurplusReplicas(withTargetReplicas(current, reassignments.map(reverted)), id, options);
   const brokers = options.force === true ? load.brokers.map((each) => ({ ...each, space: undefined })) : load.brokers;
-  const { moves, blocked } = planBalance({ ...load, brokers }, { lostBrokers: [id], isHealingOnly: true });
+  const known = new Set([...brokers.map((each) => each.id), ...load.partitions.flatMap(({ replicas }) => replicas)]);
+  const lostBrokers = [...known].filter((each) => isBrokerNamed(each, [id]));
+  const { moves, blocked } = planBalance({ ...load, brokers }, { lostBrokers, isHealingOnly: true });
   const [first] = blocked;
   if (first !== undefined && options.force !== true) throw new StartError(refusalOf(first, load));
   const targets = new Map(load.partitions.map((each) => [formatPartitionName(each), each.replicas]));
@@ -158,11 +174,11 @@ async function planDrain({ admin, id, options }: Removal): Promise<PartitionRepl
   return current.partitions.flatMap(({ topic, partition, hasLeader, ...described }) => {
     const name = formatPartitionName({ topic, partition });
     const { replicas, adding } = inProgress.get(name) ?? { ...described, adding: [] as readonly number[] };
-    if (!replicas.includes(id)) return [];
+    if (!hasAny(replicas, id)) return [];
     if (!hasLeader && options.force === true) return [];
     if (!hasLeader)
       throw new StartError(refusalOf({ topic, partition, broker: id, bytes: 0, missing: "leader" }, load));
-    const after = (targets.get(name) ?? []).filter((each) => each !== id);
+    const after = (targets.get(name) ?? []).filter((each) => !isBrokerNamed(each, [id]));
     if (after.length === 0) return [];
     const before = replicas.filter((each) => !adding.includes(each));
     return [{ before: { topic, partition, replicas: before }, after: { topic, partition, replicas: after } }];
@@ -175,7 +191,7 @@ function withoutSurplusReplicas(load: ClusterLoad, id: number, { replicationFact
   if (replicationFactor < 1) throw new StartError("--replication-factor must be at least 1.");
   const partitions = load.partitions.map((each) =>
     each.replicas.length > replicationFactor
-      ? { ...each, replicas: each.replicas.filter((other) => other !== id) }
+      ? { ...each, replicas: each.replicas.filter((other) => !isBrokerNamed(other, [id])) }
       : each,
   );
   return { ...load, partitions };
@@ -184,7 +200,7 @@ function withoutSurplusReplicas(load: ClusterLoad, id: number, { replicationFact
 function refusalOf(move: BlockedMove, { partitions }: ClusterLoad): string {
   const name = formatPartitionName(move);
   if (move.missing === "leader")
-    return `${name} has no leader, so it cannot be copied from node ${move.broker}. Start its brokers or delete the topic; --force leaves it without a leader.`;
+    return `${name} has no leader, so it cannot be copied from ${describeBroker(move.broker)}. Start its brokers or delete the topic; --force leaves it without a leader.`;
   if (move.missing === "space")
     return `No other broker has room for ${name} (${readableSize(move.bytes)}). Add a node or free some space; --force ignores the free space.`;
   const left = (partitions.find((each) => formatPartitionName(each) === name)?.replicas.length ?? 0) - 1;

@@ -1,4 +1,5 @@
 /** `samsa cluster`: kafka-cluster.sh. Prints the cluster's id and its brokers. */
+import { coreOfBroker, nodeOfBroker } from "@samsa/metadata/node-brokers";
 import type { Command } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { argumentOrOption, defineActions, option } from "../cluster-command/actions.ts";
@@ -98,10 +99,12 @@ function show(
     // `list-endpoints` and the list `brokers` in JSON have fenced brokers only on request, like Kafka's tool.
     const fencedBrokers = action === undefined ? await listFencedBrokers({ cluster }) : undefined;
     const shown = new Map([...brokers, ...(fencedBrokers ?? [])].map((broker) => [broker.id, broker]));
+    const hasCores = [...shown.keys()].some((id) => coreOfBroker(id) > 1);
     const endpoints = () =>
       formatTable(
-        [...shown.values()].toSorted((a, b) => a.id - b.id),
+        [...shown.values()].toSorted((a, b) => nodeOfBroker(a.id) - nodeOfBroker(b.id) || a.id - b.id),
         {
+          ...(hasCores && { NODE: ({ id }) => nodeOfBroker(id), CORE: ({ id }) => coreOfBroker(id) }),
           ID: ({ id }) => id,
           HOST: ({ host }) => host,
           PORT: ({ port }) => port,

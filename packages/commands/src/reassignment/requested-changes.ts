@@ -1,6 +1,8 @@
 /** Determines the changes of `samsa reassign` from its options: from a file, or from a generated plan. */
+
 import type { Admin } from "@samsa/client";
 import { type ClusterLoad, planBalance } from "@samsa/metadata/balancing";
+import { isBrokerNamed, nodeOfBroker } from "@samsa/metadata/node-brokers";
 import { StartError } from "../calling/start-error.ts";
 import { parseNumberList } from "../cluster-command/partition-names.ts";
 import { selectRequestedTopics } from "../cluster-command/topic-names.ts";
@@ -13,7 +15,7 @@ import {
 } from "./describe-load.ts";
 import { readReassignmentFile, readTopicsToMoveFile } from "./kafka-json.ts";
 import type { BrokerWithRack, PartitionReplicas } from "./placement.ts";
-import { planReassignment } from "./plan.ts";
+import { nodesOf, planReassignmentOnCores } from "./plan-on-cores.ts";
 import { formatPartitionName } from "./sizes.ts";
 import type { PartitionReplicasChange } from "./throttle.ts";
 
@@ -72,11 +74,11 @@ export async function resolveRequestedReassignment(
   const chosen = all.filter(({ topic }) => names.has(topic));
   const allowed = allowedBrokers(brokers, options);
   if (options.brokers === undefined) refuseAbsent(chosen, brokers, options.removeBroker ?? []);
-  const countOf = replicaCounts(topics, allowed, options);
-  refuseImpossible(chosen, allowed, countOf, options);
+  const countOf = replicaCounts(topics, nodesOf(allowed), options);
+  refuseImpossible(chosen, nodesOf(allowed), countOf, options);
   const plan = isBalancerPlan
     ? await balancerPlan(admin, load)
-    : planReassignment(chosen, {
+    : planReassignmentOnCores(chosen, {
         brokers: emptiestFirst(allowed, all),
         replicationFactor: countOf,
         isBalancing: options.balance === true || options.brokers !== undefined,
@@ -129,7 +131,7 @@ function replicaCounts(topics: readonly Topic[], allowed: readonly BrokerWithRac
 }
 
 function possibleCount({ replicas }: PartitionReplicas, allowed: readonly BrokerWithRack[]): number {
-  return allowed.filter(({ id, isCordoned }) => isCordoned !== true || replicas.includes(id)).length;
+  return allowed.filter(({ id, isCordoned }) => isCordoned !== true || replicas.map(nodeOfBroker).includes(id)).length;
 }
 
 export function partitionReplicasOfTopic({ name, partitions }: Topic): PartitionReplicas[] {
@@ -181,7 +183,7 @@ function allowedBrokers(brokers: ClusterLoad["brokers"], options: TargetAssignme
   checkBrokers(ids, brokers);
   const hasRacks = disableRackAware !== true && brokers.every(({ rack }) => rack !== null);
   return brokers
-    .filter(({ id }) => ids.includes(id) && !removeBroker.includes(id))
+    .filter(({ id }) => isBrokerNamed(id, ids) && !isBrokerNamed(id, removeBroker))
     .map(({ id, rack, machine, isCordoned }) => ({
       id,
       rack: hasRacks ? rack : machine,
@@ -226,7 +228,7 @@ function refuseAbsent(
   brokers: readonly { readonly id: number }[],
   removed: readonly number[],
 ): void {
-  const exists = (id: number) => removed.includes(id) || brokers.some((broker) => broker.id === id);
+  const exists = (id: number) => isBrokerNamed(id, removed) || brokers.some((broker) => broker.id === id);
   const absent = partitions.flatMap(({ replicas }) => replicas).find((id) => !exists(id));
   if (absent !== undefined)
     throw new StartError(

@@ -6,6 +6,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Admin, TopicPartition } from "@samsa/client";
 import type { ClusterLoad } from "@samsa/metadata/balancing";
+import { countNodes, isBrokerNamed } from "@samsa/metadata/node-brokers";
 import type { Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -360,8 +361,10 @@ async function refuseAnother({ admin, options }: Run): Promise<void> {
 async function begin({ terminal, admin, options }: Run, changes: readonly PartitionReplicasChange[]) {
   const { throttle, disallowReplicationFactorChange } = options;
   // The balancer would add the replicas again, up to three. That is right if there are only too few brokers for them now.
-  const staying = (await admin.cluster.describe()).brokers.filter(({ id }) => !options.removeBroker?.includes(id));
-  const isChosen = (replicas: number): boolean => replicas < Math.min(3, staying.length);
+  const staying = (await admin.cluster.describe()).brokers.filter(
+    ({ id }) => !isBrokerNamed(id, options.removeBroker ?? []),
+  );
+  const isChosen = (replicas: number): boolean => replicas < Math.min(3, countNodes(staying));
   const reduced = changes.filter(
     ({ before, after }) => after.replicas.length < before.replicas.length && isChosen(after.replicas.length),
   );

@@ -1,5 +1,7 @@
 /** What Samsa's brokers report about themselves: certificates, remote storage and the processes of their servers. */
+
 import { readableDuration, readableSize } from "@samsa/env";
+import { coreOfBroker, describeBroker, nodeOfBroker } from "@samsa/metadata/node-brokers";
 import type { BrokerState, ClusterState } from "../state/cluster-state.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { formatNameList } from "./formatting.ts";
@@ -9,7 +11,8 @@ const certificateWarningMs = 14 * 86_400_000;
 
 export function checkBrokerHealthReports({ brokers, nowMs }: ClusterState): HealthFinding[] {
   return brokers.flatMap((broker) => [
-    ...certificates(broker, nowMs),
+    // The brokers of a node have the same certificates.
+    ...(coreOfBroker(broker.id) === 1 ? certificates(broker, nowMs) : []),
     ...remoteStorage(broker),
     ...journal(broker),
     ...servers(broker),
@@ -43,7 +46,7 @@ function remoteStorage({ id, health }: BrokerState): HealthFinding[] {
   if (problem === null || laggingTopics.length === 0) return [];
   return [
     createFinding("remote-storage-lagging", "warning", {
-      cause: `Node ${id} cannot copy ${readableSize(lagBytes)} of ${formatNameList(laggingTopics)} to remote storage, so they stay on its disk: ${problem}`,
+      cause: `Node ${nodeOfBroker(id)} cannot copy ${readableSize(lagBytes)} of ${formatNameList(laggingTopics)} to remote storage, so they stay on its disk: ${problem}`,
       advice: "Repair the store or the node's access to it. The node retries by itself.",
       nodes: [id],
       topics: laggingTopics,
@@ -69,8 +72,8 @@ function servers({ id, servers: all = [] }: BrokerState): HealthFinding[] {
     .filter(({ state }) => state === "failed" || state === "restarting")
     .map(({ name, state }) =>
       createFinding("server-failed", state === "failed" ? "critical" : "warning", {
-        cause: `The server ${name} of node ${id} ${state === "failed" ? "has failed" : "has crashed and is restarting"}.`,
-        advice: `The log of node ${id} has the reason.${state === "failed" ? " Fix the cause, and restart the node." : ""}`,
+        cause: `The server ${name} of ${describeBroker(id)} ${state === "failed" ? "has failed" : "has crashed and is restarting"}.`,
+        advice: `The log of node ${nodeOfBroker(id)} has the reason.${state === "failed" ? " Fix the cause, and restart the node." : ""}`,
         nodes: [id],
       }),
     );

@@ -1,6 +1,8 @@
 /** Producer entries, transactional ids and groups that near their share of a broker's heap. */
+
 import type { ClientStateKind, ClientStateUsage } from "@samsa/client/connections";
 import { readableSize } from "@samsa/env";
+import { nodeOfBroker } from "@samsa/metadata/node-brokers";
 import type { ClusterState } from "../state/cluster-state.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 
@@ -36,7 +38,7 @@ function check(
   if (!(kind in texts) || limitBytes === null || heapBytes < limitBytes * warningShare) return [];
   const { name, atLimit, remedy } = texts[kind];
   const sentences = [
-    `Node ${id} has ${entries} ${name}, which take ${percent(heapBytes / limitBytes)} of their limit of ${readableSize(limitBytes)}.`,
+    `Node ${nodeOfBroker(id)} has ${entries} ${name}, which take ${percent(heapBytes / limitBytes)} of their limit of ${readableSize(limitBytes)}.`,
     isRefusing ? "It refuses new ones." : atLimit,
   ];
   if (topClient !== null) {

@@ -1,6 +1,8 @@
 /** Log directories that have failed, are slow or full, or will be full soon. */
+
 import type { DiskHealth } from "@samsa/client/connections";
 import { type DiskLatency, isDiskSpaceLow, readableDuration, readableSize, slowDiskCallMs } from "@samsa/env";
+import { brokersByNode, directoryOfNode, nodeOfBroker } from "@samsa/metadata/node-brokers";
 import type { ClusterState, LogDirectoryDescription } from "../state/cluster-state.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { topicNamesOfPartitions } from "./formatting.ts";
@@ -9,17 +11,34 @@ import { describeReplicaLossImpact, downBrokerIds } from "./replicas.ts";
 type Replicas = NonNullable<LogDirectoryDescription["replicas"]>;
 
 export function checkDisks(state: ClusterState): HealthFinding[] {
-  return state.brokers.flatMap(({ id, health }) => {
-    const directories = state.logDirectories.get(id) ?? [];
+  return [...brokersByNode(state.brokers)].flatMap(([id, ofNode]) => {
+    const directories = ofNode.flatMap((broker) => state.logDirectories.get(broker.id) ?? []);
     const failed = directories.filter(({ error }) => error !== undefined).map(({ path }) => path);
-    const disks = health?.disks.length ? health.disks : directories.flatMap(diskWithoutReport);
-    const replicasIn = (path: string) => directories.find((each) => each.path === path)?.replicas ?? [];
+    const reported = ofNode.flatMap(({ health }) => health?.disks ?? []);
+    const disks = reported.length > 0 ? reported : directories.flatMap(diskWithoutReport);
+    const replicasIn = (path: string) =>
+      directories.filter((each) => directoryOfNode(each.path) === path).flatMap(({ replicas = [] }) => replicas);
+    const slow = ofNode.flatMap(({ health }) => health?.diskLatencies ?? []).filter(({ slowMs }) => slowMs !== null);
     return [
       ...(failed.length === 0 ? [] : [offlineDirectories(state, id, failed)]),
-      ...disks.filter((disk) => disk.state !== "ok").map((disk) => lowDisk(state, id, disk, replicasIn(disk.path))),
-      ...(health?.diskLatencies ?? []).flatMap((disk) => slowDisk(state, id, disk, replicasIn(disk.path))),
+      ...Array.from(byDisk(disks), ([path, ofCores]) => wholeDisk(path, ofCores))
+        .filter((disk) => disk.state !== "ok")
+        .map((disk) => lowDisk(state, id, disk, replicasIn(disk.path))),
+      ...[...byDisk(slow)].flatMap(([path, [disk]]) =>
+        disk === undefined ? [] : slowDisk(state, id, { ...disk, path }, replicasIn(path)),
+      ),
     ];
   });
+}
+
+/** The brokers of a node have their folders in the node's log directories, and each broker reports its own. */
+function byDisk<Report extends { readonly path: string }>(reports: readonly Report[]): Map<string, Report[]> {
+  return Map.groupBy(reports, ({ path }) => directoryOfNode(path));
+}
+
+function wholeDisk(path: string, ofCores: readonly DiskHealth[]): DiskHealth {
+  const worst = ofCores.reduce((a, b) => (a.state === "ok" || b.state === "full" ? b : a));
+  return { ...worst, path, logBytes: ofCores.reduce((sum, { logBytes }) => sum + logBytes, 0) };
 }
 
 /** The brokers with a full or failed disk, which explains their offline and lagging replicas. */
@@ -50,7 +69,7 @@ function sizeOf(replicas: Replicas): number {
 }
 
 function offlineDirectories(state: ClusterState, id: number, paths: readonly string[]): HealthFinding {
-  const lost = state.partitions.filter(({ offlineReplicas }) => offlineReplicas.includes(id));
+  const lost = state.partitions.filter(({ offlineReplicas }) => offlineReplicas.map(nodeOfBroker).includes(id));
   const { severity, sentences } = describeReplicaLossImpact(lost, downBrokerIds(state));
   return createFinding("log-directory-offline", severity, {
     cause: `The log directory ${paths.join(" and ")} of node ${id} has failed.${sentences}`,
@@ -62,8 +81,8 @@ function offlineDirectories(state: ClusterState, id: number, paths: readonly str
 
 function slowDisk(state: ClusterState, id: number, disk: DiskLatency, replicas: Replicas): HealthFinding[] {
   if (disk.slowMs === null) return [];
-  const hosted = state.partitions.filter((partition) => partition.replicas.includes(id));
-  const inSync = hosted.filter(({ inSyncReplicas }) => inSyncReplicas.includes(id)).length;
+  const hosted = state.partitions.filter((partition) => partition.replicas.map(nodeOfBroker).includes(id));
+  const inSync = hosted.filter(({ inSyncReplicas }) => inSyncReplicas.map(nodeOfBroker).includes(id)).length;
   const effect =
     inSync === hosted.length
       ? ""

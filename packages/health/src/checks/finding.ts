@@ -1,5 +1,6 @@
 /** The result of a check: one cause, how bad it is, and what to do. */
 
+import { nodeOfBroker } from "@samsa/metadata/node-brokers";
 import { type ProblemCode, type ProblemSeverity, problemCodes } from "../problems/catalogue.ts";
 import type { OwnedProblem } from "../problems/problem-source.ts";
 
@@ -8,6 +9,9 @@ const clusterFindingCodes = [
   "cluster-unreachable",
   "no-quorum",
   "node-down",
+  "core-down",
+  "core-unreachable",
+  "cores-unused",
   "link-failed",
   "voter-lagging",
   "voter-replaced",
@@ -16,6 +20,7 @@ const clusterFindingCodes = [
   "replicas-out-of-sync",
   "records-truncated",
   "single-replicas",
+  "replicas-on-one-node",
   "no-spare-replica",
   "min-insync-replicas-1",
   "log-directory-offline",
@@ -90,5 +95,5 @@ export function createFinding(
   fields: Pick<HealthFinding, "cause" | "advice"> & Partial<Pick<HealthFinding, "command" | "nodes" | "topics">>,
 ): HealthFinding {
   const { cause, advice, command = null, nodes = [], topics = [] } = fields;
-  return { code, severity, cause, advice, command, nodes, topics };
+  return { code, severity, cause, advice, command, nodes: [...new Set(nodes.map(nodeOfBroker))], topics };
 }

@@ -1,5 +1,7 @@
 /** Parts of the sentences and commands of findings. The console's pages import it, so it must not need `@samsa/env`. */
+
 import type { TopicPartition } from "@samsa/client";
+import { nodeOfBroker } from "@samsa/metadata/node-brokers";
 
 const listedNamesMax = 5;
 
@@ -14,8 +16,9 @@ export function formatNameList(names: readonly (string | number)[]): string {
   return `${names.slice(0, listedNamesMax).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }
 
-/** Such as "node 1" or "nodes 1, 2". */
-export function formatNodeList(ids: readonly number[]): string {
+/** Such as "node 1" or "nodes 1, 2", for the ids of brokers. */
+export function formatNodeList(brokerIds: readonly number[]): string {
+  const ids = [...new Set(brokerIds.map(nodeOfBroker))];
   return `node${ids.length === 1 ? "" : "s"} ${formatNameList(ids)}`;
 }
 

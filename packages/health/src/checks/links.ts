@@ -1,6 +1,8 @@
 /** Brokers that run, but to which other brokers cannot connect. */
+
 import { KafkaError } from "@samsa/client";
 import { readableDuration } from "@samsa/env";
+import { nodeOfBroker } from "@samsa/metadata/node-brokers";
 import type { BrokerState, ClusterState } from "../state/cluster-state.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { formatNodeList, topicNamesOfPartitions } from "./formatting.ts";
@@ -33,7 +35,7 @@ function failedLinksTo({ brokers, partitions }: ClusterState, id: number): Healt
   );
   return [
     createFinding("link-failed", "warning", {
-      cause: `Node ${id} runs, but connections to it from ${formatNodeList(sources)} have failed for ${readableDuration(durationMs)}: ${reason}`,
+      cause: `Node ${nodeOfBroker(id)} runs, but connections to it from ${formatNodeList(sources)} have failed for ${readableDuration(durationMs)}: ${reason}`,
       advice: `Check the firewall, the route and the name resolution from ${formatNodeList(sources)} to ${address}. Replicas that have stepped aside return a minute after the repair.`,
       nodes: [id, ...sources],
       topics: topicNamesOfPartitions(shared),

@@ -2,7 +2,9 @@
  * Whether nodes may stop now: no partition falls below its `min.insync.replicas`, and a majority of the voters stays
  * caught up.
  */
+
 import { KafkaError, type TopicPartition } from "@samsa/client";
+import { isBrokerNamed } from "@samsa/metadata/node-brokers";
 import type { PartitionState, ReplicationState } from "../state/cluster-state.ts";
 import { formatCount, formatNodeList, formatPartitionSummary } from "./formatting.ts";
 import { downBrokerIds, liveInSyncReplicas, quorumLagMs } from "./replicas.ts";
@@ -26,13 +28,15 @@ export interface NodeStopCheckResult {
   readonly obstacles: readonly NodeStopObstacle[];
 }
 
-export function checkNodeStop(state: ReplicationState, nodeIds: readonly number[]): NodeStopCheckResult {
+export function checkNodeStop(state: ReplicationState, namedIds: readonly number[]): NodeStopCheckResult {
+  const nodeIds = withFurtherBrokers(state, namedIds);
   const obstacles = [...quorumObstacles(state, nodeIds), ...partitionObstacles(state, nodeIds)];
   return { mayStop: obstacles.every(({ isPermanent }) => isPermanent), obstacles };
 }
 
 /** Like `checkNodeStop`, for nodes that return without their data. They may already be down. */
-export function checkNodeErase(state: ReplicationState, nodeIds: readonly number[]): NodeStopCheckResult {
+export function checkNodeErase(state: ReplicationState, namedIds: readonly number[]): NodeStopCheckResult {
+  const nodeIds = withFurtherBrokers(state, namedIds);
   const down = downBrokerIds(state);
   const lost = state.partitions.filter(
     (partition) =>
@@ -53,6 +57,11 @@ export function checkNodeErase(state: ReplicationState, nodeIds: readonly number
   // A voter regains its vote only from a majority of the others.
   const mayStop = obstacles.every(({ kind, isPermanent }) => isPermanent && kind === "below-min-insync-replicas");
   return { mayStop, obstacles };
+}
+
+/** All brokers of a node stop with it. */
+function withFurtherBrokers({ brokers }: ReplicationState, namedIds: readonly number[]): number[] {
+  return [...new Set([...namedIds, ...brokers.map(({ id }) => id).filter((id) => isBrokerNamed(id, namedIds))])];
 }
 
 function quorumObstacles(state: ReplicationState, nodeIds: readonly number[]): NodeStopObstacle[] {

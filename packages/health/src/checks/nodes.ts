@@ -2,6 +2,7 @@
 
 import { KafkaError } from "@samsa/client";
 import { readableDuration } from "@samsa/env";
+import { brokersByNode, nodeOfBroker } from "@samsa/metadata/node-brokers";
 import type { BrokerState, ClusterState, QuorumDescription, QuorumReplica } from "../state/cluster-state.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { formatNodeList, topicNamesOfPartitions } from "./formatting.ts";
@@ -13,7 +14,9 @@ const voterLagMsMax = 10_000;
 
 export function checkNodesAndQuorum(state: ClusterState): HealthFinding[] {
   const { quorum } = state;
-  const down = state.brokers.filter(({ status }) => status !== "up").map((broker) => nodeDown(state, broker));
+  const down = [...brokersByNode(state.brokers)]
+    .filter(([, ofNode]) => ofNode.every(({ status }) => status !== "up"))
+    .map(([id, ofNode]) => nodeDown(state, id, ofNode));
   if (KafkaError.is(quorum)) return quorum.retriable ? [noQuorum(state), ...down] : down;
   const running = quorum.voters.filter(({ id }) => !downBrokerIds(state).includes(id));
   const behind = running.filter((voter) => quorumLagMs(quorum, voter) > voterLagMsMax);
@@ -30,8 +33,10 @@ function noQuorum(state: ClusterState): HealthFinding {
   });
 }
 
-function nodeDown(state: ClusterState, { id, address, status }: BrokerState): HealthFinding {
-  const hosted = state.partitions.filter(({ replicas }) => replicas.includes(id));
+function nodeDown(state: ClusterState, id: number, brokers: readonly BrokerState[]): HealthFinding {
+  const address = brokers[0]?.address;
+  const status = brokers.every((broker) => broker.status === "fenced") ? "fenced" : "unreachable";
+  const hosted = state.partitions.filter(({ replicas }) => replicas.some((each) => nodeOfBroker(each) === id));
   const down = downBrokerIds(state);
   const { severity, sentences } = describeReplicaLossImpact(hosted, down);
   const isVoter = !KafkaError.is(state.quorum) && state.quorum.voters.some((voter) => voter.id === id);

@@ -1,4 +1,5 @@
 /** Partitions whose replicas are offline or out of sync on running brokers, and topics with too few replicas. */
+import { brokersByNode, countNodes } from "@samsa/metadata/node-brokers";
 import type { ClusterState, PartitionState } from "../state/cluster-state.ts";
 import { brokersWithFailedDisks } from "./disks.ts";
 import { uncleanElectionCommand } from "./elections.ts";
@@ -38,8 +39,9 @@ function outOfSync(state: ClusterState): HealthFinding[] {
     replicas.includes(id) &&
     !inSyncReplicas.includes(id) &&
     adding.get(`${topic}-${partition}`)?.includes(id) !== true;
-  return state.brokers.flatMap(({ id }) => {
-    const behind = explained.includes(id) ? [] : state.partitions.filter((each) => isBehind(id, each));
+  const running = state.brokers.filter(({ id }) => !explained.includes(id));
+  return [...brokersByNode(running)].flatMap(([id, ofNode]) => {
+    const behind = state.partitions.filter((each) => ofNode.some((broker) => isBehind(broker.id, each)));
     if (behind.length === 0) return [];
     const { severity, sentences } = describeReplicaLossImpact(behind, down);
     return createFinding("replicas-out-of-sync", severity, {
@@ -52,7 +54,7 @@ function outOfSync(state: ClusterState): HealthFinding[] {
 }
 
 function singleReplicas({ brokers, partitions }: ClusterState): HealthFinding[] {
-  const up = brokers.filter(({ status }) => status === "up").length;
+  const up = countNodes(brokers.filter(({ status }) => status === "up"));
   const single = partitions.filter(({ replicas }) => replicas.length === 1);
   if (up < 2 || single.length === 0) return [];
   const topics = topicNamesOfPartitions(single);
@@ -78,10 +80,10 @@ function minInSyncReplicas({ brokers, partitions, topicConfigs, clusterConfigs }
   for (const [count, group] of Map.groupBy(strict, ({ replicas }) => replicas.length)) {
     const topics = topicNamesOfPartitions(group);
     const needed = 1 + Math.max(...topics.map((name) => Number(topicConfigs.get(name)?.get("min.insync.replicas"))));
-    const hasRoom = brokers.length >= needed;
+    const hasRoom = countNodes(brokers) >= needed;
     const lower = `samsa configs alter --topic=${topics[0]} min.insync.replicas=${count - 1}`;
     findings.push(
-      createFinding("no-spare-replica", brokers.length >= recommendedReplicas ? "warning" : "notice", {
+      createFinding("no-spare-replica", countNodes(brokers) >= recommendedReplicas ? "warning" : "notice", {
         cause: `min.insync.replicas requires all ${count} replicas of ${formatPartitionSummary(group)}, so producers are refused whenever one of their nodes restarts.`,
         advice: hasRoom ? "Add replicas:" : "Add a node, or lower the minimum of each topic:",
         command: hasRoom ? reassignCommand(topics, needed) : lower,

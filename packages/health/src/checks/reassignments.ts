@@ -1,6 +1,8 @@
 /** Reassignments that cannot finish, and throttles that outlive theirs. */
+
 import { readableDuration } from "@samsa/env";
 import { balancerBatchKey } from "@samsa/metadata/balancing";
+import { nodeOfBroker } from "@samsa/metadata/node-brokers";
 import type { ClusterState, Reassignment } from "../state/cluster-state.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { formatNameList, formatNodeList, formatPartitionSummary, topicNamesOfPartitions } from "./formatting.ts";
@@ -26,7 +28,7 @@ export function checkReassignments(state: ClusterState): HealthFinding[] {
     const reason = incoming.length === 0 ? undefined : stallReason(state, id, incoming, bytes);
     if (reason === undefined) return [];
     return createFinding("reassignment-stalled", "warning", {
-      cause: `The reassignment of ${formatPartitionSummary(incoming)} to node ${id} cannot finish, because ${reason}.`,
+      cause: `The reassignment of ${formatPartitionSummary(incoming)} to node ${nodeOfBroker(id)} cannot finish, because ${reason}.`,
       advice: "Fix the cause, or cancel all reassignments:",
       command: "samsa reassign cancel",
       nodes: [id],

@@ -1,12 +1,15 @@
-/** What the cluster lacks to replace the replicas of a broker, according to the balancer's planner. */
+/** What the cluster lacks to replace the replicas of a node, according to the balancer's planner. */
+
 import { readableSize } from "@samsa/env";
 import { type BlockedMove, measureClusterLoad, planBalance } from "@samsa/metadata/balancing";
+import { nodeOfBroker } from "@samsa/metadata/node-brokers";
 import type { ClusterState } from "../state/cluster-state.ts";
 import { formatPartitionSummary } from "./formatting.ts";
 
 /** Returns one sentence for each thing that is missing; none if all replicas can be copied elsewhere. */
-export function brokerReplacementObstacles(state: ClusterState, brokerId: number): string[] {
-  const { blocked } = planBalance(loadOf(state), { lostBrokers: [brokerId], isHealingOnly: true });
+export function brokerReplacementObstacles(state: ClusterState, nodeId: number): string[] {
+  const lostBrokers = state.brokers.map(({ id }) => id).filter((id) => nodeOfBroker(id) === nodeId);
+  const { blocked } = planBalance(loadOf(state), { lostBrokers, isHealingOnly: true });
   return Array.from(
     Map.groupBy(blocked, ({ missing }) => missing),
     ([missing, moves]) => sentenceOf(missing, moves),

@@ -1,5 +1,7 @@
 /** Records that replicas had to truncate although they may have been acknowledged. */
+
 import type { TruncatedRange } from "@samsa/client/connections";
+import { nodeOfBroker } from "@samsa/metadata/node-brokers";
 import type { ClusterState } from "../state/cluster-state.ts";
 import { createFinding, type HealthFinding } from "./finding.ts";
 import { quoteShellArgument, topicNamesOfPartitions } from "./formatting.ts";
@@ -12,10 +14,10 @@ export function checkTruncatedRecords({ brokers }: ClusterState): HealthFinding[
     (health?.truncatedRecords ?? []).map(({ directory, count, ranges }) => {
       const shown = ranges.slice(0, shownMax).map(describeRange);
       const more = count > shown.length ? [`The command lists ${count - shown.length} more.`] : [];
-      const summary = `Node ${id} has truncated records that may have been acknowledged, because their leader lacks them.`;
+      const summary = `Node ${nodeOfBroker(id)} has truncated records that may have been acknowledged, because their leader lacks them.`;
       return createFinding("records-truncated", "notice", {
         cause: [summary, ...shown, ...more].join("\n"),
-        advice: `Produce again what you need, and then end this finding with --delete. This prints the records on the machine of node ${id}:`,
+        advice: `Produce again what you need, and then end this finding with --delete. This prints the records on the machine of node ${nodeOfBroker(id)}:`,
         command: `samsa truncated-records ${quoteShellArgument(directory)}`,
         nodes: [id],
         topics: topicNamesOfPartitions(ranges),

@@ -3,9 +3,11 @@
  *
  * Invariant: no topic is deleted, and only standby topics of this source are changed.
  */
+
 import type { KafkaError } from "@samsa/client";
 import type { TopicInfo } from "@samsa/client/internals";
 import { configKeysOfScope, type StandbyTopic, standbySourceKey, standbyStateKey } from "@samsa/metadata/configuration";
+import { nodeOfBroker } from "@samsa/metadata/node-brokers";
 import { zeroUuid } from "@samsa/protocol";
 import { brokersOwnTopics, type ExportedClusterMetadata, notPortableKeys } from "../../backup/backup-client.ts";
 import type { ConfigValues, TopicMetadata } from "../../backup/manifest.ts";
@@ -171,7 +173,7 @@ async function creationsOf(
   target: ExportedClusterMetadata,
   closing?: (topic: TopicInfo) => ConfigValues,
 ): Promise<TopicRestorePlan["creation"][]> {
-  const brokerCount = (await link.standby.brokers()).length;
+  const brokerCount = new Set((await link.standby.brokers()).map(nodeOfBroker)).size;
   const described = await link.source.admin.configs.describe(topics.map(({ name }) => ({ type: "topic", name })));
   const unknown = new Set<string>();
   const hidden: string[] = [];

@@ -1,4 +1,5 @@
 /** One broker: its load, its disks, and its settings. */
+import { nodeOfBroker } from "@samsa/metadata/node-brokers";
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
 import { callApi } from "../../api.ts";
@@ -20,7 +21,9 @@ export function BrokerPage({ id }: { readonly id: string }) {
       </PageHeading>
       {broker !== undefined && (
         <>
-          <BrokersTable brokers={[broker]} />
+          <BrokersTable
+            brokers={data?.brokers.filter((each) => nodeOfBroker(each.id) === nodeOfBroker(broker.id)) ?? []}
+          />
           <LogDirectoriesSection broker={broker.id} />
         </>
       )}
