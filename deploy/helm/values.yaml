@@ -8,6 +8,9 @@ imagePullSecrets: []
 replicas: 3
 # The first nodes are also controllers. This cannot be changed after the installation.
 controllers: 3
+# The brokers of each node: a number, or auto for one on each core, within the limits in `resources`.
+# A new cluster gets auto, and an upgrade keeps what is installed.
+cores: ""
 # Before `replicas` is lowered, run `samsa cluster remove` for each node that goes, and list its id here.
 removedNodes: []
 

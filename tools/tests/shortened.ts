@@ -25,6 +25,7 @@ export const leftOutOfCi: Readonly<Record<string, readonly string[]>> = {
     "tiered",
     "unclean-elections",
   ),
+  "packages/samsa/src/cores/cores.slow.test.ts": slow("packages/broker/src/node", "many-cores"),
   "tiered-kills": slow(`${simulation}/tiered`, "deletions"),
   "packages/servers/src/tables-server/tables.slow.test.ts": [
     ...slow(simulation, "combinations/combinations"),

@@ -16,6 +16,14 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- join "," $voters }}
 {{- end }}
 
+{{/* A new cluster uses all cores. An upgrade keeps the number of the installed one, whose clients may reach only its ports. */}}
+{{- define "samsa.cores" -}}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- if .Values.cores }}{{ include "samsa.value" .Values.cores }}
+{{- else if $installed }}{{ index $installed.metadata.annotations "samsa/cores" | default "1" }}
+{{- else }}auto{{ end }}
+{{- end }}
+
 {{/* Nothing here depends on `replicas`, so that scaling restarts no pod. */}}
 {{- define "samsa.config" -}}
 {{- $copies := min 3 (int .Values.controllers) }}
@@ -54,6 +62,9 @@ default.replication.factor: 3
 offsets.topic.replication.factor: {{ $copies }}
 transaction.state.log.replication.factor: {{ $copies }}
 share.coordinator.state.topic.replication.factor: {{ $copies }}
+{{- if ne (include "samsa.cores" .) "1" }}
+samsa.cores: {{ include "samsa.cores" . | quote }}
+{{- end }}
 samsa.metrics.host: 0.0.0.0
 samsa.metrics.port: 9404
 {{- with .Values.servers }}

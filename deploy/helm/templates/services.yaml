@@ -63,5 +63,10 @@ spec:
     statefulset.kubernetes.io/pod-name: {{ $pod }}
   ports:
     - { name: kafka, port: 9095 }
+    {{- /* A node keeps the broker of a core that has partitions, so a lower number of cores must not close its port. */}}
+    {{- $cores := include "samsa.cores" $ }}
+    {{- range untilStep 1 (ternary 1 (max 16 (int $cores)) (eq $cores "1") | int) 1 }}
+    - { name: core-{{ add1 . }}, port: {{ add 9095 (mul 100 .) }} }
+    {{- end }}
 {{- end }}
 {{- end }}

@@ -17,6 +17,7 @@ metadata:
   labels: {{- include "samsa.selector" . | nindent 4 }}
   annotations:
     samsa/controllers: {{ .Values.controllers | quote }}
+    samsa/cores: {{ include "samsa.cores" . | quote }}
     samsa/storage-size: {{ .Values.storage.size | quote }}
 spec:
   serviceName: {{ .Release.Name }}-nodes

@@ -113,17 +113,13 @@ function addStart(program: Command): void {
       path,
     )
     .option("--override <key=value>", "override a configuration key; may be repeated", collect)
+    .option("--cores <number>", "run a broker on each of this number of cores, as one node; auto uses all of them")
     .option(
       "--brokers <number>",
       "start this number of nodes as one cluster, one process each, with data in ./data/node-1 and so on",
       count,
     )
-    .addOption(
-      new Option(
-        "--join <host:port>",
-        "join a running cluster, with an empty directory; with --brokers as several brokers",
-      ),
-    )
+    .addOption(new Option("--join <host:port>", "join a running cluster, with an empty directory"))
     .option(
       "--command-config <file>",
       "with --join: a configuration file for Kafka's clients, with the node's own login and certificate",

@@ -1,12 +1,20 @@
 /** What a node needs to run its servers. */
 
 export { serverAddressKeys } from "./definition/define-server.ts";
-export { divideAmongNodes, nodeMemoryVariable, processMemoryLimitBytes } from "./node/memory-plan.ts";
-export { SidecarServers } from "./node/node-servers.ts";
+export {
+  divideAmongNodes,
+  memoryBytesOfFurtherBroker,
+  memoryLimitBytesOf,
+  memorySetting,
+  nodeMemoryVariable,
+  processMemoryLimitBytes,
+} from "./node/memory-plan.ts";
+export { type FurtherBrokersOfNode, SidecarServers } from "./node/node-servers.ts";
 export {
   checkServerSettings,
   commonServerSettingKeys,
   listServersWithoutLogin,
+  serversKey,
   settingKeysOfServer,
 } from "./node/server-plan.ts";
 export { formatServerFlags, parseRequestedServers, type RequestedServers } from "./node/start-options.ts";

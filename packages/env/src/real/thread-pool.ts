@@ -29,7 +29,8 @@ function loopWaitMs(): number | undefined {
   }
 }
 
-export function createRealThreadPool(): ThreadPool {
+/** `cores`: how many cores the worker threads may use, together with the event loop. */
+export function createRealThreadPool(cores: number = availableParallelism()): ThreadPool {
   return {
     shares: new ThreadShares(threads),
     // An empty path fails without asking a disk.
@@ -43,6 +44,6 @@ export function createRealThreadPool(): ThreadPool {
         }),
       );
     },
-    openWorkers: (program, logger) => new RealWorkerThreads(program, realClock, logger),
+    openWorkers: (program, logger) => new RealWorkerThreads(program, realClock, logger, cores),
   };
 }

@@ -12,10 +12,15 @@ import { removedVariableError } from "./removed-variables.ts";
 import { createRealThreadPool } from "./thread-pool.ts";
 
 /** Throws an Error if the process has an environment variable that was removed. */
-export function createRealWorld(options: { logger: Logger; createSocket?: SocketFactory | undefined }): World {
+export function createRealWorld(options: {
+  logger: Logger;
+  createSocket?: SocketFactory | undefined;
+  /** The cores of this process, if it shares the machine with other brokers. */
+  cores?: number | undefined;
+}): World {
   const refusal = removedVariableError();
   if (refusal !== undefined) throw new Error(refusal);
-  const threads = createRealThreadPool();
+  const threads = createRealThreadPool(options.cores);
   return {
     clock: realClock,
     random: realRandom,

@@ -26,6 +26,7 @@ import { openLocalCluster } from "../local-cluster/open-cluster.ts";
 import { parseOverrides } from "../settings/server-properties.ts";
 import { joinBrokersToCluster } from "../start/join-brokers.ts";
 import { finishJoiningCluster, type JoinRequest } from "../start/join-cluster.ts";
+import { formatLogArguments } from "../start/node-process.ts";
 import type { StartOptions } from "./start.ts";
 import { joinRequestFromOptions } from "./start-join.ts";
 
@@ -114,7 +115,6 @@ export async function runLocalBrokers(
         );
   const [firstNode] = files.keys();
   const given = overrides.flatMap(([key, value]) => ["--override", `${key}=${value}`]);
-  const audit = options.auditLevel === undefined ? [] : ["--audit-level", options.auditLevel];
   const servers = serverDefinitions.filter(({ name }) => request.names.includes("all") || request.names.includes(name));
   const memory = divideAmongNodes(processMemoryLimitBytes(), { nodes: files.size, servers: servers.length });
   const supervisor = new NodeProcessSupervisor({
@@ -127,9 +127,7 @@ export async function runLocalBrokers(
         files.get(id) ?? "",
         ...given,
         ...serverArgs(id === firstNode, request, tablesLocation),
-        "--log-level",
-        options.logLevel,
-        ...audit,
+        ...formatLogArguments(options),
       ];
       const memoryBytes = id === firstNode ? memory.first : memory.other;
       return startNodeProcess(id, args, options.logFormat, { [nodeMemoryVariable]: String(memoryBytes) });

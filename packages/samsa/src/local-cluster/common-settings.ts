@@ -9,6 +9,7 @@ import { withJaasFileSettings } from "../settings/jaas-file.ts";
 import { buildNodeConfig } from "../settings/node-config.ts";
 import { resolveServerProperties } from "../settings/read-server-properties.ts";
 import { replaceDeprecatedKeys } from "../settings/renamed-keys.ts";
+import { coresKey } from "../settings/samsa-keys.ts";
 import { validateServerProperties } from "../settings/server-properties.ts";
 import { controllerListenerName, loopbackAddress } from "./cluster-file.ts";
 
@@ -44,7 +45,8 @@ export const perNodeConfigKeys: readonly string[] = [
   "controller.quorum.bootstrap.servers",
   "metadata.log.dir",
 ];
-const directoryKeys = ["log.dir", "log.dirs"];
+/** These keys of a file describe a node that has its machine for itself. */
+const machineKeys = ["log.dir", "log.dirs", coresKey];
 
 export const defaultSharedNodeSettings: SharedNodeSettings = {
   settings: new Map(),
@@ -64,7 +66,7 @@ export async function readSharedNodeSettings(file: string): Promise<SharedNodeSe
   const brokers = all.listeners.filter(({ name }) => !all.controllerListenerNames.includes(name));
   const isAdvertised = written.has("advertised.listeners");
   return {
-    settings: new Map([...written].filter(([key]) => ![...perNodeConfigKeys, ...directoryKeys].includes(key))),
+    settings: new Map([...written].filter(([key]) => ![...perNodeConfigKeys, ...machineKeys].includes(key))),
     listeners: brokers.map((listener) => ({
       name: listener.name,
       host: listener.host,

@@ -10,6 +10,7 @@ import { isLoopback } from "@samsa/servers/open-listener";
 import { perNodeConfigKeys } from "../local-cluster/common-settings.ts";
 import { replicationSettingsForBrokers } from "../local-cluster/node-settings.ts";
 import { oneNodeSettingsForPort, targetReplicationFactor } from "../settings/one-node-defaults.ts";
+import { coresKey } from "../settings/samsa-keys.ts";
 
 type Setting = readonly [key: string, value: string];
 
@@ -43,6 +44,7 @@ export const nodeUser = "node";
 export const tokenKey = "delegation.token.secret.key";
 export const voterCount = 3;
 const tokenKeyBytes = 32;
+const allCores: Setting = [coresKey, "auto"];
 
 /** Throws `StartError`. */
 export function planSecureNodes(request: SecurityFilesOptions): SecureNode[] {
@@ -100,6 +102,8 @@ function singleNodeSettings({ hosts, port }: SecurityFilesOptions): Setting[] {
     ["listeners", listenersAt(host === undefined ? "127.0.0.1" : "", port)],
     // The controller is advertised, too, because nodes on other machines may join.
     ...(host === undefined ? [] : [["advertised.listeners", listenersAt(host, port)] as const]),
+    // A node that only its own machine can reach is for trying.
+    ...(host === undefined || isLoopback(host) ? [] : [allCores]),
   ];
 }
 
@@ -117,6 +121,7 @@ function machineSettings({ nodes = [], port }: SecurityFilesOptions, host: strin
     ...replicationSettingsForBrokers(nodes.length),
     ["samsa.servers.host", isLoopback(host) ? host : isIP(host) === 6 ? "::" : "0.0.0.0"],
     [tablesLocationRequiredKey, "true"],
+    ...(isLoopback(host) ? [] : [allCores]),
   ];
 }
 

@@ -83,6 +83,11 @@ export function buildNodeConfig(config: BrokerConfig, machineName = hostname(), 
   };
 }
 
+/** V8 allows each process the heap of the whole machine or container, which the brokers of a node must share. */
+export function withShareOfHeap(config: NodeConfig, coreCount: number): NodeConfig {
+  return { ...config, heapBytesMax: heapBytesMaxForNode() / coreCount };
+}
+
 function tablesFolderOf(properties: ReadonlyMap<string, string>): string | undefined {
   const location = folderOfFileUrl(properties.get(tablesLocationKey)?.trim() ?? "");
   return location && !location.includes("://") ? resolve(location) : undefined;

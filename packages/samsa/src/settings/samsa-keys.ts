@@ -34,10 +34,18 @@ const replayBytesMaxKey = "samsa.log.replay.max.bytes";
 const truncatedBytesMaxKey = "samsa.log.truncated.max.bytes";
 const diskReserveKey = "samsa.disk.reserve.bytes";
 export const disklessEnableKey = "samsa.diskless.enable";
+export const coresKey = "samsa.cores";
+export const corePortStepKey = "samsa.cores.port.step";
 const disklessIntervalKey = "samsa.diskless.interval.ms";
 const checkpointObjectsKey = "samsa.diskless.checkpoint.objects";
 
 const numberKeys = [
+  {
+    key: corePortStepKey,
+    defaultValue: 100,
+    lowest: 1,
+    description: "The distance between the ports of two cores. With 9092, the second core listens on 9192.",
+  },
   {
     key: scrubIntervalKey,
     defaultValue: defaultScrubConfig.intervalMs,
@@ -90,7 +98,7 @@ const numberKeys = [
     defaultValue: 1,
     lowest: 1,
     description:
-      "If `default.replication.factor` is not set, new topics get one replica per broker, up to this number, and internal topics at least as many. It is 3 if `samsa start` creates the configuration.",
+      "If `default.replication.factor` is not set, new topics get one replica per node, up to this number, and internal topics at least as many. It is 3 if `samsa start` creates the configuration.",
   },
   {
     key: disklessIntervalKey,
@@ -109,6 +117,12 @@ const numberKeys = [
 const keys = new Map(numberKeys.map((definition) => [definition.key, definition]));
 
 export const samsaNodeSettingKeys: readonly SettingDefinition[] = [
+  {
+    key: coresKey,
+    defaultValue: 1,
+    description:
+      "The number of [cores on which the node runs a broker](../operate/cores.md), or `auto`. Option: `--cores`.",
+  },
   ...numberKeys,
   ...balancerKeys
     .filter(({ key }) => key === balancerEnableKey)
@@ -161,6 +175,11 @@ export function scrubConfigOf(settings: ReadonlyMap<string, string>): ScrubConfi
     intervalMs: intervalMs < 0 ? Number.POSITIVE_INFINITY : intervalMs,
     bytesPerSecondMax: readIntegerSetting(settings, scrubRateKey, keys.get(scrubRateKey)),
   };
+}
+
+/** Throws `StartError` if the value is not an integer in range. */
+export function corePortStepOf(settings: ReadonlyMap<string, string>): number {
+  return readIntegerSetting(settings, corePortStepKey, keys.get(corePortStepKey));
 }
 
 /** Throws `StartError` if the value is not an integer in range. */

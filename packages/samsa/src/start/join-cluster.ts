@@ -11,6 +11,7 @@ import { readProperties } from "@samsa/commands/properties";
 import type { Logger, World } from "@samsa/env";
 import { shellQuote } from "@samsa/env/platform";
 import { BrokerConfig } from "@samsa/metadata/configuration";
+import { countNodes, nodeOfBroker } from "@samsa/metadata/node-brokers";
 import { randomUuid } from "@samsa/protocol";
 import { findFreePort } from "@samsa/servers/free-ports";
 import { isLoopback } from "@samsa/servers/open-listener";
@@ -106,7 +107,8 @@ async function settingsToJoin(world: World, kafka: Kafka, request: JoinRequest) 
   const isController = request.isController || oldVoter !== undefined;
   if (isController) await refuseFixedVoters(admin);
   const controllerListener = controllers[0]?.name ?? "CONTROLLER";
-  const broker = brokers.find(({ id, isFenced }) => !isFenced && id !== nodeId)?.id ?? nodeId;
+  const broker =
+    brokers.find(({ id, isFenced }) => !isFenced && nodeOfBroker(id) === id && id !== nodeId)?.id ?? nodeId;
   const own = { ...request, isController, port: request.port ?? oldBroker?.port };
   const overrides = new Map(request.overrides);
   const security = await resolveJoinSecuritySettings(admin, broker, { file: request.commandConfig, overrides });
@@ -123,7 +125,7 @@ async function settingsToJoin(world: World, kafka: Kafka, request: JoinRequest) 
     ["log.dirs", request.directories.join()],
     ...(oldBroker?.rack ? [["broker.rack", oldBroker.rack] as const] : []),
     ...replicationSettingsForBrokers(
-      new Set([...brokers.map(({ id }) => id), ...(request.siblings?.ids ?? []), nodeId]).size,
+      new Set([...brokers.map(({ id }) => nodeOfBroker(id)), ...(request.siblings?.ids ?? []), nodeId]).size,
     ).filter(([key]) => key !== defaultFactorKey),
   ]);
   return { clusterId, settings };
@@ -190,18 +192,19 @@ async function logUnreplicatedTopics({ logger, random }: World, cluster: JoinCon
   await withKafka(joinConnectionOptions(cluster), async (kafka) => {
     const admin = kafka.admin();
     const [topics, { brokers }] = await Promise.all([admin.topics.list(), admin.cluster.describe()]);
-    if (brokers.length < 2) return;
+    const nodes = countNodes(brokers);
+    if (nodes < 2) return;
     const single = topics.filter(({ partitions }) => partitions.some(({ replicas }) => replicas.length === 1));
     if (single.length > 0) {
       const login = cluster.commandConfig === undefined ? "" : ` --command-config ${shellQuote(cluster.commandConfig)}`;
-      const factor = Math.min(targetReplicationFactor, brokers.length);
+      const factor = Math.min(targetReplicationFactor, nodes);
       const command = `${commandLinePrefix()} reassign --replication-factor ${factor} --internal --bootstrap-server ${cluster.bootstrap}${login}`;
       const some = single.length === 1 ? "One topic has" : `${single.length} topics have`;
       logger.info(
         `${some} only one replica. The balancer, if it is on, adds replicas to internal topics and to those that took the default number. To add replicas to all topics: ${command}`,
       );
     }
-    await logOldDefault(logger, admin, { brokers: brokers.length, name: `try-${randomUuid(random.bytes(16))}` });
+    await logOldDefault(logger, admin, { nodes, name: `try-${randomUuid(random.bytes(16))}` });
   });
 }
 
@@ -212,12 +215,12 @@ async function logUnreplicatedTopics({ logger, random }: World, cluster: JoinCon
 async function logOldDefault(
   logger: Logger,
   admin: Admin,
-  { brokers, name }: { readonly brokers: number; readonly name: string },
+  { nodes, name }: { readonly nodes: number; readonly name: string },
 ): Promise<void> {
   const [tried] = await admin.topics.create([{ name }], { validateOnly: true });
   if (tried?.replicationFactor !== 1) return;
   const { leaderId } = await admin.cluster.quorum();
-  const factor = Math.min(targetReplicationFactor, brokers);
+  const factor = Math.min(targetReplicationFactor, nodes);
   const overrides = [
     defaultFactorKey,
     "offsets.topic.replication.factor",

@@ -4,6 +4,7 @@ import { StartError } from "@samsa/commands/calling";
 import type { ClusterOptions } from "@samsa/commands/connection";
 import { describeServers } from "@samsa/commands/servers";
 import { lowestMetadataVersion, oldKafkaReason } from "@samsa/metadata";
+import { nodeOfBroker } from "@samsa/metadata/node-brokers";
 import { metadataVersionFeatureName } from "@samsa/metadata/releases";
 
 export interface JoinConnection {
@@ -19,6 +20,7 @@ export interface JoinTarget {
   readonly brokers: Awaited<ReturnType<Admin["cluster"]["describe"]>>["brokers"];
   /** The voters, with the name and address of their first listener. */
   readonly controllers: readonly { readonly id: number; readonly name: string; readonly address: string }[];
+  /** The ids of nodes, without those of their further brokers. */
   readonly usedIds: readonly number[];
 }
 
@@ -63,7 +65,7 @@ export async function readJoinTarget(
   const assigned = (await admin.topics.list()).flatMap(({ partitions }) =>
     partitions.flatMap(({ replicas }) => replicas),
   );
-  const usedIds = [...new Set([...registered, ...assigned])].sort((a, b) => a - b);
+  const usedIds = [...new Set([...registered, ...assigned].map(nodeOfBroker))].sort((a, b) => a - b);
   if (replaces !== undefined && !usedIds.includes(replaces))
     throw new StartError(
       `--replace ${replaces}: the cluster at ${bootstrap} only has the nodes ${usedIds.join(", ")}.`,

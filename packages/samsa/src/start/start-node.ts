@@ -20,6 +20,7 @@ import {
   wallClockUnderFakeTimers,
 } from "@samsa/env";
 import { withIpv6Loopback } from "@samsa/env/platform";
+import type { BrokerConfig } from "@samsa/metadata/configuration";
 import {
   metricsSettingKeys,
   metricsSettingsOf,
@@ -30,11 +31,13 @@ import {
 import { createLogWriter } from "@samsa/servers/log-lines";
 import { resolveMachineName } from "@samsa/servers/machine-name";
 import { openMonitoringPort } from "@samsa/servers/open-watch-port";
+import { listStoredCores } from "../cores/stored-cores.ts";
 import { functions } from "../generated/calls.ts";
 import { buildNodeConfig } from "../settings/node-config.ts";
 import { replicationFactorOneSettings } from "../settings/one-node-defaults.ts";
 import { unauthenticatedPortWarnings } from "../settings/open-access.ts";
 import { resolveServerProperties } from "../settings/read-server-properties.ts";
+import { coresKey } from "../settings/samsa-keys.ts";
 import { checkedSettingsOf, validateServerProperties } from "../settings/server-properties.ts";
 import { prepareLogDirectories } from "../storage/prepare-directories.ts";
 import { makeTemporaryDirectory } from "../storage/temporary-directory.ts";
@@ -190,6 +193,13 @@ function worldFor(settings: ReadonlyMap<string, string>, logger: Logger): World 
   return { ...world, clock: { ...world.clock, realNowMs, nowMs: hasWriter ? realNowMs : wallClockUnderFakeTimers() } };
 }
 
+/** Without its further brokers, a node would lack their partitions. */
+async function refuseFurtherBrokers(world: World, config: BrokerConfig): Promise<void> {
+  if (config.layers.fixed.has(coresKey)) throw new StartError(`${coresKey} is only supported by samsa start.`);
+  if ((await listStoredCores(world, config)).some(({ hasPartitions }) => hasPartitions))
+    throw new StartError("This directory has the partitions of several cores, which only samsa start can serve.");
+}
+
 const warningsOnly = (): Logger =>
   createLogWriter({
     level: "warn",
@@ -232,6 +242,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
       ...(temporary !== undefined && { files: createRealFileSystem(real.threads.shares, false) }),
       ...(options.properties?.listeners === undefined && { network: withIpv6Loopback(real.network) }),
     };
+    await refuseFurtherBrokers(world, config);
     const faults = new FaultInjector();
     const servers = new SidecarServers({
       world,

@@ -3,8 +3,8 @@
  * knows. The first connection starts the process, and it is stopped when it has been idle for a while.
  */
 import type { Socket } from "node:net";
-import type { KafkaNode } from "@samsa/broker";
 import type { Timer, World } from "@samsa/env";
+import type { PartitionInspector } from "../cores/broker-view.ts";
 import type { SidecarHookContext } from "../definition/define-server.ts";
 import type { ConsoleToNodeMessage, NodeToConsoleMessage, PartitionSegments } from "./console-messages.ts";
 
@@ -14,8 +14,8 @@ const pauseAfterFailureMs = 5000;
 /** The maximum number of connections that wait while the process starts. */
 const waitingMax = 100;
 
-interface ConsoleProcess extends Pick<SidecarHookContext<unknown>, "start" | "stop" | "send"> {
-  readonly node: Pick<KafkaNode, "inspectAcquired" | "inspectSegments" | "inspectStored">;
+interface ConsoleProcess extends Pick<SidecarHookContext<unknown>, "furtherBrokers" | "start" | "stop" | "send"> {
+  readonly node: PartitionInspector;
   readonly world: Pick<World, "clock" | "logger">;
 }
 
@@ -96,11 +96,19 @@ export class ConsoleConnections {
 
   async #responseTo(message: Extract<ConsoleToNodeMessage, { readonly topic: string }>): Promise<NodeToConsoleMessage> {
     const { id, topic } = message;
-    const { node } = this.#server;
+    const { node, furtherBrokers } = this.#server;
     if (message.kind === "segments") return { kind: "segments", id, partitions: await this.#segmentsOf(topic) };
-    if (message.kind === "acquired")
-      return { kind: "acquired", id, partitions: [...node.inspectAcquired(message.group, topic)] };
-    const partitions = Array.from(node.inspectStored(topic), ([partition, { sizeInBytes, maxTimestamp }]) => {
+    if (message.kind === "acquired") {
+      const further = furtherBrokers.map((broker) => broker.call("inspectAcquired", message.group, topic));
+      return {
+        kind: "acquired",
+        id,
+        partitions: await joinPartitions(node.inspectAcquired(message.group, topic), further),
+      };
+    }
+    const further = furtherBrokers.map((broker) => broker.call("inspectStored", topic));
+    const stored = await joinPartitions(node.inspectStored(topic), further);
+    const partitions = stored.map(([partition, { sizeInBytes, maxTimestamp }]) => {
       return [partition, { sizeInBytes, largestTimestamp: Number(maxTimestamp) }] as const;
     });
     return { kind: "stored", id, partitions };
@@ -111,9 +119,10 @@ export class ConsoleConnections {
    * console must never crash the node.
    */
   async #segmentsOf(topic: string): Promise<readonly PartitionSegments[]> {
-    const { node, world } = this.#server;
+    const { node, furtherBrokers, world } = this.#server;
     try {
-      const segments = await node.inspectSegments(topic);
+      const further = furtherBrokers.map((broker) => broker.call("inspectSegments", topic));
+      const segments = await joinPartitions(await node.inspectSegments(topic), further);
       return Array.from(segments, ([partition, all]) => [
         partition,
         all.map(({ baseOffset, sizeInBytes, maxTimestamp }) => ({
@@ -127,4 +136,13 @@ export class ConsoleConnections {
       return [];
     }
   }
+}
+
+/** While a partition moves between two cores, both have an entry, and only one is kept. */
+async function joinPartitions<Entry>(
+  ofFirstBroker: ReadonlyMap<number, Entry>,
+  ofFurtherBrokers: readonly Promise<ReadonlyMap<number, Entry> | undefined>[],
+): Promise<[number, Entry][]> {
+  const all = [...(await Promise.all(ofFurtherBrokers)), ofFirstBroker];
+  return [...new Map(all.flatMap((partitions) => [...(partitions ?? [])]))];
 }

@@ -78,6 +78,7 @@ function simulatedConsole() {
       inspectAcquired: () => new Map(),
       inspectStored: () => new Map(),
     },
+    furtherBrokers: [],
     start: () => void events.push("start"),
     stop() {
       events.push("stop");

@@ -6,6 +6,7 @@ import type { Socket } from "node:net";
 import type { KafkaNode } from "@samsa/broker";
 import type { World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
+import type { RemoteBrokerView } from "../cores/broker-view.ts";
 import type { LoginListener } from "../http-security/login-listener.ts";
 import type { Properties, SettingDefinition } from "../settings/setting-values.ts";
 import type { MonitoringOptions } from "../watching/monitoring-server.ts";
@@ -88,6 +89,8 @@ export interface SidecarHookContext<Settings> {
   readonly node: KafkaNode;
   /** The node with the metrics and the readiness of its servers. */
   readonly watched: MonitoringOptions["node"];
+  /** The brokers of the node's other cores. */
+  readonly furtherBrokers: readonly RemoteBrokerView[];
   readonly config: BrokerConfig;
   readonly world: World;
   readonly settings: Settings;

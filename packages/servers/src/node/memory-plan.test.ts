@@ -8,7 +8,9 @@ import { divideAmongNodes, planMemory } from "./memory-plan.ts";
 const mebibyte = 1024 * 1024;
 const all = serverDefinitions.map(({ name }) => name);
 const plan = (mebibytes: number, servers: readonly string[] = [], setting?: string) =>
-  planMemory(new Map(setting === undefined ? [] : [["samsa.memory.bytes", setting]]), servers, mebibytes * mebibyte);
+  planMemory(new Map(setting === undefined ? [] : [["samsa.memory.bytes", setting]]), servers, {
+    processLimitBytes: mebibytes * mebibyte,
+  });
 
 test("without a limit or with a large one, the budgets keep their defaults", () => {
   for (const limit of [Number.POSITIVE_INFINITY, 3072]) assert.deepEqual(plan(limit, all), { scale: 1 });

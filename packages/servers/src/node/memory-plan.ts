@@ -41,13 +41,13 @@ export function processMemoryLimitBytes(): number {
 export function planMemory(
   properties: ReadonlyMap<string, string>,
   servers: readonly string[],
-  processLimitBytes: number = processMemoryLimitBytes(),
+  { brokers = 1, processLimitBytes = processMemoryLimitBytes() }: { brokers?: number; processLimitBytes?: number } = {},
 ): MemoryPlan {
-  const limitBytes = readIntegerSetting(properties, memorySetting.key, memorySetting) || processLimitBytes;
-  if (limitBytes < 0) return { scale: 1 };
-  const { ownBytes, budgetBytes, leastBytes } = needsOf(servers.length);
+  const limitBytes = memoryLimitBytesOf(properties, processLimitBytes);
+  const { ownBytes, budgetBytes, leastBytes } = needsOf(servers.length, brokers);
   if (limitBytes >= leastBytes) return { scale: Math.min(1, (limitBytes - ownBytes) / budgetBytes) };
-  const subject = servers.length === 0 ? "a node" : `a node with ${servers.join(", ")}`;
+  const parts = brokers === 1 ? servers : [`${brokers} cores`, ...servers];
+  const subject = parts.length === 0 ? "a node" : `a node with ${parts.join(", ")}`;
   const remedy = servers.length === 0 ? "Raise the limit" : "Raise the limit, or start fewer servers";
   return {
     scale: scaleMin,
@@ -65,8 +65,22 @@ export function divideAmongNodes(
   return { first: Math.floor(first * factor), other: Math.floor(other * factor) };
 }
 
-function needsOf(servers: number): Record<"ownBytes" | "budgetBytes" | "leastBytes", number> {
-  const ownBytes = node.ownBytes + servers * server.ownBytes;
-  const budgetBytes = node.budgetBytes + servers * server.budgetBytes;
+/** The value of `samsa.memory.bytes` with which a further broker has the scale of its node. */
+export function memoryBytesOfFurtherBroker(scale: number): number {
+  return scale === 1 ? -1 : Math.ceil(node.ownBytes + scale * node.budgetBytes);
+}
+
+/** The memory of a node and its servers; Infinity without a limit. Throws `StartError` for an invalid setting. */
+export function memoryLimitBytesOf(
+  properties: ReadonlyMap<string, string>,
+  processLimitBytes: number = processMemoryLimitBytes(),
+): number {
+  const limitBytes = readIntegerSetting(properties, memorySetting.key, memorySetting) || processLimitBytes;
+  return limitBytes < 0 ? Number.POSITIVE_INFINITY : limitBytes;
+}
+
+function needsOf(servers: number, brokers = 1): Record<"ownBytes" | "budgetBytes" | "leastBytes", number> {
+  const ownBytes = brokers * node.ownBytes + servers * server.ownBytes;
+  const budgetBytes = brokers * node.budgetBytes + servers * server.budgetBytes;
   return { ownBytes, budgetBytes, leastBytes: ownBytes + scaleMin * budgetBytes };
 }

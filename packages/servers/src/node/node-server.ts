@@ -9,7 +9,9 @@ import type { ServerDescription, ServerState } from "@samsa/client/connections";
 import { isUserFacingError, StartError } from "@samsa/commands/calling";
 import { sleep, type World } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
+import { countNodes } from "@samsa/metadata/node-brokers";
 import { recordAtNode } from "../audit/record-at-node.ts";
+import type { RemoteBrokerView } from "../cores/broker-view.ts";
 import { type ServerAccess, type SidecarNodeHooks, serverAddressKeys } from "../definition/define-server.ts";
 import type {
   SecondPortAddress,
@@ -40,7 +42,16 @@ export interface SidecarEnvironment {
   readonly howToSet: (setting: string) => string;
   /** The token by which the servers of one node know each other. */
   readonly siblingToken: string;
-  readonly siblings: ReadonlyMap<string, SidecarServer>;
+  readonly siblings: SiblingServers;
+  readonly furtherBrokers: readonly RemoteBrokerView[];
+}
+
+/** The other servers of the node. */
+export interface SiblingServers {
+  /** Waits for the server's start. Resolves to undefined if it does not run, or has no port. */
+  urlsOf(name: string): Promise<SiblingServerUrls | undefined>;
+  listening(): readonly string[];
+  listeningChanged(): void;
 }
 
 /** After a node was killed and started again, its previous server can have the port for a moment. */
@@ -84,6 +95,25 @@ export class SidecarServer {
     const { name, secondPort } = this.#planned.definition;
     const second = secondPort && this.#secondPort ? [[secondPort.name, this.#secondPort.url] as const] : [];
     return this.url === undefined ? [] : [[name, this.url], ...second];
+  }
+
+  get isListening(): boolean {
+    return this.#isListening;
+  }
+
+  sendListeningServers(listening: readonly string[]): void {
+    this.#process?.send({ kind: "listening servers", listening } satisfies ServerListeningMessage);
+  }
+
+  async urlsForSiblings(): Promise<SiblingServerUrls | undefined> {
+    await this.#starting.catch(() => {});
+    if (this.#state === "failed" || this.#port <= 0) return undefined;
+    const { host } = this.#planned.address;
+    const listener = this.#accessIfAny()?.listener;
+    if (listener === undefined) return undefined;
+    const advertised = this.#environment.node.listeners.find((each) => each.name === listener.name)?.advertised.host;
+    const publicHost = locallyReachableHost(host) === host ? host : (advertised ?? host);
+    return { url: this.#urlAt(locallyReachableAddress(host)), publicUrl: this.#urlAt(publicHost) };
   }
 
   get metrics(): string | undefined {
@@ -205,7 +235,8 @@ export class SidecarServer {
       audit: (event) => recordAtNode(node, event),
       setup: () => this.#setup(),
       // In a cluster, the server's topics may have no leader until other nodes have started.
-      retries: ({ isOfCluster }) => isRequired && isOfCluster && (node.inspect()?.image.cluster.brokers.size ?? 0) > 1,
+      retries: ({ isOfCluster }) =>
+        isRequired && isOfCluster && countNodes(node.inspect()?.image.cluster.brokers.values() ?? []) > 1,
       listening: ifCurrent((port: number) => this.#listening(port)),
       listeningOnSecondPort: (address) => {
         this.#secondPort = address;
@@ -249,12 +280,7 @@ export class SidecarServer {
 
   #setListening(isListening: boolean): void {
     this.#isListening = isListening;
-    const message: ServerListeningMessage = { kind: "listening servers", listening: this.#listeningServers() };
-    for (const sibling of this.#environment.siblings.values()) sibling.#process?.send(message);
-  }
-
-  #listeningServers(): readonly string[] {
-    return [...this.#environment.siblings].flatMap(([name, sibling]) => (sibling.#isListening ? [name] : []));
+    this.#environment.siblings.listeningChanged();
   }
 
   async #setup(): Promise<{
@@ -274,25 +300,16 @@ export class SidecarServer {
       isPortOptional: definition.runsWithoutPort === true && (!isRequired || this.#state === "restarting"),
       siblings: await this.#siblings(),
       ...(await nodeConnectionOptions(this.#environment, listener, definition.actsAsNode)),
-      listening: this.#listeningServers(),
+      listening: this.#environment.siblings.listening(),
     };
     return { message, certificates: this.#certificates };
   }
 
   async #siblings(): Promise<ReadonlyMap<string, SiblingServerUrls>> {
-    const { node, siblings } = this.#environment;
     const urls = new Map<string, SiblingServerUrls>();
     for (const name of this.#planned.definition.uses ?? []) {
-      const sibling = siblings.get(name);
-      if (sibling === undefined) continue;
-      await sibling.#starting.catch(() => {});
-      if (sibling.#state === "failed" || sibling.#port <= 0) continue;
-      const { host } = sibling.#planned.address;
-      const listener = sibling.#accessIfAny()?.listener;
-      if (listener === undefined) continue;
-      const advertised = node.listeners.find((each) => each.name === listener.name)?.advertised.host;
-      const publicHost = locallyReachableHost(host) === host ? host : (advertised ?? host);
-      urls.set(name, { url: sibling.#urlAt(locallyReachableAddress(host)), publicUrl: sibling.#urlAt(publicHost) });
+      const found = await this.#environment.siblings.urlsOf(name);
+      if (found !== undefined) urls.set(name, found);
     }
     return urls;
   }

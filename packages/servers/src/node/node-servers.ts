@@ -8,14 +8,22 @@ import type { KafkaNode, NodeConfig } from "@samsa/broker";
 import type { ServerDescription } from "@samsa/client/connections";
 import { sleep } from "@samsa/env";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
+import { coreOfBroker, countNodes } from "@samsa/metadata/node-brokers";
 import { consoleServer } from "../console/definition.ts";
+import type { BrokerView, RemoteBrokerView } from "../cores/broker-view.ts";
+import type { ServersOfNode } from "../cores/core-messages.ts";
+import type { NodeChannel } from "../cores/node-channel.ts";
+import { watchAllBrokers } from "../cores/watch-all-brokers.ts";
 import { type ServerAddress, serverAddressKeys } from "../definition/define-server.ts";
+import type { SiblingServerUrls } from "../definition/messages.ts";
 import { serverDefinitions } from "../server-table.ts";
 import { type TablesSettings, tablesServer } from "../tables-server/definition.ts";
+import { familiesOfCore } from "../watching/metric-families.ts";
 import type { MonitoringOptions } from "../watching/monitoring-server.ts";
+import { ProcessMonitor } from "../watching/process-monitor.ts";
 import { formatSamples } from "../watching/server-metrics.ts";
 import { type MemoryPlan, planMemory } from "./memory-plan.ts";
-import { type SidecarEnvironment, SidecarServer } from "./node-server.ts";
+import { type SiblingServers, type SidecarEnvironment, SidecarServer } from "./node-server.ts";
 import { type PlannedServer, planServers } from "./server-plan.ts";
 
 export interface SidecarServersOptions extends Pick<SidecarEnvironment, "world" | "config" | "log" | "howToSet"> {
@@ -23,6 +31,18 @@ export interface SidecarServersOptions extends Pick<SidecarEnvironment, "world" 
   readonly requested: readonly string[];
   /** The folder for files of the servers. */
   readonly folder: string;
+  /** For the first broker of a node that can have several cores. */
+  readonly cores?: FurtherBrokersOfNode | undefined;
+  /** For a further broker, which runs only the server that writes its tables. */
+  readonly ofNode?: { readonly channel: NodeChannel; readonly siblingToken: string } | undefined;
+}
+
+export interface FurtherBrokersOfNode {
+  /** The brokers that share the node's memory, with the first one. */
+  readonly coreCount: number;
+  /** Grows while the node starts. */
+  readonly brokers: readonly RemoteBrokerView[];
+  shareServers(servers: ServersOfNode): void;
 }
 
 const siblingTokenBytes = 32;
@@ -30,16 +50,34 @@ const siblingTokenBytes = 32;
 const otherBrokers = { waitMsMax: 10_000, pollMs: 100 };
 
 export class SidecarServers {
+  /** The token by which the servers of one node know each other. */
+  readonly siblingToken: string;
   readonly #memory: MemoryPlan;
   readonly #options: SidecarServersOptions;
   readonly #planned: readonly PlannedServer[];
   readonly #servers = new Map<string, SidecarServer>();
   #isReady = false;
   #isStopping = false;
+  readonly #siblings: SiblingServers = {
+    urlsOf: async (name) => {
+      const channel = this.#options.ofNode?.channel;
+      if (channel === undefined) return this.#servers.get(name)?.urlsForSiblings();
+      await channel.whenServersHaveStarted();
+      return channel.servers?.urls.get(name);
+    },
+    listening: () =>
+      this.#options.ofNode?.channel.servers?.listening ??
+      [...this.#servers].flatMap(([name, { isListening }]) => (isListening ? [name] : [])),
+    listeningChanged: () => {
+      for (const server of this.#servers.values()) server.sendListeningServers(this.#siblings.listening());
+      if (this.#isReady) void this.#shareWithFurtherBrokers();
+    },
+  };
 
   /** Throws `StartError` for an invalid setting. */
   constructor(options: SidecarServersOptions) {
     this.#options = options;
+    this.siblingToken = options.ofNode?.siblingToken ?? options.world.random.bytes(siblingTokenBytes).toString("hex");
     this.#planned = planServers(options.config, options.requested, options.folder);
     this.#memory = this.#planMemory();
     if (this.#memory.warning !== undefined) options.world.logger.warn(this.#memory.warning);
@@ -50,7 +88,8 @@ export class SidecarServers {
     const names = this.#planned
       .filter(({ definition, isRequired, isRequested }) => isRequired || isRequested || definition.name === onDemand)
       .map(({ definition }) => definition.name);
-    return planMemory(this.#options.config.layers.fixed, names);
+    const { config, cores } = this.#options;
+    return planMemory(config.layers.fixed, names, { brokers: cores?.coreCount ?? 1 });
   }
 
   /** For the node's `World`. The node shares its memory with the servers. */
@@ -75,9 +114,11 @@ export class SidecarServers {
       world: { ...world, memoryScale: this.memoryScale },
       node,
       watched: this.watched(node),
-      siblingToken: world.random.bytes(siblingTokenBytes).toString("hex"),
-      siblings: this.#servers,
+      siblingToken: this.siblingToken,
+      siblings: this.#siblings,
+      furtherBrokers: this.#options.cores?.brokers ?? [],
     };
+    this.#options.ofNode?.channel.serve(this.#viewOf(node), this.#siblings.listeningChanged);
     for (const planned of this.#planned)
       this.#servers.set(planned.definition.name, new SidecarServer(planned, environment));
   }
@@ -93,12 +134,22 @@ export class SidecarServers {
     await Promise.all(servers.map((server) => server.startWithNode()));
     this.#warnOfMissing(node);
     this.#isReady = true;
+    await this.#shareWithFurtherBrokers();
+  }
+
+  async #shareWithFurtherBrokers(): Promise<void> {
+    const urls = new Map<string, SiblingServerUrls>();
+    for (const name of tablesServer.uses ?? []) {
+      const found = await this.#servers.get(name)?.urlsForSiblings();
+      if (found !== undefined) urls.set(name, found);
+    }
+    this.#options.cores?.shareServers({ urls, listening: this.#siblings.listening() });
   }
 
   /** Warns at the start, and when the cluster gets its first table, which can be after this node has joined. */
   #warnOfMissing(node: KafkaNode): void {
-    const { world, config } = this.#options;
-    if (!config.list("process.roles").includes("broker")) return;
+    const { world, config, ofNode } = this.#options;
+    if (!config.list("process.roles").includes("broker") || ofNode !== undefined) return;
     const warned = new Set([this.#memory.warning]);
     let hasTables = false;
     node.tables.follow((tables) => {
@@ -154,11 +205,30 @@ export class SidecarServers {
     );
   }
 
-  /**
-   * Returns the node with the metrics and the readiness of its servers. A server that restarts later does not make the
-   * node unready, because a load balancer would then remove a working broker.
-   */
+  /** Returns the node with the metrics and the readiness of its servers and of its further brokers. */
   watched(node: KafkaNode): MonitoringOptions["node"] {
+    return watchAllBrokers(this.#withServers(node), this.#options.cores?.brokers ?? []);
+  }
+
+  /** What the node's process reads from this further broker. */
+  #viewOf(node: KafkaNode): BrokerView {
+    const watched = this.#withServers(node);
+    const monitor = new ProcessMonitor();
+    const core = coreOfBroker(this.#options.config.number("node.id"));
+    return {
+      async metrics(page) {
+        const pieces = page === "node" ? watched.metrics(await monitor.look()) : watched.clientMetrics();
+        return pieces && familiesOfCore(pieces, core);
+      },
+      reasonsAgainstReadiness: (options) => node.reasonsAgainstReadiness(options),
+      inspectAcquired: (groupId, topic) => node.inspectAcquired(groupId, topic),
+      inspectSegments: (topic) => node.inspectSegments(topic),
+      inspectStored: (topic) => node.inspectStored(topic),
+    };
+  }
+
+  /** A server that restarts later does not make the node unready, because a load balancer would remove a working broker. */
+  #withServers(node: KafkaNode): MonitoringOptions["node"] {
     const servers = this.#servers;
     async function* withServers(pieces: AsyncIterable<string>): AsyncIterable<string> {
       yield* pieces;
@@ -181,8 +251,8 @@ export class SidecarServers {
   async #waitForBrokers(node: KafkaNode): Promise<void> {
     const { world, config } = this.#options;
     const endMs = world.clock.monotonicMs() + otherBrokers.waitMsMax;
-    const brokers = () => [...(node.inspect()?.image.cluster.aliveBrokers() ?? [])].length;
-    while (brokers() < config.number("default.replication.factor") && world.clock.monotonicMs() < endMs) {
+    const nodes = () => countNodes(node.inspect()?.image.cluster.aliveBrokers() ?? []);
+    while (nodes() < config.number("default.replication.factor") && world.clock.monotonicMs() < endMs) {
       if (this.#isStopping) return;
       await sleep(world.clock, otherBrokers.pollMs);
     }

@@ -11,7 +11,7 @@ import { type Properties, readPortSetting, type SettingDefinition } from "../set
 import { memorySetting } from "./memory-plan.ts";
 
 /** The servers to start, as a list of names or `all`. */
-const serversKey = "samsa.servers";
+export const serversKey = "samsa.servers";
 /** The default of `samsa.NAME.host`. */
 const defaultHostKey = "samsa.servers.host";
 export const allServersKeyword = "all";

@@ -20,6 +20,8 @@ export interface LogWriterOptions {
   /** Called with complete lines. */
   readonly write: (line: string) => void;
   readonly now: () => Date;
+  /** Added to each line. */
+  readonly fields?: Fields | undefined;
 }
 
 /**
@@ -80,9 +82,15 @@ export class LogWriter implements Logger {
     return new LogWriter(this.#options, this.#name, this.levels.with(name, wordOf(level)));
   }
 
-  #line(level: LogLevel, message: string, fields: Fields | undefined): void {
+  /** The same log, with these fields in each line. */
+  withFields(fields: Fields): LogWriter {
+    return new LogWriter({ ...this.#options, fields }, this.#name, this.levels);
+  }
+
+  #line(level: LogLevel, message: string, own: Fields | undefined): void {
     const { format, write } = this.#options;
     if (!this.levels.writes(this.#name, wordOf(level))) return;
+    const fields = { ...own, ...this.#options.fields };
     write(`${format === "json" ? this.#json(level, message, fields) : this.#pretty(level, message, fields)}\n`);
   }
 

@@ -7,14 +7,14 @@ import type { LogFormat } from "./log-lines.ts";
 import { nodeReadyIpcMessage } from "./stop-on-signals.ts";
 import type { ExitStatus, NodeProcess } from "./supervisor.ts";
 
-/** The node's output is forwarded to this process's output, marked with the node's id. */
+/** The node's output is forwarded to this process's output, marked with the node's id. `format`: that of `args`. */
 export function startNodeProcess(
   node: number,
   args: readonly string[],
   format: LogFormat,
   variables: NodeJS.ProcessEnv,
 ): NodeProcess {
-  const child = spawnSamsa(["start", ...args, "--log-format", format], ["ignore", "pipe", "pipe", "ipc"], variables);
+  const child = spawnSamsa(["start", ...args], ["ignore", "pipe", "pipe", "ipc"], variables);
   passOn(child.stdout, process.stdout, (line) => withNode(node, line, format));
   passOn(child.stderr, process.stderr, (line) => withNode(node, line, "pretty"));
   return wrapChildProcess(child);
@@ -24,7 +24,7 @@ export function startNodeProcess(
  * The child exits when the IPC channel closes, so it never outlives this process. It has its own process group, because
  * Ctrl-C must reach only this process, which forwards it once. Messages may contain maps and buffers.
  */
-function spawnSamsa(args: readonly string[], stdio: StdioOptions, variables: NodeJS.ProcessEnv): ChildProcess {
+export function spawnSamsa(args: readonly string[], stdio: StdioOptions, variables: NodeJS.ProcessEnv): ChildProcess {
   const program = [...process.execArgv, process.argv[1] ?? ""];
   const env = { ...process.env, ...variables };
   return spawn(process.execPath, [...program, ...args], { stdio, env, detached: true, serialization: "advanced" });

@@ -1,6 +1,6 @@
 /**
- * The requests between the same server of two nodes, as either end of a server's IPC channel sees them. The nodes pass
- * them on over the inter-broker listener.
+ * Requests and their responses, as either end of an IPC channel sees them. By default they are those between the same
+ * server of two nodes, which the nodes pass on over the inter-broker listener.
  */
 import type { Clock } from "@samsa/env";
 
@@ -10,47 +10,47 @@ export interface PeerRequest {
   readonly text: string;
 }
 
-export type PeerMessage =
-  | { readonly kind: "peer request"; readonly id: number; readonly request: PeerRequest }
-  | { readonly kind: "peer response"; readonly id: number; readonly text: string | undefined };
+export type PeerMessage<Request = PeerRequest, Response = string> =
+  | { readonly kind: "peer request"; readonly id: number; readonly request: Request }
+  | { readonly kind: "peer response"; readonly id: number; readonly response: Response | undefined };
 
-export interface PeerRequestsOptions {
+export interface PeerRequestsOptions<Request, Response> {
   readonly clock: Clock;
-  send(message: PeerMessage): void;
-  respond(request: PeerRequest): Promise<string | undefined>;
+  send(message: PeerMessage<Request, Response>): void;
+  respond(request: Request): Promise<Response | undefined>;
 }
 
 const timeoutMs = 5000;
 const pendingMax = 1000;
 
-export class PeerRequests {
-  readonly #options: PeerRequestsOptions;
-  readonly #pending = new Map<number, (text: string | undefined) => void>();
+export class PeerRequests<Request = PeerRequest, Response = string> {
+  readonly #options: PeerRequestsOptions<Request, Response>;
+  readonly #pending = new Map<number, (response: Response | undefined) => void>();
   #lastId = 0;
 
-  constructor(options: PeerRequestsOptions) {
+  constructor(options: PeerRequestsOptions<Request, Response>) {
     this.#options = options;
   }
 
   /** Resolves to undefined after the timeout, and if too many requests are pending. */
-  async send(request: PeerRequest): Promise<string | undefined> {
+  async send(request: Request): Promise<Response | undefined> {
     if (this.#pending.size >= pendingMax) return undefined;
     const id = ++this.#lastId;
-    const { promise, resolve } = Promise.withResolvers<string | undefined>();
+    const { promise, resolve } = Promise.withResolvers<Response | undefined>();
     const timer = this.#options.clock.setTimer(timeoutMs, () => resolve(undefined), { background: true });
     this.#pending.set(id, resolve);
     this.#options.send({ kind: "peer request", id, request });
-    const text = await promise;
+    const response = await promise;
     timer.cancel();
     this.#pending.delete(id);
-    return text;
+    return response;
   }
 
   /** Ignores other kinds of messages. */
-  async receive(message: PeerMessage): Promise<void> {
-    if (message.kind === "peer response") this.#pending.get(message.id)?.(message.text);
+  async receive(message: PeerMessage<Request, Response>): Promise<void> {
+    if (message.kind === "peer response") this.#pending.get(message.id)?.(message.response);
     if (message.kind !== "peer request") return;
-    const text = await this.#options.respond(message.request).catch(() => undefined);
-    this.#options.send({ kind: "peer response", id: message.id, text });
+    const response = await this.#options.respond(message.request).catch(() => undefined);
+    this.#options.send({ kind: "peer response", id: message.id, response });
   }
 }

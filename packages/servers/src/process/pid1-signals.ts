@@ -1,7 +1,7 @@
 /**
  * Linux delivers a signal to a container's first process only if that has a handler for it. So handlers for the usual
  * stop signals are installed at the beginning, which exit as any process would; a node that starts replaces them
- * (commands/start.ts).
+ * (commands/run-node.ts).
  */
 import { constants } from "node:os";
 

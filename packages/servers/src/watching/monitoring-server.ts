@@ -11,6 +11,7 @@ import { pipeline } from "node:stream/promises";
 import type { KafkaNode } from "@samsa/broker";
 import { findDisallowedHost } from "@samsa/console/foreign-host";
 import { keepHttpConnectionsAlive } from "@samsa/env";
+import type { ReadinessOptions } from "../cores/broker-view.ts";
 import { monitoringPaths } from "./monitoring-paths.ts";
 import { ProcessMonitor } from "./process-monitor.ts";
 
@@ -29,7 +30,9 @@ export interface MonitoringAccess {
 export interface MonitoringOptions {
   /** Whether the console serves the other paths of the port. */
   readonly isPortShared?: boolean;
-  readonly node: Pick<KafkaNode, "metrics" | "clientMetrics" | "reasonsAgainstReadiness">;
+  readonly node: Pick<KafkaNode, "metrics" | "clientMetrics"> & {
+    reasonsAgainstReadiness(options: ReadinessOptions): readonly string[] | Promise<readonly string[]>;
+  };
   readonly access: MonitoringAccess;
 }
 
@@ -69,6 +72,13 @@ export function createMonitoringServer({ node, access, isPortShared }: Monitorin
     looks--;
   }
 
+  async function sendReadiness(request: IncomingMessage, response: ServerResponse, query = ""): Promise<void> {
+    const has = (name: string) => new URLSearchParams(query).has(name);
+    const options = { caughtUp: has("caught-up"), othersInSync: has("others-in-sync") };
+    const reasons = await node.reasonsAgainstReadiness(options);
+    send(request, response, { status: reasons.length === 0 ? 200 : 503, reasons });
+  }
+
   const server = createServer((request, response) => {
     const [path = "", query] = (request.url ?? "").split("?");
     response.setHeader("cache-control", "no-store");
@@ -87,11 +97,8 @@ export function createMonitoringServer({ node, access, isPortShared }: Monitorin
     else if (path === "/metrics") void sendMetrics(request, response, async () => node.metrics(await metrics.look()));
     else if (path === "/metrics/clients") void sendMetrics(request, response, async () => node.clientMetrics());
     else if (path === "/healthz") send(request, response, { status: 200, reasons: [] });
-    else if (path === "/readyz") {
-      const has = (name: string) => new URLSearchParams(query).has(name);
-      const reasons = node.reasonsAgainstReadiness({ caughtUp: has("caught-up"), othersInSync: has("others-in-sync") });
-      send(request, response, { status: reasons.length === 0 ? 200 : 503, reasons });
-    } else
+    else if (path === "/readyz") void sendReadiness(request, response, query);
+    else
       send(request, response, { status: 404, reasons: [`Not found. Available paths: ${monitoringPaths.join(", ")}.`] });
   });
   return keepHttpConnectionsAlive(server);

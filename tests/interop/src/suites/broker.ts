@@ -99,6 +99,7 @@ export const brokerSuites: readonly Suite[] = [
       { name: "nodes-come-and-go", needs: ["kafka"], brokers: both },
       { name: "long-combinations", file: "combinations", environment: { SAMSA_SEEDS: "300" }, soak: true },
       { name: "mixed-cluster", needs: ["kafka"], core: true },
+      { name: "mixed-cores", needs: ["kafka"] },
       { name: "cluster-kills", needs: ["kafka"], brokers: both },
       { name: "node-by-node", needs: ["kafka"], only: /from Apache Kafka/ },
       { name: "rolling-upgrade", file: "node-by-node", only: /from the last release/ },

@@ -21,10 +21,15 @@ function open(context: TestContext, program = testProgram) {
       return { cancel() {} };
     },
   };
-  const workers = new RealWorkerThreads(program, clock, {
-    ...silentLogger,
-    warn: (_, fields) => warnings.push(fields?.problem),
-  });
+  const workers = new RealWorkerThreads(
+    program,
+    clock,
+    {
+      ...silentLogger,
+      warn: (_, fields) => warnings.push(fields?.problem),
+    },
+    availableParallelism(),
+  );
   context.after(() => workers.close());
   const run = (request: "echo" | "throw" | "exit", ...texts: string[]): Promise<string | undefined> =>
     new Promise((done) =>

@@ -3,7 +3,6 @@
  *
  * Invariant: a job waits only while a thread is running or starting.
  */
-import { availableParallelism } from "node:os";
 import type { Clock } from "../../clock.ts";
 import { messageOf } from "../../common/errors.ts";
 import type { Logger } from "../../logger.ts";
@@ -21,7 +20,7 @@ export class RealWorkerThreads<Request, Response> implements WorkerThreads<Reque
   readonly #program: WorkerProgram<Request, Response>;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  readonly #cores = availableParallelism();
+  readonly #cores: number;
   readonly #load = new LoadMeter(processCpuMs);
   #threads: WorkerThread<Request, Response>[] = [];
   /** The callers limit the number of their jobs. */
@@ -29,7 +28,8 @@ export class RealWorkerThreads<Request, Response> implements WorkerThreads<Reque
   #retryMs = firstRetryMs;
   #nextStartMs = 0;
 
-  constructor(program: WorkerProgram<Request, Response>, clock: Clock, logger: Logger) {
+  constructor(program: WorkerProgram<Request, Response>, clock: Clock, logger: Logger, cores: number) {
+    this.#cores = cores;
     this.#program = program;
     this.#clock = clock;
     this.#logger = logger;

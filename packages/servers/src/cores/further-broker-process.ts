@@ -1,0 +1,101 @@
+/** The supervised process of a further broker, and the node's end of its IPC channel. */
+import type { ChildProcess } from "node:child_process";
+import type { World } from "@samsa/env";
+import { isWindows } from "@samsa/env/platform";
+import { coreOfBroker } from "@samsa/metadata/node-brokers";
+import { spawnSamsa, wrapChildProcess } from "../process/node-process.ts";
+import { PeerRequests } from "../process/peer-requests.ts";
+import { type NodeProcess, NodeProcessSupervisor } from "../process/supervisor.ts";
+import type { BrokerView, RemoteBrokerView, RemoteResult } from "./broker-view.ts";
+import {
+  type BrokerViewCall,
+  type FurtherBrokerSetup,
+  furtherBrokerVariable,
+  type MessageFromFurtherBroker,
+  type MessageToFurtherBroker,
+  type ServersOfNode,
+} from "./core-messages.ts";
+
+export interface FurtherBrokerProcessOptions {
+  readonly world: World;
+  readonly brokerId: number;
+  /** The options of `samsa start` for the log. */
+  readonly logArguments: readonly string[];
+  readonly setup: FurtherBrokerSetup;
+  /** Whether a start that has failed is repeated, although the broker has never been ready. */
+  retriesFirstStart(): boolean;
+}
+
+export class FurtherBrokerProcess implements RemoteBrokerView {
+  readonly brokerId: number;
+  /** Resolves with true when the broker first serves clients, and with false if it has failed or stopped before. */
+  readonly started: Promise<boolean>;
+  readonly #options: FurtherBrokerProcessOptions;
+  readonly #supervisor: NodeProcessSupervisor;
+  readonly #requests: PeerRequests<BrokerViewCall, unknown>;
+  readonly #ended: Promise<unknown>;
+  /** Undefined until the process listens for messages. */
+  #child: ChildProcess | undefined;
+  #servers: ServersOfNode | undefined;
+
+  constructor(options: FurtherBrokerProcessOptions) {
+    const { world, brokerId } = options;
+    const started = Promise.withResolvers<boolean>();
+    this.brokerId = brokerId;
+    this.started = started.promise;
+    this.#options = options;
+    this.#requests = new PeerRequests<BrokerViewCall, unknown>({
+      clock: world.clock,
+      send: (message) => this.#send(message),
+      respond: async () => undefined,
+    });
+    this.#supervisor = new NodeProcessSupervisor({
+      clock: world.clock,
+      logger: world.logger,
+      nodes: [brokerId],
+      nameOf: () => `Broker ${brokerId} of core ${coreOfBroker(brokerId)}`,
+      start: () => this.#spawn(),
+      allReady: () => started.resolve(true),
+    });
+    this.#ended = this.#supervisor.run().then(() => started.resolve(false), started.reject);
+  }
+
+  call<Method extends keyof BrokerView>(method: Method, ...args: Parameters<BrokerView[Method]>): RemoteResult<Method> {
+    if (this.#child?.connected !== true) return Promise.resolve(undefined);
+    return this.#requests.send({ method, args } as BrokerViewCall) as RemoteResult<Method>;
+  }
+
+  shareServers(servers: ServersOfNode): void {
+    this.#servers = servers;
+    this.#send({ kind: "servers", servers });
+  }
+
+  async stop(): Promise<void> {
+    this.#supervisor.stop();
+    await this.#ended;
+  }
+
+  #spawn(): NodeProcess {
+    const { logArguments, setup, retriesFirstStart } = this.#options;
+    // A detached process has no console on Windows.
+    const output = isWindows ? "pipe" : "inherit";
+    const child = spawnSamsa(["start", ...logArguments], ["ignore", output, output, "ipc"], {
+      [furtherBrokerVariable]: "true",
+    });
+    child.stdout?.pipe(process.stdout, { end: false });
+    child.stderr?.pipe(process.stderr, { end: false });
+    child.on("message", (message: MessageFromFurtherBroker) => {
+      if (message.kind !== "loaded") return void this.#requests.receive(message);
+      this.#child = child;
+      this.#send({ kind: "setup", setup });
+      if (this.#servers !== undefined) this.shareServers(this.#servers);
+    });
+    const wrapped = wrapChildProcess(child);
+    return { ...wrapped, ended: wrapped.ended.then((status) => ({ ...status, isRetriable: retriesFirstStart() })) };
+  }
+
+  /** An error means that the process has ended, which the supervisor handles. */
+  #send(message: MessageToFurtherBroker): void {
+    if (this.#child?.connected === true) this.#child.send(message, () => {});
+  }
+}
