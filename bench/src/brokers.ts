@@ -2,12 +2,13 @@
  * Runs the two brokers for benchmarks: Samsa as its packed bundle, Apache Kafka with the JVM settings of its own start
  * scripts. CPU and memory are those of the process.
  */
+import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createTopics } from "@samsa/interop-tests/admin";
 import { paths } from "@samsa/interop-tests/install";
 import { type Daemon, startDaemon } from "@samsa/interop-tests/processes";
 import type { BrokerKind, NodeSetup } from "@samsa/interop-tests/targets";
-import { cpuSecondsOf, type MemoryField, memoryMbOf } from "./cpu.ts";
+import { childrenOf, cpuSecondsOf, type MemoryField, memoryMbOf } from "./cpu.ts";
 import { produceUntilAcknowledged } from "./raw-load.ts";
 
 export const root: string = join(import.meta.dirname, "..", "..");
@@ -42,8 +43,10 @@ export class Broker {
     this.pid = this.#daemon.process.pid ?? 0;
   }
 
+  /** Includes the further brokers of a node with several cores. */
   cpuSeconds(): number {
-    return cpuSecondsOf(this.pid);
+    const isBroker = (pid: number) => readFileSync(`/proc/${pid}/cmdline`, "utf8").startsWith("samsa broker");
+    return [this.pid, ...childrenOf(this.pid).filter(isBroker)].reduce((sum, pid) => sum + cpuSecondsOf(pid), 0);
   }
 
   /** Returns the result of `work`, and the CPU seconds that the broker used for it. */

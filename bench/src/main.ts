@@ -22,6 +22,12 @@ switch (name) {
     await runDurabilityBench(words.includes("--short"));
     break;
   }
+  case "cores": {
+    const { runCoresBench } = await import("./cores.ts");
+    useTemporaryDirectory();
+    await runCoresBench(words);
+    break;
+  }
   case "against": {
     const { runAgainstBench } = await import("./against/against.ts");
     useTemporaryDirectory();

@@ -1,10 +1,14 @@
-/** Sends prepared requests, which leave the cores to the broker. */
+/** Sends prepared requests with `clients/replay`, which leaves the cores to the brokers. */
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { run } from "@samsa/interop-tests/processes";
 import { recordBatch } from "@samsa/protocol/records";
-import { countPartitionRecords, FrameSender, produceFrame } from "../raw-load.ts";
+import { countPartitionRecords, produceFrame } from "../raw-load.ts";
 
 /** By the address of their leader. */
-type PartitionsByLeader = ReadonlyMap<string, readonly number[]>;
+export type PartitionsByLeader = ReadonlyMap<string, readonly number[]>;
 
 export type Load = (
   topic: string,
@@ -12,67 +16,65 @@ export type Load = (
   durationMs: number,
 ) => Promise<{ records: number; seconds: number }>;
 
-const connectionsPerNode = 4;
+/** Each has a connection to every broker. */
+const producers = 4;
 const requestsInFlight = 3;
-const silenceMsMax = 120_000;
+const lateMsMax = 180_000;
 /** The default `max.request.size` of Java's producer. */
 export const requestBytesMax = 1024 * 1024;
 
-/** All batches must have the same number of records. */
-export function preparedLoad(batches: readonly Buffer[], batchesPerRequestMax = 25): Load {
+let replayProgram: Promise<string> | undefined;
+
+async function buildReplayProgram(): Promise<string> {
+  const program = join(tmpdir(), "replay");
+  await run("go", ["build", "-o", program, join(import.meta.dirname, "../../clients/replay/main.go")]);
+  return program;
+}
+
+/**
+ * All batches must have the same number of records. `batchesPerTurn`: how many a producer has ready at a time. They are
+ * divided among the leaders, so with more brokers the requests are smaller.
+ */
+export function preparedLoad(batches: readonly Buffer[], batchesPerTurn = 25): Load {
   const batchRecords = recordBatch.recordCount(batches[0]!, 0);
-  const perRequest = Math.min(batchesPerRequestMax, Math.floor(requestBytesMax / batches[0]!.length));
   return async (topic, leaders, durationMs) => {
-    const nodes = Array.from(leaders, ([address, partitions]) => {
-      const frames = Array.from(
-        { length: Math.ceil(Math.max(partitions.length, batches.length) / perRequest) },
-        (_, frame) => {
-          const indexes = Array.from({ length: perRequest }, (_, index) => frame * perRequest + index);
-          const batchAt = (index: number): Buffer => batches[indexes[index]! % batches.length]!;
-          return produceFrame(
-            topic,
-            indexes.map((index) => partitions[index % partitions.length]!),
-            batchAt,
-          );
-        },
-      );
-      return { address, partitions, frames };
+    replayProgram ??= buildReplayProgram();
+    const program = await replayProgram;
+    const fitting = Math.floor(requestBytesMax / batches[0]!.length);
+    const perRequest = Math.min(Math.ceil(batchesPerTurn / leaders.size), fitting);
+    const brokers = Array.from(leaders, ([address, partitions], index) => {
+      const file = join(tmpdir(), `frames-${index}`);
+      writeFileSync(file, Buffer.concat(framesOf(topic, partitions, batches, perRequest)));
+      return `${address}=${file}`;
     });
-    const before = await Promise.all(nodes.map((node) => countPartitionRecords(node.address, topic, node.partitions)));
-    const startMs = performance.now();
-    let records = 0;
-    await Promise.all(
-      nodes.map(async ({ address, partitions, frames }, node) => {
-        const senders = Array.from({ length: connectionsPerNode }, (_, first) =>
-          sendUntil(startMs + durationMs, address, (index) => frames[(first + index) % frames.length]!),
-        );
-        const sent = (await Promise.all(senders)).reduce((sum, requests) => sum + requests) * perRequest * batchRecords;
-        assert.equal(
-          await countPartitionRecords(address, topic, partitions),
-          before[node]! + sent,
-          "all records are in the log",
-        );
-        records += sent;
-      }),
-    );
-    return { records, seconds: (performance.now() - startMs) / 1000 };
+    const countRecords = () =>
+      Promise.all(Array.from(leaders, ([address, led]) => countPartitionRecords(address, topic, led)));
+    const before = await countRecords();
+    const args = [Math.round(durationMs), producers, requestsInFlight, ...brokers].map(String);
+    const { stdout } = await run(program, args, { timeoutMs: durationMs + lateMsMax });
+    const { requests, seconds }: { requests: number[]; seconds: number } = JSON.parse(stdout.toString());
+    const sent = requests.map((count) => count * perRequest * batchRecords);
+    const stored = (await countRecords()).map((count, index) => count - before[index]!);
+    assert.deepEqual(stored, sent, "all records are in the log");
+    return { records: sent.reduce((sum, count) => sum + count), seconds };
   };
 }
 
-/** Returns the number of requests. */
-async function sendUntil(endMs: number, address: string, frameAt: (index: number) => Buffer): Promise<number> {
-  const sender = await FrameSender.open(address);
-  let sent = 0;
-  let done = 0;
-  await new Promise<void>((resolve, reject) => {
-    sender.socket.once("close", () => reject(new Error(`${address} has closed the connection`)));
-    sender.socket.setTimeout(silenceMsMax, () => reject(new Error(`${address} does not respond`)));
-    sender.onResponse = () => {
-      if (performance.now() < endMs) sender.socket.write(frameAt(sent++));
-      if (++done === sent) resolve();
-    };
-    while (sent < requestsInFlight) sender.socket.write(frameAt(sent++));
+/** Enough requests for each partition and each batch to occur. */
+function framesOf(
+  topic: string,
+  partitions: readonly number[],
+  batches: readonly Buffer[],
+  perRequest: number,
+): Buffer[] {
+  const length = Math.ceil(Math.max(partitions.length, batches.length) / perRequest);
+  return Array.from({ length }, (_, frame) => {
+    const indexes = Array.from({ length: perRequest }, (_, index) => frame * perRequest + index);
+    const batchAt = (index: number): Buffer => batches[indexes[index]! % batches.length]!;
+    return produceFrame(
+      topic,
+      indexes.map((index) => partitions[index % partitions.length]!),
+      batchAt,
+    );
   });
-  sender.socket.destroy();
-  return sent;
 }

@@ -1,17 +1,19 @@
 /** One broker with a plaintext and a TLS listener, and the clients of `clients/steady.go` for it. */
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { globSync, readdirSync, readFileSync } from "node:fs";
+import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
+import { Kafka, silentLogger } from "@samsa/client";
+import { firstPortOfCluster } from "@samsa/env/free-ports";
 import { createTopics, deleteTopics } from "@samsa/interop-tests/admin";
 import { type Daemon, run, startDaemon } from "@samsa/interop-tests/processes";
 import { type BrokerKind, freePorts, removeSetup, setUpNode } from "@samsa/interop-tests/targets";
 import { type BrokerName, programOf } from "../broker-names.ts";
 import { Broker, withoutSyncs } from "../brokers.ts";
 import type { PageCacheBallast } from "../page-cache-ballast.ts";
-import type { Load } from "../prepared/loads.ts";
+import type { Load, PartitionsByLeader } from "../prepared/loads.ts";
 import { fillLedPartitions } from "../raw-load.ts";
 import type { MeasuredSecond } from "./latency.ts";
 import { tlsNodeProperties, writeCertificate } from "./tls.ts";
@@ -33,6 +35,8 @@ export class LoadedBroker implements AsyncDisposable {
   readonly broker: Broker;
   readonly tlsFlags: Readonly<Record<string, string>>;
   readonly metricsUrl: string;
+  /** Of the same cluster, each a node of its own. */
+  readonly #others: Broker[] = [];
   readonly #topics: string[] = [];
   #createdTopics = 0;
 
@@ -53,11 +57,14 @@ export class LoadedBroker implements AsyncDisposable {
     entry?: string,
   ): Promise<LoadedBroker> {
     const certificate = await writeCertificate();
-    const [consolePort, ...ports] = await freePorts(4);
+    const consolePort = await firstPortOfCluster();
+    const ports = [1, 2, 3].map((offset) => consolePort + offset);
     const addresses = ports.map((port) => `127.0.0.1:${port}`);
     const properties = {
       ...tlsNodeProperties(addresses, certificate),
       "samsa.console.port": String(consolePort),
+      // The further cores stay within the reserved ports.
+      "samsa.cores.port.step": "3",
       "group.initial.rebalance.delay.ms": "500",
       // With the defaults, retention would not act within a phase.
       "log.retention.check.interval.ms": "5000",
@@ -69,18 +76,53 @@ export class LoadedBroker implements AsyncDisposable {
     };
     const setup = { ...(await setUpNode({ formatBy: "samsa", properties })), bootstrap: String(addresses[0]) };
     const broker = new Broker(kind, setup, { entry });
-    await broker.ready();
+    await waitForBrokers(
+      broker,
+      settings["samsa.cores"] === "auto" ? availableParallelism() : Number(settings["samsa.cores"] ?? 1),
+    );
     const tlsFlags = { bootstrap: String(addresses[1]), authority: certificate.authority };
     return new LoadedBroker(broker, tlsFlags, `http://127.0.0.1:${consolePort}/metrics`);
   }
 
+  /** Adds a broker of the same kind to the cluster. */
+  async withSecondBroker(): Promise<this> {
+    const listeners = `PLAINTEXT://127.0.0.1:${(await freePorts(1))[0]}`;
+    const settings = readFileSync(this.broker.setup.configFile, "utf8").trim().split("\n");
+    const properties = {
+      ...Object.fromEntries(settings.map((line) => line.split("=")).filter(([key]) => key !== "log.dirs")),
+      ...{ "node.id": "2", "process.roles": "broker", listeners, "advertised.listeners": listeners },
+    };
+    this.#others.push(new Broker(this.broker.kind, await setUpNode({ formatBy: "samsa", properties })));
+    await waitForBrokers(this.broker, 2);
+    return this;
+  }
+
+  get #brokers(): readonly Broker[] {
+    return [this.broker, ...this.#others];
+  }
+
+  /** The number of partitions on the disk whose names begin with the prefix. */
+  #countStored(prefix: string): number {
+    const patterns = [`${prefix}*`, `cores/*/${prefix}*`];
+    return this.#brokers.flatMap(({ setup }) => globSync(patterns, { cwd: setup.logDirectory })).length;
+  }
+
+  async leadersOf(topic: string): Promise<PartitionsByLeader> {
+    await using kafka = new Kafka({ brokers: this.broker.setup.bootstrap });
+    const { brokers } = await kafka.admin().cluster.describe();
+    const [described] = await kafka.admin().topics.describe([topic]);
+    const ledBy = (id: number) =>
+      (described?.partitions ?? []).filter(({ leader }) => leader === id).map(({ partition }) => partition);
+    return new Map(brokers.map(({ id, host, port }) => [`${host}:${port}`, ledBy(id)]));
+  }
+
   /** Resolves with the name when all partitions are on the disk. */
   async createTopic(partitions: number, configs: Record<string, string> = {}): Promise<string> {
-    const { bootstrap, logDirectory } = this.broker.setup;
+    const { bootstrap } = this.broker.setup;
     const name = `load${this.#createdTopics++}`;
     this.#topics.push(name);
     await createTopics(bootstrap, [{ name, partitions, configs }]);
-    await until(() => readdirSync(logDirectory).filter((entry) => entry.startsWith(`${name}-`)).length === partitions);
+    await until(() => this.#countStored(`${name}-`) === partitions);
     return name;
   }
 
@@ -88,7 +130,7 @@ export class LoadedBroker implements AsyncDisposable {
   async removeTopics(): Promise<void> {
     const { bootstrap, logDirectory } = this.broker.setup;
     await deleteTopics(bootstrap, this.#topics.splice(0));
-    await until(() => !readdirSync(logDirectory).some((entry) => entry.startsWith("load")));
+    await until(() => this.#countStored("load") === 0);
     await run("sync", ["--file-system", logDirectory]);
   }
 
@@ -98,14 +140,16 @@ export class LoadedBroker implements AsyncDisposable {
     durationMs: number,
     ballast: PageCacheBallast,
   ): Promise<{ rate: number; cpu: number }[]> {
-    const { bootstrap } = this.broker.setup;
-    const partitions = Array.from({ length: 100 }, (_, index) => index);
-    const topic = await this.createTopic(partitions.length);
-    await fillLedPartitions(bootstrap, topic, partitions);
+    const topic = await this.createTopic(100);
+    const leaders = await this.leadersOf(topic);
+    for (const [address, partitions] of leaders) await fillLedPartitions(address, topic, partitions);
+    const cpuSeconds = () => this.#brokers.reduce((sum, broker) => sum + broker.cpuSeconds(), 0);
     ballast.fill();
     const figures = [];
     for (const load of loads) {
-      const [sent, cpu] = await this.broker.cpuOf(() => load(topic, new Map([[bootstrap, partitions]]), durationMs));
+      const before = cpuSeconds();
+      const sent = await load(topic, leaders, durationMs);
+      const cpu = cpuSeconds() - before;
       figures.push({ rate: sent.records / sent.seconds / 1e6, cpu: (cpu * 1e6) / sent.records });
     }
     await ballast.fillDuring(this.removeTopics());
@@ -141,9 +185,26 @@ export class LoadedBroker implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.broker.stop();
-    removeSetup(this.broker.setup);
+    for (const broker of this.#brokers.toReversed()) {
+      await broker.stop();
+      removeSetup(broker.setup);
+    }
   }
+}
+
+/** A topic that is created earlier would be on the first broker alone. */
+async function waitForBrokers(first: Broker, count: number): Promise<void> {
+  if (count === 1) return first.ready();
+  await using kafka = new Kafka({ brokers: first.setup.bootstrap, logger: silentLogger });
+  const running = () =>
+    kafka
+      .admin()
+      .cluster.describe()
+      .then(
+        ({ brokers }) => brokers.length,
+        () => 0,
+      );
+  for (; (await running()) < count; await sleep(100)) first.assertRuns();
 }
 
 async function succeeded(client: Daemon, { seconds }: ClientFlags): Promise<void> {

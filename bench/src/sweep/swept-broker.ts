@@ -25,7 +25,10 @@ export class SweptBroker implements AsyncDisposable {
   /** Starts the broker and warms it up, unless it is running. */
   async start(): Promise<LoadedBroker> {
     if (this.#node !== undefined) return this.#node;
-    const node = await LoadedBroker.startByName(this.name, { "log.segment.delete.delay.ms": "100" });
+    const node = await LoadedBroker.startByName(this.name, {
+      "log.segment.delete.delay.ms": "100",
+      ...(this.name === "samsa" && { "samsa.cores": "auto" }),
+    });
     this.#node = node;
     const loads = this.#warmUpLoads;
     await warmUp(this.name, async () => {
