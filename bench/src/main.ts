@@ -103,6 +103,24 @@ switch (name) {
     await runStreamsBench(words.includes("quick") ? "quick" : "full");
     break;
   }
+  case "clients": {
+    const { runClientsBench } = await import("./peers/clients.ts");
+    useTemporaryDirectory();
+    await runClientsBench(words.includes("--short"));
+    break;
+  }
+  case "queues": {
+    const { runQueuesBench } = await import("./peers/queues.ts");
+    useTemporaryDirectory();
+    await runQueuesBench(words.includes("--short"));
+    break;
+  }
+  case "fetches": {
+    const { runFetchesBench } = await import("./peers/fetches.ts");
+    useTemporaryDirectory();
+    await runFetchesBench(words.includes("--short"));
+    break;
+  }
   case "start": {
     const { runStartBench } = await import("./start.ts");
     useTemporaryDirectory();

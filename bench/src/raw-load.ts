@@ -3,7 +3,9 @@
  * content of a request: prepared produce requests, and fetches that only read the next offset.
  */
 import assert from "node:assert/strict";
-import { connect, type Socket } from "node:net";
+import { once } from "node:events";
+import { connect, type OnReadOpts, type Socket } from "node:net";
+import { connect as connectTls } from "node:tls";
 import { openRawConnection, type RawConnection } from "@samsa/interop-tests/raw-connection";
 import { decodeMessage, encodeRequestFrame, errorCode } from "@samsa/protocol";
 import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
@@ -63,6 +65,21 @@ export async function produceUntilAcknowledged(
   }
 }
 
+export interface Listener {
+  readonly address: string;
+  /** For TLS: the certificate to trust, as PEM. */
+  readonly authority?: string | undefined;
+}
+
+/** An error only closes the open socket. */
+export async function openSocket({ address, authority }: Listener, onread?: OnReadOpts): Promise<Socket> {
+  const [host = "", port] = address.split(":");
+  const options = { host, port: Number(port), ...(onread && { onread }) };
+  const socket = authority === undefined ? connect(options) : connectTls({ ...options, ca: authority });
+  await once(socket, authority === undefined ? "connect" : "secureConnect");
+  return socket.setNoDelay(true).on("error", () => {});
+}
+
 /** Sends prepared frames and counts the responses without decoding them. */
 export class FrameSender {
   readonly socket: Socket;
@@ -75,13 +92,8 @@ export class FrameSender {
     socket.on("data", (chunk: Buffer) => this.#take(chunk));
   }
 
-  static open(bootstrap: string): Promise<FrameSender> {
-    const [host = "", port] = bootstrap.split(":");
-    return new Promise((resolve, reject) => {
-      const socket = connect({ host, port: Number(port), noDelay: true });
-      socket.once("error", reject);
-      socket.once("connect", () => resolve(new FrameSender(socket)));
-    });
+  static async open(address: string, authority?: string): Promise<FrameSender> {
+    return new FrameSender(await openSocket({ address, authority }));
   }
 
   /** Sends `count` frames, with `depth` in flight; resolves when all have a response. */

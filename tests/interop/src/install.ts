@@ -62,6 +62,9 @@ export const paths = {
   jdbc: join(cacheDirectory, "jdbc"),
   pgx: join(cacheDirectory, "pgx", "pgx"),
   registryClients: join(cacheDirectory, "registry-clients"),
+  bullmq: join(cacheDirectory, "bullmq"),
+  confluentClient: join(cacheDirectory, "confluent-client"),
+  librdkafka: join(cacheDirectory, "librdkafka"),
   flink: join(cacheDirectory, "flink"),
   search: join(cacheDirectory, "search"),
   icebergCatalog: join(cacheDirectory, "iceberg-catalog"),
@@ -408,6 +411,35 @@ function installRegistryClients(): void {
   once(paths.registryClients, packages.join(), () => sh("npm", [...options, ...packages]));
 }
 
+function installBullMq(): void {
+  const packages = ["bullmq@6.9.0", "ioredis@6.2.0"];
+  const options = ["install", "--silent", "--ignore-scripts", "--no-audit", "--prefix", paths.bullmq];
+  once(paths.bullmq, packages.join(), () => sh("npm", [...options, ...packages]));
+}
+
+/**
+ * Confluent publishes the binaries of its client only on GitHub, and librdkafka takes long to compile. So only the
+ * binding is compiled, for this Node and conda-forge's librdkafka. Its process needs that `lib` in `LD_LIBRARY_PATH`.
+ */
+function installConfluentClient(): void {
+  const [artifact, library] = ["@confluentinc/kafka-javascript@1.9.1", "librdkafka==2.14.1"];
+  debian("g++", ["g++"]);
+  installConda(paths.librdkafka, [library]);
+  once(paths.confluentClient, [artifact, library, process.version].join(), () => {
+    sh("npm", ["install", "--silent", "--ignore-scripts", "--no-audit", "--prefix", paths.confluentClient, artifact]);
+    const cwd = join(paths.confluentClient, "node_modules/@confluentinc/kafka-javascript");
+    // As one file, V8's headers are parsed only once. common.cc specializes templates, so it comes first.
+    const sources = ["common.cc", ...readdirSync(join(cwd, "src")).filter((name) => /(?<!^common)\.cc$/.test(name))];
+    writeFileSync(join(cwd, "all.cc"), sources.map((name) => `#include "src/${name}"\n`).join(""));
+    mkdirSync(join(cwd, "build/Release"), { recursive: true });
+    const nodeHeaders = join(process.execPath, "../../include/node");
+    const headers = [".", "../../nan", nodeHeaders, join(paths.librdkafka, "include/librdkafka")];
+    const compiling = ["-std=c++20", "-O2", "-fPIC", "-w", ...headers.map((folder) => `-I${folder}`), "all.cc"];
+    const linking = ["-shared", `-L${join(paths.librdkafka, "lib")}`, "-lrdkafka++", "-lrdkafka"];
+    sh("g++", [...compiling, ...linking, "-o", "build/Release/confluent-kafka-javascript.node"], { cwd });
+  });
+}
+
 /** PostgreSQL as a server, in binaries from npm. */
 function installPostgresServer(): void {
   const directory = postgresDirectory;
@@ -502,6 +534,8 @@ export type Prerequisite =
   | "pgbouncer"
   | "postgres"
   | "registry-clients"
+  | "bullmq"
+  | "confluent-client"
   | "node-drivers"
   | "builders"
   | "orms"
@@ -552,6 +586,8 @@ export function install(needs: readonly Prerequisite[], log: (line: string) => v
     if (need === "pgbouncer") debian(paths.pgbouncer, ["pgbouncer"]);
     if (need === "postgres") installPostgres();
     if (need === "registry-clients") installRegistryClients();
+    if (need === "bullmq") installBullMq();
+    if (need === "confluent-client") installConfluentClient();
     if (need === "postgres-server") installPostgresServer();
     if (need === "search") installSearch();
     if (need === "iceberg-catalog") installIcebergCatalog();

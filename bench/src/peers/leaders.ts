@@ -1,0 +1,61 @@
+/** Finds the broker of each partition, because a node with several cores has several. */
+import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
+import { metadataRequest } from "@samsa/protocol/messages/metadata-request";
+import { type MetadataResponse, metadataResponse } from "@samsa/protocol/messages/metadata-response";
+import { countPartitionRecords, type Listener } from "../raw-load.ts";
+import { ReadingConnection } from "./reading-connection.ts";
+
+export interface Leader {
+  readonly listener: Listener;
+  readonly partitions: readonly number[];
+}
+
+const metadataVersion = 8;
+const waitMsMax = 120_000;
+
+/** The leaders have the same kind of listener as `bootstrap`. */
+export function findLeaders(bootstrap: Listener, topic: string): Promise<Leader[]> {
+  return retry(async () => {
+    const { brokers, topics } = await readMetadata(bootstrap, [topic]);
+    const { errorCode, partitions } = topics[0]!;
+    assert.equal(errorCode, 0, topic);
+    return Array.from(
+      Map.groupBy(partitions, ({ leaderId }) => leaderId),
+      ([leaderId, led]) => {
+        const broker = brokers.find(({ nodeId }) => nodeId === leaderId);
+        assert(broker !== undefined, `a partition of ${topic} has no leader`);
+        const listener = { ...bootstrap, address: `${broker.host}:${broker.port}` };
+        return { listener, partitions: led.map(({ partitionIndex }) => partitionIndex) };
+      },
+    );
+  });
+}
+
+/** A broker opens its partitions some time after the metadata names it. */
+export async function waitForLeader(address: string, topic: string, partitions: readonly number[]): Promise<void> {
+  await retry(() => countPartitionRecords(address, topic, partitions));
+}
+
+export async function waitForBrokers(bootstrap: Listener, countMin: number): Promise<void> {
+  await retry(async () => {
+    const { brokers } = await readMetadata(bootstrap, []);
+    assert(brokers.length >= countMin, `only ${brokers.length} of ${countMin} brokers have started`);
+  });
+}
+
+async function readMetadata(listener: Listener, names: readonly string[]): Promise<MetadataResponse> {
+  using connection = await ReadingConnection.open(listener, Buffer.allocUnsafe(64 * 1024));
+  const request = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false };
+  return await connection.request(metadataRequest, metadataResponse, metadataVersion, request);
+}
+
+async function retry<T>(attempt: () => Promise<T>): Promise<T> {
+  for (const endMs = performance.now() + waitMsMax; ; await sleep(20)) {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (performance.now() > endMs) throw error;
+    }
+  }
+}
