@@ -13,7 +13,7 @@ import { countPartitionRecords, FrameSender, type Listener, produceFrame } from 
 import { writeResults } from "../results.ts";
 import { LoadedBroker } from "../steady/loaded-broker.ts";
 import { type Backlog, BacklogReader } from "./backlog-reader.ts";
-import { findLeaders, type Leader, waitForBrokers, waitForLeader } from "./leaders.ts";
+import { findLeaders, type Leader, waitForLeader } from "./leaders.ts";
 import { asSamsa, type Cost, measureInTurns, type Participant, rowsOf } from "./turns.ts";
 
 /** The JVM's compilers need longer steps than V8's. */
@@ -23,8 +23,7 @@ const nodes = [
   {
     key: "all cores",
     kind: "samsa",
-    // The last node, so that the ports after its own are still unused.
-    settings: { "samsa.cores": "auto", "samsa.cores.port.step": "10" },
+    settings: { "samsa.cores": "auto" },
     brokersMin: Math.min(2, availableParallelism()),
     warmUpShare: 0.15,
   },
@@ -68,14 +67,12 @@ class FetchedNode {
   constructor({ broker, tlsFlags }: LoadedBroker, ballast: PageCacheBallast | undefined) {
     this.#broker = broker;
     this.#ballast = ballast;
-    // The next node overwrites the file.
     const encrypted = { address: tlsFlags.bootstrap!, authority: readFileSync(tlsFlags.authority!, "utf8") };
     this.#listeners = { "plain text": { address: broker.setup.bootstrap }, TLS: encrypted };
   }
 
   /** Writes the backlogs. */
   async prepare(brokersMin: number): Promise<void> {
-    await waitForBrokers(this.#listeners["plain text"], brokersMin);
     for (const size of batchSizes) {
       const batches = prepareBatches("orders", "none", size);
       const { topic, leaders } = await this.#createTopic(backlog.partitions);

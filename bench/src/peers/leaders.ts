@@ -17,7 +17,7 @@ const waitMsMax = 120_000;
 /** The leaders have the same kind of listener as `bootstrap`. */
 export function findLeaders(bootstrap: Listener, topic: string): Promise<Leader[]> {
   return retry(async () => {
-    const { brokers, topics } = await readMetadata(bootstrap, [topic]);
+    const { brokers, topics } = await readMetadata(bootstrap, topic);
     const { errorCode, partitions } = topics[0]!;
     assert.equal(errorCode, 0, topic);
     return Array.from(
@@ -37,16 +37,9 @@ export async function waitForLeader(address: string, topic: string, partitions: 
   await retry(() => countPartitionRecords(address, topic, partitions));
 }
 
-export async function waitForBrokers(bootstrap: Listener, countMin: number): Promise<void> {
-  await retry(async () => {
-    const { brokers } = await readMetadata(bootstrap, []);
-    assert(brokers.length >= countMin, `only ${brokers.length} of ${countMin} brokers have started`);
-  });
-}
-
-async function readMetadata(listener: Listener, names: readonly string[]): Promise<MetadataResponse> {
+async function readMetadata(listener: Listener, name: string): Promise<MetadataResponse> {
   using connection = await ReadingConnection.open(listener, Buffer.allocUnsafe(64 * 1024));
-  const request = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false };
+  const request = { topics: [{ name }], allowAutoTopicCreation: false };
   return await connection.request(metadataRequest, metadataResponse, metadataVersion, request);
 }
 

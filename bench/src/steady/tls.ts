@@ -10,7 +10,15 @@ interface CertificateFiles {
   readonly authority: string;
 }
 
-export async function writeCertificate(): Promise<CertificateFiles> {
+let written: Promise<CertificateFiles> | undefined;
+
+/** All brokers of a run share the files, and Samsa would load a new certificate from them. */
+export function writeCertificate(): Promise<CertificateFiles> {
+  written ??= writeNewCertificate();
+  return written;
+}
+
+async function writeNewCertificate(): Promise<CertificateFiles> {
   const { cert, key } = await makeCertificate({ name: "node", days: 1, hosts: ["127.0.0.1"], isAuthority: true });
   const files = { store: join(tmpdir(), "node.pem"), authority: join(tmpdir(), "ca.pem") };
   writeFileSync(files.store, key + cert);
