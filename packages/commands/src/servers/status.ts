@@ -1,4 +1,5 @@
 /** `samsa status`: the brokers of a cluster and their sidecar servers, with addresses and states. */
+import { nodeOfBroker } from "@samsa/metadata/node-brokers";
 import type { Command } from "commander";
 import { setUsage } from "../calling/usage.ts";
 import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } from "../cluster-command/connection.ts";
@@ -34,7 +35,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         ...brokers.flatMap(rowsOf),
         ...fenced.map((broker) => ({
           name: "broker",
-          node: broker.id,
+          node: nodeOfBroker(broker.id),
           state: "fenced",
           address: formatAddress(broker),
         })),
@@ -56,7 +57,10 @@ export function defineCommand(command: Command, terminal: Terminal): void {
 }
 
 function rowsOf(broker: BrokerWithSidecars): readonly Row[] {
-  const { id: node, servers = [], error } = broker;
+  const { id, error } = broker;
+  const node = nodeOfBroker(id);
+  // A further core has only a writer of tables, which has no address.
+  const servers = (broker.servers ?? []).filter(({ state }) => id === node || (state !== "ready" && state !== "idle"));
   return [
     { name: "broker", node, state: error === undefined ? "ready" : "unreachable", address: formatAddress(broker) },
     ...servers.map(({ name, state, url }) => ({ name, node, state, address: url })),
