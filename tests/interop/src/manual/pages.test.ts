@@ -11,7 +11,8 @@ const read = (page: string): string => readFileSync(join(root, page), "utf8");
 const wordCount = (text: string): number => text.trim().split(/\s+/).length;
 const docs = globSync("docs/**/*.md", { cwd: root }).map((page) => page.replaceAll("\\", "/"));
 const pages = ["README.md", "CHANGELOG.md", ...docs];
-const outsideReference = pages.filter((page) => !page.startsWith("docs/reference/"));
+/** The changelog is a reference, too: it must have one upgrade step for each break, however many there are. */
+const outsideReference = pages.filter((page) => !page.startsWith("docs/reference/") && page !== "CHANGELOG.md");
 
 test("outside the reference, no page exceeds 2,000 words", () => {
   const long = outsideReference.filter((page) => wordCount(read(page).replaceAll("|", "")) > 2000);
