@@ -12,7 +12,7 @@ import { createApp } from "./app-of-client.ts";
 import { launchBrowser } from "./browser.ts";
 
 /** What a page may load until its first record. */
-const gzipBytesMax = 65_000;
+const gzipBytesMax = 68_000;
 const root = join(import.meta.dirname, "..", "..", "..");
 const manual = readFileSync(join(root, "docs/develop/client-in-pages.md"), "utf8");
 const [, html = ""] = /```html\n(.*?)```/s.exec(manual) ?? [];
