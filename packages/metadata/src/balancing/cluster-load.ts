@@ -1,5 +1,5 @@
 /** The input of the balancer's planner: brokers with their disks, and partitions with their sizes and traffic. */
-import { nodeOfBroker } from "../replicas/node-brokers.ts";
+import { nodeOfBroker } from "../image/node-brokers.ts";
 
 export interface DiskSpace {
   readonly totalBytes: number;

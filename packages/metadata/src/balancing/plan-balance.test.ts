@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import { brokerIdOfCore, coreOfBroker, nodeOfBroker } from "../replicas/node-brokers.ts";
+import { brokerIdOfCore, coreOfBroker, nodeOfBroker } from "../image/node-brokers.ts";
 import { isMoveInProgress, parseBalancerMoveBatch } from "./balancer-batch.ts";
 import {
   type BrokerLoad,

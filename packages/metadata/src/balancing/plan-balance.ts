@@ -8,7 +8,7 @@
  * the reserve of a disk.
  */
 
-import { brokersByNode, nodeOfBroker } from "../replicas/node-brokers.ts";
+import { brokersByNode, nodeOfBroker } from "../image/node-brokers.ts";
 import { balanceLoadDimension } from "./balance-load-dimension.ts";
 import type { BrokerLoad, ClusterLoad } from "./cluster-load.ts";
 import { BalancePlanClusterModel, type PartitionMove, type PlannedPartition } from "./planned-cluster.ts";

@@ -4,7 +4,7 @@
  * Invariants: no move gives a node a second replica of a partition; space that a move frees is never used by the same plan,
  * because the old replica is deleted only after the copy.
  */
-import { brokersByNode, coreOfBroker, nodeOfBroker } from "../replicas/node-brokers.ts";
+import { brokersByNode, coreOfBroker, nodeOfBroker } from "../image/node-brokers.ts";
 import type { BrokerLoad, ClusterLoad, PartitionLoad } from "./cluster-load.ts";
 
 /** Why a partition is changed, by priority. */

@@ -6,7 +6,7 @@
  * Invariants: a broker is tracked from its registration on; only unfenced brokers have a session that can expire.
  */
 import assert from "node:assert";
-import { nodeOfBroker } from "../replicas/node-brokers.ts";
+import { nodeOfBroker } from "../image/node-brokers.ts";
 
 interface TrackedBroker {
   readonly id: number;

@@ -32,6 +32,7 @@ import { registrationChangeCode } from "../image/cluster-image.ts";
 import { emptyConfigurationsImage } from "../image/configurations-image.ts";
 import { MetadataDelta } from "../image/metadata-delta.ts";
 import type { MetadataImage } from "../image/metadata-image.ts";
+import { nodeOfBroker } from "../image/node-brokers.ts";
 import { MetadataLogReplayer } from "../loading/log-replay.ts";
 import { staleBrokerEpochError } from "../operation/broker-epoch.ts";
 import {
@@ -48,7 +49,6 @@ import { electionsPerRoundMax, preferredElectionRecords } from "../partitions/le
 import { ReplicaLogReports } from "../partitions/replica-log-reports.ts";
 import { ControllerMutationQuotas } from "../quotas/mutation-quotas.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
-import { nodeOfBroker } from "../replicas/node-brokers.ts";
 import { expiredTokenRecords } from "../tokens/change-delegation-token.ts";
 import { delegationTokenSecretKey } from "../tokens/token-hmac.ts";
 import { controllerActivationRecords } from "./activation.ts";

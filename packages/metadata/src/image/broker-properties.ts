@@ -1,8 +1,8 @@
 /** The dynamic settings of one broker. A node has one configuration, so its further brokers inherit its settings. */
 import { splitCommaList } from "@samsa/env";
 import { configResourceType } from "@samsa/protocol";
-import { coreOfBroker, directoryOfCore, nodeOfBroker } from "../replicas/node-brokers.ts";
 import type { ConfigurationsImage } from "./configurations-image.ts";
+import { coreOfBroker, directoryOfCore, nodeOfBroker } from "./node-brokers.ts";
 
 type Properties = ReadonlyMap<string, string>;
 

@@ -10,6 +10,7 @@
  * leader epoch.
  */
 import type { PartitionChangeRecord } from "@samsa/protocol/messages/partition-change-record";
+import { nodeOfBroker } from "../image/node-brokers.ts";
 import {
   directoryIdOfReplica,
   leaderRecoveryState,
@@ -17,7 +18,6 @@ import {
   noLeaderChange,
   type PartitionImage,
 } from "../image/partition-image.ts";
-import { nodeOfBroker } from "../replicas/node-brokers.ts";
 import { completeReassignment, type ReplicaAssignment } from "./reassignment.ts";
 
 /** `preferred`: the first replica if it is eligible, otherwise as `clean`. */

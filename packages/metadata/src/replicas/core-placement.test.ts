@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
+import { brokerIdOfCore, coreOfBroker, directoryOfCore, directoryOfNode, nodeOfBroker } from "../image/node-brokers.ts";
 import { placeReplicasOnCores } from "./core-placement.ts";
-import { brokerIdOfCore, coreOfBroker, directoryOfCore, directoryOfNode, nodeOfBroker } from "./node-brokers.ts";
 import type { UsableBroker } from "./replica-placement.ts";
 
 const random = () => createSimulation({ seed: 1 }).world("controller").random;

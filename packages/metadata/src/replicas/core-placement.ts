@@ -8,7 +8,7 @@
  */
 import assert from "node:assert";
 import type { Random } from "@samsa/env";
-import { brokersByNode } from "./node-brokers.ts";
+import { brokersByNode } from "../image/node-brokers.ts";
 import { type PlacementResult, placeReplicas, type UsableBroker } from "./replica-placement.ts";
 
 export function placeReplicasOnCores(

@@ -1,13 +1,13 @@
 /** The replicas of new partitions, placed by the controller or assigned manually, as PartitionRecords. */
 import { errorCode } from "@samsa/protocol";
 import type { BrokerRegistration, ClusterImage } from "../image/cluster-image.ts";
+import { countNodes, nodeOfBroker } from "../image/node-brokers.ts";
 import { leaderRecoveryState, type PartitionImage, partitionRecord } from "../image/partition-image.ts";
 import type { ApiError, ControllerState } from "../operation/control-operation.ts";
 import type { MetadataRecord } from "../records/metadata-record.ts";
 import { defaultDirectoryId, isLiveBroker } from "./broker-availability.ts";
 import { placeReplicasOnCores } from "./core-placement.ts";
 import { machineNameOfEndpoints } from "./machine.ts";
-import { countNodes, nodeOfBroker } from "./node-brokers.ts";
 import type { UsableBroker } from "./replica-placement.ts";
 
 /** The replicas of each new partition, or the error if they cannot be placed. */
