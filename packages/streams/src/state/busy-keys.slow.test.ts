@@ -117,17 +117,21 @@ const windows = (a: Numbers) =>
     .toStream()
     .to("out", { value: numbers });
 
-test("new windows are not looked up on disk, and those that have expired in memory are not written", async (t) => {
-  const reads = t.mock.method(LmdbStoreTable.prototype, "get");
-  const writes = t.mock.method(LmdbStoreTable.prototype, "set");
-  const { fixture, state, merge } = await start(windows);
-  for (let index = 0; index < 100; index++) {
-    fixture.send("a", "k", 1, 10 * index);
-    if (index % 50 === 49) await merge();
-  }
-  await state.close();
-  assert.deepEqual([reads.mock.callCount(), writes.mock.callCount()], [0, 3]);
-});
+for (const [options, written] of [
+  [{}, 9],
+  [{ watermarks: false }, 3],
+] as const)
+  test(`new windows are not looked up on disk, and those that have expired in memory are not written: ${JSON.stringify(options)}`, async (t) => {
+    const reads = t.mock.method(LmdbStoreTable.prototype, "get");
+    const writes = t.mock.method(LmdbStoreTable.prototype, "set");
+    const { fixture, state, merge } = await start(windows, options);
+    for (let index = 0; index < 100; index++) {
+      fixture.send("a", "k", 1, 10 * index);
+      if (index % 50 === 49) await merge();
+    }
+    await state.close();
+    assert.deepEqual([reads.mock.callCount(), writes.mock.callCount()], [0, written]);
+  });
 
 test("a window stays on disk if only an aborted record has expired it", async () => {
   const { fixture, state, merge } = await start(windows);

@@ -94,7 +94,7 @@ test("the open windows of a replay do not grow with the backlog, although one in
       await node.until("all orders are counted", () => turnover.counted === count, 300_000);
       return { openWindows: turnover.openWindowsMax };
     });
-  await assertGrowth(400, replay, { openWindows: "constant" });
+  await assertGrowth(1000, replay, { openWindows: "constant" });
 });
 
 /** Of all topics, including that of the committed offsets. */
