@@ -141,6 +141,8 @@ test("a single node gains a core, restarts its broker, serves its data with fewe
   node = await start();
   const removal = await samsa(port, "cluster", "remove", `${secondBroker}`);
   assert.equal(removal.code, 0, removal.output);
+  await node.logged("This broker was removed from the cluster");
+  await context.waitFor(async () => assert.equal((await get("/readyz?caught-up")).status, 200), patient);
   await node.end();
   node = await start();
   assert.equal((await admin.cluster.describe({ includeFenced: true })).brokers.length, 1);
@@ -155,6 +157,37 @@ test("a node does not start if the port of a core is in use", async (context) =>
   const node = startSamsa(context, folder, port, "--cores", "2");
   assert.deepEqual(await node.exited, [1, null]);
   assert.match(node.log(), new RegExp(`${port + portStep}: the port is in use[^]*samsa.cores.port.step`));
+});
+
+test("a node that replaces a lost one starts all its brokers, also one that had the only replica of a partition", async (context) => {
+  const [port, joiningPort] = [await firstPortOfCluster(), await firstPortOfCluster()];
+  const start = async (at: number, ...options: string[]) => {
+    const started = startSamsa(context, temporaryFolder(context), at, ...options);
+    await started.logged("Samsa is ready");
+    return started;
+  };
+  const first = await start(port);
+  const lost = await start(joiningPort, "--join", `127.0.0.1:${port}`, "--cores", "2");
+  await using kafka = new Kafka({ brokers: `127.0.0.1:${port}` });
+  const admin = kafka.admin();
+  const further = 9_000_202;
+  await admin.topics.create([
+    { name: "scratch", assignments: [[further]] },
+    { name: "orders", assignments: [[further, 1]] },
+  ]);
+  await kafka.producer().send("orders", numbered(100));
+  await lost.end("SIGKILL");
+
+  const replacement = await start(joiningPort, "--join", `127.0.0.1:${port}`, "--replace", "2");
+  assert.doesNotMatch(replacement.log(), /is not started/);
+  await context.waitFor(async () => {
+    const topics = await admin.topics.describe(["scratch", "orders"]);
+    const inSync = topics.map(({ partitions }) => partitions?.[0]?.inSyncReplicas.toSorted());
+    assert.deepEqual(inSync, [[further], [1, further]]);
+  }, patient);
+  assert.equal((await readValues(kafka, "orders")).size, 100);
+  await replacement.end();
+  await first.end();
 });
 
 test("three nodes with two cores lose no acknowledged record when a broker or a whole node is killed", async (context) => {

@@ -2,7 +2,7 @@
  * The brokers that a node runs beside its first one, each in its own process (docs/internals/cores.md).
  *
  * Invariants: a broker that the cluster knows is started, whatever the number of cores is now; a broker whose folder is
- * missing never starts empty if it had the only copy of a partition.
+ * missing never starts empty if it had the only copy of a partition, unless the whole node starts empty.
  */
 import assert from "node:assert";
 import type { KafkaNode } from "@samsa/broker";
@@ -13,6 +13,7 @@ import { readMetaProperties } from "@samsa/log";
 import { type BrokerConfig, readListeners } from "@samsa/metadata/configuration";
 import type { MetadataImage, PartitionImage } from "@samsa/metadata/image";
 import { brokerIdOfCore, coreOfBroker, directoryOfCore, nodeOfBroker } from "@samsa/metadata/node-brokers";
+import { storedRecordFiles } from "@samsa/raft";
 import {
   type FurtherBrokersOfNode,
   memoryBytesOfFurtherBroker,
@@ -43,6 +44,8 @@ export class FurtherBrokers implements FurtherBrokersOfNode {
   readonly #options: FurtherBrokersOptions;
   readonly #nodeId: number;
   #state: "first broker starts" | "running" | "stopping" = "first broker starts";
+  /** The node is new or replaces a lost one, so no folder can come back. */
+  #startsEmpty = false;
 
   constructor(world: World, options: FurtherBrokersOptions) {
     this.#world = world;
@@ -63,7 +66,9 @@ export class FurtherBrokers implements FurtherBrokersOfNode {
    * and after a crash the controller lets no broker register until it has heard from the others.
    */
   async startStored(servers: SidecarServers): Promise<void> {
-    const { listeners, controllerListenerNames } = readListeners(this.#options.config);
+    const { config } = this.#options;
+    this.#startsEmpty = (await storedRecordFiles(this.#world, metadataLogDirectory(config))).length === 0;
+    const { listeners, controllerListenerNames } = readListeners(config);
     const isPortUnknown = listeners.some(({ name, port }) => controllerListenerNames.includes(name) && port === 0);
     if (isPortUnknown) return;
     for (const core of this.#options.plan.furtherCores) if (this.#hasFolder(core)) await this.#start(core, servers, []);
@@ -121,7 +126,7 @@ export class FurtherBrokers implements FurtherBrokersOfNode {
 
   /** An empty broker would become the leader of its partitions, and consumers would take them for empty. */
   #mayStart(core: number, image: MetadataImage): boolean {
-    if (this.#hasFolder(core)) return true;
+    if (this.#startsEmpty || this.#hasFolder(core)) return true;
     const id = brokerIdOfCore(this.#nodeId, core);
     const onlyCopies = [...partitionsOf(image)].filter(
       ({ replicas, isr, elr }) => replicas.includes(id) && [...isr, ...elr].every((other) => other === id),
