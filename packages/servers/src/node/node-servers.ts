@@ -214,13 +214,16 @@ export class SidecarServers {
   #viewOf(node: KafkaNode): BrokerView {
     const watched = this.#withServers(node);
     const monitor = new ProcessMonitor();
-    const core = coreOfBroker(this.#options.config.number("node.id"));
+    const brokerId = this.#options.config.number("node.id");
+    const core = coreOfBroker(brokerId);
+    // A removed broker runs until its node restarts, and the other brokers serve the node's clients meanwhile.
+    const isRemoved = () => this.#isReady && node.inspect()?.image.cluster.brokers.has(brokerId) === false;
     return {
       async metrics(page) {
         const pieces = page === "node" ? watched.metrics(await monitor.look()) : watched.clientMetrics();
         return pieces && familiesOfCore(pieces, core);
       },
-      reasonsAgainstReadiness: (options) => node.reasonsAgainstReadiness(options),
+      reasonsAgainstReadiness: (options) => (isRemoved() ? [] : node.reasonsAgainstReadiness(options)),
       inspectAcquired: (groupId, topic) => node.inspectAcquired(groupId, topic),
       inspectSegments: (topic) => node.inspectSegments(topic),
       inspectStored: (topic) => node.inspectStored(topic),
