@@ -44,7 +44,8 @@ test("Apache Kafka's controller puts one replica on a node with two cores, and A
   const partitionsOf = async (topic: string) => (await admin.topics.describe([topic]))[0]?.partitions ?? [];
   const samsa = (...args: string[]) => run(...samsaCommand([...args, "--bootstrap-server", founder.bootstrap]));
 
-  await assert.rejects(admin.topics.create([{ name: "three", replicationFactor: 3 }]), /only 2 broker/);
+  const [refused] = await admin.topics.create([{ name: "three", replicationFactor: 3 }]);
+  assert.match(refused?.error?.message ?? "The topic was created.", /only 2 broker/);
   await admin.topics.create([
     { name: "shared", partitions: 8, replicationFactor: 2 },
     { name: "own", assignments: [[2], [2]] },
@@ -54,13 +55,13 @@ test("Apache Kafka's controller puts one replica on a node with two cores, and A
     "own",
     [0, 1].map((partition) => ({ partition, value: `value ${partition}` })),
   );
-  await samsa("reassign", "--balance");
+  await samsa("reassign", "--balance", "--yes");
   await context.waitFor(async () => {
     const shared = await partitionsOf("shared");
     for (const { replicas } of shared) assert.deepEqual(replicas.map(nodeOfBroker).toSorted(), [1, 2]);
     assert(shared.some(({ replicas }) => replicas.includes(secondBroker)));
   }, patient);
-  await samsa("reassign", "--topics", "own", "--brokers", "2");
+  await samsa("reassign", "--topics", "own", "--brokers", "2", "--yes");
   await context.waitFor(async () => {
     assert.deepEqual((await partitionsOf("own")).map(({ leader }) => leader).toSorted(), [2, secondBroker]);
   }, patient);
