@@ -67,6 +67,17 @@ test("promtool fires each Prometheus alert only for its own fault, and no alert 
   await run("promtool", ["test", "rules", file]);
 });
 
+test("a panel whose legend names only the node has one line for a node with several cores", () => {
+  const { panels } = JSON.parse(readFileSync(join(deploy, "dashboard.json"), "utf8")) as {
+    panels: { targets: { expr: string; legendFormat?: string }[] }[];
+  };
+  const ofNodes = panels
+    .flatMap(({ targets }) => targets)
+    .filter(({ legendFormat }) => legendFormat === "{{instance}}");
+  assert(ofNodes.length > 0);
+  for (const { expr } of ofNodes) assert.match(expr, /^(sum|max) by \(instance\) /);
+});
+
 test("systemd-analyze reports no problem in Samsa's unit file", async () => {
   // It exits with 0 for unknown keys.
   const { stdout, stderr } = await run("systemd-analyze", [
