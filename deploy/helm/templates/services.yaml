@@ -65,7 +65,9 @@ spec:
     - { name: kafka, port: 9095 }
     {{- /* A node keeps the broker of a core that has partitions, so a lower number of cores must not close its port. */}}
     {{- $cores := include "samsa.cores" $ }}
-    {{- range untilStep 1 (ternary 1 (max 16 (int $cores)) (eq $cores "1") | int) 1 }}
+    {{- $needed := ternary 1 (max 16 (int $cores)) (eq $cores "1") }}
+    {{- $installed := lookup "v1" "Service" $.Release.Namespace (printf "%s-external" $pod) | dig "spec" "ports" list }}
+    {{- range untilStep 1 (max $needed (len $installed) | int) 1 }}
     - { name: core-{{ add1 . }}, port: {{ add 9095 (mul 100 .) }} }
     {{- end }}
 {{- end }}

@@ -24,6 +24,9 @@ test("the Helm chart installs, does a rolling restart with slow followers, and s
 test("the Helm chart with TLS serves a client outside during a rollout with a pod down, larger volumes, a new volume and a backup, and scales to 0", (context) =>
   runScenario(context, "second-day-scenario.ts"));
 
+test("an upgrade of the Helm chart keeps the number of cores, and fewer cores close no port", (context) =>
+  runScenario(context, "cores-scenario.ts"));
+
 test("the Helm chart requires a choice of security and of a location for tables, and its inter-broker listener", async () => {
   const chart = join(import.meta.dirname, "../../../../deploy/helm");
   const rendered = async (values: string, ...options: string[]) => {
