@@ -133,3 +133,26 @@ test("a dead letter that its own group rejects gets no further letter", () =>
     await reject(kafka, 1);
     assert.deepEqual(await letters(kafka, 2), ["letter", "job"]);
   }));
+
+test("dead letters do not expire, unless their topic has its own retention", () =>
+  withGroup({}, async ({ kafka, sleep }) => {
+    const { configs } = kafka.admin();
+    const topic = { type: "topic", name: "dlq.jobs" } as const;
+    const retentionAfterLetter = async (): Promise<string | null | undefined> => {
+      await produce(kafka, ["bad"]);
+      for await (const record of kafka.shareConsumer({ group: "g", topics: "jobs" })) {
+        record.reject();
+        break;
+      }
+      await sleep(1000);
+      return (await configs.describe([topic], { keys: ["retention.ms"] }))[0]?.configs?.[0]?.value;
+    };
+    assert.equal(await retentionAfterLetter(), "-1");
+    await configs.alter([{ ...topic, set: { "retention.ms": "5000000" }, remove: ["retention.bytes"] }]);
+    assert.equal(await retentionAfterLetter(), "5000000");
+    await kafka.admin().topics.delete([topic.name]);
+    await configs.alter([
+      { type: "broker", name: "", set: { "errors.deadletterqueue.auto.create.topics.enable": "true" } },
+    ]);
+    assert.equal(await retentionAfterLetter(), "-1");
+  }));

@@ -46,6 +46,9 @@ interface Delivery {
 class Abandoned extends Error {}
 
 const createTopicsVersion = 7;
+const alterConfigsVersion = 1;
+const setOperation = 0;
+const retentionKeys = ["retention.ms", "retention.bytes"];
 /** From this attempt on, failures are logged, and a missing topic counts as deleted. */
 const quietAttempts = 8;
 const retryMs = { min: 100, max: 10_000 };
@@ -84,6 +87,7 @@ export class DeadLetterQueueWriter {
     try {
       const refusal = this.#refusalOf(given) ?? (await this.#createTopic(given.topic));
       if (refusal !== undefined) throw new Error(refusal);
+      await this.#removeInheritedRetention(given);
       for (let first = given.first; first <= given.last; ) {
         const letters = await this.#lettersFrom(delivery, first);
         await this.#sendAll(delivery, letters);
@@ -170,7 +174,11 @@ export class DeadLetterQueueWriter {
   async #createTopic(name: string): Promise<string | undefined> {
     const { partitions, controller } = this.#options;
     if (partitions.visible.topics.topic(name) !== undefined) return undefined;
-    const configs = { "errors.deadletterqueue.group.enable": "true", "message.timestamp.type": "CreateTime" };
+    const configs = {
+      "errors.deadletterqueue.group.enable": "true",
+      "message.timestamp.type": "CreateTime",
+      ...Object.fromEntries(retentionKeys.map((key) => [key, "-1"])),
+    };
     const topic = {
       name,
       numPartitions: -1,
@@ -183,6 +191,27 @@ export class DeadLetterQueueWriter {
     const code = topics[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
     const isThere = code === errorCode.NONE || code === errorCode.TOPIC_ALREADY_EXISTS;
     return isThere ? undefined : `topic ${name} could not be created: ${errorByCode(code).name}`;
+  }
+
+  /**
+   * Letters wait for somebody, so they must not expire. A topic's own retention is somebody's choice, and stays. After a
+   * failure the letters are written all the same, and the next ones try again.
+   */
+  async #removeInheritedRetention(given: RecordsToDeadLetter): Promise<void> {
+    const { partitions, controller } = this.#options;
+    const { topics, configurations } = partitions.visible;
+    const own = configurations.properties(configResourceType.topic, given.topic);
+    if (topics.topic(given.topic) === undefined || retentionKeys.some((key) => own.has(key))) return;
+    const configs = retentionKeys.map((name) => ({ name, configOperation: setOperation, value: "-1" }));
+    const resources = [{ resourceType: configResourceType.topic, resourceName: given.topic, configs }];
+    const problem = await controller
+      .incrementalAlterConfigs({ resources, validateOnly: false }, { apiVersion: alterConfigsVersion })
+      .then(({ responses }) => {
+        const code = responses[0]?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR;
+        return code === errorCode.NONE ? undefined : errorByCode(code).name;
+      }, messageOf);
+    if (problem !== undefined)
+      this.#log(given, `have dead letters that expire: retention.ms=-1 was not set for ${given.topic}: ${problem}`);
   }
 
   /** Resolves to false if the batch is too large. */
