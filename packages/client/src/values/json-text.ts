@@ -153,6 +153,8 @@ function checkInstance(part: object, name: Name, keepsTypes: boolean): boolean {
     if (keepsTypes) refuse(name, "bytes, which would come back as a plain object; use base64");
     return true;
   }
+  if (keepsTypes && ArrayBuffer.isView(part))
+    refuse(name, "a typed array, which would come back as a plain object; use Array.from");
   const isLost = kind === "[object Error]" ? !Object.keys(part).includes("message") : hasHiddenContent(part, kind);
   if (isLost && !("toJSON" in part))
     refuse(

@@ -39,6 +39,7 @@ for (const place of ["topic", "store"] as const) {
   test(`a ${place} of json() refuses a value that would come back with another type`, () => {
     assert.throws(() => readBack(place, new Date(0)), /at is a Date, which would come back as a string; use/);
     assert.throws(() => readBack(place, Buffer.of(1)), /at is bytes/);
+    assert.throws(() => readBack(place, Float32Array.of(1)), /at is a typed array/);
     assert.throws(() => readBack(place, 5n, nullable(json())), /at is a bigint below 2\^53/);
     assert.throws(() => readBack(place, Number.NaN), /at is NaN/);
   });
