@@ -22,6 +22,7 @@ import { resolvePartitioner } from "./partitioners/partitioner.ts";
 import { RecordAccumulator } from "./placing/accumulator.ts";
 import {
   type AtomicWriteRecord,
+  checkFieldNames,
   checkTopicName,
   type EncodedRecord,
   validateHeaders,
@@ -376,6 +377,7 @@ export class Producer<Key, Value> {
     if (typeof topic !== "string") checkTopicName(topic);
     if (typeof record !== "object" || record === null)
       throw new KafkaError("BAD_VALUE", `a record for ${topic} must be an object such as { key, value }`);
+    checkFieldNames(record, topic);
     const { key, value, headers, partition, timestamp } = record;
     if (value === undefined && (encoding.refusesUndefined === true || encoding.value.isNullable !== true))
       throw new KafkaError("BAD_VALUE", `the value of a record for ${topic} is undefined; expected { key, value }`);

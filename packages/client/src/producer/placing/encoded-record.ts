@@ -1,5 +1,6 @@
 /** A serialized record. The caller's values are validated here, so that an invalid one fails only its own record. */
 import type { HeaderToWrite, WritableValue } from "@samsa/protocol/records";
+import { findClosestName } from "../../check-options.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { toHeaderList } from "../../values/repeated-headers.ts";
 import type { RecordToSend } from "../producer.ts";
@@ -37,6 +38,28 @@ export function checkTopicName(topic: unknown): void {
   const shown = typeof topic === "string" ? JSON.stringify(topic.slice(0, topicCharactersMax)) : shownValue(topic);
   const rule = `letters, digits, dots, underscores and hyphens, ${topicCharactersMax} at most`;
   throw new KafkaError("BAD_VALUE", `invalid topic name ${shown}: expected ${rule}`);
+}
+
+const recordFields = ["key", "value", "headers", "partition", "timestamp"];
+/** The field that each name resembles, or null. To compare the names for each record would be too slow. */
+const similarFields = new Map<string, string | null>();
+const similarFieldsMax = 1000;
+
+/**
+ * Throws KafkaError BAD_VALUE for a misspelt field, with which a record would lose its key or become a tombstone. Other
+ * unknown fields are allowed, so that a consumed record can be sent on.
+ */
+export function checkFieldNames(record: object, topic: string): void {
+  for (const name in record) {
+    if (name === "key" || name === "value") continue;
+    let meant = similarFields.get(name);
+    if (meant === undefined) {
+      meant = findClosestName(name, recordFields) ?? null;
+      if (similarFields.size < similarFieldsMax) similarFields.set(name, meant);
+    }
+    if (meant !== null && !(meant in record))
+      throw new KafkaError("BAD_VALUE", `a record for ${topic} has no field ${name}; did you mean ${meant}?`);
+  }
 }
 
 /** Rounds a time with a fraction of a millisecond. Throws KafkaError BAD_VALUE. */
