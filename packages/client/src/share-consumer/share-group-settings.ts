@@ -28,6 +28,6 @@ export async function completeShareGroupSettings(admin: Admin, name: string, opt
 
 function withRemedy(error: KafkaError, group: string, keys: readonly string[]): KafkaError {
   const settings = keys.map((key) => `${key}=${safeShareGroupConfigs[key]}`).join(" ");
-  const message = `The share group ${group} could skip records or get aborted ones, because its settings cannot be checked or stored: ${error.message}. Allow this user ALTER_CONFIGS on the group. Or set configureGroup: false, and run: samsa configs alter group ${group} ${settings}`;
+  const message = `The share group ${group} could skip records or get aborted ones, because its settings cannot be checked or stored: ${error.message}. Run: samsa acls add --allow User:NAME --operation ALTER_CONFIGS --group ${group}\nOr set configureGroup: false, and run: samsa configs alter group ${group} ${settings}`;
   return new KafkaError(error.code, message, { cause: error });
 }
