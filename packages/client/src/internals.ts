@@ -168,7 +168,7 @@ export { createKafkaReplaySource } from "./replay/kafka-replay-source.ts";
 export { type ReplayedRecord, ReplayedTopic, type ReplaySource } from "./replay/replayed-topic.ts";
 export { quietTopicWaitMs } from "./replay/topic-reader.ts";
 export { messageOfThrown, stackOf } from "./stack-of.ts";
-export { refuseExpiringTopic } from "./table/expiring-topic.ts";
+export { requireLastingTopic } from "./table/expiring-topic.ts";
 export { temporaryNodeFolders } from "./temporary-nodes.ts";
 export { checkedValue, checkedWithDates, isSameJson, requireReadable, strippedInput } from "./values/json.ts";
 export { createRecordOrigin, prepareDeserialization } from "./values/prepare-record.ts";

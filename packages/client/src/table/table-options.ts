@@ -38,7 +38,8 @@ export interface TableOptions<Key, Value, Row = NonNullable<Value>, RowKey = Key
   readonly onBadRecord?: "stop" | "skip" | ((record: BadRecord) => unknown);
   /**
    * Accepts a topic that loses records which the rows need, as for a cache of recent values. By default the table
-   * refuses a topic with a retention, and with `evolve` also one that is compacted or has lost its first records.
+   * removes the cluster's retention from a topic that has had no record, and refuses any other topic with a retention.
+   * With `evolve` it also refuses one that is compacted or has lost its first records.
    */
   readonly allowExpiry?: boolean;
   /** The table fails when the estimated memory of its rows exceeds this; 256 MiB by default. */

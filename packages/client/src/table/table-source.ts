@@ -13,7 +13,7 @@ import { DeleteRetentions } from "../replay/delete-retentions.ts";
 import type { EndOffsets, ReplayedBatch, ReplaySource } from "../replay/replayed-topic.ts";
 import { MissedDeletionsError, TopicReader } from "../replay/topic-reader.ts";
 import { waitUntilDeserializable } from "../values/prepare-record.ts";
-import { refuseExpiringTopic } from "./expiring-topic.ts";
+import { requireLastingTopic } from "./expiring-topic.ts";
 import { WholeSteps, type WholeStepsOptions } from "./whole-steps.ts";
 
 export interface TableSourceOptions extends WholeStepsOptions {
@@ -41,6 +41,7 @@ export class TableSource implements ReplaySource<RawRecord> {
   /** The first offset of each known partition. */
   #starts = new Map<number, number>();
   #reader: TopicReader | undefined;
+  #wasMissing = false;
 
   constructor(name: string, options: TableSourceOptions) {
     this.name = name;
@@ -58,7 +59,8 @@ export class TableSource implements ReplaySource<RawRecord> {
     this.topicId = undefined;
     this.#starts = new Map();
     const ends = await this.ends(this.#deadline(deadline?.signal, deadline?.leftMs));
-    if (ends.size === 0) logger.warn(`The topic ${this.name} does not exist yet, so its table is empty`);
+    this.#wasMissing = ends.size === 0;
+    if (this.#wasMissing) logger.warn(`The topic ${this.name} does not exist yet, so its table is empty`);
     return ends;
   }
 
@@ -141,7 +143,7 @@ export class TableSource implements ReplaySource<RawRecord> {
     const partitions = [...topic.partitions.keys()];
     const added = partitions.filter((partition) => !starts.has(partition));
     const firstOffsets = await this.#offsets(added, "earliest", deadline);
-    if (starts.size === 0 && !this.#options.allowsExpiry) await this.#refuseExpiry(firstOffsets, deadline);
+    if (starts.size === 0 && !this.#options.allowsExpiry) await this.#checkRetention(firstOffsets, deadline);
     for (const [partition, offset] of firstOffsets) {
       starts.set(partition, offset);
       if (starts === this.#starts) this.#reader?.add(partition, offset);
@@ -149,13 +151,13 @@ export class TableSource implements ReplaySource<RawRecord> {
     return partitions;
   }
 
-  /** A topic that is created after the table has loaded makes the table fail. */
-  async #refuseExpiry(firstOffsets: EndOffsets, deadline: Deadline): Promise<void> {
-    const { kafka, needsHistory, hasLatestRows } = this.#options;
+  /** The refusal of a topic that is created after the table has loaded makes the table fail. */
+  async #checkRetention(firstOffsets: EndOffsets, deadline: Deadline): Promise<void> {
+    const { kafka, logger, needsHistory, hasLatestRows } = this.#options;
     const hasLostRecords = [...firstOffsets.values()].some((offset) => offset > 0);
-    const topic = { name: this.name, needsHistory, hasLatestRows, hasLostRecords };
+    const topic = { name: this.name, needsHistory, hasLatestRows, hasLostRecords, wasMissing: this.#wasMissing };
     try {
-      const checking = refuseExpiringTopic(kafka, topic, deadline.remaining);
+      const checking = requireLastingTopic(kafka, topic, logger, deadline.remaining);
       await deadline.within(checking, `the settings of ${this.name} were not read`);
     } catch (error) {
       if (KafkaError.is(error) && error.code === "BAD_OPTION") this.#reader?.fail(error);

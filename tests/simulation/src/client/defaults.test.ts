@@ -94,22 +94,47 @@ test("a share consumer that may not configure its group fails with the remedy", 
     await kafka.admin().configs.alter([{ type: "group", name: "set", set: { "share.auto.offset.reset": "earliest" } }]);
     await allowOnly("GROUP", "set", "READ");
     const options = { group: "set", topics: "guarded", value: text };
-    const message = /ALTER_CONFIGS.*samsa configs alter group set share/;
+    const message = /--operation ALTER_CONFIGS --group set\n.*samsa configs alter group set share/;
     await assert.rejects(follow(kafka.shareConsumer(options)).over, { code: "GROUP_AUTHORIZATION_FAILED", message });
     const { read } = follow(kafka.shareConsumer({ ...options, configureGroup: false }));
     await until("the record arrives", () => read.length === 1);
   }));
 
-test("a table refuses a topic that expires, also one that is created later", () =>
+test("a table that is there before the first record removes the cluster's retention", () =>
+  scene.play(async () => {
+    const warnings: string[] = [];
+    await using kafka = connect(warnings);
+    await scene.createTopic("empty", 0);
+    for (const name of ["empty", "missing"]) {
+      const early = await kafka.table(name);
+      if (name === "missing") await scene.createTopic(name, 0);
+      await early.reached(await kafka.topic(name).send({ key: "book", value: "900" }));
+      assert.equal(await retentionOf(name), "-1");
+      assert.equal((await kafka.table(name)).rows.size, 1);
+    }
+    assert.match(warnings.join(), /samsa configs alter topic empty cleanup\.policy=compact/);
+  }));
+
+test("a table refuses an empty topic whose retention is its own, or may not be changed", () =>
   scene.play(async () => {
     await using kafka = connect();
-    const early = await kafka.table("prices");
+    const early = await kafka.table("hourly");
+    await scene.createTopic("hourly", 0, { configs: { "retention.ms": "3600000" } });
+    await sleep(3000);
+    assert.throws(() => early.rows, /would lose rows/);
+    await scene.createTopic("foreign", 0);
+    await allowOnly("TOPIC", "foreign", "READ", "DESCRIBE_CONFIGS");
+    await assert.rejects(kafka.table("foreign"), /would lose rows/);
+  }));
+
+test("a table refuses a topic with records that expire, and leaves its retention", () =>
+  scene.play(async () => {
+    await using kafka = connect();
     await scene.createTopic("prices", 0);
     await kafka.topic("prices").send({ key: "book", value: "900" });
     const message = /samsa configs alter topic prices cleanup\.policy=compact/;
-    await sleep(3000);
-    assert.throws(() => early.rows, { message });
     await assert.rejects(kafka.table("prices"), { message });
+    assert.equal(await retentionOf("prices"), "604800000");
     assert.equal((await kafka.table("prices", { allowExpiry: true })).rows.size, 1);
     await kafka.admin().configs.alter([{ type: "topic", name: "prices", set: { "cleanup.policy": "compact" } }]);
     assert.equal((await kafka.table("prices")).rows.size, 1);
@@ -138,6 +163,25 @@ test("a table that may not read its topic's settings works until records are del
     for (const name of ["whole", "cut"]) await allowOnly("TOPIC", name, "READ");
     assert.equal((await kafka.table("whole")).rows.size, 2);
     await assert.rejects(kafka.table("cut"), /DESCRIBE_CONFIGS/);
+  }));
+
+test("a record with a misspelt field is refused, and a consumed one can be sent on", () =>
+  scene.play(async () => {
+    await using kafka = connect();
+    for (const name of ["spelling", "spelling-copies"]) await scene.createTopic(name, 0);
+    const producer = kafka.producer();
+    for (const [record, meant] of [
+      [{ key: "a", vaule: "x" }, "value"],
+      [{ Key: "a", value: "x" }, "key"],
+      [{ value: "x", header: { a: "b" } }, "headers"],
+    ] as const)
+      await assert.rejects(async () => producer.send("spelling", record as never), {
+        code: "BAD_VALUE",
+        message: new RegExp(`did you mean ${meant}`),
+      });
+    await producer.send("spelling", { key: "a", value: "x" });
+    for await (const record of kafka.consumer({ topics: "spelling", until: "end" }))
+      for (const copy of [record, { ...record }]) await producer.send("spelling-copies", copy);
   }));
 
 test("dead letters have no retention, unless their topic has its own", () =>

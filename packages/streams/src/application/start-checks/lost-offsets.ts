@@ -4,6 +4,7 @@
  */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { type Deadline, readRanges, type TopicInfo } from "@samsa/client/internals";
+import type { Logger } from "@samsa/env";
 import { listInternalTopics } from "../../graph/internal-topics.ts";
 import type { Topology } from "../../graph/topology.ts";
 
@@ -13,6 +14,7 @@ export interface StartingApplication {
   readonly applicationId: string;
   /** All existing topics. */
   readonly topics: ReadonlyMap<string, TopicInfo>;
+  readonly logger: Logger;
   readonly deadline: Deadline;
 }
 
