@@ -8,7 +8,7 @@ imagePullSecrets: []
 replicas: 3
 # The first nodes are also controllers. This cannot be changed after the installation.
 controllers: 3
-# The brokers of each node: a number, or auto for one on each core, within the limits in `resources`.
+# The brokers of each node: a number, or auto for one on each core, with 512Mi of the memory limit or request for each.
 # A new cluster gets auto, and an upgrade keeps what is installed.
 cores: ""
 # Before `replicas` is lowered, run `samsa cluster remove` for each node that goes, and list its id here.

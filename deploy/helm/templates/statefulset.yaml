@@ -82,6 +82,14 @@ spec:
             {{- end }}
             - name: CLUSTER_ID
               value: {{ .Values.clusterId | default (printf "%s/%s" .Release.Namespace .Release.Name | sha256sum | trunc 21 | printf "%sA") | quote }}
+            {{- $resources := .Values.resources | default dict }}
+            {{- if and (eq (include "samsa.cores" .) "auto") ($resources.requests).memory (not ($resources.limits).memory) (not (hasKey $config "samsa.memory.bytes")) }}
+            # Without a limit, auto would follow the whole machine, and the pod would far exceed its request.
+            - name: KAFKA_SAMSA_MEMORY_BYTES
+              valueFrom:
+                resourceFieldRef:
+                  resource: requests.memory
+            {{- end }}
             {{- range $key, $value := omit $config "listeners" }}
             - name: KAFKA_{{ $key | replace "_" "__" | replace "-" "___" | replace "." "_" | upper }}
               value: {{ include "samsa.value" $value | quote }}

@@ -14,6 +14,12 @@ interface Probe {
   readonly httpGet: { readonly path: string; readonly port: number };
 }
 
+/** Of the resources, the chart reads only the memory request. */
+interface ValueSource {
+  readonly fieldRef?: { readonly fieldPath: string };
+  readonly resourceFieldRef?: { readonly resource: "requests.memory" };
+}
+
 interface Pod {
   readonly metadata: { name: string; uid: string; labels: Record<string, string>; deletionTimestamp?: string };
   readonly spec: {
@@ -22,7 +28,8 @@ interface Pod {
     readonly containers: readonly [
       {
         readonly command: readonly string[];
-        readonly env: readonly { name: string; value?: string; valueFrom?: { fieldRef: { fieldPath: string } } }[];
+        readonly env: readonly { name: string; value?: string; valueFrom?: ValueSource }[];
+        readonly resources: { readonly requests: { readonly memory: string } };
         readonly workingDir: string;
         readonly readinessProbe: Probe;
         readonly lifecycle?: { readonly preStop: { readonly exec: { readonly command: readonly string[] } } };
@@ -219,10 +226,16 @@ export async function createPodNetwork(): Promise<void> {
 function variablesOf({ metadata, spec }: Pod): Record<string, string> {
   const variables: Record<string, string> = {};
   for (const { name, value = "", valueFrom } of spec.containers[0].env) {
-    const label = /^metadata\.labels\['(.*)'\]$/.exec(valueFrom?.fieldRef.fieldPath ?? "")?.[1];
+    const label = /^metadata\.labels\['(.*)'\]$/.exec(valueFrom?.fieldRef?.fieldPath ?? "")?.[1];
     const field = label === undefined ? metadata.name : (metadata.labels[label] ?? "");
     const expanded = value.replaceAll(/\$\((\w+)\)/g, (reference, other: string) => variables[other] ?? reference);
-    variables[name] = valueFrom === undefined ? expanded : field;
+    if (valueFrom?.resourceFieldRef !== undefined)
+      variables[name] = bytesOf(spec.containers[0].resources.requests.memory);
+    else variables[name] = valueFrom === undefined ? expanded : field;
   }
   return variables;
 }
+
+/** `quantity` is such as `1Gi`. */
+const bytesOf = (quantity: string): string =>
+  String(Number.parseInt(quantity, 10) * 2 ** (quantity.endsWith("Gi") ? 30 : 20));
