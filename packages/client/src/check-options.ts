@@ -146,6 +146,8 @@ export function findClosestName(name: string, known: readonly string[]): string 
 
 /** Returns the end of a message about an unknown name. */
 export function suggestName(name: string, known: readonly string[]): string {
+  // Other clients have this name, whose nearest spelling would be `sasl`.
+  if (name === "ssl" && known.includes("tls")) return "; use tls";
   const meant = findClosestName(name, known);
   return meant === undefined ? `; expected one of ${known.join(", ")}` : `; did you mean ${meant}?`;
 }
