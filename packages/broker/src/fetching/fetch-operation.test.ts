@@ -5,6 +5,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
+import { emptyMetadataImage } from "@samsa/metadata/image";
 import { errorCode, zeroUuid } from "@samsa/protocol";
 import { FetchOperation } from "./fetch-operation.ts";
 import type { RequestedFetchPartition } from "./sessions/fetch-session.ts";
@@ -56,7 +57,7 @@ function heldBytes(named: readonly number[]): [number, number] {
   const services = {
     config: { fetch: { bytesMax: 1000 } },
     world: { clock },
-    partitions: { get: () => partition },
+    partitions: { get: () => partition, visible: emptyMetadataImage },
     unsentFetchBytes,
   };
   let leave = (): void => assert.fail("not answered");

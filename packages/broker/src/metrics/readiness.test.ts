@@ -11,7 +11,7 @@ function reasonsWithExpired(...listeners: string[]): string[] {
       controllerListenerNames: ["CONTROLLER"],
     },
     partitions: { visible: { cluster: { broker: () => ({}) }, provenance: { lastContainedOffset: 0 } } },
-    health: () => ({}),
+    health: () => ({ diskLatencies: [] }),
     raft: { leader: { leaderId: 1 } },
     tls: { expiries: listeners.map((listener) => ({ listener, expiresMs: 1 })) },
     world: { clock: { nowMs: () => 2 } },

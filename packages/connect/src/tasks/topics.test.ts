@@ -11,7 +11,7 @@ async function create(settings: Pick<NewTopicSettings, "configs" | "optionalConf
   let created: unknown;
   const topics = {
     describe: async () => [{ error: { code: "UNKNOWN_TOPIC_OR_PARTITION" } }],
-    async create([{ configs }]: [NewTopicSettings]) {
+    async tryCreate([{ configs }]: [NewTopicSettings]) {
       if ("max.message.bytes" in configs) return [{ error: new KafkaError("POLICY_VIOLATION", "It is too large.") }];
       created = configs;
       return [{}];

@@ -244,22 +244,40 @@ export function buildRecordedTopology(builder: Builder, calls: readonly Recorded
   for (const call of calls) results.push(...resultsOf(builder, call, results));
 }
 
+/** The fields of a recorded call that are arguments of their own, or say which method is called. */
+const argumentNames = [
+  "op",
+  "topic",
+  "from",
+  "other",
+  "table",
+  "global",
+  "fn",
+  "windows",
+  "how",
+  "suppress",
+  "group",
+] as const;
+
+function optionsOf<Call extends RecordedDslCall>(call: Call): Omit<Call, (typeof argumentNames)[number]> {
+  const options = { ...call };
+  for (const name of argumentNames) Reflect.deleteProperty(options, name);
+  return options;
+}
+
 function resultsOf(
   builder: Builder,
   call: RecordedDslCall,
   results: readonly (Texts | Rows | Lookup | undefined)[],
 ): (Texts | Rows | Lookup | undefined)[] {
-  if (!("from" in call)) {
-    const options = { ...types, ...call };
-    return [builder[call.op](call.topic, options)];
-  }
+  if (!("from" in call)) return [builder[call.op](call.topic, { ...types, ...optionsOf(call) })];
   const stream = results[call.from] as Texts;
   const table = results[call.from] as Rows;
   switch (call.op) {
     case "filter":
-      return [stream.filter(tests[call.fn], call)];
+      return [stream.filter(tests[call.fn], optionsOf(call))];
     case "mapValues":
-      return [stream.mapValues(maps[call.fn], { ...types, ...call })];
+      return [stream.mapValues(maps[call.fn], { ...types, ...optionsOf(call) })];
     case "flatMapValues":
       return [stream.flatMapValues((value, key) => (value === null ? [] : [value, maps[call.fn](value, key)]), types)];
     case "map":
@@ -275,23 +293,23 @@ function resultsOf(
         ),
       ];
     case "rekey":
-      return [stream.rekey(maps[call.fn], { ...types, ...call })];
+      return [stream.rekey(maps[call.fn], { ...types, ...optionsOf(call) })];
     case "peek":
       return [stream.peek(() => {})];
     case "merge":
       return [stream.merge(results[call.other] as Texts)];
     case "join":
-      return [stream.join(results[call.table] as Rows, joined, { ...types, ...call })];
+      return [stream.join(results[call.table] as Rows, joined, { ...types, ...optionsOf(call) })];
     case "leftJoin":
-      return [stream.leftJoin<Text, Text>(results[call.table] as Rows, joined, { ...types, ...call })];
+      return [stream.leftJoin<Text, Text>(results[call.table] as Rows, joined, { ...types, ...optionsOf(call) })];
     case "streamJoin":
-      return [stream.join(results[call.other] as Texts, joined, { ...types, ...call })];
+      return [stream.join(results[call.other] as Texts, joined, { ...types, ...optionsOf(call) })];
     case "streamLeftJoin":
-      return [stream.leftJoin<Text, Text>(results[call.other] as Texts, joined, { ...types, ...call })];
+      return [stream.leftJoin<Text, Text>(results[call.other] as Texts, joined, { ...types, ...optionsOf(call) })];
     case "streamOuterJoin":
-      return [stream.outerJoin<Text, Text>(results[call.other] as Texts, joined, { ...types, ...call })];
+      return [stream.outerJoin<Text, Text>(results[call.other] as Texts, joined, { ...types, ...optionsOf(call) })];
     case "split": {
-      const { one, two, rest } = stream.split({ one: tests[call.fn], two: tests.short }, call);
+      const { one, two, rest } = stream.split({ one: tests[call.fn], two: tests.short }, optionsOf(call));
       return [one, two, rest];
     }
     case "forEach":
@@ -304,37 +322,41 @@ function resultsOf(
       stream.to(byLength, types);
       return [undefined];
     case "repartition":
-      return [stream.repartition({ ...types, ...call })];
+      return [stream.repartition({ ...types, ...optionsOf(call) })];
     case "toTable":
-      return [stream.toTable({ ...types, ...call })];
+      return [stream.toTable({ ...types, ...optionsOf(call) })];
     case "to":
       stream.to(call.topic, types);
       return [undefined];
     case "tableFilter":
-      return [table.filter(tests[call.fn], call)];
+      return [table.filter(tests[call.fn], optionsOf(call))];
     case "tableMapValues":
-      return [table.mapValues(maps[call.fn], { ...types, ...call })];
+      return [table.mapValues(maps[call.fn], { ...types, ...optionsOf(call) })];
     case "tableJoin":
-      return [table.join(results[call.other] as Rows, joined, { ...types, ...call })];
+      return [table.join(results[call.other] as Rows, joined, { ...types, ...optionsOf(call) })];
     case "tableLeftJoin":
-      return [table.leftJoin<Text, Text>(results[call.other] as Rows, joined, { ...types, ...call })];
+      return [table.leftJoin<Text, Text>(results[call.other] as Rows, joined, { ...types, ...optionsOf(call) })];
     case "tableOuterJoin":
-      return [table.outerJoin<Text, Text>(results[call.other] as Rows, joined, { ...types, ...call })];
+      return [table.outerJoin<Text, Text>(results[call.other] as Rows, joined, { ...types, ...optionsOf(call) })];
     case "lookUp":
-      return [stream.join(results[call.global] as Lookup, joined, { ...types, ...call, on: maps[call.fn] })];
+      return [stream.join(results[call.global] as Lookup, joined, { ...types, ...optionsOf(call), on: maps[call.fn] })];
     case "leftLookUp":
       return [
         stream.leftJoin<Text, Text, Text>(results[call.global] as Lookup, joined, {
           ...types,
-          ...call,
+          ...optionsOf(call),
           on: maps[call.fn],
         }),
       ];
     case "foreignJoin":
-      return [table.join(results[call.other] as Rows, joined, { ...types, ...call, on: maps[call.fn] })];
+      return [table.join(results[call.other] as Rows, joined, { ...types, ...optionsOf(call), on: maps[call.fn] })];
     case "foreignLeftJoin":
       return [
-        table.leftJoin<Text, Text, Text>(results[call.other] as Rows, joined, { ...types, ...call, on: maps[call.fn] }),
+        table.leftJoin<Text, Text, Text>(results[call.other] as Rows, joined, {
+          ...types,
+          ...optionsOf(call),
+          on: maps[call.fn],
+        }),
       ];
     case "regroup": {
       const named = call.name === undefined ? types : { ...types, name: call.name };
@@ -350,17 +372,19 @@ function resultsOf(
       const { windows, how, suppress } = call;
       const totals =
         "gapMs" in windows
-          ? sessionTotalOf(grouped.window(windows, call), how)
-          : totalOf(grouped.window(windows, call), how);
+          ? sessionTotalOf(grouped.window(windows, optionsOf(call)), how)
+          : totalOf(grouped.window(windows, optionsOf(call)), how);
       const suppressed = suppress === undefined ? totals : totals.suppress(suppress);
       return [suppressed.toStream().rekey<Text>(formatWindowLikeJava, types)];
     }
     case "cogroup":
-      return [cogroupOf(stream, results[call.other] as Texts, call).aggregate(initial, { ...types, ...call })];
+      return [
+        cogroupOf(stream, results[call.other] as Texts, call).aggregate(initial, { ...types, ...optionsOf(call) }),
+      ];
     case "cogroupWindow": {
       const { windows } = call;
       const cogrouped = cogroupOf(stream, results[call.other] as Texts, call);
-      const options = { ...types, ...call };
+      const options = { ...types, ...optionsOf(call) };
       const totals =
         "gapMs" in windows
           ? cogrouped.window(windows).aggregate(initial, merge, options)
