@@ -103,6 +103,12 @@ function parseNodeId(text: string): number {
   return Number(text);
 }
 
+/** The setting has the range, which also applies to a configuration file. */
+function parseCores(text: string): string {
+  if (!/^(\d+|auto)$/.test(text)) throw new InvalidArgumentError("Expected a whole number, or auto.");
+  return text;
+}
+
 function addStart(program: Command): void {
   const start = program
     .command("start")
@@ -113,7 +119,11 @@ function addStart(program: Command): void {
       path,
     )
     .option("--override <key=value>", "override a configuration key; may be repeated", collect)
-    .option("--cores <number>", "run a broker on each of this number of cores, as one node; auto uses all of them")
+    .option(
+      "--cores <number>",
+      "run a broker on each of this number of cores, as one node; auto uses all of them",
+      parseCores,
+    )
     .option(
       "--brokers <number>",
       "start this number of nodes as one cluster, one process each, with data in ./data/node-1 and so on",
