@@ -44,7 +44,7 @@ test("kafka.close closes the application after its consumers' handlers, and befo
 
   assert.deepEqual([stateInHandler, application.state], ["running", "closed"]);
   assert.partialDeepStrictEqual(await observer.admin().groups.offsets("shop"), [{ topic: "orders", offset: 1 }]);
-  const sent = await observer.topic("receipts").table({ by: (value) => value });
+  const sent = await observer.topic("receipts").table({ by: (value) => value, allowExpiry: true });
   assert.deepEqual([...sent.rows.keys()], ["book"]);
 });
 
@@ -67,7 +67,7 @@ test("kafka.close lets a running asynchronous step finish, commits its record, a
   await closing;
 
   assert.partialDeepStrictEqual(await observer.admin().groups.offsets("paying"), [{ topic: "payments", offset: 1 }]);
-  const sent = await observer.topic("confirmations").table({ by: (value) => value });
+  const sent = await observer.topic("confirmations").table({ by: (value) => value, allowExpiry: true });
   assert.deepEqual([...sent.rows.keys()], ["first"]);
 });
 

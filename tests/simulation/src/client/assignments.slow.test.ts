@@ -11,7 +11,11 @@ before(() => scene.start());
 after(() => scene.stop());
 
 for (const kind of ["alone", "classic", "consumer"] as const) {
-  const optionsOf = (group: string) => ({ value: text, ...(kind === "alone" ? {} : { group, protocol: kind }) });
+  const optionsOf = (group: string) => ({
+    value: text,
+    from: "latest" as const,
+    ...(kind === "alone" ? {} : { group, protocol: kind }),
+  });
 
   describe(`a consumer that starts at latest (${kind})`, () => {
     for (const form of ["name", "pattern"]) {
