@@ -94,7 +94,7 @@ test("the errors of send, add and reading have the issues of a failed zod check,
     payments.consumer({ from: "earliest" }).run(() => {}),
     hasIssues,
   );
-  await assert.rejects(payments.table(), hasIssues);
+  await assert.rejects(payments.table({ allowExpiry: true }), hasIssues);
   const isWithoutIssues = (error: KafkaError): boolean => error.issues === undefined;
   await assert.rejects(
     async () => kafka.producer({ value: json() }).send("payments", { value: 1 / 0 }),
