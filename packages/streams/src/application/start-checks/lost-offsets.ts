@@ -5,6 +5,7 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import { type Deadline, readRanges, type TopicInfo } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
+import { deciderStepNames } from "../../event-sourcing/topics.ts";
 import { listInternalTopics } from "../../graph/internal-topics.ts";
 import type { Topology } from "../../graph/topology.ts";
 
@@ -20,6 +21,11 @@ export interface StartingApplication {
 
 export async function checkOffsetsOfState(application: StartingApplication): Promise<void> {
   const { kafka, topology, applicationId, topics, deadline } = application;
+  // A decider's own check knows from its events whether it has executed the remaining commands.
+  const deciderStores = topology.deciders
+    .map(({ name }) => deciderStepNames(name))
+    .flatMap(({ stateStore, responseStore }) => [stateStore, responseStore]);
+  if ([...topology.stores.keys()].every((store) => deciderStores.includes(store))) return;
   const internal = listInternalTopics(topology, applicationId, topology.steps);
   const existing = (list: typeof internal.changelogs): string[] =>
     list.map(({ name }) => name).filter((name) => topics.has(name));
