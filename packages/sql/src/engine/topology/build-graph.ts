@@ -9,6 +9,8 @@ import { readRows } from "./read-rows.ts";
 import { explodeRows, filterRows, projectRows, rekeyRows } from "./row-nodes.ts";
 
 export function buildTopologyOfNode(node: PlanNode, context: TopologyContext): RowStreamOrTable {
+  // So does ksqlDB for a join without GRACE PERIOD.
+  context.builder.topologyBuilder.emitsUnmatchedAtOnce = true;
   addLateRecordListener(context.builder, (reason) =>
     context.log({
       doing: "processing a row after the GRACE PERIOD",

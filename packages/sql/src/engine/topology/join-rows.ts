@@ -134,8 +134,6 @@ function joinStreams(
   const { beforeMs, afterMs, ...grace } = within;
   const options = { value: storedRowType(node, context), store: context.nameOf("join"), ...grace };
   const withinMs = { beforeMs, afterMs };
-  // So does ksqlDB without GRACE PERIOD.
-  context.builder.topologyBuilder.emitsUnmatchedAtOnce = true;
   switch (kind) {
     case "inner":
       return left.join(right, joiner, { ...options, withinMs });
