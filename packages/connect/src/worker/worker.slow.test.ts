@@ -331,7 +331,8 @@ test("a Connect worker takes over the connectors and offsets of a standalone wor
     ],
   };
   const compact = { "cleanup.policy": "compact" };
-  await kafka.admin().topics.create(Object.keys(stored).map((name) => ({ name, partitions: 1, configs: compact })));
+  // The workers of earlier tests have created them, unless this test runs alone.
+  await kafka.admin().topics.tryCreate(Object.keys(stored).map((name) => ({ name, partitions: 1, configs: compact })));
   const producer = kafka.producer();
   for (const [topic, records] of Object.entries(stored))
     for (const [key, value] of records) await producer.send(topic, { key, value: JSON.stringify(value) });
