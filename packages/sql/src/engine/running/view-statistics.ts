@@ -145,6 +145,7 @@ async function storeSizes({ application, graph, view }: TrackedQuery): Promise<M
   for (const store of graph.builder.topology.stores.keys()) {
     const count = await application
       ?.read({ store })
+      .local()
       .approximateCount()
       .catch(() => undefined);
     const part = application?.hasRows({ store }) ? "" : " on this server";
