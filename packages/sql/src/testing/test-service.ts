@@ -27,6 +27,7 @@ import { timestampOfText } from "../language/postgresql/expressions/times.ts";
 import { defaultFormats } from "../language/settings/settings.ts";
 import {
   defaultSqlSemanticsVersion,
+  hasDialectOfSession,
   type SqlSemanticsVersion,
   versionOfSession,
 } from "../language/settings/statement-version.ts";
@@ -78,7 +79,9 @@ export class TestService {
   /** The version of further statements. */
   get version(): SqlSemanticsVersion {
     const ofSession = versionOfSession(this.properties);
-    return ofSession === defaultSqlSemanticsVersion ? this.#version : ofSession;
+    const isKept =
+      ofSession === defaultSqlSemanticsVersion || hasDialectOfSession({ version: this.#version }, this.properties);
+    return isKept ? this.#version : ofSession;
   }
 
   set version(version: SqlSemanticsVersion) {

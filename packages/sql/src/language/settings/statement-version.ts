@@ -4,14 +4,13 @@
  * version never changes, except for its `oneOffRules`.
  *
  * Code asks `versionOf(…)` for the property that it needs, and never compares the number. A new version copies the last
- * row of its dialect. An earlier release cannot read it, so `versionOfSession` gives it only to a session that asks for
- * it. Leave `postgresqlVersion` as it is: the server stores its own statements with that.
+ * row of its dialect. Sessions store that with their statements, which a server of an earlier release cannot read.
  */
 
 import { type Dialect, dialectNamed } from "../../common/dialects.ts";
 import { dialectNameOf } from "./settings.ts";
 
-export type SqlSemanticsVersion = 1 | 2 | 3 | 4;
+export type SqlSemanticsVersion = 1 | 2 | 3 | 4 | 5 | 6;
 
 /** The rules for whole plans. `plan-query.ts` has their functions. */
 export type RuleName = "requireFewNodes" | "orderJoins" | "propagateRestrictions" | "splitDisjunctions";
@@ -83,10 +82,31 @@ const version4: StatementVersion = {
   sharesTasks: true,
 };
 
-const versions: Record<SqlSemanticsVersion, StatementVersion> = { 1: version1, 2: version2, 3: version3, 4: version4 };
+/** That of 0.13 for ksqlDB's dialect. */
+const version5: StatementVersion = {
+  ...version3,
+};
 
-export const defaultSqlSemanticsVersion: SqlSemanticsVersion = 3;
-export const postgresqlVersion: SqlSemanticsVersion = 4;
+/** That of 0.13 for PostgreSQL's dialect. */
+const version6: StatementVersion = {
+  ...version4,
+};
+
+const versions: Record<SqlSemanticsVersion, StatementVersion> = {
+  1: version1,
+  2: version2,
+  3: version3,
+  4: version4,
+  5: version5,
+  6: version6,
+};
+
+/** Those of new statements. */
+export const defaultSqlSemanticsVersion: SqlSemanticsVersion = 5;
+export const postgresqlVersion: SqlSemanticsVersion = 6;
+
+/** That of the statements which a server writes by itself. Servers that are not updated yet can read them. */
+export const transitionVersion: SqlSemanticsVersion = 4;
 
 /** A statement, its context or its query. */
 interface Versioned {

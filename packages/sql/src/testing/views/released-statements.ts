@@ -16,7 +16,7 @@ import type { PersistentQuery } from "../../engine/catalogue/persistent-query.ts
 import { viewFingerprintOf } from "../../engine/catalogue/plan-fingerprint.ts";
 import { sharedTablesOf } from "../../engine/catalogue/view-sharing.ts";
 import { buildQueryTopology } from "../../engine/running/query-graph.ts";
-import { postgresqlVersion, type SqlSemanticsVersion } from "../../language/settings/statement-version.ts";
+import { type SqlSemanticsVersion, versionOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { executeStatements, openTestService } from "../open-test-service.ts";
 import type { TestService } from "../test-service.ts";
@@ -57,7 +57,7 @@ export async function resultOf({ setup, inputs, statement }: ReleasedStatement, 
   const [version, runtime = ""] = result.split(/[/=]/);
   const service = openTestService();
   service.version = Number(version) as SqlSemanticsVersion;
-  if (service.version === postgresqlVersion) service.set("samsa.sql.dialect", "postgresql");
+  service.set("samsa.sql.dialect", versionOf(service).dialect);
   const run = runtimes[runtime] ?? assert.fail(`There is no runtime ${runtime}.`);
   const [fingerprint, stored] = await run(service, `${setup} ${statement};`, inputs);
   const declared = [...service.catalogue.sources.values()].map(declarationOf);

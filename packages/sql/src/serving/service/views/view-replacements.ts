@@ -23,7 +23,7 @@ import type { ViewVersionLog } from "../../../engine/epochs/handover-host.ts";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { RunningQuery } from "../../../engine/running/running-query.ts";
 import { settingValueOf, watermarkOptionsOf } from "../../../language/settings/settings.ts";
-import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
+import { transitionVersion } from "../../../language/settings/statement-version.ts";
 import { storedTimeZoneOf } from "../../../language/settings/time-zone.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { StatementLog } from "../log/statement-log.ts";
@@ -148,7 +148,7 @@ export class ViewReplacements implements ViewVersionLog {
           if (catalogue === this.catalogue) return undefined;
           const fingerprint = action === "complete" ? viewFingerprintOf({ catalogue, queryId }) : undefined;
           return {
-            version: postgresqlVersion,
+            version: transitionVersion,
             statement: `-- ${action} ${queryId}`,
             properties: {},
             transition,
