@@ -8,6 +8,7 @@ export type { Acl } from "./admin/access/acls.ts";
 export {
   findMissingPermission,
   hasClusterPermission,
+  mayUseTransactionalId,
   missingTopicOperations,
   ownedNames,
   ownerMarkerPrefix,

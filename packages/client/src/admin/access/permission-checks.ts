@@ -7,6 +7,8 @@
 import { errorCode } from "@samsa/protocol";
 import { describeClusterRequest } from "@samsa/protocol/messages/describe-cluster-request";
 import { describeClusterResponse } from "@samsa/protocol/messages/describe-cluster-response";
+import { findCoordinatorRequest } from "@samsa/protocol/messages/find-coordinator-request";
+import { findCoordinatorResponse } from "@samsa/protocol/messages/find-coordinator-response";
 import { Deadline } from "../../cluster/deadline.ts";
 import type { Kafka } from "../../kafka.ts";
 import { AdminRequestSender } from "../requests/requests.ts";
@@ -30,6 +32,8 @@ interface TopicOperations {
 export const ownerMarkerPrefix = "_samsa-owner.";
 
 const clusterApi = { request: describeClusterRequest, response: describeClusterResponse, highestVersion: 0 };
+const coordinatorApi = { request: findCoordinatorRequest, response: findCoordinatorResponse, highestVersion: 3 };
+const transactionKeyType = 1;
 const missingCodes: ReadonlySet<number> = new Set([
   errorCode.UNKNOWN_TOPIC_OR_PARTITION,
   errorCode.INVALID_TOPIC_EXCEPTION,
@@ -109,6 +113,19 @@ export async function hasClusterPermission({ cluster }: Kafka, operation: Operat
     deadline,
   });
   return decodeAuthorizedOperations(response.clusterAuthorizedOperations).has(operation);
+}
+
+/** Brokers report no operations for transactional ids. So this asks for DESCRIBE, which WRITE includes. */
+export async function mayUseTransactionalId({ cluster }: Kafka, key: string): Promise<boolean> {
+  const requests = new AdminRequestSender(cluster, { timeoutMs: topicsTimeoutMs });
+  const response = await requests.send({
+    what: "requesting the client's own permissions",
+    target: "any",
+    api: coordinatorApi,
+    deadline: requests.deadline({}),
+    message: () => ({ keyType: transactionKeyType, key }),
+  });
+  return response.errorCode !== errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
 }
 
 /** Omits the topics that the user may not describe. */

@@ -14,6 +14,7 @@ import {
   dialectOf,
   postgresqlVersion,
   type SqlSemanticsVersion,
+  withQueryDefaults,
 } from "../../language/settings/statement-version.ts";
 import { storedTimeZoneOf, timeZoneOf } from "../../language/settings/time-zone.ts";
 import type { CreateType, DropType } from "../../language/statements/custom-types.ts";
@@ -140,9 +141,10 @@ function applyByType(
   options: ApplyStatementOptions,
 ): StatementOutcome {
   const context = contextOfStatement(catalogue, options);
+  const ofQuery = { ...options, properties: withQueryDefaults(options.properties, options) };
   switch (statement.type) {
     case "create source":
-      return createSource(statement, catalogue, context, options);
+      return createSource(statement, catalogue, context, ofQuery);
     case "create view":
       return statement.isReplacing && catalogue.sources.has(statement.name.name)
         ? replaceView(statement, catalogue, options, contextOfStatement)
@@ -164,7 +166,7 @@ function applyByType(
     case "drop source":
       return dropWithViews(statement, catalogue, context);
     case "insert select":
-      return insertSelect(statement, catalogue, context, options);
+      return insertSelect(statement, catalogue, context, ofQuery);
     case "create type":
       return createType(statement, catalogue);
     case "drop type":

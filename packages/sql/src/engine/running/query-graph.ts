@@ -82,7 +82,7 @@ export function buildQueryTopology(
 
 function lateRowsHintOf({ topology }: Builder): string {
   if (topology.watermarks !== undefined || topology.repartitionTopics.size === 0) return "";
-  return ". A query that is created after SET 'samsa.watermarks' = 'true' waits for its slowest partition";
+  return ". A query with watermarks, which new ones have by default, waits for its slowest partition";
 }
 
 function keptRows(

@@ -37,7 +37,10 @@ export const variableSubstitutionSetting = "ksql.variable.substitution.enable";
 
 export const sessionSettings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["auto.offset.reset", { default: "latest", ...oneOf("earliest", "latest") }],
-  ["processing.guarantee", { default: "at_least_once", ...oneOf("at_least_once", "exactly_once", "exactly_once_v2") }],
+  [
+    "processing.guarantee",
+    { default: "exactly_once_v2", ...oneOf("at_least_once", "exactly_once", "exactly_once_v2") },
+  ],
   ["commit.interval.ms", { default: "100", ...number }],
   ["ksql.persistence.default.format.key", { default: "KAFKA", ...oneOf(...formats) }],
   ["ksql.persistence.default.format.value", { default: undefined, ...oneOf(...formats) }],
@@ -50,7 +53,7 @@ export const sessionSettings: ReadonlyMap<string, Setting> = new Map<string, Set
   ["samsa.fresh", { default: "off", ...oneOf("on", "off", "true", "false") }],
   ["samsa.wait.commits", { default: "on", ...oneOf("on", "off", "true", "false") }],
   ["samsa.wait.timeout.ms", { default: undefined, ...milliseconds }],
-  ["samsa.watermarks", { default: "false", ...oneOf("true", "false") }],
+  ["samsa.watermarks", { default: "true", ...oneOf("true", "false") }],
   ["samsa.watermarks.idle.ms", { default: "5000", ...milliseconds }],
   ["samsa.watermarks.clock.lag.ms", { default: undefined, ...milliseconds }],
   ["samsa.watermarks.max.ahead.ms", { default: "600000", ...milliseconds }],

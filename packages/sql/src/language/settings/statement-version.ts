@@ -8,7 +8,7 @@
  */
 
 import { type Dialect, dialectNamed } from "../../common/dialects.ts";
-import { dialectNameOf } from "./settings.ts";
+import { dialectNameOf, normalizeSettingName } from "./settings.ts";
 
 export type SqlSemanticsVersion = 1 | 2 | 3 | 4 | 5 | 6;
 
@@ -47,6 +47,8 @@ const version1 = {
   stopsAtSchemaChanges: false,
   /** A view can run in the task of its stored tables. */
   sharesTasks: false,
+  /** The settings whose default for a persistent query is not that of `sessionSettings`. */
+  queryDefaults: { "processing.guarantee": "at_least_once", "samsa.watermarks": "false" } as Record<string, string>,
 };
 
 export type StatementVersion = Readonly<typeof version1>;
@@ -85,11 +87,13 @@ const version4: StatementVersion = {
 /** That of 0.13 for ksqlDB's dialect. */
 const version5: StatementVersion = {
   ...version3,
+  queryDefaults: {},
 };
 
 /** That of 0.13 for PostgreSQL's dialect. */
 const version6: StatementVersion = {
   ...version4,
+  queryDefaults: { "auto.offset.reset": "earliest" },
 };
 
 const versions: Record<SqlSemanticsVersion, StatementVersion> = {
@@ -133,6 +137,13 @@ export function syntaxOf(of: Versioned): { readonly dialect: string } {
 /** `pull` is a one-off SELECT. */
 export function rulesOf(of: Versioned, kind: "pull" | "push" | "view" | "live"): readonly RuleName[] {
   return kind === "pull" ? versionOf(of).oneOffRules : versionOf(of).rules;
+}
+
+/** The settings of the query that a statement creates or replaces. */
+export function withQueryDefaults(properties: ReadonlyMap<string, string>, of: Versioned): ReadonlyMap<string, string> {
+  const given = Array.from(properties.keys(), normalizeSettingName);
+  const defaults = Object.entries(versionOf(of).queryDefaults).filter(([name]) => !given.includes(name));
+  return new Map([...properties, ...defaults]);
 }
 
 /** The version of a session's statements. */

@@ -18,7 +18,6 @@ import type {
   CatalogueStatement,
   StatementOutcome,
 } from "../../engine/catalogue/catalogue-statement.ts";
-import { withDefaultGuarantee } from "../../engine/catalogue/default-guarantee.ts";
 import { requireOneTask } from "../../engine/catalogue/indexes.ts";
 import { UnavailableSources } from "../../engine/catalogue/outdated-sources.ts";
 import { hasCorrections, type PersistentQuery } from "../../engine/catalogue/persistent-query.ts";
@@ -59,7 +58,7 @@ import { prepareStatement } from "./statements/prepare-statement.ts";
 import { fetchExtensionOffsets } from "./topics/extended-tables.ts";
 import { stopCompactionForStreams } from "./topics/streamed-tables.ts";
 import { terminatedViewTopics } from "./views/paused-inputs.ts";
-import { requireViewAccess, storedTableAccessWarnings } from "./views/view-access.ts";
+import { requireOwnAccess } from "./views/view-access.ts";
 import { requireTableHistory } from "./views/view-history.ts";
 import { requireAdvancingSources, ViewReplacements, withoutNeedlessReplacement } from "./views/view-replacements.ts";
 
@@ -234,7 +233,6 @@ export class SqlServiceState {
     const properties = withStoredTimeZone(ofSession);
     const { kafka, environment, functions, registry } = this.#options;
     let before = this.#catalogue;
-    let warnings: string[] = [];
     let checked: StatementOutcome = { catalogue: this.#catalogue, message: "" };
     const done = await this.#log.write(async () => {
       before = this.#catalogue;
@@ -245,8 +243,7 @@ export class SqlServiceState {
       const hasRecords =
         result.emptyTopic !== undefined && (await topicHasRecords(user?.kafka ?? kafka, result.emptyTopic));
       if (hasRecords) ({ result, overloads } = apply(statement, true));
-      await requireViewAccess(result, before, environment);
-      warnings = await storedTableAccessWarnings(before, result.catalogue, environment);
+      await requireOwnAccess(result, before, environment);
       checked = withoutNeedlessReplacement(statement, result, this);
       if (checked.catalogue === before) return undefined;
       this.#outdated.check(statement);
@@ -275,9 +272,7 @@ export class SqlServiceState {
         ),
         properties: {
           // An application's own settings can hold a token.
-          ...Object.fromEntries(
-            [...withDefaultGuarantee(properties, checked)].filter(([name]) => !isCustomSetting(name)),
-          ),
+          ...Object.fromEntries([...properties].filter(([name]) => !isCustomSetting(name))),
           ...(viewTasks && { [viewTasksProperty]: String(viewTasks) }),
         },
         ...(overloads.length > 0 && { overloads }),
@@ -302,10 +297,10 @@ export class SqlServiceState {
     }
     // The logged text does not show that it is from a definition.
     const { message } = given.type === "create source" && given.isFromDefinition ? checked : outcome;
-    warnings.push(
+    const warnings = [
       ...(outcome.warnings ?? []),
       ...(await stopCompactionForStreams(user?.kafka ?? kafka, before, outcome.catalogue)),
-    );
+    ];
     return { ...outcome, message, warnings, number };
   }
 

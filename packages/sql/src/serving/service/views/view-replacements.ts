@@ -23,7 +23,7 @@ import type { ViewVersionLog } from "../../../engine/epochs/handover-host.ts";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { RunningQuery } from "../../../engine/running/running-query.ts";
 import { settingValueOf, watermarkOptionsOf } from "../../../language/settings/settings.ts";
-import { transitionVersion } from "../../../language/settings/statement-version.ts";
+import { transitionVersion, versionOf } from "../../../language/settings/statement-version.ts";
 import { storedTimeZoneOf } from "../../../language/settings/time-zone.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { StatementLog } from "../log/statement-log.ts";
@@ -189,7 +189,7 @@ export function withoutNeedlessReplacement(
     ];
   const signatureOf = (each: PersistentQuery, catalogue: Catalogue): string =>
     JSON.stringify([
-      each.version,
+      versionOf(each).dialect,
       shapeOf(targetOfQuery(each, catalogue)),
       viewFingerprintOf({ catalogue, queryId: each.id }),
       viewSettingsOf(each.properties),
