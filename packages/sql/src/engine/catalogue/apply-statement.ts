@@ -46,7 +46,7 @@ import { createPlainView, dropWithViews, withValidPlainViews } from "./plain-vie
 import { replaceView } from "./replace-view.ts";
 import { requireReadColumns } from "./replacement-checks.ts";
 import { withCounters } from "./sequences.ts";
-import { requireStorable, withTableCopies } from "./stored-tables.ts";
+import { requireStorable, withDefaultStorage, withTableCopies } from "./stored-tables.ts";
 
 const types: ReadonlySet<string> = new Set<CatalogueStatement["type"]>([
   "create source",
@@ -87,10 +87,12 @@ export function createPlanContext(
 
 /** Throws StatementError if the statement is invalid; the catalogue is unchanged then. */
 export function applyStatement(
-  statement: CatalogueStatement,
+  given: CatalogueStatement,
   catalogue: Catalogue,
   options: ApplyStatementOptions,
 ): StatementOutcome {
+  const statement =
+    given.type === "create source" ? withDefaultStorage(given, catalogue.sources.get(given.name.name), options) : given;
   if (statement.type === "create source") requireStorable(statement, options);
   if (
     (statement.type === "create source" || statement.type === "create view") &&

@@ -7,7 +7,7 @@ import { defaultSpelling, spelledLike } from "../../common/parser/names.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { isInteger } from "../../common/values/sql-type.ts";
-import { dialectOf, postgresqlVersion } from "../../language/settings/statement-version.ts";
+import { dialectOf, postgresqlVersion, versionOf } from "../../language/settings/statement-version.ts";
 import {
   columnsWithRole,
   type DataSource,
@@ -17,8 +17,9 @@ import {
   type TableCopy,
 } from "../../language/sources/source.ts";
 import { isNamed, readSourceProperties, withProperties } from "../../language/sources/source-properties.ts";
-import type { CreateSource } from "../../language/statements/create-source.ts";
+import { type CreateSource, hasStoredProperty } from "../../language/statements/create-source.ts";
 import type { AlterTable } from "../../language/statements/postgresql/alter-table.ts";
+import { withKeyOrder } from "../../language/statements/postgresql/columns.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import { type Catalogue, withMapEntry, withSource } from "./catalogue.ts";
 import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from "./catalogue-statement.ts";
@@ -41,13 +42,32 @@ export function requireStorable(create: CreateSource, options: Pick<ApplyStateme
   if (own && !dialectOf(options).hasStandardDdl)
     throw new StatementError(own, `${own.name.name} needs the dialect postgresql.`);
   if (property === undefined) return;
-  const isWindowed = readSourceProperties(create.properties).window !== undefined;
-  if (create.kind !== "TABLE" || create.isReadOnly || create.query !== undefined || isWindowed)
+  if (!canBeStored(create))
     throw new StatementError(
       property,
       "Only a table without SOURCE, AS SELECT and WINDOW_TYPE can be stored. A materialized view can store any rows.",
       "feature_not_supported",
     );
+}
+
+const canBeStored = ({ kind, isReadOnly, query, properties }: CreateSource): boolean =>
+  kind === "TABLE" && !isReadOnly && query === undefined && readSourceProperties(properties).window === undefined;
+
+/** Adds the STORED that a statement leaves out. An existing table keeps its own, so that a file can be applied again. */
+export function withDefaultStorage(
+  create: CreateSource,
+  old: DataSource | undefined,
+  options: Pick<ApplyStatementOptions, "version">,
+): CreateSource {
+  if (hasStoredProperty(create.properties)) return create;
+  const { at } = create.name;
+  const stored: WithClauseProperty | undefined =
+    old === undefined
+      ? { name: { name: "STORED", at }, value: { type: "boolean", value: true, at }, at }
+      : old.declaration?.properties.find((each) => isNamed(each, "STORED"));
+  return stored !== undefined && versionOf(options).storesTables && canBeStored(create)
+    ? { ...create, properties: [...create.properties, { ...stored, at }] }
+    : { ...create, columns: withKeyOrder(create.columns, []) };
 }
 
 /** ALTER TABLE … SET (…). */

@@ -47,6 +47,8 @@ const version1 = {
   stopsAtSchemaChanges: false,
   /** A view can run in the task of its stored tables. */
   sharesTasks: false,
+  /** A new table is stored unless it has STORED = false, and a replaced one stays as it is. */
+  storesTables: false,
   /** The settings whose default for a persistent query is not that of `sessionSettings`. */
   queryDefaults: { "processing.guarantee": "at_least_once", "samsa.watermarks": "false" } as Record<string, string>,
 };
@@ -93,6 +95,7 @@ const version5: StatementVersion = {
 /** That of 0.13 for PostgreSQL's dialect. */
 const version6: StatementVersion = {
   ...version4,
+  storesTables: true,
   queryDefaults: { "auto.offset.reset": "earliest" },
 };
 

@@ -57,7 +57,7 @@ export interface DataSource {
     readonly sortedBy?: readonly string[];
     readonly indexes?: readonly ViewIndex[];
   };
-  /** Set for a table with STORED = true. */
+  /** Set for a stored table. */
   readonly stored?: TableCopy | undefined;
   /** Set if it was declared in the dialect `postgresql`. It includes the changes of ALTER. */
   readonly declaration?: SourceDeclaration;

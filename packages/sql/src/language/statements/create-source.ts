@@ -71,7 +71,7 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
     isIfNotExists,
     name,
     ...elements,
-    ...(hasStoredProperty(properties) && { columns: withKeyOrder(elements.columns, key) }),
+    columns: withKeyOrder(elements.columns, key),
     ...(notices.length > 0 && { notices: [...(elements.notices ?? []), ...notices] }),
     ...(adoption && booleanOf(adoption) && { adoptsTopic: true }),
     properties,
@@ -83,7 +83,7 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
   return complete;
 }
 
-/** Only then does the log have the order of the PRIMARY KEY. Other declarations have the text of 0.10. */
+/** Only such a declaration keeps the order of its PRIMARY KEY. The others have the text of 0.10. */
 export const hasStoredProperty = (properties: readonly WithClauseProperty[]): boolean =>
   properties.some((each) => isNamed(each, "STORED"));
 

@@ -15,6 +15,6 @@ export function printStandInTable(statement: string): string | undefined {
   if (create?.type !== "create source") return undefined;
   const columns = create.columns.map((column) => `  ${printColumnDefinition({ ...column, isNotNull: false })}`);
   // A live query refuses a table that is not stored.
-  const properties = readSourceProperties(create.properties).isStored ? " WITH (STORED = true)" : "";
+  const properties = readSourceProperties(create.properties).isStored ? "" : " WITH (STORED = false)";
   return `CREATE TABLE ${printAsWritten(create.name)} (\n${columns.join(",\n")}\n)${properties};\n`;
 }

@@ -9,7 +9,8 @@ import { isSameType } from "../../../common/values/sql-type.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { queriesUsingSource } from "../../../engine/catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
-import { syntaxOf } from "../../../language/settings/statement-version.ts";
+import { withDefaultStorage } from "../../../engine/catalogue/stored-tables.ts";
+import { postgresqlVersion, syntaxOf } from "../../../language/settings/statement-version.ts";
 import { type DataSource, hasJsonFields } from "../../../language/sources/source.ts";
 import { readSourceProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
@@ -63,7 +64,11 @@ export function isSourceUnchanged(create: CreateSource, old: DataSource, catalog
   };
   if (create.query !== undefined)
     return queriesUsingSource(old, catalogue).writers.some((query) => isSameSyntax(statementOf(query), create));
-  if (old.declaration !== undefined) return isSameSyntax(partsOf(old.declaration), partsOf(create));
+  if (old.declaration !== undefined)
+    return isSameSyntax(
+      partsOf(old.declaration),
+      partsOf(withDefaultStorage(create, old, { version: postgresqlVersion })),
+    );
   // The older dialects keep no declaration.
   const {
     topic,

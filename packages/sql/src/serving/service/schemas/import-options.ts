@@ -46,7 +46,7 @@ export function requireNoRenamedSecret(create: CreateSource, table: DefinedTable
 /** A CREATE that takes its columns from a connector keeps these properties, as an import does. */
 export function withKeptProperties(create: CreateSource, old: DataSource | undefined): CreateSource {
   const nameOf = ({ name }: WithClauseProperty): string => name.name.toUpperCase();
-  const names = ["STORED", "STORED_SET", "OMIT_COLUMNS", "INHERITED_BY", "KEEP_SCALES"].filter(
+  const names = ["STORED_SET", "OMIT_COLUMNS", "INHERITED_BY", "KEEP_SCALES"].filter(
     (name) => !create.properties.map(nameOf).includes(name),
   );
   const kept = old?.envelope && old.declaration?.properties.filter((each) => names.includes(nameOf(each)));

@@ -7,6 +7,7 @@ import { type Catalogue, findSource, queriesUsingSource } from "../../../engine/
 import type { ApplyStatementOptions } from "../../../engine/catalogue/catalogue-statement.ts";
 import { hasOtherKeyColumns } from "../../../engine/catalogue/replace.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
+import { readSourceProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { ImportSchema } from "../../../language/statements/postgresql/import-schema.ts";
 import type { Statement } from "../../../language/statements/statement.ts";
@@ -96,15 +97,17 @@ function declare(
   const asNew = withDefinedColumns(create, table, empty);
   // It throws for columns that no table can have.
   const source = findSource(name, applyStatement(asNew, empty, applyOptions).catalogue);
+  const isStored = old === undefined || readSourceProperties(properties).isStored === true;
+  const indexes = isStored ? importedIndexesOf(statement, table, name, source) : [];
   try {
-    return [withDefinedColumns(create, table, catalogue), ...importedIndexesOf(statement, table, name, source)];
+    return [withDefinedColumns(create, table, catalogue), ...indexes];
   } catch (error) {
     if (!(error instanceof StatementError) || old === undefined) throw error;
     if (isUsed(old, catalogue)) {
       if (!hasOtherKeyColumns(old, source)) throw error;
       const refreshes = findRefreshes(old, asNew, catalogue, applyOptions);
       if (refreshes === undefined) throw error;
-      return [asNew, ...importedIndexesOf(statement, table, name, source), ...refreshes];
+      return [asNew, ...indexes, ...refreshes];
     }
     // Nothing depends on its earlier key, and its topic stays.
     return [
