@@ -7,7 +7,7 @@ import type { SqlPromptScreen } from "./screen.ts";
 
 export const psqlHelp: string = String.raw`Statements end with a semicolon and may span several lines:
 
-  CREATE TABLE orders (id int PRIMARY KEY, price numeric(10,2) NOT NULL) WITH (STORED = true);
+  CREATE TABLE orders (id int PRIMARY KEY, price numeric(10,2) NOT NULL);
   CREATE MATERIALIZED VIEW name AS SELECT ...;  keeps the result up to date
   SELECT * FROM name EMIT CHANGES;              follows its changes, until Ctrl-C
 

@@ -17,7 +17,7 @@ export function defineGeneratingCommand(
   generate: (service: SqlRestClient, signal: AbortSignal) => Promise<string>,
 ): void {
   addSqlServerOptions(command).option("-o, --out <file>", "write this file instead of the standard output");
-  setUsage(command, { example, refuses: ["--file", "--execute", "--json"] });
+  setUsage(command, { example, refuses: ["--file", "--execute", "--json", "--dialect"] });
   command.action(async ({ out }: { readonly out?: string }) => {
     const text = await withSqlServer(command, terminal, (service) => generate(service, AbortSignal.timeout(timeoutMs)));
     if (out === undefined) return void terminal.write(text);

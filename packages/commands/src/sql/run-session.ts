@@ -1,4 +1,5 @@
 /** What `samsa sql` and `samsa psql` share: connects, and runs scripts, the standard input or a prompt. */
+import { dialectNameUnlessAuto } from "@samsa/sql/dialects";
 import { StartError } from "../calling/start-error.ts";
 import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
 import { findServer, type ServerOptions, sidecarServerKinds } from "../servers/find-server.ts";
@@ -16,7 +17,8 @@ interface SessionRequest {
   readonly scripts: readonly SqlScript[];
   /** Each is `name=value`. */
   readonly variables: readonly string[] | undefined;
-  readonly dialect?: "postgresql";
+  /** By default PostgreSQL's, if the server has it. */
+  readonly dialect?: string | undefined;
 }
 
 export async function runSqlSession(
@@ -31,10 +33,11 @@ export async function runSqlSession(
     urlOption: "The argument ADDRESS",
   });
   const service = new SqlRestClient(found.url, found.access);
-  if (dialect !== undefined && !(await service.hasPostgresqlDialect()))
-    throw new StartError(`${service.address} lacks the dialect postgresql. Use samsa sql.`);
+  const hasDialects = await service.hasPostgresqlDialect();
+  if (!hasDialects && dialectNameUnlessAuto(dialect) !== undefined)
+    throw new StartError(`${service.address} lacks the dialect ${dialect}. Use samsa sql without --dialect.`);
   const screen = new SqlPromptScreen(terminal, options.json === true);
-  const session = new SqlSession(service, screen, dialect);
+  const session = new SqlSession(service, screen, hasDialects ? (dialect ?? "postgresql") : undefined);
   for (const [name, value] of propertiesFromPairsAndFile(variables)) session.define(name, value);
   const { keyboard } = terminal;
   if (keyboard !== undefined && scripts.length === 0) return await runSqlPrompt({ keyboard, service, session, screen });

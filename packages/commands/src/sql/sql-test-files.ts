@@ -15,7 +15,7 @@ export interface SqlTestFileOutcome extends SqlTestOutcome {
 /** `functions`: a directory with user-defined functions. */
 export async function runSqlTestFiles(
   paths: readonly string[],
-  { functions: directory, dialect }: { readonly functions?: string; readonly dialect?: string },
+  { functions: directory, dialect = "postgresql" }: { readonly functions?: string; readonly dialect?: string },
   done: (outcome: SqlTestFileOutcome) => void,
 ): Promise<SqlTestFileOutcome[]> {
   const files = paths.flatMap((path) => filesAt(resolveFromCallerDirectory(path)));

@@ -1,4 +1,5 @@
-/** `samsa sql test`: runs ksqlDB's test files, without a broker. */
+/** `samsa sql test`: runs test files in ksqlDB's format, without a broker. */
+import { dialectNames } from "@samsa/sql/dialects";
 import { type Command, Option } from "commander";
 import { resolveFromCallerDirectory } from "../calling/invocation.ts";
 import { setUsage } from "../calling/usage.ts";
@@ -18,16 +19,14 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       resolveFromCallerDirectory(path),
     )
     .addOption(
-      new Option("--dialect <name>", "the dialect in which each test begins").choices([
-        "auto",
-        "standard",
-        "postgresql",
-      ]),
+      new Option("--dialect <name>", "the dialect in which each test begins; by default postgresql").choices(
+        dialectNames,
+      ),
     )
     .option("--json", "print one JSON value per test");
   setUsage(command, { example: "samsa sql test ./tests", refuses: ["--file", "--execute"] });
   command.action(async (paths: readonly string[]) => {
-    // `samsa sql` also has the option --json, and commander assigns it there.
+    // `samsa sql` also has the options --json and --dialect, and commander assigns them there.
     const options = command.optsWithGlobals<SqlTestOptions>();
     const { runSqlTestFiles: runTestFiles } = await import("./sql-test-files.ts");
     const outcomes = await runTestFiles(paths, options, (outcome) => {

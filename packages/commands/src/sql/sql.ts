@@ -1,7 +1,8 @@
 /**
- * `samsa sql`: a prompt like ksqlDB's, for users and for scripts, which connects to a SQL server of Samsa or ksqlDB.
+ * `samsa sql`: a prompt with the options of ksqlDB's, for users and for scripts, which connects to a SQL server of Samsa or ksqlDB.
  */
 
+import { dialectNames } from "@samsa/sql/dialects";
 import { type Command, Option } from "commander";
 import { setUsage } from "../calling/usage.ts";
 import { collectRepeatedOption } from "../cluster-command/connection.ts";
@@ -17,6 +18,7 @@ interface SqlOptions extends ServerOptions {
   readonly execute?: string;
   readonly file?: string;
   readonly define?: readonly string[];
+  readonly dialect?: string;
   readonly json?: true;
 }
 
@@ -30,16 +32,21 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       "a variable to substitute in statements; may be repeated",
       collectRepeatedOption,
     )
+    .addOption(
+      new Option("--dialect <name>", "the dialect; by default postgresql, and ksqldb with a server of ksqlDB").choices(
+        dialectNames,
+      ),
+    )
     .addOption(new Option("-p, --password <password>", "the password, as in ksqlDB's CLI").hideHelp())
     .option("--json", "print one JSON value per line");
   defineApply(command.command("apply").description("make the service equal to a file of statements"), terminal);
   defineTypes(command.command("types").description("write the TypeScript types of all tables and views"), terminal);
   defineSchema(command.command("schema").description("write the imported tables as CREATE TABLE, for tests"), terminal);
-  defineTest(command.command("test").description("run ksqlDB's test files, without a broker"), terminal);
+  defineTest(command.command("test").description("run test files, without a broker"), terminal);
   setUsage(command, { example: 'samsa sql --execute "SHOW TOPICS;"', changes: true });
   command.action((address: string | undefined, options: SqlOptions) => {
-    const { execute: text, file: path, define: variables } = options;
+    const { execute: text, file: path, define: variables, dialect } = options;
     const scripts = text !== undefined ? [{ text }] : path !== undefined ? [{ path }] : [];
-    return runSqlSession({ address, scripts, variables }, options, terminal);
+    return runSqlSession({ address, scripts, variables, dialect }, options, terminal);
   });
 }

@@ -35,7 +35,8 @@ export async function startFakeSqlServer(responses: Readonly<Record<string, Resp
   const server = createServer(async (request, response) => {
     const path = request.url ?? "";
     const body = request.method === "POST" ? ((await json(request)) as Omit<Request, "path">) : {};
-    requests.push({ path, ...body });
+    // ksqlDB refuses the question for the dialects, with which each session begins.
+    if (!body.ksql?.includes("samsa.sql.dialect")) requests.push({ path, ...body });
     const statement = (body.ksql ?? "").trim().replaceAll("\n", " ");
     const reply = path === "/info" ? info : path.startsWith("/is_valid") ? "true" : responses[statement];
     if (typeof reply === "function") return reply(response, request);

@@ -65,7 +65,7 @@ export class DevImports {
   /** Returns false if it has failed. */
   async #import(tables: readonly DatabaseTable[]): Promise<boolean> {
     const { name, hasSchemas } = this.#source;
-    const statement = `IMPORT FOREIGN SCHEMA ALL FROM SERVER ${name} OPTIONS (stored 'true'${hasSchemas ? ", keep_schemas 'true'" : ""});`;
+    const statement = `IMPORT FOREIGN SCHEMA ALL FROM SERVER ${name}${hasSchemas ? " OPTIONS (keep_schemas 'true')" : ""};`;
     try {
       const entities = tables.length === 0 ? [] : await this.#sql.execute(statement, postgresqlSession, this.#signal);
       this.#warnings = entities.flatMap(warningsOf);

@@ -175,7 +175,6 @@ function settingsOf(
     ["samsa.balancer.enable", "false"],
     ...serverDefinitions.map((server) => [serverAddressKeys(server).port, hasPort(server.name) ? "0" : "-1"] as const),
     ...(consolePort === undefined ? [] : [[serverAddressKeys({ name: "console" }).port, String(consolePort)] as const]),
-    ...(options.pg === true ? [[serverAddressKeys({ name: "pg" }).port, "0"] as const] : []),
     [metricsSettingKeys.port, String(metricsPort)],
     ...replicationFactorOneSettings,
     ...(certificate === undefined ? [] : [...tlsListenerSettings(port), ...certificate.settings]),

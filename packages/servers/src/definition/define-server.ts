@@ -23,7 +23,7 @@ export interface ServerDefinition<Settings = unknown> {
   readonly defaultPort: number;
   /** The description of `samsa start --NAME`. A server without a flag runs by default. */
   readonly flag?: string;
-  /** A port with another protocol. Its flag or its key starts the server, but neither `--NAME` nor `--all` opens it. */
+  /** A port with another protocol. The server always opens it, and its flag or its key starts the server. */
   readonly secondPort?: { readonly name: string; readonly defaultPort: number; readonly protocol: string };
   /** Further options of `samsa start`. Each sets a key, and starts the server. */
   readonly options?: readonly ServerStartOption[];

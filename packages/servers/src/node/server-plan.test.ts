@@ -99,12 +99,16 @@ test("an HTTP server that would receive passwords unencrypted binds to loopback,
   assert.match(shown({ ...container, "samsa.tables.host": "0.0.0.0" }), /^tables 0\.0\.0\.0:8181/);
 });
 
-test("only --pg and samsa.pg.port open the PostgreSQL port, and both start the SQL server", () => {
+test("the SQL server opens the PostgreSQL port unless that is disabled, and a free one beside another HTTP port", () => {
   const portsOf = (...args: Parameters<typeof plan>) =>
     plan(...args).flatMap(({ address }) =>
       address.secondPort === undefined ? [] : [address.port, address.secondPort],
     );
-  assert.deepEqual(portsOf({ "samsa.servers": "all" }, "all", "sql"), []);
+  assert.deepEqual(portsOf({}), []);
+  assert.deepEqual(portsOf({}, "sql"), [8088, 9432]);
+  assert.deepEqual(portsOf({ "samsa.servers": "all" }), [8088, 9432]);
+  assert.deepEqual(portsOf({ "samsa.sql.port": "18088" }, "sql"), [18088, 0]);
+  assert.deepEqual(portsOf({ "samsa.sql.port": "18088" }, "pg"), [18088, 9432]);
   assert.deepEqual(portsOf({}, "pg"), [8088, 9432]);
   assert.deepEqual(portsOf({ "samsa.pg.port": "5" }), [8088, 5]);
   assert.deepEqual(portsOf({ "samsa.pg.port": "-1" }, "sql", "pg"), []);

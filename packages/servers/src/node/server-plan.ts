@@ -50,7 +50,7 @@ export function settingKeysOfServer(server: ServerDefinition): readonly SettingD
     ...(server.secondPort === undefined ? [] : [server.secondPort]).map(({ name, defaultPort, protocol }) => ({
       key: serverAddressKeys({ name }).port,
       defaultValue: defaultPort,
-      description: `The port with ${protocol}; 0 selects a free one, and -1 disables it. Only this key or \`--${name}\` opens it. Both start the server.`,
+      description: `The port with ${protocol}; 0 selects a free one, and -1 disables it. Without this key and \`--${name}\`, it is a free one if \`${port}\` is not ${server.defaultPort}. Setting it starts the server.`,
     })),
     ...(server.keys ?? []),
   ];
@@ -74,13 +74,15 @@ export function planServers(config: BrokerConfig, flags: readonly string[], fold
   const { advertisedBroker, interBrokerListenerName } = readListeners(config);
   const nodeHost = advertisedBroker.find(({ name }) => name === interBrokerListenerName)?.host || undefined;
   const planned = serverDefinitions.flatMap((definition) => {
-    const secondPort = secondPortOf(definition, properties, names);
-    const isRequested = names.has(definition.name) || names.has(allServersKeyword) || secondPort >= 0;
-    const address = {
-      ...addressOf(definition, properties, isRequested),
-      nodeHost,
-      ...(secondPort >= 0 && { secondPort }),
-    };
+    const isRequested =
+      names.has(definition.name) ||
+      names.has(allServersKeyword) ||
+      secondPortOf(definition, properties, names, -1) >= 0;
+    const first = addressOf(definition, properties, isRequested);
+    // Further nodes on a machine have moved the first port, and must not compete for the second.
+    const usualPort = first.port === definition.defaultPort ? definition.secondPort?.defaultPort : 0;
+    const secondPort = secondPortOf(definition, properties, names, usualPort ?? -1);
+    const address = { ...first, nodeHost, ...(secondPort >= 0 && { secondPort }) };
     const settings = definition.settings(properties, {
       folder,
       logDirectories: configuredLogDirectories(config),
@@ -168,9 +170,14 @@ function addressOf(definition: ServerDefinition, properties: Properties, isReque
   };
 }
 
-/** Returns -1 for none. */
-function secondPortOf({ secondPort }: ServerDefinition, properties: Properties, names: ReadonlySet<string>): number {
+/** Returns -1 for none, and `otherwise` if neither its flag nor its key is given. */
+function secondPortOf(
+  { secondPort }: ServerDefinition,
+  properties: Properties,
+  names: ReadonlySet<string>,
+  otherwise: number,
+): number {
   if (secondPort === undefined) return -1;
-  const defaultPort = names.has(secondPort.name) ? secondPort.defaultPort : -1;
+  const defaultPort = names.has(secondPort.name) ? secondPort.defaultPort : otherwise;
   return readPortSetting(properties, serverAddressKeys(secondPort).port, defaultPort);
 }

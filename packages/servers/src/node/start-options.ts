@@ -15,11 +15,12 @@ export interface RequestedServers {
 export function addServerStartOptions(start: Command): void {
   start.option(`--${allServersKeyword}`, "also start all servers, and print their addresses when they are ready");
   for (const { name, flag, defaultPort, secondPort: second } of serverDefinitions) {
-    if (flag !== undefined) start.option(`--${name}`, `${flag}, on port ${defaultPort}`);
+    const more = second === undefined ? "" : `, and with ${second.protocol} on port ${second.defaultPort}`;
+    if (flag !== undefined) start.option(`--${name}`, `${flag}, on port ${defaultPort}${more}`);
     if (second !== undefined)
       start.option(
         `--${second.name}`,
-        `like --${name}, and also serve ${second.protocol}, on port ${second.defaultPort}`,
+        `like --${name}, and keep port ${second.defaultPort} if the other port is changed`,
       );
   }
   for (const option of serverDefinitions.flatMap(({ options = [] }) => options)) {

@@ -4,9 +4,10 @@
 
 import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { parseWholeNumber } from "@samsa/commands/connection";
+import { dialectNames } from "@samsa/sql/dialects";
 import { type Command, Option } from "commander";
 import { defineServerCommand, type ServerCommandOptions } from "../server-setup/server-command.ts";
-import { defaultPgPort, defaultServiceId, type SqlSettings, sqlDialects, sqlServer } from "./definition.ts";
+import { defaultPgPort, defaultServiceId, type SqlSettings, sqlServer } from "./definition.ts";
 
 export interface SqlServerOptions
   extends SqlSettings,
@@ -30,7 +31,11 @@ export function defineCommand(command: Command): void {
       "--endpoint <host:port>",
       "the URL of this server for other servers of the service, which request rows from it",
     )
-    .addOption(new Option("--dialect <name>", "the dialect of sessions that choose none").choices(sqlDialects))
+    .addOption(
+      new Option("--dialect <name>", "the dialect of HTTP requests that choose none; by default ksqldb").choices(
+        dialectNames,
+      ),
+    )
     .addOption(
       new Option("--pg [port]", "also serve PostgreSQL's protocol")
         .preset(String(defaultPgPort))

@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import { StartError } from "@samsa/commands/calling";
+import { dialectNames } from "@samsa/sql/dialects";
 import { createMissingServerWarning, defineServer } from "../definition/define-server.ts";
 import { passwordAccessRule } from "../definition/password-access.ts";
 import { type Properties, readBooleanSetting, readStringSetting } from "../settings/setting-values.ts";
@@ -11,13 +12,12 @@ export interface SqlSettings {
   readonly stateDirectory: string;
   /** A directory with user-defined functions. */
   readonly functions?: string | undefined;
-  readonly dialect?: (typeof sqlDialects)[number] | undefined;
+  readonly dialect?: (typeof dialectNames)[number] | undefined;
   readonly awaitsImport?: boolean;
 }
 
 export const defaultServiceId = "default_";
 export const defaultPgPort = 9432;
-export const sqlDialects = ["auto", "standard", "postgresql"] as const;
 const dialectKey = "samsa.sql.dialect";
 const awaitImportKey = "samsa.sql.await.import";
 const functionsKey = "samsa.sql.functions";
@@ -41,8 +41,9 @@ export const sqlServer = defineServer<SqlSettings>({
   keys: [
     {
       key: dialectKey,
-      defaultValue: "auto",
-      description: "The dialect of SQL sessions that choose none: `auto`, `standard` or `postgresql`.",
+      defaultValue: "ksqldb",
+      description:
+        "The dialect of requests to ksqlDB's endpoints that choose none: `ksqldb`, `standard` or `postgresql`.",
     },
     {
       key: awaitImportKey,
@@ -70,7 +71,7 @@ export const sqlServer = defineServer<SqlSettings>({
 function readDialect(properties: Properties): Pick<SqlSettings, "dialect"> {
   const text = readStringSetting(properties, dialectKey);
   if (text === undefined) return {};
-  const dialect = sqlDialects.find((each) => each === text.toLowerCase());
+  const dialect = dialectNames.find((each) => each === text.toLowerCase());
   if (dialect !== undefined) return { dialect };
-  throw new StartError(`Invalid value ${text} for configuration ${dialectKey}: expected ${sqlDialects.join(", ")}`);
+  throw new StartError(`Invalid value ${text} for configuration ${dialectKey}: expected ${dialectNames.join(", ")}`);
 }

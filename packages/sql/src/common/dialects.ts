@@ -91,14 +91,16 @@ const dialects: ReadonlyMap<string | undefined, Dialect> = new Map([
   ["postgresql", postgresqlDialect],
 ]);
 
-/** Takes a name in lower case. Any other name means `auto`. */
+export const dialectNames = ["postgresql", "ksqldb", "standard", "auto"] as const;
+
+/** Takes a name in lower case. Any other name means `ksqldb`, as does its former name `auto`. */
 export function dialectNamed(name: string | undefined): Dialect {
   return dialects.get(name) ?? auto;
 }
 
 /** The name that a session needs in its settings, and so stores with its statements. */
 export function dialectNameUnlessAuto(name: string | undefined): string | undefined {
-  return name === "auto" ? undefined : name;
+  return dialects.has(name) ? name : undefined;
 }
 
 /** Whether a session of PostgreSQL's protocol can have this dialect. */

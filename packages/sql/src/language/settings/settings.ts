@@ -1,7 +1,7 @@
 /** The properties that SET, requests and the server configuration accept, under ksqlDB's names. */
 
 import type { WatermarkOptions } from "@samsa/streams";
-import { type Dialect, dialectNamed } from "../../common/dialects.ts";
+import { type Dialect, dialectNamed, dialectNames } from "../../common/dialects.ts";
 import { findClosestName } from "../../common/parser/nearest-name.ts";
 import type { FormatSettings } from "../../storage/formats/format-settings.ts";
 import type { SchemaRegistry } from "../../storage/formats/registry/schema-registry.ts";
@@ -49,7 +49,7 @@ export const sessionSettings: ReadonlyMap<string, Setting> = new Map<string, Set
   [tableScans, { default: "true", ...oneOf("true", "false") }],
   [typesHeader, { default: "true", ...oneOf("true", "false") }],
   [variableSubstitutionSetting, { default: "true", ...oneOf("true", "false") }],
-  [dialectSetting, { default: "auto", ...oneOf("auto", "standard", "postgresql") }],
+  [dialectSetting, { default: "ksqldb", ...oneOf(...dialectNames) }],
   ["samsa.fresh", { default: "off", ...oneOf("on", "off", "true", "false") }],
   ["samsa.wait.commits", { default: "on", ...oneOf("on", "off", "true", "false") }],
   ["samsa.wait.timeout.ms", { default: undefined, ...milliseconds }],

@@ -3,10 +3,11 @@
  *
  * ```ts
  * await using db = await openSql({ brokers: "127.0.0.1:9092" });
- * for await (const row of db.query<{ CITY: string }>`SELECT city FROM orders WHERE cents > ${100} EMIT CHANGES`) …
+ * for await (const row of db.query<{ city: string }>`SELECT city FROM orders WHERE cents > ${100} EMIT CHANGES`) …
  * ```
  */
 
+import { KafkaError } from "@samsa/client";
 import { checkCall, refuseRemovedOptions } from "@samsa/client/internals";
 import { printTextLiteral } from "../../common/parser/names.ts";
 import { functions } from "../../generated/calls.ts";
@@ -80,7 +81,15 @@ export async function openSql(options: SqlOptions): Promise<Sql> {
     compatibility: 'see "Upgrading from 0.12" in CHANGELOG.md',
   });
   checkCall(functions.openSql, [options]);
-  const service = await openSqlService(options);
+  const service = await openSqlService({ ...options, dialect: options.dialect ?? "postgresql" });
+  const [other] = options.dialect === undefined ? service.ksqldbSources : [];
+  if (other !== undefined) {
+    await service[Symbol.asyncDispose]();
+    throw new KafkaError(
+      "BAD_OPTION",
+      `openSql needs the option dialect, because ${other} was created in ksqlDB's dialect, whose rows have names in upper case. Pass dialect: "ksqldb" for that, or dialect: "postgresql".`,
+    );
+  }
   service.reportProblems("program");
   return new Sql(service, {});
 }

@@ -26,10 +26,10 @@ export interface SqlOptions extends KafkaOptions {
   /** How to reach the schema registry, for the formats AVRO, JSON_SR and PROTOBUF: `{ url: "http://localhost:8081" }`. */
   readonly registry?: RegistryOptions;
   /**
-   * The dialect of sessions that do not set `samsa.sql.dialect`. `postgresql` has PostgreSQL's declarations, types and
-   * queries. `auto` by default, which prefers ksqlDB's.
+   * The dialect of calls that do not set `samsa.sql.dialect`; `postgresql` by default. `auto` is another name of
+   * `ksqldb`. It is required if the service has a stream or table of another dialect than PostgreSQL's.
    */
-  readonly dialect?: "auto" | "standard" | "postgresql" | undefined;
+  readonly dialect?: "postgresql" | "ksqldb" | "standard" | "auto" | undefined;
   /** The memory that all pull and push queries may use together; by default a third of the heap's limit. */
   readonly queryBytesMax?: number;
   /**

@@ -43,7 +43,7 @@ import type { AuthenticatedUser } from "../../engine/users/user.ts";
 import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";
 import type { PlainView } from "../../language/planning/plain-view.ts";
 import { defaultFormats, isCustomSetting, viewTasksProperty } from "../../language/settings/settings.ts";
-import { syntaxOf, versionOf, versionOfSession } from "../../language/settings/statement-version.ts";
+import { dialectOf, syntaxOf, versionOf, versionOfSession } from "../../language/settings/statement-version.ts";
 import { withStoredTimeZone } from "../../language/settings/time-zone.ts";
 import { isStoredTable } from "../../language/sources/source.ts";
 import { printStatement } from "../../language/statements/print-statement.ts";
@@ -85,6 +85,8 @@ export class SqlServiceState {
   readonly replacements: ViewReplacements;
   readonly tables: StoredTables;
   readonly commits: AcknowledgedCommits;
+  /** The names of the streams, tables and views that were not created in PostgreSQL's dialect. */
+  readonly ksqldbSources: Set<string> = new Set();
   readonly #options: SqlServiceStateOptions;
   readonly #log: StatementLog<StatementOutcome | Error>;
   readonly #running = new Map<string, RunningQuery>();
@@ -361,6 +363,9 @@ export class SqlServiceState {
       return outcome;
     }
     const changed = withStatementAuthor(author, this.#catalogue, checkStoredPlan(outcome, fingerprint).catalogue);
+    for (const name of this.ksqldbSources) if (!changed.sources.has(name)) this.ksqldbSources.delete(name);
+    if (!dialectOf({ version }).foldsToLowerCase)
+      for (const name of changed.sources.keys()) if (!this.#catalogue.sources.has(name)) this.ksqldbSources.add(name);
     this.#adopt(this.#outdated.afterSuccess(this.#catalogue, changed, { text, version }));
     return outcome;
   }

@@ -305,6 +305,10 @@ export class SqlService implements SqlEngine {
     return this.#parts.state.tables.copies;
   }
 
+  get ksqldbSources(): ReadonlySet<string> {
+    return this.#parts.state.ksqldbSources;
+  }
+
   get runningQueries(): SqlServiceState["queries"] {
     return this.#parts.state.queries;
   }
