@@ -1,5 +1,5 @@
 -- The tables of the connector "shop", with their columns, keys and indexes. Live queries read them directly.
-IMPORT FOREIGN SCHEMA public FROM SERVER shop INTO public OPTIONS (stored 'true');
+IMPORT FOREIGN SCHEMA public FROM SERVER shop INTO public;
 
 -- These totals are a view, because a query would read all orders for them, and because Redis needs them in a topic.
 CREATE MATERIALIZED VIEW totals AS

@@ -60,9 +60,9 @@ export interface StartNodeOptions {
    * False by default.
    */
   readonly connect?: boolean;
-  /** Start a SQL server on a free port, at `sqlAddress`. False by default. */
+  /** Start a SQL server on free ports, at `sqlAddress` and `pgAddress`. False by default. */
   readonly sql?: boolean;
-  /** Start a SQL server that also serves PostgreSQL's drivers on a free port, at `pgAddress`. False by default. */
+  /** The same as `sql`. False by default. */
   readonly pg?: boolean;
   /**
    * Write the tables of topics, and serve their Iceberg catalog on a free port, at `tablesAddress`. False by default.
