@@ -35,7 +35,7 @@ CREATE STREAM far AS SELECT * FROM nowhere;
     `import { scalar } from ${JSON.stringify(library)};
 export const distance = scalar("DISTANCE", ["DOUBLE", "DOUBLE"], "DOUBLE", (a: number, b: number) => Math.hypot(a, b));`,
   );
-  const { output, stderr } = await callSqlCommand(["test", directory, "--functions", directory]);
+  const { output, stderr } = await callSqlCommand(["test", directory, "--dialect", "ksqldb", "--functions", directory]);
   assert.match(
     output,
     /^✔ distances\n✖ another value \(.*points\.sql\)\n {4}Line 9, column 34: X of record 1 of POINTS is 3\.0, not 4\./,
@@ -69,7 +69,7 @@ ${asserted}
 RUN SCRIPT 'endless.sql';
 `,
   );
-  const { output } = await callSqlCommand(["test", folder]);
+  const { output } = await callSqlCommand(["test", folder, "--dialect", "ksqldb"]);
   assert.match(output, /^✔ a script\n✔ bare\n✖ wrapped .*\n.*WRAP_SINGLE_VALUE of S is true\./);
   assert.match(output, /✖ without end .*\n.*Scripts are nested more than 10 deep/);
 });
@@ -92,11 +92,11 @@ test("samsa sql test --json prints one JSON value per test", async () => {
     file,
     `--@test: a row\n${points}\nINSERT INTO points VALUES ('a', 3, 4);\nASSERT VALUES points (x) VALUES (3);`,
   );
-  const { output } = await callSqlCommand(["test", file, "--json"]);
+  const { output } = await callSqlCommand(["test", file, "--dialect", "ksqldb", "--json"]);
   assert.equal((JSON.parse(output) as { readonly name: string }).name, "a row");
 });
 
-test("samsa sql test --dialect postgresql reads statements and assertions in that dialect", async () => {
+test("samsa sql test reads statements and assertions in PostgreSQL's dialect", async () => {
   const path = join(directory, "postgresql.txt");
   writeFileSync(
     path,
@@ -106,5 +106,5 @@ INSERT INTO "Item" VALUES (1.5, 1); DELETE FROM "Item" WHERE id = 1;
 ASSERT VALUES "Item" ("unitPrice", "id") VALUES ('1.50'::numeric, 1);
 ASSERT NULL VALUES "Item" (id) KEY (1);`,
   );
-  assert.equal((await callSqlCommand(["test", path, "--dialect", "postgresql"])).output, "✔ prices\n1 passed\n");
+  assert.equal((await callSqlCommand(["test", path])).output, "✔ prices\n1 passed\n");
 });

@@ -94,7 +94,6 @@ test("concurrent writes of a program see each other, and its declarations are th
       brokers: node.bootstrapServers,
       serviceId: "own",
       stateDirectory: directory,
-      dialect: "postgresql",
       logger: silentLogger,
     });
   {

@@ -153,7 +153,8 @@ org.apache.kafka.sasl.oauthbearer.allowed.urls=${file}`,
         (_, stdout, stderr) => resolve(stdout + stderr),
       ),
     );
-  const sql = (text: string): Promise<string> => samsa("sql", `${node.sqlAddress}`, "--execute", text);
+  const sql = (text: string): Promise<string> =>
+    samsa("sql", `${node.sqlAddress}`, "--dialect", "ksqldb", "--execute", text);
   const register = (subject: string): Promise<string> =>
     samsa("schemas", "register", subject, write("int.avsc", '"int"'), "--registry", `${node.registryAddress}`);
   assert.match(await register("orders-value"), /version 1/);

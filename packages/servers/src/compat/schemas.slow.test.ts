@@ -49,6 +49,7 @@ for (const release of releasesSince("0.4"))
         ...node.clientOptions,
         stateDirectory,
         registry: { url },
+        dialect: "ksqldb",
         logger: silentLogger,
       });
       const [storedRecord] = await readValues(kafka, "LEVELS");

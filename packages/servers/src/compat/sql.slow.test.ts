@@ -1,5 +1,6 @@
 /** The queries, tables, views and indexes that each release has stored with default settings continue. */
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { json, text } from "@samsa/client";
@@ -44,7 +45,7 @@ for (const release of releasesSince("0.3"))
     test(`the ksqlDB queries of ${release} continue from their ${origin}, and repeat no result`, async (context) => {
       await using stored = await openStoredNode(`defaults/${release}`);
       await replaceClicks(stored);
-      await using db = await openService(stored, state);
+      await using db = await openService(stored, state, { dialect: "ksqldb" });
       await expectRecords(context, stored, "VISITS", ["1,1", "1,2", "2,1,3", "3,1,3,4"]);
       await expectRecords(context, stored, "PER_MINUTE", ["1", "2", "3", "7"]);
       await expectRecords(context, stored, "TITLED", ["1,Welcome", "2,Basket", "3,Welcome", "4,Welcome"]);
@@ -112,9 +113,22 @@ for (const release of releasesSince("0.12")) {
       }
     });
 
+  test(`the statements of ${release} change nothing when they are applied or repeated`, async () => {
+    await using stored = await openStoredNode(`defaults/${release}`);
+    await assert.rejects(openService(stored, "samsa-sql"), /needs the option dialect, because CLICKS was created in/);
+    await using db = await openService(stored, "samsa-sql", { dialect: "postgresql" });
+    const file = readFileSync(join(import.meta.dirname, "testdata/defaults/tables.sql"), "utf8");
+    assert.deepEqual(await db.apply(file.replaceAll(/^INSERT [^;]*;/gm, "")), []);
+    const repeated =
+      await db.run`CREATE OR REPLACE TABLE cities (name text PRIMARY KEY, country text NOT NULL, parts int);
+      CREATE OR REPLACE MATERIALIZED VIEW shares AS SELECT country, sum(100 / parts) AS share FROM cities GROUP BY country`;
+    assert.match(JSON.stringify(repeated), /shares has this definition already/);
+    await assert.rejects(db.run`REFRESH TABLE cities`, /is not stored/);
+  });
+
   test(`a table of a killed server of ${release} has the rows that it showed after its checkpoint`, async () => {
     await using stored = await openStoredNode(`defaults/${release}`);
-    await using db = await openService(stored, "killed-sql", { serviceId: "killed", dialect: "postgresql" });
+    await using db = await openService(stored, "killed-sql", { serviceId: "killed" });
     await assertRows(db, { "SELECT count(*), sum(n) FROM counters": ["20,210"] });
     await db.run`UPDATE counters SET n = 0 WHERE id = 20`;
     await assertRows(db, { "SELECT count(*), sum(n) FROM counters": ["20,190"] });
@@ -123,7 +137,7 @@ for (const release of releasesSince("0.12")) {
 
 test("a ranking that 0.12 has left half renumbered is completed", async () => {
   await using stored = await openStoredNode("rankings/0.12");
-  await using service = await openService(stored, "samsa-sql", { dialect: "postgresql" });
+  await using service = await openService(stored, "samsa-sql");
   await assertRows(service.with(fresh), { "SELECT count(*) FROM places WHERE place = id + 1": ["2001"] });
   await using table = await stored.kafka.table("places", { key: text, value: json<{ place: number }>() });
   assert.equal(new Set(Array.from(table.rows.values(), ({ place }) => place)).size, 2001);

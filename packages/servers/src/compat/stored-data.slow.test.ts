@@ -399,7 +399,12 @@ for (const archive of globSync("testdata/views/*.json.gz", { cwd: import.meta.di
       const info = (_: string, fields?: Readonly<Record<string, unknown>>): void => {
         restored += Number(fields?.restored ?? 0);
       };
-      await using db = await openSql({ ...node.clientOptions, stateDirectory, logger: { ...silentLogger, info } });
+      await using db = await openSql({
+        ...node.clientOptions,
+        stateDirectory,
+        logger: { ...silentLogger, info },
+        dialect: "ksqldb",
+      });
       const producer = kafka.producer();
       for (const [topic, key, row] of viewChanges)
         await producer.send(topic, { key: key === null ? null : `${key}`, value: row && JSON.stringify(row) });

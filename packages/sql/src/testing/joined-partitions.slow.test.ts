@@ -15,7 +15,12 @@ const node = await startNode({
 });
 const stateDirectory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
 const kafka = new Kafka({ brokers: node.bootstrapServers });
-const service = await openSql({ brokers: node.bootstrapServers, stateDirectory, logger: silentLogger });
+const service = await openSql({
+  brokers: node.bootstrapServers,
+  stateDirectory,
+  logger: silentLogger,
+  dialect: "ksqldb",
+});
 const db = service.with({ properties: { "auto.offset.reset": "earliest" } });
 after(async () => {
   await db[Symbol.asyncDispose]();

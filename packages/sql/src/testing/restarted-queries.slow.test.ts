@@ -33,7 +33,7 @@ async function open(serviceId: string, functions: SqlFunction[] = []) {
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (text: string) => void warnings.push(text) };
   const options = { brokers: node.bootstrapServers, stateDirectory, logger, registry: { url } };
-  const db = await openSql({ ...options, serviceId, functions });
+  const db = await openSql({ ...options, serviceId, functions, dialect: "ksqldb" });
   return {
     warnings,
     run: (text: string) => db.run([text] as never),

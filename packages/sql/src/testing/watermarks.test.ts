@@ -11,15 +11,16 @@ test("samsa.watermarks and samsa.late.rows.keep apply to the queries that are cr
   await executeStatements(
     service,
     `CREATE STREAM clicks (page VARCHAR) WITH (KAFKA_TOPIC = 'clicks', FORMAT = 'JSON', PARTITIONS = 1);
+    SET 'samsa.watermarks' = 'false';
     CREATE TABLE earlier AS ${query};
-    SET 'samsa.watermarks' = 'true';
+    UNSET 'samsa.watermarks';
     SET 'samsa.late.rows.keep' = 'true';
     CREATE TABLE later AS ${query};
     INSERT INTO clicks (ROWTIME, page) VALUES (9000, 'a');
     INSERT INTO clicks (ROWTIME, page) VALUES (1, 'a');`,
   );
   assert.deepEqual(
-    service.problems.map(({ reason }) => reason.includes("SET 'samsa.watermarks'")),
+    service.problems.map(({ reason }) => reason.includes("A query with watermarks")),
     [true, false],
   );
   const { queries, sources } = service.catalogue;

@@ -96,7 +96,8 @@ test("a source connector and an exactly-once query continue after a restore with
   const options = { connect: true, properties: { "samsa.connect.files": directory } };
   const data = mkdtempSync(join(directory, "data-"));
   let written = 0;
-  const sqlOf = (brokers: string) => openSql({ brokers, stateDirectory: mkdtempSync(join(directory, "state-")) });
+  const sqlOf = (brokers: string) =>
+    openSql({ brokers, stateDirectory: mkdtempSync(join(directory, "state-")), dialect: "ksqldb" });
   const strict = { "samsa.sql.dialect": "postgresql" };
   const total = async (db: Awaited<ReturnType<typeof sqlOf>>) => {
     const rows = await db.all<{ ORDERS: number }>`SELECT * FROM counts`.catch(() => []);
@@ -107,7 +108,6 @@ test("a source connector and an exactly-once query continue after a restore with
     await samsa(old.bootstrapServers, ["connect", "add", "orders-in", "file-source", `file=${file}`, "topic=orders"]);
     await using db = await sqlOf(old.bootstrapServers);
     const properties = {
-      "processing.guarantee": "exactly_once_v2",
       "auto.offset.reset": "earliest",
       "commit.interval.ms": "50",
     };

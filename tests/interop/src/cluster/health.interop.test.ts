@@ -130,7 +130,7 @@ test("samsa health finds no problem on a development node, and reports failed co
   await t.test("samsa health reports a query whose topic was deleted, until the topic exists again", async () => {
     const statements = `CREATE STREAM clicks (page STRING) WITH (KAFKA_TOPIC='clicks', VALUE_FORMAT='JSON');
       CREATE STREAM pages AS SELECT page FROM clicks;`;
-    await operator.samsa(["sql", "--execute", statements]);
+    await operator.samsa(["sql", "--dialect", "ksqldb", "--execute", statements]);
     await admin.topics.delete(["clicks"]);
     const finding = await operator.finds("query-failed");
     assert.match(await operator.follow(finding), /ERROR/);

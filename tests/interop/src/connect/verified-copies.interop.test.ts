@@ -232,8 +232,10 @@ test("without the profile, a sink that begins after deleted records has a proble
   await samsa(["topics", "alter", partition.topic, "--table", "--latest"]);
   await samsa(["configs", "alter", "topic", partition.topic, "retention.ms=-1"]);
   await inPostgres("shop", "INSERT INTO later VALUES (2)");
-  await eventually(() => samsa(["sql", "--execute", `CREATE TABLE later WITH (KAFKA_TOPIC = '${partition.topic}');`]));
-  await samsa(["sql", "--execute", "CREATE TABLE kept AS SELECT * FROM later;"]);
+  await eventually(() =>
+    samsa(["sql", "--dialect", "ksqldb", "--execute", `CREATE TABLE later WITH (KAFKA_TOPIC = '${partition.topic}');`]),
+  );
+  await samsa(["sql", "--dialect", "ksqldb", "--execute", "CREATE TABLE kept AS SELECT * FROM later;"]);
   await eventually(async () => {
     await node.commit(partition.topic);
     const { findings } = JSON.parse(await samsa(["health", "--json"], 1));

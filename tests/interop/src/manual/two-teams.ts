@@ -128,7 +128,7 @@ async function useRegistryAndConnect(): Promise<void> {
 }
 
 async function useSqlAndTables(): Promise<void> {
-  const sql = (statement: string) => ["sql", "--execute", statement];
+  const sql = (statement: string) => ["sql", "--dialect", "ksqldb", "--execute", statement];
   await samsa("shop", sql("CREATE STREAM orders (city STRING) WITH (KAFKA_TOPIC='shop.orders', VALUE_FORMAT='JSON');"));
   const counts =
     "CREATE TABLE cities WITH (KAFKA_TOPIC='shop.cities') AS SELECT city, COUNT(*) FROM orders GROUP BY city;";

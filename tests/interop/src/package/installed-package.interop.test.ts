@@ -76,7 +76,7 @@ test("its servers, with fake timers", async () => {
 const jestRealm = `
 test("SQL in a test", async () => {
   const node = await startNode();
-  const db = await require("samsa/sql").openSql({ brokers: node.bootstrapServers });
+  const db = await require("samsa/sql").openSql({ brokers: node.bootstrapServers, dialect: "ksqldb" });
   await db.run\`CREATE STREAM notes (id VARCHAR KEY, tags ARRAY<INT>) WITH (KAFKA_TOPIC = 'notes', PARTITIONS = 1, VALUE_FORMAT = 'JSON')\`;
   await db.insert("notes", [{ id: "a", tags: [1] }]);
   expect((await db.one\`SELECT tags FROM notes\`).TAGS).toStrictEqual([1]);

@@ -60,7 +60,7 @@ export const sqlProgram = `
 import { startNode } from "samsa";
 import { openSql } from "samsa/sql";
 await using node = await startNode();
-await using db = await openSql({ brokers: node.bootstrapServers });
+await using db = await openSql({ brokers: node.bootstrapServers, dialect: "ksqldb" });
 await db.run\`CREATE STREAM sales (id VARCHAR KEY, price DECIMAL(4, 2))
   WITH (KAFKA_TOPIC = 'sales', PARTITIONS = 1, VALUE_FORMAT = 'JSON')\`;
 await db.insert("sales", [{ id: "a", price: "1.10" }]);

@@ -31,6 +31,18 @@ test("a table keeps its copy unless its records are decoded in another way, or i
   assert.deepEqual(stored()?.indexes, []);
 });
 
+test("a new table is stored if it can be, and a replaced one stays as it is", () => {
+  const { run, stored } = open();
+  const topic = "KAFKA_TOPIC = 'x', FORMAT = 'JSON'";
+  run(`CREATE TABLE u (id int PRIMARY KEY); CREATE TABLE plain (id int PRIMARY KEY) WITH (STORED = false);
+    CREATE TABLE windowed (id int PRIMARY KEY, n int) WITH (${topic}, WINDOW_TYPE = 'SESSION');
+    CREATE SOURCE TABLE kept (id int PRIMARY KEY, n int) WITH (${topic}); CREATE STREAM s (n int)`);
+  const { id } = stored("U") ?? assert.fail();
+  run("CREATE OR REPLACE TABLE u (id int PRIMARY KEY); CREATE OR REPLACE TABLE plain (id int PRIMARY KEY)");
+  assert.equal(stored("U")?.id, id);
+  for (const name of ["PLAIN", "WINDOWED", "KEPT", "S"]) assert.equal(stored(name), undefined, name);
+});
+
 test("tables share a set unless STORED_SET names another, and one that moves keeps its indexes", () => {
   const { run, stored } = open();
   run("CREATE TABLE u (id int) WITH (STORED = true); CREATE TABLE w (id int) WITH (STORED = true, STORED_SET = 'big')");
@@ -42,7 +54,7 @@ test("tables share a set unless STORED_SET names another, and one that moves kee
 
 test("a SET that changes nothing is not logged, so that it cannot prevent a rollback", () => {
   const { service, run } = open();
-  run("CREATE TABLE plain (id int PRIMARY KEY)");
+  run("CREATE TABLE plain (id int PRIMARY KEY) WITH (STORED = false)");
   const { catalogue } = service;
   run("ALTER TABLE plain SET (STORED = false); CREATE INDEX ON plain (id)");
   assert.equal(service.catalogue, catalogue);
@@ -50,7 +62,9 @@ test("a SET that changes nothing is not logged, so that it cannot prevent a roll
 
 test("what cannot be stored or refreshed is refused with its remedy", () => {
   const { service, run } = open();
-  run("CREATE STREAM s (n int); CREATE TABLE plain (id int); CREATE MATERIALIZED VIEW v AS SELECT id FROM t");
+  run(
+    "CREATE STREAM s (n int); CREATE TABLE plain (id int) WITH (STORED = false); CREATE MATERIALIZED VIEW v AS SELECT id FROM t",
+  );
   for (const [statement, reason] of [
     ["CREATE STREAM x (n int) WITH (STORED = true)", /Only a table/],
     ["ALTER STREAM s SET (STORED = true)", /Only a table/],
@@ -71,7 +85,10 @@ test("only a stored table keeps the order of its PRIMARY KEY, and another order 
   const { service, run, stored } = open();
   const source = (name: string) => service.catalogue.sources.get(name) ?? assert.fail(name);
   const columns = "(a int, b int, PRIMARY KEY (b, a))";
-  run(`CREATE TABLE plain ${columns}; CREATE TABLE kept ${columns} WITH (STORED = true)`);
+  service.version = 4;
+  run(`CREATE TABLE plain ${columns}`);
+  service.version = postgresqlVersion;
+  run(`CREATE OR REPLACE TABLE plain ${columns}; CREATE TABLE kept ${columns}`);
   assert.equal(
     printSourceDefinition(source("PLAIN")),
     "CREATE TABLE plain (a integer PRIMARY KEY, b integer PRIMARY KEY)",

@@ -9,7 +9,9 @@ const { brokers, kafka, directory } = await startTestNodeFixture();
 const options = { brokers, stateDirectory: directory, logger: silentLogger };
 
 test("changes tells a deletion from an insertion, with and without a key and in both dialects", async () => {
-  await using db = (await openSql(options)).with({ properties: { "auto.offset.reset": "earliest" } });
+  await using db = (await openSql({ ...options, dialect: "ksqldb" })).with({
+    properties: { "auto.offset.reset": "earliest" },
+  });
   await db.run`CREATE TABLE orders (id INT PRIMARY KEY, item VARCHAR) WITH (KAFKA_TOPIC='orders', FORMAT='JSON', PARTITIONS=1);
     CREATE MATERIALIZED VIEW items AS SELECT id, item FROM orders; INSERT INTO orders VALUES (1, 'pen');`;
   const cases = [
@@ -26,7 +28,7 @@ test("changes tells a deletion from an insertion, with and without a key and in 
 });
 
 test("a live query fails above its limit of rows, while EMIT CHANGES returns them all", async (t) => {
-  await using db = await openSql({ ...options, serviceId: "live", dialect: "postgresql" });
+  await using db = await openSql({ ...options, serviceId: "live" });
   await db.run`CREATE TABLE sizes (id int PRIMARY KEY, size int); INSERT INTO sizes VALUES (1, 10001);
     CREATE MATERIALIZED VIEW numbers AS SELECT n FROM sizes, generate_series(1, size) n;`;
   const [all, last] = [db.live`SELECT n FROM numbers`, db.live`SELECT n FROM numbers ORDER BY n DESC LIMIT 1`];
@@ -37,6 +39,23 @@ test("a live query fails above its limit of rows, while EMIT CHANGES returns the
   await db.run`UPDATE sizes SET size = 2 WHERE id = 1`;
   await eventually(() => assert.deepEqual(last.getSnapshot().rows, [{ n: 2 }]));
   await eventually(() => assert.equal(all.getSnapshot().rows.length, 2));
+});
+
+test("a program has PostgreSQL's dialect and stored tables, until its service gets a stream of ksqlDB's", async () => {
+  const own = { ...options, serviceId: "plain" };
+  {
+    await using db = await openSql(own);
+    await db.run`CREATE TABLE sums (id int PRIMARY KEY, n int); INSERT INTO sums VALUES (1, 2000000000), (2, 2000000000)`;
+    assert.deepEqual(await db.all`SELECT sum(n) FROM sums`, [{ sum: 4_000_000_000 }]);
+    assert.match(JSON.stringify(await db.run`EXPLAIN SELECT n FROM sums WHERE id = 1`), /by its key/);
+    await db.run`SET samsa.sql.dialect = ksqldb; CREATE STREAM old (n INT) WITH (KAFKA_TOPIC = 'sums', FORMAT = 'JSON')`;
+  }
+  await assert.rejects(openSql(own), { code: "BAD_OPTION", message: /because OLD was created in ksqlDB's dialect/ });
+  {
+    await using db = await openSql({ ...own, dialect: "auto" });
+    await db.run`DROP STREAM old`;
+  }
+  await (await openSql(own)).close();
 });
 
 test("a program that closes at once gets no warning", async () => {

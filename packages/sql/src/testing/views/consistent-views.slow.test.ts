@@ -120,7 +120,7 @@ test("a program moves the clock of its views, is told if it goes back, and then 
 
 test("a program's wait resolves for a view in doubt, and passes the reason to onNotice", async (t) => {
   const options = { brokers, logger: silentLogger, serviceId: "doubt_", stateDirectory: `${directory}/doubt` };
-  await using sql = await openSql(options);
+  await using sql = await openSql({ ...options, dialect: "ksqldb" });
   await sql.run`CREATE STREAM clicks (n INT) WITH (KAFKA_TOPIC = 'clicks', FORMAT = 'JSON', PARTITIONS = 1);
     INSERT INTO clicks VALUES (1);
     CREATE MATERIALIZED VIEW clicked AS SELECT count(*) AS n FROM clicks;`;

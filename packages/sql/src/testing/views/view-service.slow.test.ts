@@ -112,7 +112,12 @@ test("EMIT FINAL writes each window of a backlog once and releases it, and a lat
 });
 
 test("a template's parameters reach a query that only the standard accepts, and equal names are numbered", async () => {
-  await using sql = await openSql({ brokers, stateDirectory: `${directory}/program`, logger: silentLogger });
+  await using sql = await openSql({
+    brokers,
+    stateDirectory: `${directory}/program`,
+    logger: silentLogger,
+    dialect: "ksqldb",
+  });
   assert.deepEqual(await sql.all`SELECT lower(name), lower(${"'X"}) FROM customers WHERE id = ${2}`, [
     { lower: "bo", lower_2: "'x" },
   ]);

@@ -18,7 +18,7 @@ samsa() { "$command" "$@" --bootstrap-server "127.0.0.1:$port"; }
 start --sql --override=samsa.sql.port=$((port + 2))
 
 samsa produce orders <<< '{"item":"book"}'
-samsa sql --file "$here/script.sql"
+samsa sql --dialect ksqldb --file "$here/script.sql"
 (cd "$(dirname "$command")" && node --input-type=module -e '
   import { Kafka } from "samsa/client";
   const kafka = new Kafka({ brokers: process.argv[1] });

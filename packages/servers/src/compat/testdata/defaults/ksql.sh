@@ -1,5 +1,7 @@
 # A part of record.sh: persistent queries in ksqlDB's dialect.
-statements() { "${command[@]}" sql "$sql" -e "$1"; }
+# Before 0.13 that is the default, and the option does not exist.
+dialect=$("${command[@]}" sql --help | grep -q -- --dialect && echo --dialect=ksqldb || true)
+statements() { "${command[@]}" sql "$sql" $dialect -e "$1"; }
 statements "SET 'auto.offset.reset' = 'earliest';
   CREATE STREAM clicks (page VARCHAR KEY, id INT, ts BIGINT)
     WITH (KAFKA_TOPIC = 'clicks', PARTITIONS = 1, VALUE_FORMAT = 'JSON', TIMESTAMP = 'ts');

@@ -36,7 +36,7 @@ start standby $((port + 5))
 
 samsa produce clicks <<< $'oops\n{"page":"home"}'
 samsa consume clicks --group billing --from-beginning --max-messages 1
-samsa sql -e "SET 'auto.offset.reset'='earliest';
+samsa sql --dialect ksqldb -e "SET 'auto.offset.reset'='earliest';
   CREATE STREAM clicks (page STRING) WITH (KAFKA_TOPIC='clicks', VALUE_FORMAT='JSON');
   CREATE STREAM pages AS SELECT * FROM clicks;"
 samsa produce trimmed <<< $'a\nb\nc\nd'

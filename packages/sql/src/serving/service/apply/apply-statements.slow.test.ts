@@ -8,8 +8,7 @@ import { type ApplyOptions, openSql } from "../../program/open-sql.ts";
 
 after(() => db.close());
 const { brokers, directory } = await startTestNodeFixture();
-const properties = { "samsa.sql.dialect": "postgresql" };
-const db = (await openSql({ brokers, stateDirectory: `${directory}/sql`, logger })).with({ properties });
+const db = await openSql({ brokers, stateDirectory: `${directory}/sql`, logger });
 const apply = async (text: string, options: ApplyOptions = {}): Promise<string> =>
   (await db.apply(text, options)).map((change) => Object.values(change).join(" ")).join(", ");
 const dryRun = true;

@@ -26,10 +26,9 @@ const registry = await openTestRegistry(new FakeSchemasTopic());
 const server = createRegistryServer({ registry, authenticate: createAuthenticator(undefined, "_schemas") });
 const url = await server.listen({ host: "127.0.0.1", port: 0 });
 const kafka = new Kafka({ brokers: node.bootstrapServers });
+const common = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, dialect: "ksqldb" } as const;
 const service = await openSql({
-  brokers: node.bootstrapServers,
-  stateDirectory,
-  logger: silentLogger,
+  ...common,
   registry: { url, timeoutMs: 2000 },
 });
 const db = service.with({ properties: { "auto.offset.reset": "earliest" } });
@@ -231,7 +230,7 @@ test("a stream-table join waits for a table row that is behind an open transacti
 
 for (const format of ["AVRO", "JSON_SR"]) {
   test(`on a server without a registry, a query over ${format} fails instead of skipping or changing records`, async () => {
-    const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: format };
+    const options = { ...common, serviceId: format };
     {
       await using first = await openSql({ ...options, registry: { url } });
       const topic = `encoded-${format}`;
@@ -245,7 +244,7 @@ for (const format of ["AVRO", "JSON_SR"]) {
 }
 
 test("on a SQL server without a user-defined function, the queries that depend on the function fail", async () => {
-  const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "replaced" };
+  const options = { ...common, serviceId: "replaced" };
   {
     await using first = await openSql({ ...options, functions: [scalar("HIDE", ["VARCHAR"], "VARCHAR", () => "***")] });
     await first.run`CREATE STREAM cards (card VARCHAR) WITH (KAFKA_TOPIC = 'cards', PARTITIONS = 1, VALUE_FORMAT = 'JSON');`;
@@ -273,7 +272,7 @@ test("on a SQL server without a user-defined function, the queries that depend o
 });
 
 test("a SQL server that could not execute a DROP STREAM fails the stream's query instead of writing duplicates", async () => {
-  const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "dropped" };
+  const options = { ...common, serviceId: "dropped" };
   const functions = [scalar("HIDE", ["VARCHAR"], "VARCHAR", () => "***")];
   {
     await using first = await openSql({ ...options, functions });
@@ -294,7 +293,7 @@ test("a SQL server that could not execute a DROP STREAM fails the stream's query
 });
 
 test("a server that cannot execute an INSERT INTO query refuses DROP until the query is terminated", async () => {
-  const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "inserted" };
+  const options = { ...common, serviceId: "inserted" };
   await using first = await openSql({ ...options, functions: [scalar("HIDE", ["VARCHAR"], "VARCHAR", () => "***")] });
   await first.run`CREATE STREAM codes (code VARCHAR) WITH (KAFKA_TOPIC = 'codes', PARTITIONS = 1, VALUE_FORMAT = 'JSON');`;
   await first.run`CREATE STREAM merged AS SELECT code FROM codes;`;
@@ -310,8 +309,7 @@ test("a server that cannot execute an INSERT INTO query refuses DROP until the q
 test("a SQL server without a schema registry names the missing registry when it cannot infer a topic's columns", async () => {
   await kafka.producer().send("with-schema", { value: Buffer.from([0, 0, 0, 0, 1, 14]) });
   await using plain = await openSql({
-    brokers: node.bootstrapServers,
-    stateDirectory,
+    ...common,
     logger: silentLogger,
     serviceId: "plain",
   });
@@ -319,7 +317,7 @@ test("a SQL server without a schema registry names the missing registry when it 
 });
 
 test("a SQL server that lacks a user-defined overload does not fall back to the built-in function of the same name", async () => {
-  const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "overloaded" };
+  const options = { ...common, serviceId: "overloaded" };
   const functions = [scalar("SQRT", ["INT"], "DOUBLE", () => -1)];
   await using first = await openSql({ ...options, functions });
   await first.run`CREATE STREAM areas (n INT, x DOUBLE) WITH (KAFKA_TOPIC = 'areas', PARTITIONS = 1, VALUE_FORMAT = 'JSON');`;
@@ -338,7 +336,7 @@ test("CREATE infers no key format while the registry is unavailable, and PRINT s
   await db.run`CREATE STREAM longs (id BIGINT KEY, n INT)
     WITH (KAFKA_TOPIC = 'longs', PARTITIONS = 1, KEY_FORMAT = 'AVRO', VALUE_FORMAT = 'JSON');`;
   await db.run`INSERT INTO longs VALUES (10000, 1);`;
-  const options = { brokers: node.bootstrapServers, stateDirectory, logger: silentLogger, serviceId: "outage" };
+  const options = { ...common, serviceId: "outage" };
   await using other = await openSql({ ...options, registry: { url: `${url}/gone` } });
   await assert.rejects(
     other.run`CREATE STREAM longs (id BIGINT KEY) WITH (KAFKA_TOPIC = 'longs');`,

@@ -10,7 +10,7 @@ import { openSql } from "../../program/open-sql.ts";
 test("a query starts at the end offsets that its topics had when the query was submitted", async () => {
   const stateDirectory = mkdtempSync(join(tmpdir(), "samsa-early-rows-"));
   await using node = await startNode();
-  await using db = await openSql({ brokers: node.bootstrapServers, stateDirectory });
+  await using db = await openSql({ brokers: node.bootstrapServers, stateDirectory, dialect: "ksqldb" });
   await db.run`CREATE STREAM orders (id VARCHAR KEY, city VARCHAR)
     WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'JSON', PARTITIONS = 2)`;
   await db.insert("orders", [{ id: "1", city: "Oslo" }]);

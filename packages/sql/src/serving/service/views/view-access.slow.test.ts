@@ -18,8 +18,8 @@ test("a consistent view is refused with the missing ACLs until they are granted,
   await using kafka = new Kafka(node.clientOptions);
   const stateDirectory = await mkdtemp(join(tmpdir(), "samsa-sql-"));
   t.after(() => rm(stateDirectory, { recursive: true, force: true }));
-  const grant = async (user: string, name: string): Promise<void> => {
-    const resource = { resourceType: "TOPIC", resourceName: name, patternType: "PREFIXED" } as const;
+  const grant = async (user: string, name: string, resourceType: "TOPIC" | "TRANSACTIONAL_ID" = "TOPIC") => {
+    const resource = { resourceType, resourceName: name, patternType: "PREFIXED" } as const;
     const [created] = await kafka.admin().acls.create([{ principal: `User:${user}`, operation: "ALL", ...resource }]);
     assert.equal(created?.error, undefined);
   };
@@ -46,12 +46,19 @@ test("a consistent view is refused with the missing ACLs until they are granted,
     if (String(value) === '{"n":5}') break;
   await assert.rejects(run("REFRESH MATERIALIZED VIEW staged;"), /cannot be replaced, because the server's own user/);
   const stored = (name: string): string =>
-    `SET 'samsa.sql.dialect' = 'postgresql'; CREATE TABLE ${name} (id int PRIMARY KEY) WITH (STORED = true);`;
-  assert.match(await run(stored("waiting")), /cannot be stored while .* READ, WRITE on .*prefix \S+query_TABLES_/);
+    `SET 'samsa.sql.dialect' = 'postgresql'; CREATE TABLE ${name} (id int PRIMARY KEY);`;
+  await assert.rejects(run(stored("kept")), /cannot be stored, because .* READ, WRITE on \S+ \S+ \S+query_TABLES_/);
 
   await grant("ANONYMOUS", "_samsa-sql-default_query_");
   await t.waitFor(() => run("REFRESH MATERIALIZED VIEW staged;"), { timeout: 120_000 });
   assert.match(await run("DESCRIBE staged;"), /The view is consistent/);
   assert.doesNotMatch(await run(view("granted")), /lacks/);
   assert.doesNotMatch(await run(stored("kept")), /lacks/);
+
+  const ids = "_samsa-sql-default_query_CSAS_";
+  const copy = "CREATE STREAM copy AS SELECT * FROM s;";
+  await grant("admin", ids, "TRANSACTIONAL_ID");
+  await assert.rejects(run(copy), /query cannot be created, .* lacks WRITE on the transactional ids with the prefix/);
+  await grant("ANONYMOUS", ids, "TRANSACTIONAL_ID");
+  assert.match(await run(copy), /Created query/);
 });
