@@ -61,7 +61,7 @@ export async function runLiveBench(isShort: boolean): Promise<void> {
 
 async function createView(port: number): Promise<void> {
   const run = (text: string) => execute(port, text);
-  await retry(() => run("CREATE TABLE orders WITH (KAFKA_TOPIC = 'shop.public.orders');"));
+  await retry(() => run("CREATE TABLE orders WITH (KAFKA_TOPIC = 'shop.public.orders', STORED = false);"));
   await run(`CREATE MATERIALIZED VIEW recent AS SELECT * FROM orders;
     CREATE INDEX recent_by_customer ON recent (customer, version DESC);`);
   await post(port, "samsa/wait", { name: "recent", timeoutMs });

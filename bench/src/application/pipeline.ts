@@ -96,11 +96,13 @@ export class Pipeline {
     await this.catchUp();
   }
 
-  /** Starts the SQL server, and declares the tables. */
+  /** Starts the SQL server, and declares the tables, which are stored in a phase of their own. */
   async importTables(): Promise<void> {
     await this.startSql();
     for (const name of this.#parts.tables)
-      await retry(() => execute(this.sqlPort, `CREATE TABLE ${name} WITH (KAFKA_TOPIC = '${topicOf(name)}');`));
+      await retry(() =>
+        execute(this.sqlPort, `CREATE TABLE ${name} WITH (KAFKA_TOPIC = '${topicOf(name)}', STORED = false);`),
+      );
   }
 
   get logDirectory(): string {

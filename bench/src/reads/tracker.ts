@@ -101,7 +101,8 @@ function commentOf(id: number, rows: number, version = 0): NamedRow {
 
 export async function loadTracker(servers: Servers, rows: number): Promise<void> {
   const { samsa, postgres } = servers;
-  for (const server of [samsa, postgres]) await psql(server, definitions.join("; "));
+  await psql(postgres, definitions.join("; "));
+  await psql(samsa, definitions.map((each) => `${each} WITH (STORED = false)`).join("; "));
   const tables: Record<string, [count: number, rowOf: (id: number) => NamedRow]> = {
     users: [users, (id) => ({ id, name: `User ${id}`, email: `u${id}@example.org` })],
     // A project has about 20 unread issues on average.

@@ -119,7 +119,7 @@ async function loadServers(stack: AsyncDisposableStack, rows: number) {
     INSERT INTO orders SELECT id, id % ${buyers}, id FROM generate_series(0, ${orders - 1}) id;
     INSERT INTO lines SELECT id, id / ${linesPerOrder}, id % 1000, id % 9973 FROM generate_series(0, ${rows - 1}) id`);
   await sql.unsafe("VACUUM ANALYZE");
-  await psql(samsa, [table, ...storedTables].join("; "));
+  await psql(samsa, [table, ...storedTables].map((each) => `${each} WITH (STORED = false)`).join("; "));
   for (let id = 0; id < rows; id++) {
     const sent = [
       producer.send("items", { key: id, value: itemOf(id) }),

@@ -18,7 +18,7 @@ const settings = {
 };
 const hosts = ["one", "two"];
 const statements = `SET 'samsa.sql.dialect' = 'postgresql';
-  CREATE TABLE t (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', CLEANUP_POLICY = 'delete');
+  CREATE TABLE t (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', CLEANUP_POLICY = 'delete', STORED = false);
   CREATE MATERIALIZED VIEW total AS SELECT sum(n) AS total FROM t;`;
 
 class Scene {

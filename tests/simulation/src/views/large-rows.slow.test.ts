@@ -7,7 +7,7 @@ import { SqlServers } from "./sql-servers.ts";
 
 const dialect = "SET 'samsa.sql.dialect' = 'postgresql';";
 const table = `${dialect}
-  CREATE TABLE t (id int PRIMARY KEY, n int, note text) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', CLEANUP_POLICY = 'delete');`;
+  CREATE TABLE t (id int PRIMARY KEY, n int, note text) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', CLEANUP_POLICY = 'delete', STORED = false);`;
 const total = "SELECT sum(n) AS total, max(length(note)) AS longest FROM t";
 const anyRecord = { "max.message.bytes": "83886080", "message.timestamp.before.max.ms": "86400000" };
 

@@ -27,7 +27,7 @@ const schema = Object.entries(liveCaseTables).map(([name, columns]) => {
   const options = `KAFKA_TOPIC = '${topicOf(name)}', FORMAT = 'JSON'`;
   return name in storedSets
     ? `CREATE TABLE ${name} (${columns}) WITH (${options}, STORED = true, STORED_SET = '${storedSets[name]}');`
-    : `CREATE TABLE ${topicOf(name)} (${columns}) WITH (${options});
+    : `CREATE TABLE ${topicOf(name)} (${columns}) WITH (${options}, STORED = false);
       CREATE MATERIALIZED VIEW ${name} AS SELECT * FROM ${topicOf(name)};`;
 });
 

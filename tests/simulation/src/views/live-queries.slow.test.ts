@@ -20,7 +20,7 @@ const nodeSettings = {
 };
 const dialect = "SET 'samsa.sql.dialect' = 'postgresql';";
 const schema = `${dialect}
-  CREATE TABLE t (id int PRIMARY KEY, customer int, cents int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON');
+  CREATE TABLE t (id int PRIMARY KEY, customer int, cents int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', STORED = false);
   CREATE MATERIALIZED VIEW v AS SELECT * FROM t;
   CREATE INDEX v_by_customer ON v (customer, cents DESC);`;
 const randomOf = (seed: number): Random => createSimulation({ seed }).world("test").random;

@@ -194,7 +194,7 @@ test("a query with now() changes without a step", () =>
 
 test("a query of one table is refused until that is stored, and then follows it through a new column", () =>
   Tracker.play(async (tracker) => {
-    await tracker.run("CREATE TABLE tags (id int PRIMARY KEY); INSERT INTO tags VALUES (1);");
+    await tracker.run("CREATE TABLE tags (id int PRIMARY KEY) WITH (STORED = false); INSERT INTO tags VALUES (1);");
     const tags = tracker.follow(["SELECT * FROM tags ORDER BY id"]);
     await tracker.until(tags, /^invalid: .*ALTER TABLE tags SET \(STORED = true\)/);
     await tracker.run("ALTER TABLE tags SET (STORED = true);");

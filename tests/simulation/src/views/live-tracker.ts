@@ -5,7 +5,7 @@ import { StreamsNode } from "../streams/streams-node.ts";
 import { TableServers } from "./table-servers.ts";
 
 export const dialect = "SET 'samsa.sql.dialect' = 'postgresql';";
-const schema = `CREATE TABLE member_rows (person int, project int, PRIMARY KEY (person, project));
+const schema = `CREATE TABLE member_rows (person int, project int, PRIMARY KEY (person, project)) WITH (STORED = false);
   CREATE TABLE issues (id int PRIMARY KEY, project int, modified int) WITH (STORED = true);
   CREATE MATERIALIZED VIEW members AS SELECT * FROM member_rows;
   CREATE INDEX newest ON issues (project, modified DESC);`;

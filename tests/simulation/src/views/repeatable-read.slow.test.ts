@@ -24,7 +24,7 @@ function connect(servers: TableServers, host = "one"): (text: string) => Promise
 
 const begin = "BEGIN ISOLATION LEVEL REPEATABLE READ";
 const schema = `CREATE TABLE plain (id int PRIMARY KEY, n int); CREATE TABLE kept (id int PRIMARY KEY, n int) WITH (STORED = true);
-  CREATE TABLE apart (id int PRIMARY KEY, n int); CREATE INDEX ON kept (n);
+  CREATE TABLE apart (id int PRIMARY KEY, n int) WITH (STORED = false); CREATE INDEX ON kept (n);
   CREATE MATERIALIZED VIEW total AS SELECT sum(n) AS n FROM plain; CREATE MATERIALIZED VIEW top AS SELECT n FROM total;
   INSERT INTO plain VALUES (1, 0); INSERT INTO kept VALUES (1, 0); INSERT INTO apart VALUES (1, 0)`;
 const increment = "BEGIN; UPDATE plain SET n = n + 1; UPDATE kept SET n = n + 1; UPDATE apart SET n = n + 1; COMMIT";
@@ -155,7 +155,9 @@ test("REPEATABLE READ never returns the later rows of a compacted topic after it
       await sql.start("one");
       const configs = { "cleanup.policy": "compact", "segment.ms": "100", "min.cleanable.dirty.ratio": "0" };
       await node.kafka.admin().topics.create([{ name: "t", partitions: 1, configs }]);
-      await sql.run("CREATE TABLE t (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON')");
+      await sql.run(
+        "CREATE TABLE t (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', STORED = false)",
+      );
       await sql.put("t", 1, { n: 0 });
       const session = connect(sql);
       assert.equal(await session(`${begin}; SELECT n FROM t`), "0");

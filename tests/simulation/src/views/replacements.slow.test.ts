@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { StreamsNode } from "../streams/streams-node.ts";
 import { SqlServers } from "./sql-servers.ts";
 
-const sources = `CREATE TABLE t (id int PRIMARY KEY, a int); INSERT INTO t VALUES (1, 10), (2, 20), (3, NULL);
+const sources = `CREATE TABLE t (id int PRIMARY KEY, a int) WITH (STORED = false); INSERT INTO t VALUES (1, 10), (2, 20), (3, NULL);
   CREATE STREAM s (a int) WITH (KAFKA_TOPIC = 's', FORMAT = 'JSON'); INSERT INTO s VALUES (1), (2), (3);`;
 const view = (text: string): string => `CREATE OR REPLACE MATERIALIZED VIEW ${text};`;
 const session = () => ({ properties: new Map([["samsa.sql.dialect", "postgresql"]]), variables: new Map() });

@@ -18,8 +18,8 @@ import { SqlServers } from "./sql-servers.ts";
 
 const dialect = "SET 'samsa.sql.dialect' = 'postgresql';";
 const tables = `${dialect}
-  CREATE TABLE t (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', CLEANUP_POLICY = 'delete');
-  CREATE TABLE u (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 'u', FORMAT = 'JSON', CLEANUP_POLICY = 'delete');`;
+  CREATE TABLE t (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', CLEANUP_POLICY = 'delete', STORED = false);
+  CREATE TABLE u (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 'u', FORMAT = 'JSON', CLEANUP_POLICY = 'delete', STORED = false);`;
 const total = "SELECT sum(n) AS total FROM t";
 const progressTopic = sourceProgressTopic({ owner: "00000000", topicPrefix: "db" });
 

@@ -11,7 +11,10 @@ const stored = "WITH (STORED = true)";
 
 test("the topics of a stored table have small segments, and a stream over it delays their compaction", async () => {
   await new WritingServers(testSeed).play(async (servers) => {
-    await servers.define(`CREATE TABLE t (id int PRIMARY KEY, body text) ${stored}`, "CREATE TABLE plain (body text)");
+    await servers.define(
+      `CREATE TABLE t (id int PRIMARY KEY, body text) ${stored}`,
+      "CREATE TABLE plain (body text) WITH (STORED = false)",
+    );
     const [sql, admin] = [servers.connect("one"), servers.client().admin()];
     const settingOf = async (name: string, key: string): Promise<unknown> =>
       (await admin.configs.describe([{ type: "topic", name }], { keys: [key] }))[0]?.configs?.[0]?.value;
@@ -87,7 +90,7 @@ test("a large COPY into a stored table takes the same traffic at ten times the r
 
 for (const [kind, properties] of [
   ["stored", stored],
-  ["plain", ""],
+  ["plain", "WITH (STORED = false)"],
 ])
   test(`TRUNCATE of ${kind} tables is one transaction, and RESTART IDENTITY numbers their rows from the start`, async () => {
     await new WritingServers(testSeed).play(async (servers) => {
@@ -234,7 +237,7 @@ test("a DROP of several names drops all of them in any order, or none", async ()
 
 for (const [kind, properties] of [
   ["stored", stored],
-  ["plain", ""],
+  ["plain", "WITH (STORED = false)"],
 ])
   test(`the rows of a ${kind} table have the default of a new column, also after later migrations and a restart`, async () => {
     await new WritingServers(testSeed).play(async (servers) => {
@@ -304,7 +307,7 @@ test("a table that adopts a topic with rows refuses their keys, and one with a K
 
 for (const [kind, properties] of [
   ["stored", stored],
-  ["plain", ""],
+  ["plain", "WITH (STORED = false)"],
 ])
   test(`a citext key of a ${kind} table refuses another spelling, and rows that share one stay readable`, async () => {
     await new WritingServers(testSeed).play(async (servers) => {

@@ -5,7 +5,7 @@ import { StreamsNode } from "../streams/streams-node.ts";
 import { SqlServers } from "./sql-servers.ts";
 
 const statements = `SET 'samsa.sql.dialect' = 'postgresql';
-  CREATE TABLE t (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', CLEANUP_POLICY = 'delete');
+  CREATE TABLE t (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', CLEANUP_POLICY = 'delete', STORED = false);
   CREATE MATERIALIZED VIEW many AS SELECT g AS id, n FROM t, generate_series(1, 10001) g;`;
 
 function forwardQuery(): never {

@@ -24,8 +24,8 @@ function play(
 ): Promise<void> {
   return servers.play(async () => {
     await servers.define(
-      "CREATE TABLE accounts (id int PRIMARY KEY, n int) WITH (PARTITIONS = 3)",
-      "CREATE TABLE transfers (id serial PRIMARY KEY, tag text, payer int, payee int, amount int)",
+      "CREATE TABLE accounts (id int PRIMARY KEY, n int) WITH (PARTITIONS = 3, STORED = false)",
+      "CREATE TABLE transfers (id serial PRIMARY KEY, tag text, payer int, payee int, amount int) WITH (STORED = false)",
       `INSERT INTO accounts VALUES (0, 0), ${accounts.map((id) => `(${id}, 0)`)}`,
     );
     await work(servers, servers.connect("one"), servers.connect("two"));
