@@ -91,10 +91,6 @@ export class RerunQuery implements GroupMember, PacedRun<ReadPoint> {
     return this.#lastCostMs ?? this.#statement.expectedCostMs;
   }
 
-  get hasEnded(): boolean {
-    return this.#state === "ended";
-  }
-
   /** A result has a warning if the query has waited long for its run. The query ends with its last subscription. */
   subscribe(listener: ResultListener): Subscription {
     assert(this.#state !== "ended", "a query that has ended is no longer shared");

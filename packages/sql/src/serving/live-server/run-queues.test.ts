@@ -66,7 +66,7 @@ test("a query that reads little but computes for seconds is paced, and delays th
 });
 
 /** Thirty costly queries run once. Returns when a further one of their class has run after them. */
-async function waitAfterFirstRuns(first: Pick<PacedRun<number>, "costMs" | "hasEnded">): Promise<number> {
+async function waitAfterFirstRuns(first: Pick<PacedRun<number>, "costMs">): Promise<number> {
   const simulation = createSimulation({ seed: 1 });
   const { clock } = simulation.world("sql");
   const queues = new RunQueues({ readPoint: 0, isLocal: true }, clock, new AbortController().signal);
@@ -89,10 +89,10 @@ async function waitAfterFirstRuns(first: Pick<PacedRun<number>, "costMs" | "hasE
 
 test("runs that were taken for cheap delay their class by one pause, and not by the sum", async () => {
   const waitMs = await waitAfterFirstRuns({ costMs: 0 });
-  assert(waitMs >= 4000 && waitMs < 5000, `${waitMs} ms`);
+  assert(waitMs >= 60 + 4 * 60 && waitMs < 1000, `${waitMs} ms`);
 });
 
-test("runs that end their queries, as for a temporary view, pause their class by their measured time", async () => {
-  const waitMs = await waitAfterFirstRuns({ costMs: 1000, hasEnded: true });
+test("costly runs pause their class by their measured time, however high their estimate is", async () => {
+  const waitMs = await waitAfterFirstRuns({ costMs: 1000 });
   assert(waitMs >= 30 * 4 * 60 && waitMs < 10_000, `${waitMs} ms`);
 });

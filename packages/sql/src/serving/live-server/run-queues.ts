@@ -4,7 +4,7 @@
  *
  *     first      cheap, and without rows yet     no pause
  *     touched    cheap                           no pause
- *     clock      cheap, and due only to now()    ┐ after a round, a pause of four times its length,
+ *     clock      cheap, and due only to now()    ┐ after a round, a pause of four times its measured time,
  *     1, 2, …    each four times as costly       ┘ for this queue in all groups of the server
  *
  * A queue works in rounds. The runs of a round read the same read point, so that the queries of a page have states at one epoch.
@@ -15,8 +15,6 @@ import { RunMeter } from "./run-meter.ts";
 export interface PacedRun<Point> {
   /** The expected cost of its next run. */
   readonly costMs: number;
-  /** It will not run again, as when a temporary view has taken its place. */
-  readonly hasEnded?: boolean;
   /** Never rejects. */
   run(readPoint: Point, meter: RunMeter): Promise<void>;
   /** Its run is not over, but has this cost at least. */
@@ -134,13 +132,13 @@ export class RunQueues<Point> {
       const { costMs, durationMs } = meter;
       const isPaced = typeof name === "number" || name === "clock";
       const paused = classOf(costMs) || (name === "clock" ? name : undefined);
-      // In a queue without pauses, a long time is more likely a stall of the process.
-      const workMs = isPaced ? Math.max(costMs, durationMs) : costMs;
+      // The cost can be far above the real time. In a queue without pauses, a long time is more likely a stall of the process.
+      const workMs = isPaced ? durationMs : Math.min(costMs, durationMs);
       if (paused !== undefined) {
         const [nowMs, endMs] = [clock.monotonicMs(), this.#pauseEnds.get(paused) ?? 0];
         // Only the queue's own runs wait for its pause, so those of others would add up without a limit.
         const startMs = paused === name ? Math.max(endMs, nowMs) : nowMs;
-        this.#pauseEnds.set(paused, Math.max(endMs, startMs + pauseFactor * (query.hasEnded ? durationMs : workMs)));
+        this.#pauseEnds.set(paused, Math.max(endMs, startMs + pauseFactor * workMs));
       }
       if (name === "touched") this.#host.charge?.(costMs + updateMs);
       meter.end();
