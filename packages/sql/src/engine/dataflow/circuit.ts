@@ -7,7 +7,8 @@ import type { DataflowNode, OperatorContext, OperatorNode } from "./nodes.ts";
 import type { ChangeOperator, Emit, RowOrigin, Work } from "./operators/operator.ts";
 import { SmallStateOperator } from "./operators/small-state.ts";
 
-export interface CircuitHost extends Pick<OperatorContext, "isFinal" | "reportLate" | "partitionCount"> {
+export interface CircuitHost
+  extends Pick<OperatorContext, "isFinal" | "reportLate" | "partitionCount" | "requireMemory"> {
   readonly openStore: (node: OperatorNode) => OperatorStore;
   /** Whether the inputs of a repartition are in this circuit too. */
   readonly isWhole: boolean;
@@ -70,7 +71,7 @@ export class Circuit {
         : (row, weight) => {
             for (const read of readers) read(row, weight);
           };
-    const { isWhole, openStore, isFinal, reportLate, partitionCount, budget } = this.#host;
+    const { isWhole, openStore, isFinal, reportLate, partitionCount, requireMemory, budget } = this.#host;
     if (node.type === "operator") {
       const store = node.state && openStore(node);
       if (store !== undefined) this.stores.push(store);
@@ -83,6 +84,7 @@ export class Circuit {
         isFinal,
         reportLate,
         partitionCount,
+        requireMemory,
         buffer: this.#buffer,
         nowMs: () => this.nowMs,
         openBacklog: () => {

@@ -17,6 +17,15 @@ export interface MemoryAccount {
   close(): void;
 }
 
+/** For work that needs memory only until it returns. Throws if the query must end. */
+export function requireRoom(memory: MemoryAccount, bytes: number): void {
+  try {
+    memory.add(bytes);
+  } finally {
+    memory.add(-bytes);
+  }
+}
+
 export const defaultQueryBytesMax = (): number => heapShare * getHeapStatistics().heap_size_limit;
 
 export class QueryMemory {

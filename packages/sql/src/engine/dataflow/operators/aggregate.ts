@@ -128,14 +128,15 @@ export class AggregateOperator implements ChangeOperator {
     this.#replace(prefix, old?.[2], result);
   }
 
-  /** Returns the new state: that of the fold over the distinct values, or the first value. */
+  /** Returns the new state: that of the fold over the distinct values, the first value, or the size of a list. */
   #updateValues(
     prefix: string,
     accumulator: Exclude<Accumulator, Fold>,
     old: SqlValue,
     parts: readonly (readonly CountedValue[])[],
   ): SqlValue {
-    const { store } = this.#context;
+    const { store, requireMemory } = this.#context;
+    const meter = accumulator.kind === "list" ? accumulator.meter : undefined;
     const changes = sortAtOnce(sumOf(parts), (counted) => ({ key: accumulator.keyOf(counted[0]), counted }));
     const isSet = accumulator.kind === "distinct" && this.#options.isInputAppendOnly;
     let state = old;
@@ -148,7 +149,9 @@ export class AggregateOperator implements ChangeOperator {
       store.put(key, isSet ? member : after === 0 ? undefined : [value, after]);
       if (accumulator.kind === "distinct" && (stored === undefined || after === 0))
         state = accumulator.fold.add(state, value, Math.sign(change));
+      if (meter !== undefined) state = meter.resize(state, value, after - change, after);
     }
+    if (meter !== undefined) requireMemory?.(meter.workBytes(state));
     if (accumulator.kind !== "first") return state;
     const [first] = store.scan(prefix);
     return first?.[1][0] ?? null;
@@ -158,7 +161,8 @@ export class AggregateOperator implements ChangeOperator {
     return this.#options.calls.map(({ text, accumulator }, index) => {
       const state = states[index] ?? null;
       try {
-        if (accumulator.kind === "list") return accumulator.result(this.#values(`${prefix}${index}:`));
+        if (accumulator.kind === "list")
+          return accumulator.result({ [Symbol.iterator]: () => this.#values(`${prefix}${index}:`) });
         return accumulator.kind === "first" ? state : foldOf(accumulator).result(state);
       } catch (error) {
         this.#context.report(`evaluating ${text}`, messageOf(error), 1, error);

@@ -57,6 +57,8 @@ export interface ChangeContext {
   readonly store: OperatorStore;
   /** Counts memory that is kept until the next flush. */
   readonly buffer: (bytes: number) => void;
+  /** Set in a query. Throws unless it has this much more memory for a moment. */
+  readonly requireMemory?: ((bytes: number) => void) | undefined;
   /** For an operator with many results for one change. Undefined where a flush cannot be continued later. */
   readonly openBacklog: () => Backlog | undefined;
   /** The same for one that stores its deferred work itself. Undefined unless others wait for the transaction. */

@@ -23,7 +23,8 @@ import {
   continuousPercentile,
   discretePercentile,
   listBytesMax,
-  listedTuples,
+  listItems,
+  listMeter,
   mostFrequent,
   oneOffListBytesMax,
 } from "../functions/lists.ts";
@@ -51,6 +52,8 @@ const listFunctions: ReadonlyMap<string, number> = new Map([
   ["JSON_AGG", 1],
   ["JSONB_AGG", 1],
 ]);
+/** A list is in memory as its items, their joined text, and the stored and the former result. A `jsonb` is also parsed. */
+const listCopies = { plain: 4, parsed: 8 };
 const orderedSetFunctions: ReadonlyMap<
   string,
   (values: CountedValues, fraction: number, digits: SecondDigits) => SqlValue
@@ -242,59 +245,72 @@ function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
   }));
   const keyOf = (tuple: SqlValue): string => orderedKeyOfColumns(tuple as Row, order) + sortKey(tuple);
   const { kind } = binder.context;
-  const bytesMax = kind === "pull" || kind === "live" ? oneOffListBytesMax : listBytesMax;
-  const listed = (compute: (tuples: readonly Row[]) => SqlValue): Bound["accumulator"] => ({
+  const isOneOff = kind === "pull" || kind === "live";
+  const options = { isDistinct, width: isObject ? 2 : 1, bytesMax: isOneOff ? oneOffListBytesMax : listBytesMax };
+  const nameBytes = name.name.startsWith("JSON") ? given.reduce((sum, { type }) => sum + bytesOfNames(type), 0) : 0;
+  const listed = <Item>(
+    itemOf: (tuple: Row, index: number) => Item,
+    finish: (items: Item[]) => SqlValue,
+  ): Bound["accumulator"] => ({
     kind: "list",
     keyOf,
     result(values) {
-      const tuples = listedTuples(values, isDistinct, isObject ? 2 : 1, bytesMax);
-      return tuples.length === 0 ? null : compute(tuples);
+      const items = listItems(values, options, itemOf);
+      return items.length === 0 ? null : finish(items);
     },
+    meter: isOneOff
+      ? listMeter(options, listCopies[name.name.startsWith("JSONB") ? "parsed" : "plain"], nameBytes)
+      : undefined,
   });
   if (name.name === "STRING_AGG") {
     const parts = [...given.map((each) => convertScalar(call, each, varcharType)), ...sortValues];
     const value = computedScalar(binder.context.textOf(call), tupleType, parts, (tuple) =>
       tuple[0] === null ? null : tuple,
     );
-    const joined = (tuples: readonly Row[]): string =>
-      tuples.map(([text, before], index) => `${index > 0 ? (before ?? "") : ""}${text}`).join("");
-    return { type: varcharType, value, accumulator: listed(joined) };
+    const textOf = ([text, before]: Row, index: number): string => `${index > 0 ? (before ?? "") : ""}${text}`;
+    return { type: varcharType, value, accumulator: listed(textOf, (texts) => texts.join("")) };
   }
   const value = tupleScalar([...given, ...sortValues]);
   if (name.name === "ARRAY_AGG")
     return {
       type: { kind: "ARRAY", items: withoutModifiers((given[0] as Scalar).type) },
       value,
-      accumulator: listed((tuples) => tuples.map(([item = null]) => item)),
+      accumulator: listed(
+        ([item = null]) => item,
+        (items) => items,
+      ),
     };
-  const json = (tuples: readonly Row[]): string =>
-    isObject
-      ? jsonObject(tuples, given as [Scalar, Scalar])
-      : jsonList(tuples, (given[0] as Scalar).type, binder.context.plan);
-  if (count !== undefined && name.name.startsWith("JSON_"))
-    return { type: types.json, value, accumulator: listed(json) };
-  if (count !== undefined) return { type: types.jsonb, value, accumulator: listed((tuples) => jsonbOf(json(tuples))) };
+  if (count !== undefined) {
+    const itemOf = isObject
+      ? (tuple: Row): string => jsonEntry(tuple, given as [Scalar, Scalar])
+      : jsonItemFunction((given[0] as Scalar).type, binder.context.plan);
+    const json = (items: string[]): string => (isObject ? `{ ${items.join(", ")} }` : `[${items.join(", ")}]`);
+    return name.name.startsWith("JSON_")
+      ? { type: types.json, value, accumulator: listed(itemOf, json) }
+      : { type: types.jsonb, value, accumulator: listed(itemOf, (items) => jsonbOf(json(items))) };
+  }
   const { type, result } = planOtherAggregate(call, given, binder.context.plan);
   return { type, value, accumulator: { kind: "list", keyOf, result } };
 }
 
-function jsonObject(tuples: readonly Row[], [keys, values]: readonly [Scalar, Scalar]): string {
-  const entries = tuples.map(([key = null, value = null]) => {
-    if (key === null) throw conditionError("null_value_not_allowed", "A key cannot be NULL.");
-    const json = jsonOf(key, keys.type);
-    if (/^[[{]/.test(json)) throw conditionError("invalid_parameter_value", "A key cannot be an object or an array.");
-    return `${json.startsWith('"') ? json : `"${json}"`} : ${jsonOf(value, values.type)}`;
-  });
-  return `{ ${entries.join(", ")} }`;
+function jsonEntry([key = null, value = null]: Row, [keys, values]: readonly [Scalar, Scalar]): string {
+  if (key === null) throw conditionError("null_value_not_allowed", "A key cannot be NULL.");
+  const json = jsonOf(key, keys.type);
+  if (/^[[{]/.test(json)) throw conditionError("invalid_parameter_value", "A key cannot be an object or an array.");
+  return `${json.startsWith('"') ? json : `"${json}"`} : ${jsonOf(value, values.type)}`;
 }
 
 /** PostgreSQL starts a line for each further row or array. */
-function jsonList(tuples: readonly Row[], type: SqlType, plan: PlanContext): string {
+function jsonItemFunction(type: SqlType, plan: PlanContext): (tuple: Row, index: number) => string {
   const breaksLines = dialectOf(plan).hasExactTypes && ["ARRAY", "STRUCT"].includes(type.kind) && !isInterval(type);
-  const items = tuples.map(
-    ([item = null], index) => (breaksLines && index > 0 && item !== null ? "\n " : "") + jsonOf(item, type),
-  );
-  return `[${items.join(", ")}]`;
+  return ([item = null], index) => (breaksLines && index > 0 && item !== null ? "\n " : "") + jsonOf(item, type);
+}
+
+/** JSON repeats the names of a row's fields in each item. */
+function bytesOfNames(type: SqlType): number {
+  if (type.kind === "ARRAY") return bytesOfNames(type.items);
+  if (type.kind !== "STRUCT") return 0;
+  return type.fields.reduce((sum, field) => sum + field.name.length + bytesOfNames(field.type), 0);
 }
 
 /** ksqlDB's and users' functions get all values in order, so they need neither retractions nor an order of reading. */

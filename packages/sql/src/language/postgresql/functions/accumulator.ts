@@ -18,10 +18,25 @@ export type Accumulator =
   /** Returns the first value. */
   | { readonly kind: "first"; readonly keyOf: SortKeyOf }
   /** Computes its result from all values, whenever one changes. */
-  | { readonly kind: "list"; readonly keyOf: SortKeyOf; readonly result: (values: CountedValues) => SqlValue };
+  | {
+      readonly kind: "list";
+      readonly keyOf: SortKeyOf;
+      readonly result: (values: CountedValues) => SqlValue;
+      /** Set if the result is as large as the values, and only the memory of queries limits it. */
+      readonly meter?: ListMeter | undefined;
+    };
+
+/** Follows the size of a list as its values arrive, so that a query fails before it builds one that is too large. */
+export interface ListMeter {
+  /** Returns the size after the count of a value has changed. That of an empty list is NULL. Throws above the limit. */
+  resize(size: SqlValue, value: SqlValue, before: number, after: number): SqlValue;
+  /** The memory that it takes to compute the result and to pass it on. */
+  workBytes(size: SqlValue): number;
+}
 
 export type SortKeyOf = (value: SqlValue) => string;
 export type CountedValue = readonly [value: SqlValue, count: number];
+/** They can be read more than once. */
 export type CountedValues = Iterable<CountedValue>;
 
 export function foldOf(accumulator: Accumulator & { readonly kind: "fold" | "distinct" }): Fold {

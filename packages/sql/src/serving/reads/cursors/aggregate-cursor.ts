@@ -11,6 +11,7 @@ import type { Aggregate, AggregateCall } from "../../../language/postgresql/rela
 import type { Column } from "../../../language/postgresql/relations/scalar.ts";
 import { groupPrefix } from "../../../storage/stores/operator-store.ts";
 import { compareSortValues, keyOfColumns } from "../../../storage/stores/sort-keys.ts";
+import { requireRoom } from "../query-memory.ts";
 import { inOrder } from "../select/range-reader.ts";
 import { isWait } from "../select/waits.ts";
 import { type Batches, batchLength, type Cursor, type CursorPlan } from "./cursor.ts";
@@ -37,7 +38,7 @@ interface GroupsPlan extends GroupOptions {
 
 type CountedValues = Map<string, [value: SqlValue, count: number]>;
 
-/** It becomes a row of the result. Until then, each call has the state of its fold or its first value. */
+/** It becomes a row of the result. Until then, each call has the state of its fold, its first value or its size. */
 type Group = SqlValue[];
 
 export function aggregatePlan(
@@ -78,6 +79,8 @@ class AggregateCursor implements Cursor {
   #returned = 0;
   /** Of the groups. Those that the account lacks are added after each batch. */
   #bytes = 0;
+  /** What the largest list of the current batch will need for its result. */
+  #workBytes = 0;
 
   constructor(plan: GroupsPlan, input: Cursor, run: CursorRun) {
     this.#plan = plan;
@@ -108,6 +111,7 @@ class AggregateCursor implements Cursor {
     const { keys, calls } = this.#plan;
     const before = this.#bytes;
     const groups = this.#groups;
+    this.#workBytes = 0;
     for (const row of rows) {
       const position = groups.find(row, keys);
       const group = position < 0 ? this.#addGroup(row) : (groups.rows[position] as Group);
@@ -117,6 +121,7 @@ class AggregateCursor implements Cursor {
       }
     }
     this.#run.memory.add(this.#bytes - before);
+    if (this.#workBytes > 0) requireRoom(this.#run.memory, this.#workBytes);
   }
 
   #addGroup(given: Row): Group {
@@ -142,12 +147,18 @@ class AggregateCursor implements Cursor {
       if (!isFirst) return;
       group[at] = value;
       this.#bytes += estimateBytes(value) - estimateBytes(state);
-    } else if (this.#count(group, call, accumulator.keyOf(value), value) && accumulator.kind === "distinct")
-      group[at] = accumulator.fold.add(state, value, 1);
+    } else {
+      const count = this.#count(group, call, accumulator.keyOf(value), value);
+      if (accumulator.kind === "distinct") group[at] = count === 1 ? accumulator.fold.add(state, value, 1) : state;
+      else if (accumulator.meter !== undefined) {
+        group[at] = accumulator.meter.resize(state, value, count - 1, count);
+        this.#workBytes = Math.max(this.#workBytes, accumulator.meter.workBytes(group[at]));
+      }
+    }
   }
 
-  /** Returns true if the value is new. */
-  #count(group: Group, call: number, key: string, value: SqlValue): boolean {
+  /** Returns how often the group has the value now. */
+  #count(group: Group, call: number, key: string, value: SqlValue): number {
     const counted = this.#counted.get(group) ?? [];
     if (counted.length === 0) {
       this.#counted.set(group, counted);
@@ -158,7 +169,7 @@ class AggregateCursor implements Cursor {
     if (known !== undefined) known[1]++;
     else counted[call].set(key, [value, 1]);
     if (known === undefined) this.#bytes += 2 * entryBytes + key.length + estimateBytes(value);
-    return known === undefined;
+    return known?.[1] ?? 1;
   }
 
   *#takeResults(): Batches {

@@ -12,7 +12,7 @@ import type { Change } from "../../../storage/stores/change-set.ts";
 import { groupPrefixLength } from "../../../storage/stores/operator-store.ts";
 import { PagedStore } from "../../../storage/stores/paged-store.ts";
 import { rowText } from "../../../storage/stores/sort-keys.ts";
-import type { MemoryAccount } from "../query-memory.ts";
+import { type MemoryAccount, requireRoom } from "../query-memory.ts";
 import type { Wait } from "./waits.ts";
 
 export interface LocalQueryContext {
@@ -58,6 +58,7 @@ export class LocalCircuit {
       startsSmall: options?.startsSmall,
       isFinal: () => false,
       reportLate: () => {},
+      requireMemory: (bytes) => requireRoom(context.memory, bytes),
       // A flush can change all stored rows. With a growing buffer, all flushes together take linear time.
       bufferBytesMax: () => Math.max(bufferBytesMin, this.#accountedBytes / 3),
       openStore: () => {
