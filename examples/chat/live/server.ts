@@ -6,14 +6,13 @@ import { channels, members, messages, users, wordsOf } from "../db/schema";
 import { currentUser } from "../db/session";
 import { messagesMax } from "./limits";
 
-const samsa = connectSql({ url: process.env.SAMSA_URL ?? "http://127.0.0.1:8088", values: "exact" });
+const samsa = connectSql({ url: process.env.SAMSA_URL ?? "http://127.0.0.1:8088" });
 
 /** Access is part of each query, so a user who leaves a channel loses its messages at once. */
 const membership = (user: number, channel: number | typeof messages.channelId) =>
   and(eq(members.userId, user), eq(members.channelId, channel));
 
 export const live = createLiveHandler({
-  values: "exact",
   authenticate: currentUser,
   queries: {
     channels: (user) =>

@@ -15,11 +15,11 @@ const clientEntry = {
   load: (id) => (id === client ? clientCode : null),
 };
 
-const withoutExactQueries = `export function createExactQuery() { throw new TypeError('The option "values" needs live.js.'); }`;
+const withoutBuiltQueries = `export function createBuiltQuery() { throw new TypeError("A query that is no template needs live.js."); }`;
 /** @type {import("rolldown").Plugin} */
 const withoutBuilders = {
   name: "without-builders",
-  load: (id) => (id.endsWith("exact-query.ts") ? withoutExactQueries : null),
+  load: (id) => (id.endsWith("built-query.ts") ? withoutBuiltQueries : null),
 };
 
 /** @param {string} outdir */

@@ -37,7 +37,7 @@ const { outputFiles } = await build({
       window.user = search.get("user");
       window.app = connectLive({ url: search.get("url"), headers: () => ({ authorization: user }), together: true });
       const db = search.get("url").endsWith("/sql") && connectSql({ url: "/sql", headers: () => ({ authorization: user }) });
-      const ofSql = () => search.get("url").endsWith("/built/sql") ? db.with({ values: "exact" }).live({ sql: user, params: [] }) : db.live([user]);
+      const ofSql = () => search.get("url").endsWith("/built/sql") ? db.live({ sql: user, params: [] }) : db.live([user]);
       function Rows({ getInput }) {
         const { rows, status } = useLiveQuery(db ? ofSql() : app.query("version", getInput()));
         return <p>{status + rows.map(({ text }) => " " + text)}</p>;

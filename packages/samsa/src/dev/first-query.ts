@@ -32,7 +32,7 @@ export function sortExamples(tables: readonly DatabaseTable[], mainSchema: strin
 export function printFirstProgram(select: string, url: string): string {
   return [
     'import { connectSql } from "samsa/live";',
-    `const db = connectSql({ url: "${url}", values: "exact" });`,
+    `const db = connectSql({ url: "${url}" });`,
     `db.live\`${select.replaceAll(/[\\`]|\$(?=\{)/g, "\\$&")}\`.subscribe((rows) => console.log(rows));`,
   ].join("\n");
 }

@@ -129,8 +129,8 @@ test("random live searches have the rows of their SELECT after each change", asy
   }
 });
 
-test("values and parameters are those of the driver pg", async () => {
-  const [at, bytes] = [new Date(2026, 6, 1, 12, 30), Buffer.from([0, 255])];
+test("values and parameters are those of the driver pg, with times in UTC", async () => {
+  const [at, bytes] = [new Date("2026-07-01T12:30Z"), Buffer.from([0, 255])];
   assert.deepEqual(
     await db.one`SELECT ${2n ** 60n}::bigint AS big, 1.5::numeric(4, 2) AS price, ${Number.NaN}::float8 AS nan, ${1e-7}::float8 AS tiny,
       ${at}::timestamptz AS instant, ${at}::timestamp AS plain, ${at}::date AS day, ${bytes}::bytea AS bytes,
@@ -142,7 +142,7 @@ test("values and parameters are those of the driver pg", async () => {
       tiny: 1e-7,
       instant: at,
       plain: at,
-      day: new Date(2026, 6, 1),
+      day: new Date("2026-07-01"),
       bytes,
       doc: { a: [1] },
       list: ["1", null],

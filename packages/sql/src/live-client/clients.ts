@@ -1,13 +1,13 @@
 /** The two clients: that of a SQL server sends SQL, and that of a handler sends names. */
 import { Endpoint, type PostRequest } from "./endpoint.ts";
-import { createExactQuery } from "./exact/exact-query.ts";
 import type { LiveHandler } from "./handler.ts";
 import { HandlerSource } from "./handler-source.ts";
 import { HttpSource } from "./http-source.ts";
 import { type CaughtUpOptions, createLiveQuery, type LiveQuery, type ReadOptions } from "./live-query.ts";
 import { realTimers } from "./protocol.ts";
 import { SharedQueries } from "./shared-queries.ts";
-import { type BuiltQuery, type QueryValue, type SqlFragment, sqlTextOf } from "./sql-text.ts";
+import { createSqlQuery } from "./sql-query.ts";
+import type { BuiltQuery, QueryValue, SqlFragment } from "./sql-text.ts";
 import { namedText, requireValuesOption } from "./values.ts";
 
 /** The options of both clients. */
@@ -36,10 +36,7 @@ export interface ConnectSqlOptions extends ConnectOptions {
   readonly username?: string | undefined;
   /** That user's password. It is empty by default. */
   readonly password?: string | undefined;
-  /**
-   * With `exact`, a builder's query has that builder's rows and types, and a value is the same in every page. By default
-   * rows have the values of the driver `pg` in each reader's time zone, without the builder's conversions.
-   */
+  /** It has no effect, because values are always exact. There is none by default. */
   readonly values?: "exact" | undefined;
 }
 
@@ -47,22 +44,28 @@ export interface ConnectSqlOptions extends ConnectOptions {
 export interface SqlClientOptions extends ReadOptions {
   /** The time zone in which `live`, `all` and `one` compute, such as `Europe/Oslo`. UTC by default. */
   readonly timeZone?: string | undefined;
-  /** As for `connectSql`. By default it is that of this client. */
+  /** It has no effect, because values are always exact. There is none by default. */
   readonly values?: "exact" | undefined;
 }
 
 /** Reads from a SQL server, in the dialect `postgresql`. */
 export interface SqlClient {
+  /** Returns a SELECT of Drizzle that stays current, with the type of its rows. */
+  live<Result>(query: DrizzleQuery<Result>): LiveQuery<DrizzleRow<Result>>;
   /** Returns a SELECT that stays current. */
   live<Row = Record<string, unknown>>(
     query: TemplateStringsArray | BuiltQuery<Row>,
     ...values: (QueryValue | SqlFragment)[]
   ): LiveQuery<Row>;
+  /** Returns the rows of a SELECT of Drizzle. */
+  all<Result>(query: DrizzleQuery<Result>): Promise<DrizzleRow<Result>[]>;
   /** Returns the rows of any SELECT. */
   all<Row = Record<string, unknown>>(
     query: TemplateStringsArray | BuiltQuery<Row>,
     ...values: (QueryValue | SqlFragment)[]
   ): Promise<Row[]>;
+  /** Returns the first row of a SELECT of Drizzle; undefined if there is none. */
+  one<Result>(query: DrizzleQuery<Result>): Promise<DrizzleRow<Result> | undefined>;
   /** Returns the first row; undefined if there is none. */
   one<Row = Record<string, unknown>>(
     query: TemplateStringsArray | BuiltQuery<Row>,
@@ -73,9 +76,7 @@ export interface SqlClient {
    * `failed`. Rejects with a `LiveError` if a query cannot catch up, or after 30 seconds.
    */
   caughtUp(options?: CaughtUpOptions): Promise<void>;
-  /** Returns the same client with exact values. */
-  with(options: SqlClientOptions & { readonly values: "exact" }): ExactSqlClient;
-  /** Returns the same client with these options. Only `timeZone` and `values` also apply to `live`. */
+  /** Returns the same client with these options. Only `timeZone` also applies to `live`. */
   with(options: SqlClientOptions): SqlClient;
   /** Ends all subscriptions, and forgets their rows. */
   close(): void;
@@ -92,21 +93,12 @@ export interface DrizzleQuery<Result> {
 /** The row of a Drizzle query with this result. That of `findFirst` is a row or undefined. */
 export type DrizzleRow<Result> = Result extends readonly (infer Row)[] ? Row : NonNullable<Result>;
 
-/** The client of `values: "exact"`. It also takes the type of the rows from a query of Drizzle. */
-export interface ExactSqlClient extends Omit<SqlClient, "live" | "all" | "one" | "with"> {
-  /** Returns a SELECT that stays current. */
-  readonly live: (<Result>(query: DrizzleQuery<Result>) => LiveQuery<DrizzleRow<Result>>) & SqlClient["live"];
-  /** Returns the rows of any SELECT. */
-  readonly all: (<Result>(query: DrizzleQuery<Result>) => Promise<DrizzleRow<Result>[]>) & SqlClient["all"];
-  /** Returns the first row; undefined if there is none. */
-  readonly one: (<Result>(query: DrizzleQuery<Result>) => Promise<DrizzleRow<Result> | undefined>) & SqlClient["one"];
-  /** Returns the same client with these options. Only `timeZone` also applies to `live`. */
-  with(options: SqlClientOptions): ExactSqlClient;
-}
+/** The same as `SqlClient`, whose values are always exact. */
+export type ExactSqlClient = SqlClient;
 
 /** Reads the named queries of a handler. */
 export interface LiveClient<Queries> {
-  /** Returns a named query. Its input is sent as JSON, unless the handler has `values: "exact"`. */
+  /** Returns a named query. Its input is sent as JSON, which here also has dates, bigints, bytes and NaN. */
   query<Name extends keyof Queries & string>(
     name: Name,
     ...input: Queries[Name] extends (user: never, ...input: infer Input) => unknown ? Input : never
@@ -122,15 +114,12 @@ export interface LiveClient<Queries> {
   close(): void;
 }
 
-/** Returns a client of a SQL server whose rows are those of each query's builder. */
-export function connectSql(options: ConnectSqlOptions & { readonly values: "exact" }): ExactSqlClient;
 /**
  * Returns a client of a SQL server. It connects with its first query, and runs no views itself.
  * @example
  * const db = connectSql({ url: "http://127.0.0.1:8088" });
  * db.live`SELECT * FROM order_totals WHERE customer = ${7}`.subscribe((rows) => console.log(rows));
  */
-export function connectSql(options: ConnectSqlOptions): SqlClient;
 export function connectSql(options: ConnectSqlOptions): SqlClient {
   const urls = urlsOf(options).map((url) => `${url.replace(/\/$/, "")}/samsa/live`);
   const { username, password = "" } = options;
@@ -171,17 +160,15 @@ function postOf(options: ConnectOptions, login: Record<string, string>): PostReq
 
 function sqlClientOf(queries: SharedQueries, options: SqlClientOptions): SqlClient {
   requireValuesOption(options.values);
-  const live: SqlClient["live"] = (query, ...values) =>
-    options.values
-      ? createExactQuery(queries, query, values, options.timeZone)
-      : createLiveQuery(queries, { ...sqlTextOf(query, values), timeZone: options.timeZone });
+  const live = (query: unknown, ...values: unknown[]): LiveQuery<never> =>
+    createSqlQuery(queries, query, values, options.timeZone);
+  const all = async (query: unknown, ...values: unknown[]): Promise<never[]> => live(query, ...values).read(options);
   return {
     live,
-    all: async (...template) => live(...template).read(options),
-    one: async (...template) => (await live(...template).read(options))[0],
+    all,
+    one: async (query: unknown, ...values: unknown[]) => (await all(query, ...values))[0],
     caughtUp: (wait) => queries.caughtUp(queries.active.keys(), wait?.signal),
-    with: (more: SqlClientOptions) =>
-      sqlClientOf(queries, { ...options, ...more, values: more?.values ?? options.values }) as ExactSqlClient,
+    with: (more) => sqlClientOf(queries, { ...options, ...more }),
     close: () => queries.close(),
   };
 }

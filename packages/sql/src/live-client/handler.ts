@@ -38,7 +38,7 @@ export interface LiveHandlerOptions<User, Queries, Context = unknown> {
   ) => User | false | null | undefined | Promise<User | false | null | undefined>;
   /** The queries that pages can use, by name. */
   readonly queries: Queries & Record<string, NamedQuery<User>>;
-  /** With `exact`, an input keeps its dates, bigints, bytes and NaN. By default it is JSON, in which a date is a string. */
+  /** It has no effect, because values are always exact. There is none by default. */
   readonly values?: "exact" | undefined;
   /** `authenticate` and the queries' functions are called again within this time. 60 seconds by default. */
   readonly recheckMs?: number;
@@ -57,9 +57,7 @@ export interface LiveHandler<Queries, Context = unknown> {
   readonly close: () => void;
 }
 
-/** Only `values` has no default. */
-type ServerOptions<User, Context> = Required<Omit<LiveHandlerOptions<User, unknown, Context>, "values">> &
-  Pick<LiveHandlerOptions<User, unknown>, "values">;
+type ServerOptions<User, Context> = Required<Omit<LiveHandlerOptions<User, unknown, Context>, "values">>;
 
 /** The only errors whose messages a page sees. */
 class Refusal extends LiveError {}
@@ -89,7 +87,7 @@ export function createLiveHandler<User, Queries, Context = unknown>(
     throw new TypeError('createLiveHandler needs the function "authenticate" and the object "queries".');
   if (!(recheckMs > 0 && recheckMs < 2 ** 31)) throw new RangeError('"recheckMs" must be between 1 ms and 24 days.');
   requireValuesOption(values);
-  const server = new NamedQueryServer<User, Context>({ authenticate, queries, values, recheckMs, onError });
+  const server = new NamedQueryServer<User, Context>({ authenticate, queries, recheckMs, onError });
   return {
     queries,
     fetch: (request, context) => server.respond(request, context as Context),
@@ -151,18 +149,13 @@ class NamedQueryServer<User, Context> {
   }
 
   async #resolve(text: QueryText, user: User): Promise<LiveQuery<unknown>> {
-    const { queries, values } = this.#options;
+    const { queries } = this.#options;
     if ("sql" in text) throw new Refusal("invalid", "A handler takes no SQL. Use connectLive and a query's name.");
     if (!Object.hasOwn(queries, text.name)) throw new Refusal("invalid", `The query "${text.name}" does not exist.`);
-    const input = values === "exact" && typeof text.exact === "string" ? parseInput(text.exact) : text.input;
+    const input = typeof text.exact === "string" ? parseInput(text.exact) : text.input;
     const query = await queries[text.name]?.(user, input as never);
     if (!query) throw new Refusal("denied", `You have no access to the query "${text.name}".`);
     if (query.encoded === undefined) throw new TypeError(`The query "${text.name}" must return db.live\`…\`.`);
-    if (query.encoded.isExact && typeof text.exact === "string" && values !== "exact")
-      throw new Refusal(
-        "invalid",
-        `The input of "${text.name}" needs the option values: "exact" of createLiveHandler.`,
-      );
     return labelled(query, text.name);
   }
 

@@ -37,8 +37,6 @@ export interface LiveQuery<Row> {
     readonly key: string;
     /** That of a handler's query. */
     readonly name: string | undefined;
-    /** Whether only a page that decodes exact values can get its rows. */
-    readonly isExact: boolean;
     /** It follows the `key` of the object that it is called on. */
     follow(listener: (update: Update) => void, lingerMs?: number): () => void;
     /** Subscribes, and calls `listener` whenever `getSnapshot` may have another result. */
@@ -57,7 +55,6 @@ export function createLiveQuery<Row>(queries: SharedQueries, text: QueryText): L
     client: queries,
     key,
     name: "name" in text ? text.name : undefined,
-    isExact: "sql" in text && "exact" in text,
     follow(listener, lingerMs) {
       return queries.follow(this.key, listener, lingerMs);
     },

@@ -8,11 +8,9 @@ import type { EpochRange, ResultEpochs } from "./frontier.ts";
 export interface SqlText {
   readonly sql: readonly string[];
   readonly values: readonly unknown[];
-  /** The client gives these names to the columns. */
-  readonly names?: readonly string[];
   /** UTC by default. */
   readonly timeZone?: string | undefined;
-  /** Asks for the form `exact`, with the values that a template, the driver `pg`, or that driver inside Drizzle has. */
+  /** Whose values the rows have: a template's by default, those of the driver `pg`, or of that driver inside Drizzle. */
   readonly exact?: "template" | "pg" | "drizzle" | undefined;
   /** Its name in a handler, for the console. Queries that differ only in it share their runs. */
   readonly label?: string | undefined;
@@ -22,13 +20,16 @@ export interface SqlText {
 export interface NamedText {
   readonly name: string;
   readonly input?: unknown;
-  /** Says that the page decodes exact values. It is the exact JSON of an input that has more than plain JSON. */
+  /** The exact JSON of an input that has more than plain JSON. */
   readonly exact?: string | true;
 }
 
 export type QueryText = SqlText | NamedText;
 
-/** How the JSON of a value, or of each item of an array, becomes a JavaScript value. A `row` is a whole exact row. */
+/**
+ * How the JSON of a value, or of each item of an array, becomes a JavaScript value. A `row` is a whole exact row. Only a
+ * handler of 0.12 sends the forms before `exact`.
+ */
 export type ValueForm = "plain" | "float" | "instant" | "local" | "bytes" | "exact" | "row";
 
 export type ResultColumn = readonly [name: string, form: ValueForm];

@@ -193,7 +193,7 @@ export class SharedQueries {
   }
 
   async read(text: QueryText, isFresh: boolean, signal: AbortSignal | undefined): Promise<ResultRows> {
-    return withNames(await this.source.read(text, isFresh, signal), text);
+    return this.source.read(text, isFresh, signal);
   }
 
   /** Waits for these active queries, except wrong and denied ones. If one cannot catch up, it rejects after the others have. */
@@ -248,7 +248,7 @@ export class SharedQueries {
   #start(key: string, query: SharedQuery): () => void {
     const text: QueryText = JSON.parse(key);
     return this.source.follow(text, (update) => {
-      if (!query.take("error" in update ? update : withNames(update, text))) return;
+      if (!query.take(update)) return;
       if (query.failure?.error === "denied") this.generation++;
       // A listener can look at the other queries, which get their rows of this epoch in the same turn.
       if (this.#isTogether) queueMicrotask(() => query.notifyAll());
@@ -268,9 +268,4 @@ export class SharedQueries {
 
 function isFailure(epoch: FreshEpoch | undefined): epoch is Failure {
   return typeof epoch === "object" && epoch !== null;
-}
-
-function withNames<Result extends ResultRows>(result: Result, text: QueryText): Result {
-  const names = "sql" in text && text.names;
-  return names ? { ...result, columns: result.columns.map(([name, form], at) => [names[at] ?? name, form]) } : result;
 }

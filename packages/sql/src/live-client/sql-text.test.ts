@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseSqlTemplate } from "../language/statements/template.ts";
-import { type QueryValue, type SqlFragment, sql, sqlTextOf } from "./sql-text.ts";
+import { compiledText, type QueryValue, type SqlFragment, sql, templateText } from "./sql-text.ts";
 
-const textOf = (pieces: TemplateStringsArray, ...values: (QueryValue | SqlFragment)[]) => sqlTextOf(pieces, values);
+const textOf = (pieces: TemplateStringsArray, ...values: (QueryValue | SqlFragment)[]) => templateText(pieces, values);
 
 function tokensOf({ sql: pieces, values }: ReturnType<typeof textOf>): string {
   const { tokens } = parseSqlTemplate(pieces, values as never, { dialect: "postgresql" });
@@ -27,15 +27,18 @@ test("JSON from a page is no fragment and no template", () => {
   for (const input of [JSON.parse(JSON.stringify(sql`true`)), { sql: ["true"], values: [] }])
     assert.throws(() => tokensOf(textOf`SELECT ${input}`), /is an object/);
   assert.throws(() => sql(["true"] as never), /tagged template/);
-  assert.throws(() => sqlTextOf("SELECT 1" as never, []), /tagged template/);
+  assert.throws(() => compiledText("SELECT 1", String), /tagged template/);
 });
 
 test("a compiled query has its parameters only outside of quotes and comments", () => {
   const text = `select $2, '$1 it''s', e'\\'$1', "$1", a$1, $x$ $1 $x$, $$ $1 $$ /* $1 */ -- $1\n, $1, $2`;
-  for (const query of [{ sql: text, parameters: ["one", 2n] }, { toSQL: () => ({ sql: text, params: ["one", 2n] }) }]) {
-    const { sql: pieces, values } = sqlTextOf(query, []);
+  for (const query of [
+    { sql: text, parameters: ["one", 2n] },
+    { sql: text, params: ["one", 2n] },
+  ]) {
+    const { sql: pieces, values } = compiledText(query, String);
     assert.deepEqual(values, ["2", "one", "2"]);
     assert.deepEqual(pieces, ["select ", text.slice("select $2".length, -"$1, $2".length), ", ", ""]);
   }
-  assert.throws(() => sqlTextOf({ sql: "select $2", params: [1] }, []), /no value for \$2/);
+  assert.throws(() => compiledText({ sql: "select $2", params: [1] }, String), /no value for \$2/);
 });

@@ -1,6 +1,6 @@
 /** Turns templates, fragments and the queries of Kysely and Drizzle into pieces of SQL with the values between them. */
 import type { SqlText } from "./protocol.ts";
-import { type DateZone, encodeParameter } from "./values.ts";
+import { encodeParameter } from "./values.ts";
 
 /** A value in a query. It never becomes SQL. An array is an ARRAY, or a list after IN. */
 export type QueryValue = string | number | bigint | boolean | null | Date | Uint8Array | readonly QueryValue[];
@@ -19,7 +19,7 @@ export type BuiltQuery<Row> =
   | { readonly sql: string; readonly params: readonly unknown[] };
 
 /** JSON has no symbols, so the input of a page cannot pass for a fragment. */
-const textKeys = { local: Symbol.for("samsa.sql"), utc: Symbol.for("samsa.sql.utc") };
+const textKey = Symbol.for("samsa.sql.utc");
 
 /** Matches `$1`, and everything in which that would not be a parameter. */
 const tokens =
@@ -34,17 +34,7 @@ const tokens =
  */
 export function sql(pieces: TemplateStringsArray, ...values: (QueryValue | SqlFragment)[]): SqlFragment {
   if (!Array.isArray(pieces) || !("raw" in pieces)) throw new TypeError("sql must be a tagged template: sql`…`.");
-  return {
-    [textKeys.local]: templateText(pieces, values, "local"),
-    [textKeys.utc]: templateText(pieces, values, "utc"),
-  } as unknown as SqlFragment;
-}
-
-export function sqlTextOf(query: TemplateStringsArray | BuiltQuery<unknown>, values: readonly unknown[]): SqlText {
-  if (Array.isArray(query)) return templateText(query, values, "local");
-  const builder = Object(query);
-  const compiled = builder.compile?.() ?? builder.toSQL?.() ?? builder;
-  return { ...compiledText(compiled, (value) => value), ...namesOf(builder.config?.fields) };
+  return { [textKey]: templateText(pieces, values) } as unknown as SqlFragment;
 }
 
 /** Takes what `compile()` or `toSQL()` has returned. */
@@ -62,24 +52,15 @@ export function compiledText(given: unknown, prepare: (parameter: unknown) => un
     used.push(prepare(parameters[Number(number) - 1]));
     start = index + token.length;
   }
-  return templateText([...pieces, text.slice(start)], used, "local");
+  return templateText([...pieces, text.slice(start)], used);
 }
 
-/** Drizzle names the columns of a result itself, by their positions. */
-function namesOf(fields: Readonly<Record<string, object>> | undefined): Pick<SqlText, "names"> {
-  if (fields === undefined) return {};
-  for (const [name, field] of Object.entries(fields))
-    if (Object.getPrototypeOf(field) === Object.prototype || Symbol.for("drizzle:Columns") in field)
-      throw new TypeError(`The selection "${name}" is nested. Select single columns, or build the JSON in SQL.`);
-  return { names: Object.keys(fields) };
-}
-
-export function templateText(pieces: readonly string[], given: readonly unknown[], zone: DateZone): SqlText {
+export function templateText(pieces: readonly string[], given: readonly unknown[]): SqlText {
   const [all, values]: [string[], unknown[]] = [pieces.slice(0, 1), []];
   for (const [index, piece] of pieces.slice(1).entries()) {
-    const fragment: SqlText | undefined = Object(given[index])[textKeys[zone]];
+    const fragment: SqlText | undefined = Object(given[index])[textKey];
     if (fragment === undefined) {
-      values.push(encodeParameter(given[index], zone));
+      values.push(encodeParameter(given[index]));
       all.push(piece);
     } else {
       // A comment at the end of a fragment must not hide the condition that follows.

@@ -1,7 +1,8 @@
-/** Converts between JSON and the values that the driver `pg` takes and returns by default. */
+/** Converts between JSON and the values of rows, inputs and parameters. */
 import { bytesOfBase64, hasExactTags, isDateObject, parseExact, stringifyExact } from "./exact-json.ts";
 import type { NamedText, ResultColumn, ValueForm } from "./protocol.ts";
 
+/** A page can reach a handler of 0.12 while its application is updated. */
 const decoders: Partial<Record<ValueForm, (value: never) => unknown>> = {
   float: Number,
   instant: (ms: number) => new Date(ms),
@@ -22,7 +23,7 @@ export function decodeRow<Row>(text: string, columns: readonly ResultColumn[]): 
   return Object.fromEntries(columns.map(([name, form], index) => [name, decodeValue(values[index], form)])) as Row;
 }
 
-/** A handler gets `input`, unless it has the option `values`. */
+/** A handler takes `exact` if that is a text. One of 0.12 may take `input` instead. */
 export function namedText(name: string, given: unknown): NamedText {
   const exact = stringifyExact(given);
   if (!hasExactTags(exact)) return { name, input: given, exact: true };
@@ -30,24 +31,13 @@ export function namedText(name: string, given: unknown): NamedText {
   return { name, input: JSON.parse(input), exact };
 }
 
-/** The zone in which a Date is written. A `timestamp` and a `date` take its time there. */
-export type DateZone = "local" | "utc";
-
 /** A text takes the type that its place in the query needs. */
-export function encodeParameter(value: unknown, zone: DateZone): unknown {
-  if (Array.isArray(value)) return value.map((item) => encodeParameter(item, zone));
+export function encodeParameter(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(encodeParameter);
   if (typeof value === "bigint" || (typeof value === "number" && !Number.isFinite(value))) return String(value);
   if (ArrayBuffer.isView(value))
     return `\\x${Array.from(value as Uint8Array, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
-  if (!isDateObject(value)) return value ?? null;
-  return zone === "utc" ? value.toISOString() : localText(value);
-}
-
-/** With the local time and its offset, a value of a row finds that row again, with or without a zone. */
-function localText(date: Date): string {
-  const aheadMs = -60_000 * Math.round(date.getTimezoneOffset());
-  const offset = new Date(Math.abs(aheadMs)).toISOString().slice(11, 16);
-  return new Date(date.getTime() + aheadMs).toISOString().replace("Z", (aheadMs < 0 ? "-" : "+") + offset);
+  return isDateObject(value) ? value.toISOString() : (value ?? null);
 }
 
 export function requireValuesOption(values: unknown): void {

@@ -7,7 +7,7 @@ import { connectLive, connectSql, createLiveHandler, type LiveQuery, type SqlCli
 const { POSTGRES_URL = "", SAMSA_PG_URL = "", SQL_URL = "" } = process.env;
 export const pool = new pg.Pool({ connectionString: POSTGRES_URL });
 const samsa = new pg.Pool({ connectionString: SAMSA_PG_URL });
-export const db = connectSql({ url: SQL_URL, values: "exact" });
+export const db = connectSql({ url: SQL_URL });
 after(() => Promise.all([db.close(), pool.end(), samsa.end()]));
 
 /** A program of 0.11 can have its own `SqlClient`, whose `with` has one signature. */

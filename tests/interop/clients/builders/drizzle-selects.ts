@@ -144,7 +144,6 @@ const errors: unknown[] = [];
 const withMoney = () =>
   orm.select({ price: sql`${samples.id}`.mapWith((cents) => new Money(Number(cents))) }).from(samples);
 const handler = createLiveHandler({
-  values: "exact",
   authenticate: () => "ann",
   onError: (error) => errors.push(error),
   queries: {

@@ -73,7 +73,6 @@ compareAll({
 
 const page = openPage(
   createLiveHandler({
-    values: "exact",
     authenticate: () => "ann",
     queries: {
       kysely: (_, sent?: Date) =>

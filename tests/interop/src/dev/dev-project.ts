@@ -10,7 +10,7 @@ import { type Daemon, startDaemon } from "../processes.ts";
 import { samsaCommand } from "../targets.ts";
 
 const root = join(import.meta.dirname, "../../../..");
-const connect = (port: number) => connectSql({ url: `http://127.0.0.1:${port}`, values: "exact" });
+const connect = (port: number) => connectSql({ url: `http://127.0.0.1:${port}` });
 
 export class DevProject implements AsyncDisposable {
   readonly directory: string = mkdtempSync(join(tmpdir(), "samsa-project-"));

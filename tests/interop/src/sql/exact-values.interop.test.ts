@@ -1,4 +1,4 @@
-/** `values: "exact"` with the real builders. Each program has its own tests, and the compiler checks its inferred types. */
+/** The values of live queries with the real builders. Each program has its own tests, and the compiler checks its inferred types. */
 import assert from "node:assert/strict";
 import { mkdtempDisposableSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -60,28 +60,27 @@ for (const [subject, program, packages] of [
     assert(/pass \d\d\n.*fail 0\n/.test(String(stdout)), stdout + stderr);
   });
 
-test("equal queries with and without the option keep their own values, also in openSql", async (t) => {
+test("a query has the same values with and without the option, also in openSql", async (t) => {
   using state = mkdtempDisposableSync(join(tmpdir(), "samsa-builders-"));
   await using embedded = await openSql({ brokers: node.bootstrapServers, stateDirectory: state.path });
   const remote = connectSql({ url: env.SQL_URL });
   t.after(remote.close);
   for (const client of [remote, embedded] as Pick<SqlClient, "live" | "with">[])
     for (const source of [sql`messages`, sql`sent`]) {
-      const rows = [client, client.with({ values: "exact" }), client].map((each) => {
+      const rows = [client, client.with({ values: "exact" })].map((each) => {
         const query = each.live`SELECT sent_at, 0 AS id, id FROM ${source} WHERE id = ${2}`;
         return new Promise((resolve) => t.after(query.subscribe(resolve)));
       });
-      const plain = [{ sent_at: new Date("2026-01-15T12:00:00.123"), id: 0, id_2: 2 }];
       const exact = [{ sent_at: "2026-01-15T12:00:00.123456Z", id: 2 }];
-      assert.equal(JSON.stringify(await Promise.all(rows)), JSON.stringify([plain, exact, plain]));
+      assert.equal(JSON.stringify(await Promise.all(rows)), JSON.stringify([exact, exact]));
     }
 });
 
 describe("imported tables", async () => {
   const [admin, shop] = [server.connect("postgres"), server.connect("shop")];
   const own = postgres(`${node.pgAddress}?user=samsa`, { onnotice() {} });
-  const [exact, plain] = [connectSql({ url: env.SQL_URL, values: "exact" }), connectSql({ url: env.SQL_URL })];
-  after(() => Promise.all([admin.end(), shop.end(), own.end(), exact.close(), plain.close()]));
+  const exact = connectSql({ url: env.SQL_URL });
+  after(() => Promise.all([admin.end(), shop.end(), own.end(), exact.close()]));
   await admin`CREATE DATABASE shop`;
   await shop.unsafe(numericSchema());
   const response = await fetch(`${node.connectAddress}/connectors/shop/config`, {
@@ -141,7 +140,6 @@ describe("imported tables", async () => {
 
   test("other clients, views and the import of 0.11 have no trailing zeros", async () => {
     const results = [
-      plain.live`SELECT total FROM carts WHERE id = 2`.read({ fresh: true }),
       own`SELECT total FROM carts WHERE id = 2`,
       exact.live`SELECT total FROM totals WHERE id = 2`.read({ fresh: true }),
       exact.live`SELECT total FROM old_carts WHERE id = 2`.read({ fresh: true }),

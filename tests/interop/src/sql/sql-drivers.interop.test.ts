@@ -37,7 +37,7 @@ for (const [name, program] of Object.entries(programs))
 test("a live query takes a SELECT of Kysely or Drizzle, with its names and parameters", async (t) => {
   const load = createRequire(`${paths.nodeDrivers}/`);
   const { Kysely, PostgresDialect } = load("kysely");
-  const { eq, inArray } = load("drizzle-orm");
+  const { inArray } = load("drizzle-orm");
   const { numeric, pgTable, QueryBuilder, text } = load("drizzle-orm/pg-core");
   const db = connectSql({ url: node.sqlAddress ?? "" });
   t.after(db.close);
@@ -55,7 +55,4 @@ test("a live query takes a SELECT of Kysely or Drizzle, with its names and param
     query.subscribe(() => {});
     assert.deepEqual([await query.read({ fresh: true }), query.getSnapshot().rows], [expected, expected]);
   }
-  const others = pgTable("orders", { customer: text() });
-  const nested = new QueryBuilder().select().from(totals).leftJoin(others, eq(others.customer, totals.customer));
-  assert.throws(() => db.live(nested), /"totals" is nested/);
 });

@@ -20,7 +20,7 @@ import type { PlannedExpression } from "./plan-nodes.ts";
 
 export interface PlanContext
   extends Pick<CompilerContext, "timeZone" | "castZone" | "keepsFunctions" | "onCorrection" | "observer"> {
-  /** Set for a query with exact values. A result that comes from a column with a kept scale is then its text. */
+  /** Set for a query of `samsa/live`. A result that comes from a column with a kept scale is then its text. */
   readonly showsScales?: boolean | undefined;
   /** Such a column is no part of `*`. */
   readonly isPendingColumn?: ((source: DataSource, name: string) => boolean) | undefined;

@@ -169,7 +169,7 @@ export function columnsWithRole({ columns }: Pick<DataSource, "columns">, role: 
   return columns.filter((column) => column.role === role);
 }
 
-/** The `numeric` columns without a precision whose scales a stored table keeps, for queries with exact values. */
+/** The `numeric` columns without a precision whose scales a stored table keeps, for live queries. */
 export function scaledColumnsOf({ keepsScales, stored, columns }: DataSource): SourceColumn[] {
   return keepsScales && stored ? columns.filter(({ type }) => type.variant === "numeric") : [];
 }

@@ -40,8 +40,8 @@ export function compileDrizzle(query: DrizzleQuery): CompiledBuilder {
   const { fields } = query.config;
   const { compiled, map } =
     query.dialect.codecs === undefined && fields !== undefined
-      ? { compiled: explainingDates(() => query.toSQL()), map: selectMapper(fields, query.joinsNotNullableMap ?? {}) }
-      : explainingDates(() => prepare(query));
+      ? { compiled: query.toSQL(), map: selectMapper(fields, query.joinsNotNullableMap ?? {}) }
+      : prepare(query);
   if (compiled.params.some((value) => [value, Object(value).value].map(kindOf).includes("Placeholder")))
     throw new TypeError("A live query takes no placeholders. Build it with its values.");
   const convert = (rows: unknown[][]): unknown[] =>
@@ -61,17 +61,6 @@ function prepare(query: DrizzleQuery): { compiled: ReturnType<DrizzleQuery["toSQ
   const map = given.find((each) => typeof each === "function");
   if (map === undefined) throw new TypeError("A live query must be a select or a relational query of Drizzle.");
   return { compiled: given[0] as ReturnType<DrizzleQuery["toSQL"]>, map: map as Mapper };
-}
-
-/** Drizzle fails like this for a string in the place of a Date. */
-function explainingDates<Result>(compile: () => Result): Result {
-  try {
-    return compile();
-  } catch (cause) {
-    if (!String(cause).includes("toISOString is not a function")) throw cause;
-    const remedy = 'A Date in the input of a page stays one with the option values: "exact" of createLiveHandler.';
-    throw new TypeError(`Drizzle needs a Date for a column of this query. ${remedy}`, { cause });
-  }
 }
 
 /** Drizzle 0.45 converts a select inside each driver's session, so this applies the selection's decoders itself. */

@@ -91,9 +91,10 @@ test("times of one millisecond get their own microseconds back, also after one t
 });
 
 test("a Date in a template or a fragment is sent in UTC with its microseconds", () => {
-  const db = connectSql({ url: "http://127.0.0.1/" }).with({ values: "exact" }).with({ values: undefined });
+  const db = connectSql({ url: "http://127.0.0.1/" });
   const { key } = db.live`SELECT ${exactNoon()}, ${sql`${[exactNoon()]}`}`.encoded;
   assert.deepEqual(JSON.parse(key).values, [noon, [noon]]);
+  assert.equal(db.with({ values: "exact" }).live`SELECT 1`.encoded.key, db.live`SELECT 1`.encoded.key);
   assert.throws(() => db.with({ values: "Exact" as never }), /"values" must be "exact"/);
 });
 
@@ -179,22 +180,17 @@ test("a page keeps the identity of a builder's unchanged rows", async (t) => {
   assert.equal(followed.getSnapshot().rows[0], before[1]);
 });
 
-test("only a handler with the option gets a Date as input, and an exact query names that option", async (t) => {
-  const { queries: shared, query } = createTable(t);
+test("a handler gets the dates, bigints, bytes and NaN of an input, with or without the option", async (t) => {
+  const { query } = createTable(t);
   const inputs: unknown[] = [];
-  const queries = {
-    plain: (_: string, input: unknown) =>
-      (inputs.push(input) && createLiveQuery(shared, { sql: [""], values: [] })) || null,
-    exact: (_: string, _input: unknown) => query((rows) => rows),
-  };
-  const pageOf = (values?: "exact") => openPage(t, createLiveHandler({ authenticate: () => "ann", queries, values }));
-  await pageOf().query("plain", { at: exactNoon(), size: Number.NaN }).read();
+  const queries = { n: (_: string, input: unknown) => (inputs.push(input) && query((rows) => rows)) || null };
   const input = { at: exactNoon(), size: Number.NaN, id: 7n, bytes: Buffer.of(1) };
-  await pageOf("exact").query("plain", input).read();
-  assert.deepEqual(inputs, [{ at: noon, size: null }, input]);
-  assert.equal((inputs[1] as typeof input).at.toISOString(), noon);
-  assert.equal((await pageOf().query("exact", noon).read()).length, 2);
-  await assert.rejects(pageOf().query("exact", exactNoon()).read(), /values: "exact" of createLiveHandler/);
+  for (const values of [undefined, "exact"] as const)
+    await openPage(t, createLiveHandler({ authenticate: () => "ann", queries, values }))
+      .query("n", input)
+      .read();
+  assert.deepEqual(inputs, [input, input]);
+  assert.equal((inputs[0] as typeof input).at.toISOString(), noon);
 });
 
 test("serialized rows are the initialRows of the hook, with their microseconds and bigints", (t) => {

@@ -8,7 +8,7 @@ export type SerializedRows<Row> = string & { readonly "~rows": readonly Row[] };
  * Returns rows as a string for the `initialRows` of `useLiveQuery`. They then keep the microseconds, bytes and bigints
  * that a framework loses between its server and a page. Throws for an instance of another class than `Date`.
  * @example
- * const db = connectSql({ url: "http://127.0.0.1:8088", values: "exact" });
+ * const db = connectSql({ url: "http://127.0.0.1:8088" });
  * const initialRows = serializeRows(await db.all`SELECT * FROM order_totals WHERE customer = ${7}`);
  */
 export function serializeRows<Row>(rows: readonly Row[]): SerializedRows<Row> {

@@ -1,4 +1,4 @@
-/** Rows in JSON, from which a client makes the values that the driver `pg` returns by default, or exact ones. */
+/** Rows in JSON, from which a client makes the exact values of a template or of a builder's driver. */
 
 import { partsOf } from "../../common/values/intervals.ts";
 import { isoTimestampText } from "../../common/values/microseconds.ts";
@@ -8,30 +8,7 @@ import { type DriverType, driverTypeOf, isDriverArray } from "../../common/value
 import { resultTextOf } from "../../language/postgresql/expressions/far-years.ts";
 import { jsonOf, textOf } from "../../language/postgresql/expressions/texts.ts";
 import { exactTag, hasExactTags } from "../../live-client/exact-json.ts";
-import type { ResultColumn, SqlText, ValueForm } from "../../live-client/protocol.ts";
-import { distinctNames } from "../reads/select/distinct-names.ts";
-
-type Encoding = readonly [ValueForm, (value: never, type: SqlType) => unknown];
-
-const unchanged: Encoding = ["plain", (value) => value];
-const float: Encoding = ["float", (value: number) => (Number.isFinite(value) ? value : String(value))];
-const json: Encoding = ["plain", (value, type) => JSON.parse(jsonOf(value, type))];
-
-/** The others are texts. */
-const encodings: Partial<Record<DriverType["name"], Encoding>> = {
-  bool: unchanged,
-  int2: unchanged,
-  int4: unchanged,
-  float4: float,
-  float8: float,
-  json,
-  jsonb: json,
-  bytea: ["bytes", (bytes: Uint8Array) => Buffer.from(bytes).toString("base64")],
-  date: ["local", (days: number) => days * 86_400_000],
-  timestamp: ["local", Math.floor],
-  timestamptz: ["instant", Math.floor],
-  interval: ["plain", intervalFields],
-};
+import type { ResultColumn, SqlText } from "../../live-client/protocol.ts";
 
 function intervalFields(interval: SqlValue): Record<string, number> {
   const { months, days, ms } = partsOf(interval);
@@ -47,14 +24,10 @@ function intervalFields(interval: SqlValue): Record<string, number> {
   return Object.fromEntries(Object.entries(fields).filter(([, count]) => count !== 0));
 }
 
-function encodingOf(type: SqlType): Encoding {
-  const { name } = driverTypeOf(type);
-  // `pg` returns a numeric as a text, but those of an array as numbers.
-  return encodings[name] ?? [name === "numeric" && isDriverArray(type) ? "float" : "plain", textOf];
-}
-
 type Reader = NonNullable<SqlText["exact"]>;
 type Encode = (value: SqlValue) => unknown;
+
+const unchanged = (value: SqlValue): SqlValue => value;
 
 const escaped = (value: unknown): unknown =>
   typeof value === "string" && value[0] === exactTag ? exactTag + value : value;
@@ -104,6 +77,10 @@ function exactEncoder(type: SqlType, reader: Reader): Encode {
 function exactItemEncoder(type: SqlType, reader: Reader): Encode {
   const zone = reader === "template" ? "Z" : "";
   const own: Partial<Record<DriverType["name"], (value: never) => unknown>> = {
+    bool: unchanged,
+    int2: unchanged,
+    int4: unchanged,
+    interval: intervalFields,
     float4: exactFloat,
     float8: exactFloat,
     json: (value) => exactJson(value, type),
@@ -116,8 +93,7 @@ function exactItemEncoder(type: SqlType, reader: Reader): Encode {
   if (reader !== "template" && type.variant === "opaque" && type.name === "point") return pointOf as Encode;
   if (reader !== "template" && isImportedPoint(type))
     return (point) => ({ x: (point as Row)[0], y: (point as Row)[1] });
-  const [, plain] = encodingOf(type);
-  return (own[driverTypeOf(type).name] as Encode | undefined) ?? ((value) => escaped(plain(value as never, type)));
+  return (own[driverTypeOf(type).name] as Encode | undefined) ?? ((value) => escaped(textOf(value, type)));
 }
 
 /** A connector writes a `point` as Debezium's struct. */
@@ -129,32 +105,17 @@ function pointOf(text: string): { x: number; y: number } {
   return { x, y };
 }
 
-function encodeValue(value: SqlValue, type: SqlType, encoding: Encoding): unknown {
-  if (value === null) return null;
-  if (isDriverArray(type)) return (value as Row).map((item) => encodeValue(item, type.items, encoding));
-  return encoding[1](value as never, type);
-}
-
 export function createRowEncoder(
   fields: readonly { readonly written: string; readonly type: SqlType }[],
-  exact?: Reader,
+  reader: Reader = "template",
 ): {
   readonly columns: readonly ResultColumn[];
   readonly encode: (row: Row) => string;
 } {
-  if (exact !== undefined) {
-    const encoders = fields.map(({ type }) => exactEncoder(type, exact));
-    return {
-      columns: fields.map(({ written }) => [written, "exact"]),
-      encode: (row) =>
-        JSON.stringify(encoders.map((encode, at) => ((row[at] ?? null) === null ? null : encode(row[at] as SqlValue)))),
-    };
-  }
-  const names = distinctNames(fields.map(({ written }) => written));
-  const encoded = fields.map(({ type }, index) => ({ name: names[index] as string, type, encoding: encodingOf(type) }));
+  const encoders = fields.map(({ type }) => exactEncoder(type, reader));
   return {
-    columns: encoded.map(({ name, encoding: [form] }) => [name, form]),
+    columns: fields.map(({ written }) => [written, "exact"]),
     encode: (row) =>
-      JSON.stringify(encoded.map(({ type, encoding }, index) => encodeValue(row[index] ?? null, type, encoding))),
+      JSON.stringify(encoders.map((encode, at) => ((row[at] ?? null) === null ? null : encode(row[at] as SqlValue)))),
   };
 }

@@ -13,12 +13,12 @@ import { printTextLiteral } from "../../common/parser/names.ts";
 import { functions } from "../../generated/calls.ts";
 import { waitTimeoutOf } from "../../language/settings/settings.ts";
 import { type Parameter, parseSqlTemplate } from "../../language/statements/template.ts";
-import type { ExactSqlClient } from "../../live-client/clients.ts";
-import { createExactQuery } from "../../live-client/exact/exact-query.ts";
-import { createLiveQuery, type LiveQuery } from "../../live-client/live-query.ts";
+import type { DrizzleQuery, DrizzleRow } from "../../live-client/clients.ts";
+import type { LiveQuery } from "../../live-client/live-query.ts";
 import { realTimers } from "../../live-client/protocol.ts";
 import { SharedQueries } from "../../live-client/shared-queries.ts";
-import { type BuiltQuery, type SqlFragment, sqlTextOf } from "../../live-client/sql-text.ts";
+import { createSqlQuery } from "../../live-client/sql-query.ts";
+import type { BuiltQuery, SqlFragment } from "../../live-client/sql-text.ts";
 import type { AppliedChange } from "../service/apply/changes.ts";
 import type { Session } from "../service/engine.ts";
 import type { Entity } from "../service/entities.ts";
@@ -33,7 +33,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal;
   /** The time zone of `live`, and of statements in the dialect `postgresql`, such as `Europe/Oslo`. UTC by default. */
   readonly timeZone?: string | undefined;
-  /** With `exact`, `live` has a builder's own rows and types, as with `connectSql`. By default it has those of `pg`. */
+  /** It has no effect, because values are always exact. There is none by default. */
   readonly values?: "exact" | undefined;
   /** Properties for these calls only: `{ "auto.offset.reset": "earliest" }`. */
   readonly properties?: Readonly<Record<string, string>>;
@@ -111,10 +111,7 @@ export class Sql implements AsyncDisposable {
     this.#options = options;
   }
 
-  /** Returns the same service, whose `live` has exact values. */
-  with(options: CallOptions & { readonly values: "exact" }): Pick<ExactSqlClient, "live"> & Sql;
   /** Returns the same service with these options for its calls. */
-  with(options: CallOptions): Sql;
   with(options: CallOptions): Sql {
     const properties = { ...this.#options.properties, ...options.properties };
     return new Sql(this.#service, { ...this.#options, ...options, properties }, this.#live);
@@ -178,16 +175,15 @@ export class Sql implements AsyncDisposable {
     }
   }
 
-  /**
-   * Returns a SELECT that stays current. As in `samsa/live`, it has the dialect `postgresql` and the values
-   * of the driver `pg`. Only the options `timeZone` and `values` apply.
-   */
+  /** Returns a SELECT of Drizzle that stays current, with the type of its rows. */
+  live<Result>(query: DrizzleQuery<Result>): LiveQuery<DrizzleRow<Result>>;
+  /** Returns a SELECT that stays current, with the dialect and the values of `samsa/live`. Only the option `timeZone` applies. */
   live<Row = Record<string, unknown>>(
     query: TemplateStringsArray | BuiltQuery<Row>,
     ...values: (Parameter | SqlFragment)[]
-  ): LiveQuery<Row> {
-    if (this.#options.values) return createExactQuery(this.#live, query, values, this.#options.timeZone);
-    return createLiveQuery(this.#live, { ...sqlTextOf(query, values), timeZone: this.#options.timeZone });
+  ): LiveQuery<Row>;
+  live(query: unknown, ...values: unknown[]): LiveQuery<unknown> {
+    return createSqlQuery(this.#live, query, values, this.#options.timeZone);
   }
 
   /** Returns all rows of a pull query. */

@@ -152,7 +152,7 @@ export class LiveQueries implements LiveSource {
     try {
       const { statement, text } = parseSelect(query);
       const { exact } = query as SqlText;
-      const context = { ...this.#parts, session, text, showsScales: exact !== undefined };
+      const context = { ...this.#parts, session, text, showsScales: true };
       const select = await PreparedSelect.create(statement, [], context);
       const fields = select.columns.map(({ name, type }) => ({ written: name, type }));
       const { columns, encode } = createRowEncoder(fields, exact);
@@ -378,7 +378,7 @@ export class LiveQueries implements LiveSource {
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
       const context = this.#contextOf(visible, own);
-      const plan = { ...context.plan, showsScales: query.exact !== undefined };
+      const plan = { ...context.plan, showsScales: true };
       return this.#plans.create(query, version, { ...context, plan });
     }
   }
