@@ -14,6 +14,8 @@ export interface Token {
   readonly value: string;
   readonly start: number;
   readonly end: number;
+  /** Set for a number or a boolean that is a value of a template. */
+  readonly isParameter?: true;
 }
 
 const blankOrComment = /\s+|--[^\r\n]*|\/\*[\s\S]*?\*\//y;

@@ -65,13 +65,14 @@ export function printLiteral(literal: Literal): string {
 
 /** Returns the literal if the next token starts one, else undefined. */
 export function tryReadLiteral(reader: TokenReader): Literal | undefined {
-  const { kind, value, start, end } = reader.next;
+  const { kind, value, start, end, isParameter } = reader.next;
   const literal = kind === "word" ? literalWords.get(value) : undefined;
   if (literal === undefined && kind !== "number" && kind !== "text") return undefined;
   reader.advance();
   const at = { start, end };
-  if (literal !== undefined) return { ...literal, at };
-  return kind === "number" ? { type: "number", digits: value, at } : { type: "text", value, at };
+  if (kind === "text") return { type: "text", value, at };
+  const node: Literal = literal === undefined ? { type: "number", digits: value, at } : { ...literal, at };
+  return isParameter && node.type !== "null" ? { ...node, isParameter } : node;
 }
 
 const literalWords = new Map<string, Omit<NullLiteral, "at"> | Omit<BooleanLiteral, "at">>([

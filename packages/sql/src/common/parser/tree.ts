@@ -36,12 +36,16 @@ export interface NullLiteral extends SyntaxNode {
 export interface BooleanLiteral extends SyntaxNode {
   readonly type: "boolean";
   readonly value: boolean;
+  /** As in its token. */
+  readonly isParameter?: true;
 }
 
 /** The digits as written, so that a DECIMAL keeps its zeros and a BIGINT all its digits. */
 export interface NumberLiteral extends SyntaxNode {
   readonly type: "number";
   readonly digits: string;
+  /** As in its token. */
+  readonly isParameter?: true;
 }
 
 export interface TextLiteral extends SyntaxNode {

@@ -17,6 +17,8 @@ export interface CompiledExpression {
   readonly isCast?: true;
   /** Set for a double that is a numeric in PostgreSQL. It is NULL where only the double is known. */
   readonly exact?: CompiledExpression | undefined;
+  /** Set for a value of a template: the text that a driver would send for it. */
+  readonly sentText?: string | undefined;
   /** Set for a parameter that takes its type from its use. */
   readonly infer?: (type: SqlType, certainty: "tentative" | "certain") => void;
 }

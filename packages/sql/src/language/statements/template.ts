@@ -82,13 +82,15 @@ function isBehindIn(tokens: readonly Token[]): boolean {
 function literalOf(value: unknown, range: TextRange): Token[] | undefined {
   const token = (kind: Token["kind"], written: string): Token => ({ kind, value: written, ...range });
   if (typeof value === "string") return [token("text", value)];
-  if (value === null || typeof value === "boolean") return [token("word", String(value).toUpperCase())];
+  const parameter = (kind: Token["kind"], written: string): Token => ({ ...token(kind, written), isParameter: true });
+  if (value === null) return [token("word", "NULL")];
+  if (typeof value === "boolean") return [parameter("word", String(value).toUpperCase())];
   if (typeof value === "number" || typeof value === "bigint") {
     if (typeof value === "number" && !Number.isFinite(value)) return undefined;
     const digits = String(value);
     return digits.startsWith("-")
-      ? [token("symbol", "("), token("symbol", "-"), token("number", digits.slice(1)), token("symbol", ")")]
-      : [token("number", digits)];
+      ? [token("symbol", "("), token("symbol", "-"), parameter("number", digits.slice(1)), token("symbol", ")")]
+      : [parameter("number", digits)];
   }
   if (ArrayBuffer.isView(value)) {
     const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);

@@ -11,6 +11,7 @@ import { relationOfSource } from "../../language/planning/read-source.ts";
 import { syntaxOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { parseStatements } from "../../language/statements/read-statements.ts";
+import { type Parameter, parseSqlTemplate } from "../../language/statements/template.ts";
 import type { StandardSelect } from "../../language/statements/views.ts";
 import { adviseIndexes } from "../../serving/reads/access/index-advice.ts";
 import type { StoreReader } from "../../serving/reads/access/store-reader.ts";
@@ -58,6 +59,13 @@ export class MemoryStores {
   /** Without `usesStores`, the query gets all rows of its views, as it does from their topics. */
   select(text: string, usesStores = true, options: SelectOptions = {}): Promise<Selected> {
     return this.#run(this.#knownPlan(text), usesStores, options);
+  }
+
+  selectTemplate(pieces: readonly string[], values: readonly Parameter[], usesStores = true): Promise<Selected> {
+    const { catalogue, properties, context: plan } = this.#service;
+    const { text, statements } = parseSqlTemplate(pieces, values, syntaxOf(this.#service));
+    const select = planStandardSelect(statements[0] as StandardSelect, { text, properties, catalogue, plan });
+    return this.#run(select, usesStores);
   }
 
   /** Like a prepared statement, the function plans again only for values that its last plan does not serve. */

@@ -9,6 +9,7 @@ import type { CompiledExpression } from "../../expressions/compiled.ts";
 import { standardFunctions } from "../expressions/calls.ts";
 import { findStandardCast } from "../expressions/casts.ts";
 import { cast, comparedType, withoutModifiers } from "../expressions/conversions.ts";
+import { inPlaceOf } from "../expressions/template-values.ts";
 import { dayMs } from "../expressions/times.ts";
 import { isClockCall } from "../expressions/volatile.ts";
 import {
@@ -124,7 +125,8 @@ function comparisonBounds(left: Expression, operator: Operator, right: Expressio
 function callBounds(name: string, [first, second, third]: readonly Expression[], bind: Bind): Bounds {
   if (first && (name === "IS TRUE" || name === "IS FALSE")) return fixed(first, name === "IS TRUE", bind);
   const subject = first && ["ANY", "LIKE", "STARTS_WITH"].includes(name) ? columnOf(first, bind) : undefined;
-  const operand = subject && second && constantOperand(second, bind);
+  const given = subject && second && constantOperand(second, bind);
+  const operand = given && inPlaceOf(subject.type, given);
   if (!subject || !operand?.type) return unbounded;
   const { column, type } = subject;
   if (name !== "ANY") {

@@ -14,6 +14,7 @@ import { dialectOf } from "../../settings/statement-version.ts";
 import { operatorCall, parameterIndexOf } from "../parser/nodes.ts";
 import { callOnCitext } from "./citext.ts";
 import { collated } from "./collation.ts";
+import { cast } from "./conversions.ts";
 import { withExactPowers } from "./exact-powers.ts";
 import { arrayFunctions } from "./functions/arrays.ts";
 import { bitOperators } from "./functions/bits.ts";
@@ -29,6 +30,7 @@ import { textFunctions } from "./functions/text.ts";
 import { textSearchFunctions } from "./functions/text-search.ts";
 import { timeFunctions } from "./functions/time.ts";
 import { applyOverloads, argumentsMax } from "./overloads.ts";
+import { asSentText } from "./template-values.ts";
 import { typeName } from "./types.ts";
 import { compileVolatile, isVolatile } from "./volatile.ts";
 
@@ -90,7 +92,12 @@ export function applyOperator(
   context: CompilerContext,
   overloads: readonly Overload[] = standardFunctions.get(name) ?? [],
 ): CompiledExpression {
-  const result = tryApply(name, values, context, overloads);
+  const real = /^[-+*/]$/.test(name) ? values.find(({ type }) => type?.variant === "float4")?.type : undefined;
+  const operands = real ? values.map((value) => (value.sentText === undefined ? value : cast(value, real))) : values;
+  const hasSentTexts = values.some(({ sentText }) => sentText !== undefined);
+  const result =
+    tryApply(name, operands, context, overloads) ??
+    (hasSentTexts ? tryApply(name, values.map(asSentText), context, overloads) : undefined);
   if (result !== undefined) return result;
   const ofTexts = callOnCitext(name, values);
   if (ofTexts !== undefined) return applyOperator(ofTexts.name, ofTexts.values, context);

@@ -30,6 +30,7 @@ import type { ColumnScope } from "../../expressions/scope.ts";
 import { dialectOf } from "../../settings/statement-version.ts";
 import { rowItems } from "../parser/nodes.ts";
 import { applyOperator, compileStandardCall } from "./calls.ts";
+import { findStandardCast } from "./casts.ts";
 import { combine, compareRows, evaluatingOnce, isComparison, isDistinct, isIn } from "./comparisons.ts";
 import { cast, inZone, isUntyped, numericTypeOf, unify } from "./conversions.ts";
 import { computed, constantOf, lenient, refusingAt } from "./evaluation.ts";
@@ -37,6 +38,7 @@ import { fieldOf } from "./functions/json.ts";
 import { like } from "./functions/patterns.ts";
 import { ScaleCompiler } from "./scales.ts";
 import { requireZoneIndependence, shiftedFor } from "./stored-zone.ts";
+import { asSentText, sentTextOfArray } from "./template-values.ts";
 import { zoneOfSession } from "./times.ts";
 import { types, typesByName } from "./types.ts";
 
@@ -176,8 +178,12 @@ class StandardCompiler implements ExpressionCompiler {
           this.#all([...node.branches.map(({ result }) => result), ...(node.otherwise ? [node.otherwise] : [])]),
         );
       case "array": {
-        const { type, values } = unify(this.#all(node.items));
-        return lenient({ kind: "ARRAY", items: type }, values, (items) => items);
+        const given = this.#all(node.items);
+        const { type, values } = unify(given);
+        return {
+          ...lenient({ kind: "ARRAY", items: type }, values, (items) => items),
+          sentText: sentTextOfArray(given),
+        };
       }
       case "map":
         return compileMap(
@@ -198,6 +204,8 @@ class StandardCompiler implements ExpressionCompiler {
         );
       case "number":
         return numberOf(node, "");
+      case "boolean":
+        return { ...compileLiteral(node), sentText: node.isParameter && String(node.value) };
       default:
         return compileLiteral(node);
     }
@@ -233,8 +241,10 @@ class StandardCompiler implements ExpressionCompiler {
   }
 
   #compileCast(node: CastExpression): CompiledExpression {
-    const value = { ...this.compile(node.value), exact: undefined };
+    const given = this.compile(node.value);
     const type = this.#resolveType(node.to);
+    const hasCast = given.sentText === undefined || findStandardCast(given.type as SqlType, type) !== undefined;
+    const value = { ...(hasCast ? given : asSentText(given)), exact: undefined, sentText: undefined };
     if (type === types.numeric || type === numericType) return cast(value, numericTypeOf(value, type.isExact));
     if (!dialectOf(this.context).hasExactTypes) return cast(value, type);
     const target = withZone(exactType(type), zoneOfSession(this.context));
@@ -278,8 +288,13 @@ function firstOperand(node: Expression): Expression | undefined {
   return node.type === "infix" && rowItems(node.left)[0] === node.left ? node.left : undefined;
 }
 
+function numberOf({ digits, isParameter }: NumberLiteral, sign: string): CompiledExpression {
+  const value = compileNumber(digits, sign);
+  return isParameter ? { ...value, sentText: (sign === "-" ? sign : "") + digits } : value;
+}
+
 /** A number with an exponent is exact too. */
-function numberOf({ digits }: NumberLiteral, sign: string): CompiledExpression {
+function compileNumber(digits: string, sign: string): CompiledExpression {
   // An integer has no negative zero.
   if (/^\d{1,9}$/.test(digits)) return compiledLiteral(intType, Number(sign + digits) || 0);
   const decimal = decimalOfText(sign + digits);

@@ -22,6 +22,7 @@ import { type CompiledExpression, compiledLiteral } from "../../expressions/comp
 import { findStandardCast } from "./casts.ts";
 import { constantOf, refusingAt, strict } from "./evaluation.ts";
 import { parseWithFarYears } from "./far-years.ts";
+import { inPlaceOf } from "./template-values.ts";
 import { isCitext, isInterval, typeName, types, variantOf } from "./types.ts";
 
 /** Whether the value takes its type from its use. */
@@ -29,13 +30,23 @@ export function isUntyped({ type, isLiteral }: CompiledExpression): boolean {
   return type === null || (isLiteral === true && type.kind === "VARCHAR" && variantOf(type) === undefined);
 }
 
-export function cast(value: CompiledExpression, type: SqlType): CompiledExpression {
+/** The values of a template take the type of the others. */
+function inTheirPlace(values: readonly CompiledExpression[]): readonly CompiledExpression[] {
+  if (values.every(({ sentText }) => sentText === undefined)) return values;
+  const typed = values.filter((value) => value.sentText === undefined && !isUntyped(value));
+  if (typed.length === 0) return values;
+  const place = widestType(typed);
+  return values.map((value) => inPlaceOf(place, value));
+}
+
+export function cast(given: CompiledExpression, type: SqlType): CompiledExpression {
+  const value = inPlaceOf(type, given);
   value.infer?.(typeOfParameter(type), "certain");
   if (value.type === null || value.infer !== undefined) return compiledLiteral(type, null);
   const convert = findStandardCast(value.type, type);
   if (convert === undefined)
     throw conditionError("cannot_coerce", `The type ${typeName(value.type)} cannot be cast to ${typeName(type)}.`);
-  if (convert === identityConversion) return { ...value, type };
+  if (convert === identityConversion) return { ...value, type, sentText: undefined };
   const constant = constantOf(value);
   return typeof constant === "string"
     ? compiledLiteral(type, parseWithFarYears(constant, type, convert))
@@ -114,7 +125,8 @@ function widerKind(one: SqlType, other: SqlType): SqlType {
 }
 
 /** A length or precision only remains if all values have it. */
-export function sharedType(values: readonly CompiledExpression[]): SqlType {
+export function sharedType(given: readonly CompiledExpression[]): SqlType {
+  const values = inTheirPlace(given);
   const first = values[0]?.type ?? types.text;
   const isLikeFirst = ({ type }: CompiledExpression): boolean =>
     type === first ||
@@ -126,9 +138,11 @@ export function sharedType(values: readonly CompiledExpression[]): SqlType {
 }
 
 /** The type in which two values are compared. A real meets other numbers as a double, and a char a text as a text. */
-export function comparedType(values: readonly CompiledExpression[]): SqlType {
+export function comparedType(given: readonly CompiledExpression[]): SqlType {
+  let values: readonly CompiledExpression[];
   let type: SqlType;
   try {
+    values = inTheirPlace(given);
     type = sharedType(values);
   } catch (error) {
     // PostgreSQL finds no operator for them.
@@ -191,8 +205,9 @@ export function asInstant(local: CompiledExpression, zone: Zone): CompiledExpres
 }
 
 /** Converts as an assignment does. Throws StatementError if that needs a CAST, as from a number to a boolean. */
-export function convertTo(node: SyntaxNode, value: CompiledExpression, type: SqlType): CompiledExpression {
+export function convertTo(node: SyntaxNode, given: CompiledExpression, type: SqlType): CompiledExpression {
   return refusingAt(node, () => {
+    const value = inPlaceOf(type, given);
     if (value.type !== null && !isUntyped(value)) wider(type, value.type);
     return convertAssigned(value, type);
   });

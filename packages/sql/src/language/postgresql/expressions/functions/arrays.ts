@@ -13,6 +13,7 @@ import { compare, evaluatingOnce, isComparison, quantify } from "../comparisons.
 import { cast, isUntyped, sharedType, unify, withoutModifiers } from "../conversions.ts";
 import { constantOf, lenient, strict } from "../evaluation.ts";
 import { added, prepared, simple } from "../overloads.ts";
+import { inPlaceOf } from "../template-values.ts";
 import { textOf } from "../texts.ts";
 import { types } from "../types.ts";
 import { like } from "./patterns.ts";
@@ -27,10 +28,8 @@ const adaptedType = (type: SqlType): SqlType =>
 
 /** Converts both, so that the value could be an item of the array. Constant texts in the array adapt to the value. */
 function withItem(array: Argument, value: Argument): [Argument, Argument] {
-  const items = sharedType([
-    { type: hasConstantTexts(array) ? adaptedType(value.type) : itemsOf(array), evaluate: () => null },
-    value,
-  ]);
+  const adapts = hasConstantTexts(array) || (!isUntyped(value) && inPlaceOf(value.type, array) !== array);
+  const items = sharedType([{ type: adapts ? adaptedType(value.type) : itemsOf(array), evaluate: () => null }, value]);
   return [cast(array, { kind: "ARRAY", items }), cast(value, items)] as [Argument, Argument];
 }
 
