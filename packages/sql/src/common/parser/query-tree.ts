@@ -124,6 +124,8 @@ export interface SubqueryExpression extends SyntaxNode {
   readonly kind: "scalar" | "exists" | "in" | "array" | "any";
   /** The comparisons of `value > ANY (query)`, of which one must hold. `<>` has two. */
   readonly anyOf?: readonly ("<" | "<=" | ">" | ">=")[];
+  /** In `(a, b) < (query)`, the query is a row of such nodes, one for each of its `width` columns. */
+  readonly item?: { readonly index: number; readonly width: number };
   /** The left side of IN or ANY. */
   readonly values: readonly Expression[];
   readonly query: Query;

@@ -56,7 +56,7 @@ import {
   unknownColumnError,
 } from "./scope.ts";
 import { searchConditionOf } from "./search-conditions.ts";
-import { asInSubquery, bindSubquery } from "./subqueries.ts";
+import { asInSubquery, bindSubquery, withLeadingComparison } from "./subqueries.ts";
 import { resolveRow } from "./whole-rows.ts";
 
 const dayMs = 86_400_000;
@@ -236,7 +236,7 @@ export class ExpressionBinder {
     const all = [this.fields, ...this.context.outer].flat();
     return JSON.stringify(part, (key, value: Expression | undefined) => {
       if (key === "at" || key === "written" || key === "token") return undefined;
-      if (value?.type === "subquery") return value.at;
+      if (value?.type === "subquery") return { ...value.at, ...value.item };
       const column = value?.type === "column" ? this.fieldOf(value)?.column : undefined;
       return column === undefined ? value : all.findIndex((field) => field.column === column);
     });
@@ -406,6 +406,7 @@ export class ExpressionBinder {
     return conjunctsOf(condition)
       .flatMap((node) => conjunctsOf(this.#folded(node)))
       .map(asInSubquery)
+      .flatMap(withLeadingComparison)
       .flatMap((node) => {
         if (node.type !== "infix" || node.operator !== "OR" || hasSubquery(node)) return [node];
         // The condition as it was written gives the errors, and the types of its parameters.

@@ -8,7 +8,7 @@ import type { Row } from "../../../common/values/sql-value.ts";
 import { sortKey } from "../../../storage/stores/sort-keys.ts";
 import { versionOf } from "../../settings/statement-version.ts";
 import type { CountedValues } from "../functions/accumulator.ts";
-import { isRow } from "../parser/nodes.ts";
+import { isRow, rowItems } from "../parser/nodes.ts";
 import { aggregate, extend, withColumns } from "../relations/build.ts";
 import type { Relation } from "../relations/relation.ts";
 import {
@@ -51,14 +51,21 @@ export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder,
     isUnnested && (node.kind === "exists" || node.kind === "in") ? withCorrelation(bound, binder.relation) : bound;
   const { relation, fields, correlation } = inner;
   for (const condition of correlation.conditions) binder.requireOwn(condition, node, relation.columns);
-  const width = Math.max(values.length, 1);
+  const width = node.item?.width ?? Math.max(values.length, 1);
   if (node.kind !== "exists" && fields.length !== width)
     throw new StatementError(
       node,
       `This subquery must return ${width === 1 ? "one column" : `${width} columns`}, not ${fields.length}.`,
       "syntax_error",
     );
-  if (node.kind === "scalar") return (isUnnested ? lateralValue : scalarValue)(node, inner, binder);
+  if (node.kind === "scalar" && !isUnnested) return scalarValue(node, inner, binder);
+  if (node.kind === "scalar") {
+    const columns = lateralValues(node, inner, binder);
+    // All items of a row come from one run of its query.
+    if (node.item !== undefined)
+      for (const [index, column] of columns.entries()) binder.remember({ ...node, item: { index, width } }, column);
+    return columns[node.item?.index ?? 0] as Column;
+  }
   if (node.kind === "array") return arrayOfRows(node, inner, binder);
   if (node.kind === "any") return holdsForAny(node, values[0] as Scalar, inner, binder);
   if (correlation.hasEmptyGroup)
@@ -94,6 +101,14 @@ export function asInSubquery(node: Expression): Expression {
   return isIn && array?.type === "subquery" && array.kind === "array"
     ? { ...array, kind: "in", values: [value], at: node.at }
     : node;
+}
+
+/** `(a, b) < (SELECT x, y)` implies `a <= x`, which a join passes to an index. Returns it before the condition. */
+export function withLeadingComparison(node: Expression): Expression[] {
+  if (node.type !== "infix" || !/^[<>]=?$/.test(node.operator) || !isRow(node.left)) return [node];
+  const [[left], [right]] = [rowItems(node.left), rowItems(node.right)];
+  if (!left || !right || [left.type, right.type].sort().join() !== "column,subquery") return [node];
+  return [{ ...node, operator: node.operator.startsWith("<") ? "<=" : ">=", left, right }, node];
 }
 
 function withCorrelation(bound: BoundQuery, outer: Relation): BoundQuery {
@@ -145,25 +160,29 @@ function mayMatch(
 }
 
 /** A second row is an error only for the outer rows that it belongs to. */
-function lateralValue(node: SubqueryExpression, { relation, fields }: BoundQuery, binder: ExpressionBinder): Column {
+function lateralValues(node: SubqueryExpression, { relation, fields }: BoundQuery, binder: ExpressionBinder): Column[] {
   const outer = binder.relation;
-  const given = fields[0]?.column as Column;
+  const given = fields.map(({ column }) => column);
   binder.relation = unnestLateralJoin("left", outer, relation);
   if (binder.relation.keys.some((key) => isSubset(key, outer.columns))) return given;
   const column: Column = { name: binder.context.textOf(node), type: tupleType };
   const firstTwo = ([first, second]: CountedValues): Row => [first, second].filter((each) => each !== undefined);
   const accumulator = { kind: "list", keyOf: sortKey, result: firstTwo } as const;
   const { scales } = binder.context;
-  const parts = [given, scales.get(given) ?? []].flat();
+  const parts = [...given, ...given.flatMap((each) => scales.get(each) ?? [])];
   const rows = aggregate(relation, [], [{ column, value: tupleScalar(parts.map(columnScalar)), accumulator }]);
   binder.relation = unnestLateralJoin("left", outer, rows);
-  const [value, scale] = parts.map(({ type }, at) =>
-    binder.add(
-      computedScalar(column.name, type, [columnScalar(column)], ([values]) =>
+  const columnOf = (part: Column): Column => {
+    const at = parts.indexOf(part);
+    return binder.add(
+      computedScalar(column.name, part.type, [columnScalar(column)], ([values]) =>
         onlyValue((values ?? []) as CountedValues, at),
       ),
-    ),
-  ) as [Column, Column?];
-  if (scale !== undefined) scales.set(value, scale);
-  return value;
+    );
+  };
+  return given.map((part) => {
+    const [value, scale] = [columnOf(part), scales.get(part)];
+    if (scale !== undefined) scales.set(value, columnOf(scale));
+    return value;
+  });
 }

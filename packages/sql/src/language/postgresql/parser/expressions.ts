@@ -187,7 +187,8 @@ function readQualifiedOperator(reader: TokenReader, operation: Operation): Expre
 
 /** The equality of rows becomes that of their items, which a join can use as its key. */
 function readComparison(reader: TokenReader, operation: Operation): Expression {
-  const node = takeQuantified(reader, operation) ?? readInfix(reader, operation);
+  const written = takeQuantified(reader, operation) ?? readInfix(reader, operation);
+  const node = reader.dialect.hasSubqueryExpressions ? withRowOfSubquery(written) : written;
   if (node.type !== "infix" || node.operator !== "=") return node;
   const [lefts, rights] = [rowItems(node.left), rowItems(node.right)];
   if (lefts.length !== rights.length) return node;
@@ -197,6 +198,13 @@ function readComparison(reader: TokenReader, operation: Operation): Expression {
       reader.countChainedOperator();
       return { ...node, operator: "AND", left, right };
     });
+}
+
+function withRowOfSubquery(node: Expression): Expression {
+  if (node.type !== "infix" || node.right.type !== "subquery" || node.right.kind !== "scalar") return node;
+  const [subquery, { length: width }] = [node.right, rowItems(node.left)];
+  const items = Array.from({ length: width }, (_, index) => ({ ...subquery, item: { index, width } }));
+  return width === 1 ? node : { ...node, right: operatorCall("ROW", items, subquery.at) };
 }
 
 /** ALL holds unless the opposite comparison holds for any row. */

@@ -8,9 +8,10 @@
  *           READ issues i                               AGGREGATE list
  *           AGGREGATE list
  */
+import { hasExactlyOneRow } from "../relations/build.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Relation } from "../relations/relation.ts";
-import { isSubset } from "../relations/scalar.ts";
+import { isSubset, type Scalar } from "../relations/scalar.ts";
 import { mapInputs } from "../relations/traverse.ts";
 import { joinSearchedValues } from "./join-searched-values.ts";
 import { join } from "./place-join-condition.ts";
@@ -21,6 +22,11 @@ export function joinSingleValues(plan: Relation): Relation {
   if (node.type !== "filter") return node;
   if (node.input.type !== "extend" || node.input.input.type !== "join") return joinSearchedValues(node) ?? node;
   const [value, { kind, left, right, comparisons, conditions }] = [node.input, node.input.input];
+  // A further value of a row joins the one that the join has already.
+  if (kind === "inner" && isSingleValue(right, value.definition)) {
+    const extended = withFacts({ ...node.input.input, right: withFacts({ ...value, input: right }) });
+    return node.conditions.reduce(filter, extended);
+  }
   const isCross = kind === "left" && comparisons.length === 0 && conditions.length === 0;
   const hasOneRow = right.type === "aggregate" && right.groupBy.length === 0;
   const isCompared = node.conditions.some(
@@ -29,4 +35,10 @@ export function joinSingleValues(plan: Relation): Relation {
   const { inputs } = value.definition;
   if (!isCross || !hasOneRow || !isCompared || inputs.length === 0 || !isSubset(inputs, right.columns)) return node;
   return node.conditions.reduce(filter, join("inner", left, withFacts({ ...value, input: right }), []));
+}
+
+/** Whether the node computes a value of a subquery, and the scalar another one from the same list. */
+function isSingleValue(node: Relation, { inputs }: Scalar): boolean {
+  const list = node.type === "extend" && hasExactlyOneRow(node) ? node.definition.inputs : [];
+  return inputs.length > 0 && isSubset(inputs, list);
 }

@@ -70,6 +70,9 @@ const queries: Readonly<Record<string, number>> = {
   // Only the first rows of a range that depends on the outer row are needed.
   "SELECT id FROM posts WHERE id >= (SELECT id FROM posts WHERE id = 5000) ORDER BY id LIMIT 20 OFFSET 1": 25,
   "SELECT id FROM posts WHERE at <= (SELECT at FROM posts WHERE id = 500) ORDER BY at DESC, id LIMIT 20": 70,
+  "SELECT id FROM posts WHERE (at, id) < (SELECT at, id FROM posts WHERE id = 500) ORDER BY at DESC, id DESC LIMIT 20": 70,
+  "SELECT id FROM posts WHERE (at, id) < ((SELECT at FROM posts WHERE id = 500), 500) ORDER BY at DESC, id DESC LIMIT 20": 70,
+  "SELECT id FROM posts WHERE (at, id) > (SELECT at, id FROM posts WHERE id IN (500, -1)) ORDER BY at, id LIMIT 20": 70,
   "SELECT (SELECT n.id FROM posts n WHERE n.id > p.id ORDER BY n.id LIMIT 1) FROM posts p WHERE p.id = 500": 5,
   "SELECT (SELECT max(n.at) FROM posts n WHERE n.at < p.at) FROM posts p WHERE p.id = 7000": 5,
   [`SELECT id, EXISTS (SELECT ${unseen} AND p.author <> u.id) FROM users u WHERE id < 4 ORDER BY 1`]: 30,
