@@ -46,6 +46,8 @@ const auto = {
   hasPlainViews: false,
   /** INSERT, UPDATE and DELETE with RETURNING, and SELECT FOR UPDATE. */
   hasRowWrites: false,
+  /** The SELECT of CREATE STREAM … AS and of INSERT INTO a stream has PostgreSQL's expressions. */
+  hasStandardStreamQueries: false,
   /** BEGIN, COPY, DO, CREATE INDEX, `SET name TO value` with its checks, and what else a dump has. */
   hasUtilityStatements: false,
   /** A one-off SELECT waits for a view's first rows, and fails at a row that it cannot compute or read. */
@@ -81,6 +83,7 @@ export const postgresqlDialect: Dialect = {
   hasStandardDdl: true,
   hasPlainViews: true,
   hasRowWrites: true,
+  hasStandardStreamQueries: true,
   hasUtilityStatements: true,
   hasStrictReads: true,
   hasPsqlCommands: true,

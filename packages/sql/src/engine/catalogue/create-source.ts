@@ -19,6 +19,7 @@ import { declarationWarnings } from "./declared-source.ts";
 import { defineSource } from "./define-source.ts";
 import { deriveSource } from "./derive-source.ts";
 import { createPersistentQuery, sourcesReadByPlan, withNewQuery } from "./new-query.ts";
+import { withExpressionsOfQuery } from "./query-expressions.ts";
 import { checkReplacedQuery, checkReplacedSource, replacedQueryWarnings } from "./replace.ts";
 import { withKeptRestarts } from "./sequences.ts";
 import { missingGraceWarnings, withWindowRetention } from "./window-results.ts";
@@ -42,7 +43,7 @@ export function createSource(
       name,
       `${name.name} cannot be replaced, because ${readOnlyReason(old ?? {})}. DROP it first.`,
     );
-  if (query !== undefined) return createAs(create, query, catalogue, context, options);
+  if (query !== undefined) return createAs({ ...create, query }, catalogue, context, options);
   const subject = `${kind === "STREAM" ? "Stream" : "Table"}${create.isFromDefinition ? ` ${name.written}` : ""}`;
   const earlier = create.isFromDefinition && old?.declaration;
   if (earlier && printStatement({ ...earlier, name, isReplacing, isIfNotExists }) === printStatement(create)) {
@@ -139,15 +140,16 @@ function withKeeper(
 }
 
 function createAs(
-  create: CreateSource,
-  select: SelectStatement,
+  given: CreateSource & { readonly query: SelectStatement },
   catalogue: Catalogue,
   context: PlanContext,
   { number, formats, properties: settings, starts, topicIds }: ApplyStatementOptions,
 ): StatementOutcome {
-  const { name, kind } = create;
+  const { name, kind } = given;
   const old = catalogue.sources.get(name.name);
   const [writer, ...others] = old === undefined ? [] : queriesUsingSource(old, catalogue).writers;
+  const create = withExpressionsOfQuery(given, writer, context);
+  const { query: select } = create;
   // A replaced query continues with the state of the old one.
   const { version } = writer ?? context;
   const derived = deriveSource(

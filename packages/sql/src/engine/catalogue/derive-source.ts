@@ -8,7 +8,7 @@ import { lossyInsertWarnings } from "../../common/values/insert-losses.ts";
 import { formatSqlType, type SqlType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { wideningConversion } from "../../common/values/widening.ts";
-import type { SelectStatement } from "../../language/ksqldb/parser/select.ts";
+import { hasStandardExpressions, type SelectStatement } from "../../language/ksqldb/parser/select.ts";
 import {
   type PlannedQuery,
   planSelect,
@@ -18,6 +18,7 @@ import {
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import type { PlannedExpression } from "../../language/planning/plan-nodes.ts";
 import { planTimestampColumn } from "../../language/planning/row-time.ts";
+import { asAssigned } from "../../language/postgresql/binding/row-expressions.ts";
 import type { DefaultFormats } from "../../language/settings/settings.ts";
 import { versionOf } from "../../language/settings/statement-version.ts";
 import { columnsWithRole, type DataSource, type SourceColumn } from "../../language/sources/source.ts";
@@ -156,6 +157,7 @@ export function planInsert(insert: InsertSelect, target: DataSource, context: Pl
     throw new StatementError(query, `The result of this query is a table, but ${target.name} is a stream.`);
   const [keys, values] = [columnsWithRole(target, "key"), columnsWithRole(target, "value")];
   conversionsTo(keys, plan.keys, "key", target, query);
+  if (hasStandardExpressions(query)) return { ...plan, node: assignedTo(target, plan, query, context) };
   const given = plan.columns.map((column, index) => withTypeOfLiteral(column, plan.node.columns[index], values[index]));
   const conversions = conversionsTo(values, given, "value", target, query);
   const columns = plan.node.columns.map((column, index): PlannedExpression => {
@@ -170,6 +172,23 @@ export function planInsert(insert: InsertSelect, target: DataSource, context: Pl
     return { ...column, type, evaluate, lossesOf: formatSqlType(type).includes("STRUCT<") ? lossesOf : undefined };
   });
   return { ...plan, node: { ...plan.node, columns } };
+}
+
+/** Converts the values as PostgreSQL's INSERT does. */
+function assignedTo(
+  target: DataSource,
+  { node, columns: given }: PlannedQuery,
+  query: SyntaxNode,
+  context: PlanContext,
+): PlannedQuery["node"] {
+  const needed = columnsWithRole(target, "value");
+  if (given.length !== needed.length || needed.some(({ name }, index) => given[index]?.name !== name))
+    throw otherColumnsError(needed, given, "value", target, query);
+  const columns = node.columns.map((column, index) => {
+    const { type } = needed[index] as ResultColumn;
+    return { ...column, type, evaluate: asAssigned(query, column, type, context).evaluate };
+  });
+  return { ...node, columns };
 }
 
 /** An integer literal for a DECIMAL column has only the digits that are written, as in ksqlDB. */
@@ -202,7 +221,17 @@ function conversionsTo(
     return convert === undefined ? [] : [convert];
   });
   if (given.length === needed.length && conversions.length === needed.length) return conversions;
-  throw new StatementError(
+  throw otherColumnsError(needed, given, part, target, node);
+}
+
+function otherColumnsError(
+  needed: readonly ResultColumn[],
+  given: readonly ResultColumn[],
+  part: "key" | "value",
+  target: DataSource,
+  node: SyntaxNode,
+): StatementError {
+  return new StatementError(
     node,
     `The ${part} of ${target.name} has the columns ${columnList(needed)}, but this query returns ${columnList(given)}.`,
   );

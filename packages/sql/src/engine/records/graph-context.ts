@@ -68,18 +68,29 @@ export function processorNameGenerator(): TopologyContext["nameOf"] {
   };
 }
 
-/** Evaluates an expression, and logs its losses. Returns null and logs the problem if it fails. */
-export function evaluateOrLog({ evaluate, lossesOf, text }: PlannedExpression, row: Row, log: ProcessingLog): SqlValue {
+/** Evaluates an expression, and logs its losses. If it fails without stopping the query, it is logged and null. */
+export function evaluateOrLog(expression: PlannedExpression, row: Row, log: ProcessingLog): SqlValue {
+  const { evaluate, lossesOf, text } = expression;
   let value: SqlValue = null;
   takeValueLosses();
   try {
     if (lossesOf !== undefined) for (const reason of lossesOf(row)) log({ doing: `evaluating ${text}`, reason });
     value = evaluate(row);
   } catch (error) {
-    if (error !== nullOperandError) log({ doing: `evaluating ${text}`, reason: messageOf(error) });
+    if (error !== nullOperandError) logOrStop(expression, error, log);
   }
   logValueLosses(text, log);
   return value;
+}
+
+export function logOrStop(
+  { text, stopsQuery }: Pick<PlannedExpression, "text" | "stopsQuery">,
+  cause: unknown,
+  log: ProcessingLog,
+): void {
+  const remedy = "Guard it with CASE or WHERE. After CREATE OR REPLACE STREAM, the query continues with this row.";
+  if (stopsQuery) throw new Error(`${text} has failed for a row: ${messageOf(cause)} ${remedy}`, { cause });
+  log({ doing: `evaluating ${text}`, reason: messageOf(cause) });
 }
 
 /** Logs the losses since the last `takeValueLosses`, as those of the expression `text`. */

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createRealWorld, FileSystemError, silentLogger, type World } from "@samsa/env";
 import { stalledMsMin } from "@samsa/health/problems";
-import { fromBeginningSession, startTestNodeFixture, waitUntil } from "../../../tools/node-fixture.ts";
+import { fromBeginningSession, querySortedJsonRows, startTestNodeFixture, waitUntil } from "../../../tools/node-fixture.ts";
 import { openSqlService } from "../../serving/service/open-service.ts";
 import type { SqlService } from "../../serving/service/sql-service.ts";
 import { diskFailureMs } from "./disk-failure.ts";
@@ -30,6 +30,20 @@ test("a division by zero is row-errors until the query is replaced, also while s
   const replacing = execute("CREATE OR REPLACE STREAM shares AS SELECT 100 / (n + 1) AS share FROM counts;");
   await untilCodes("");
   await replacing;
+});
+
+test("with PostgreSQL's expressions such a row stops the query, and its replacement continues there", async () => {
+  await using service = await open("stops");
+  const properties = new Map(fromBeginningSession.properties).set("samsa.sql.dialect", "postgresql");
+  const execute = (statements: string) => service.execute(statements, { ...fromBeginningSession, properties });
+  await execute(`CREATE STREAM parts (n int); INSERT INTO parts VALUES (4), (0), (5);
+    CREATE STREAM ratios AS SELECT 100 / n AS ratio FROM parts;`);
+  await waitUntil(async () => (await codesOf(service)) === "query-failed");
+  assert.match(JSON.stringify(await execute("SHOW QUERIES;")), /100 \/ N has failed for a row/);
+  await execute("CREATE OR REPLACE STREAM ratios AS SELECT coalesce(100 / nullif(n, 0), -1) AS ratio FROM parts;");
+  const rows = () => querySortedJsonRows(service, "SELECT ratio FROM ratios;");
+  await waitUntil(async () => (await rows()).length >= 3);
+  assert.deepEqual(await rows(), ["[-1]", "[20]", "[25]"]);
 });
 
 /** Replaces some methods of an object that has private members. */

@@ -1,6 +1,5 @@
 /** Stateless nodes, which work on one row at a time. */
 
-import { messageOf } from "@samsa/env";
 import { bytes, type ValueType } from "@samsa/streams";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { takeValueLosses } from "../../common/values/value-losses.ts";
@@ -21,7 +20,13 @@ import {
   type SerializedKey,
   tombstoneRow,
 } from "../records/flow.ts";
-import { evaluateOrLog, logValueLosses, type ProcessingLog, type TopologyContext } from "../records/graph-context.ts";
+import {
+  evaluateOrLog,
+  logOrStop,
+  logValueLosses,
+  type ProcessingLog,
+  type TopologyContext,
+} from "../records/graph-context.ts";
 import { createKeyWriter } from "../records/key-writer.ts";
 
 export function filterRows(
@@ -80,7 +85,7 @@ export function expandTableFunctionRows({ calls }: ExplodeNode, row: Row, log: P
     try {
       return call.call(...(call.arguments.map(({ evaluate }) => evaluate(row)) as never[])) ?? [];
     } catch (error) {
-      log({ doing: `evaluating ${call.text}`, reason: messageOf(error) });
+      logOrStop(call, error, log);
       return [];
     } finally {
       logValueLosses(call.text, log);

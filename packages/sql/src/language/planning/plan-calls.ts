@@ -8,6 +8,7 @@ import { bigintType, type SqlType, varcharType } from "../../common/values/sql-t
 import { resolveCall } from "../expressions/calls/compile-call.ts";
 import { createExpressionCompiler } from "../expressions/compile.ts";
 import { type CompiledExpression, reportingTextOrder } from "../expressions/compiled.ts";
+import type { ExpressionCompiler } from "../expressions/compiler.ts";
 import type { ColumnIndexAndType, ColumnScope } from "../expressions/scope.ts";
 import type { SqlFunction } from "../functions/sql-function.ts";
 import { canonicalExpressionText } from "./expression-text.ts";
@@ -57,8 +58,13 @@ export function callResultColumns(
   return slots;
 }
 
-export function planTableFunctionCall(call: FunctionCall, scope: ColumnScope, context: PlanContext): TableFunctionCall {
-  const { definition, types, arguments: values } = resolveCall(call, createExpressionCompiler(scope, context));
+export function planTableFunctionCall(
+  call: FunctionCall,
+  scope: ColumnScope,
+  context: PlanContext,
+  compiler: ExpressionCompiler = createExpressionCompiler(scope, context),
+): TableFunctionCall {
+  const { definition, types, arguments: values } = resolveCall(call, compiler);
   if (definition.kind !== "table") throw new StatementError(call, `${definition.name} is not a table function.`);
   const text = printExpression(call);
   return {

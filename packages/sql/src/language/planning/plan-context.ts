@@ -45,6 +45,8 @@ export interface PlanContext
   readonly version: SqlSemanticsVersion;
   /** The types whose SUM is wider than its argument. By default none is, as in ksqlDB. */
   readonly wideSums?: readonly ("INT" | "DECIMAL")[];
+  /** Set for a stream's query with PostgreSQL's expressions. It replaces ksqlDB's compiler. */
+  readonly compileStandard?: ((expression: Expression, scope: ColumnScope) => CompiledExpression) | undefined;
   /** Reports the results that differ in standard SQL. */
   readonly withDifferenceWarning?: (
     own: CompiledExpression,
@@ -61,6 +63,7 @@ export function compileForPlan(
   context: PlanContext,
   use: ExpressionUse = "value",
 ): CompiledExpression {
+  if (context.compileStandard !== undefined) return context.compileStandard(expression, scope);
   const compiled = compileExpression(expression, scope, context);
   return context.withDifferenceWarning?.(compiled, expression, scope, context, use) ?? compiled;
 }
@@ -75,7 +78,7 @@ export function planExpression(
   const { type, evaluate } = compileForPlan(expression, scope, context, use);
   const text = printExpression(expression);
   if (type === null) throw new StatementError(expression, `The type of ${text} is unknown. Use CAST(${text} AS …).`);
-  return { text, type, evaluate };
+  return { text, type, evaluate, ...(context.compileStandard && { stopsQuery: true }) };
 }
 
 export function planCondition(

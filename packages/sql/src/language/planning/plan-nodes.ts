@@ -15,6 +15,8 @@ export interface PlannedExpression {
   readonly type: SqlType;
   /** Throws an Error if the expression has no value for the row. */
   readonly evaluate: (row: Row) => SqlValue;
+  /** Whether an error stops the query. Otherwise it is reported, and the value is NULL. */
+  readonly stopsQuery?: true;
   /** What the value loses in the column that it is inserted into. */
   readonly lossesOf?: ((row: Row) => Iterable<string>) | undefined;
 }
@@ -67,7 +69,7 @@ export interface ExplodeNode {
   readonly calls: readonly TableFunctionCall[];
 }
 
-export interface TableFunctionCall {
+export interface TableFunctionCall extends Pick<PlannedExpression, "stopsQuery"> {
   readonly text: string;
   readonly type: SqlType;
   readonly arguments: readonly PlannedExpression[];

@@ -26,7 +26,9 @@ export function planTimestampColumn(
   if (format !== undefined && kind !== "VARCHAR")
     throw new StatementError(node, `TIMESTAMP_FORMAT requires a VARCHAR column, but ${column} is ${kind}.`);
   const expression = kind === "VARCHAR" ? timeOfText(name, format) : name;
-  const result = planExpression(expression, scopeOfRelation({ kind: "STREAM", keys: [], ...relation }), context);
+  const scope = scopeOfRelation({ kind: "STREAM", keys: [], ...relation });
+  // A source has the same times for all its readers.
+  const result = planExpression(expression, scope, { ...context, compileStandard: undefined });
   const toWholeMs = plainConversion(result.type);
   if (result.type.kind === "BIGINT" || result.type.kind === "TIMESTAMP")
     // A row without a timestamp is skipped: Kafka Streams skips records with a negative one.

@@ -45,6 +45,8 @@ const version1 = {
   /** The catalogue gives these two to each `PersistentQuery`, which describes them. */
   waitsForInputs: false,
   stopsAtSchemaChanges: false,
+  /** The trait of that name, which the dialect had not in earlier versions. */
+  hasStandardStreamQueries: false,
   /** A view can run in the task of its stored tables. */
   sharesTasks: false,
   /** A new table is stored unless it has STORED = false, and a replaced one stays as it is. */
@@ -97,6 +99,7 @@ const version6: StatementVersion = {
   ...version4,
   storesTables: true,
   queryDefaults: { "auto.offset.reset": "earliest" },
+  hasStandardStreamQueries: true,
 };
 
 const versions: Record<SqlSemanticsVersion, StatementVersion> = {
@@ -133,8 +136,9 @@ export function dialectOf(of: Versioned): Dialect {
 }
 
 /** The options with which statements of that version are parsed. */
-export function syntaxOf(of: Versioned): { readonly dialect: string } {
-  return { dialect: versionOf(of).dialect };
+export function syntaxOf(of: Versioned): { readonly dialect: string; readonly hasKsqldbStreamQueries: boolean } {
+  const { dialect, hasStandardStreamQueries } = versionOf(of);
+  return { dialect, hasKsqldbStreamQueries: !hasStandardStreamQueries };
 }
 
 /** `pull` is a one-off SELECT. */

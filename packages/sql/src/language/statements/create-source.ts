@@ -8,7 +8,7 @@ import { orderedKeyOf, printColumnDefinition, readColumnDefinition } from "../..
 import { printAsWritten, printIdentifier, printProperties, readProperties } from "../../common/parser/names.ts";
 import type { TokenReader } from "../../common/parser/token-reader.ts";
 import type { Identifier, WithClauseProperty, WithoutTextRange } from "../../common/parser/tree.ts";
-import { printSelect, readSelect, type SelectStatement } from "../ksqldb/parser/select.ts";
+import { printSelect, readSelect, type SelectStatement, standardStreamQuery } from "../ksqldb/parser/select.ts";
 import { refuseUnsupported } from "../postgresql/parser/words.ts";
 import type { SourceDeclaration, SourceKind } from "../sources/declaration.ts";
 import { booleanOf, isNamed } from "../sources/source-properties.ts";
@@ -22,7 +22,7 @@ import {
   withKeyOrder,
   withPrimaryKey,
 } from "./postgresql/columns.ts";
-import { inOwnDialect, readNewName } from "./postgresql/parts.ts";
+import { inOwnDialect, isAtStatementEnd, readNewName } from "./postgresql/parts.ts";
 import { storageReason } from "./postgresql/without-effect.ts";
 import { printWatermark, tryReadWatermark } from "./watermark.ts";
 
@@ -62,7 +62,7 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
       : [];
   const isQuery = !hasElements && !isReadOnly && reader.takeWord("AS");
   if (isQuery && kind === "TABLE" && reader.dialect.hasStandardDdl) requireEmit(reader);
-  const query = isQuery ? { query: readSelect(reader) } : {};
+  const query = isQuery ? { query: readQuery(reader, kind) } : {};
   const create: WithoutTextRange<CreateSource> = {
     type: "create source",
     kind,
@@ -81,6 +81,18 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
   if (adoption && (isQuery || complete.properties.some((each) => isNamed(each, "KAFKA_TOPIC"))))
     reader.refuse("only a table with columns and no KAFKA_TOPIC can have ADOPT_TOPIC", adoption.at.start);
   return complete;
+}
+
+/** The catalogue takes ksqlDB's reading only for a query that exists already. */
+function readQuery(reader: TokenReader, kind: SourceKind): SelectStatement {
+  if (kind === "TABLE" || !reader.dialect.hasStandardStreamQueries) return readSelect(reader);
+  // ksqlDB would take the word for a column.
+  if (reader.wordAhead(1) === "DISTINCT") return reader.firstOf(standardStreamQuery);
+  const readWhole = (own: TokenReader): SelectStatement => {
+    const select = readSelect(own);
+    return isAtStatementEnd(own) ? select : own.fail();
+  };
+  return reader.firstOf(standardStreamQuery, { read: readWhole });
 }
 
 /** Only such a declaration keeps the order of its PRIMARY KEY. The others have the text of 0.10. */

@@ -11,7 +11,7 @@ import { printIdentifier, printProperties, readProperties } from "../../common/p
 import { printExpressions } from "../../common/parser/print-expression.ts";
 import type { TokenReader } from "../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../../common/parser/tree.ts";
-import { printSelect, readSelect, type SelectStatement } from "../ksqldb/parser/select.ts";
+import { printSelect, readSelect, type SelectStatement, standardStreamQuery } from "../ksqldb/parser/select.ts";
 import { readCatalogueName } from "./postgresql/parts.ts";
 import type { WriteRows } from "./postgresql/write-rows.ts";
 
@@ -38,7 +38,8 @@ export function readInsert(reader: TokenReader): WithoutTextRange<InsertSelect |
   const into = readCatalogueName(reader);
   const properties = readProperties(reader);
   if (properties.length > 0 || reader.isWord("SELECT")) {
-    return { type: "insert select", into, properties, query: readSelect(reader) };
+    const query = reader.dialect.hasStandardStreamQueries ? reader.firstOf(standardStreamQuery) : readSelect(reader);
+    return { type: "insert select", into, properties, query };
   }
   const columns = readColumnNames(reader);
   reader.expectWord("VALUES");

@@ -69,6 +69,8 @@ export interface ParseOptions {
   readonly dialect?: string | undefined;
   /** Its value after UNSET. */
   readonly defaultDialect?: string | undefined;
+  /** Set for a stored statement from before the trait `hasStandardStreamQueries`. */
+  readonly hasKsqldbStreamQueries?: boolean | undefined;
 }
 
 /** Parses all statements of a text. The last semicolon is optional. A SET of the dialect applies to those after it. */
@@ -83,6 +85,7 @@ export function parseStatementsInSlices(text: string, clock: Clock, options: Par
 
 function* parseIncrementally(text: string, options: ParseOptions): IncrementalWork<Statement[]> {
   let dialect = dialectNamed(options.dialect);
+  if (options.hasKsqldbStreamQueries) dialect = { ...dialect, hasStandardStreamQueries: false };
   const statements: Statement[] = [];
   const read = (reader: TokenReader): Statement => {
     if (statements.length === statementsPerTextMax)

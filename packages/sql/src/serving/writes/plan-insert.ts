@@ -103,7 +103,7 @@ function planSelected(insert: InsertAction, query: Query, target: WriteTarget): 
   if (target.source.kind === "STREAM" && insert.columns.length === 0)
     throw new StatementError(
       query,
-      "INSERT INTO stream SELECT keeps running, and needs a SELECT in ksqlDB's dialect. To insert the rows once, list the columns.",
+      "INSERT INTO stream SELECT keeps running, and needs the clauses of CREATE STREAM … AS. To insert the rows once, list the columns.",
     );
   const select = planQueryOfWrite(withTypedItems(query, columnsOf(insert, target)), target);
   const columns = columnsOf(insert, target, select.fields.length);

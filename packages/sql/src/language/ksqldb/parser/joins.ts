@@ -3,9 +3,11 @@ import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { readExpression } from "../../../common/parser/expressions.ts";
 import { printIdentifier } from "../../../common/parser/names.ts";
 import { printExpression } from "../../../common/parser/print-expression.ts";
+import { readQualifiedName } from "../../../common/parser/qualified-names.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
 import { printWithinClause, tryReadWithinClause, type WithinClause } from "../../../common/parser/windows.ts";
+import { takeSchema } from "../../postgresql/parser/words.ts";
 
 export interface AliasedSource extends SyntaxNode {
   readonly name: Identifier;
@@ -20,7 +22,9 @@ export interface JoinClause extends SyntaxNode {
 }
 
 export function readAliasedSource(reader: TokenReader): AliasedSource {
-  const name = reader.readName();
+  const isStandard = reader.grammar !== undefined;
+  if (isStandard) takeSchema(reader);
+  const name = isStandard ? readQualifiedName(reader) : reader.readName();
   const alias = reader.takeAlias();
   return { name, ...(alias === undefined ? {} : { alias }), at: reader.since(name.at.start) };
 }

@@ -11,10 +11,12 @@ import { printIdentifier } from "../../../common/parser/names.ts";
 import { isAtLambda } from "../../../common/parser/operands.ts";
 import { memberAccessPrecedence, precedenceOf } from "../../../common/parser/operators.ts";
 import { printExpression, printExpressions } from "../../../common/parser/print-expression.ts";
-import type { TokenReader } from "../../../common/parser/token-reader.ts";
+import type { Reading, TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
 import { present } from "../../../common/parser/tree.ts";
 import { printWindow, tryReadWindow, type WindowClause } from "../../../common/parser/windows.ts";
+import { standardGrammar } from "../../postgresql/parser/expressions.ts";
+import { refuseUnsupported } from "../../postgresql/parser/words.ts";
 import {
   type AliasedSource,
   type JoinClause,
@@ -37,7 +39,11 @@ export interface SelectStatement extends SyntaxNode {
   readonly orderBy: readonly OrderByItem[];
   readonly emit?: "CHANGES" | "FINAL";
   readonly limit?: string;
+  /** Set if it has PostgreSQL's expressions, which cannot be printed. */
+  readonly queryText?: string;
 }
+
+export const hasStandardExpressions = ({ queryText }: SelectStatement): boolean => queryText !== undefined;
 
 export type SelectItem = SelectExpressionItem | AllColumnsItem | AllStructFieldsItem;
 
@@ -80,6 +86,7 @@ export function expressionsOfSelect(select: SelectStatement): Expression[] {
 export function readSelect(reader: TokenReader): SelectStatement {
   const { start } = reader.next;
   reader.expectWord("SELECT");
+  if (reader.grammar !== undefined) refuseUnsupported(reader, ["DISTINCT"], " in the query of a stream");
   const items = reader.list(() => readItem(reader));
   reader.expectWord("FROM");
   return {
@@ -98,6 +105,15 @@ export function readSelect(reader: TokenReader): SelectStatement {
     at: reader.since(start),
   };
 }
+
+/** Reads ksqlDB's clauses with PostgreSQL's expressions, up to the end of the statement. */
+export const standardStreamQuery: Reading<SelectStatement> = {
+  grammar: { ...standardGrammar, reservedWords: new Set([...standardGrammar.reservedWords, "PARTITION"]) },
+  read(reader) {
+    const [select, queryText] = reader.withText(() => readSelect(reader));
+    return reader.next.kind === "end" || reader.isSymbol(";") ? { ...select, queryText } : reader.fail();
+  },
+};
 
 function readItem(reader: TokenReader): SelectItem {
   const { start } = reader.next;
@@ -159,6 +175,7 @@ export function tryReadLimit(reader: TokenReader): string | undefined {
 }
 
 export function printSelect(select: SelectStatement): string {
+  if (select.queryText !== undefined) return select.queryText;
   const { window, where, partitionBy, groupBy, having, orderBy, emit, limit } = select;
   return [
     `SELECT ${select.items.map(printItem).join(", ")}`,

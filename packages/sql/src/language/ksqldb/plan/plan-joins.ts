@@ -18,6 +18,7 @@ import { planTimestampColumn } from "../../planning/row-time.ts";
 import { type PlanStage, scopeOfRelation } from "../../planning/stage.ts";
 import type { JoinClause, AliasedSource as SourceClause } from "../parser/joins.ts";
 import { freeName } from "./select-items.ts";
+import { requireJoinKey } from "./standard-expressions.ts";
 
 const kinds: Readonly<Record<JoinClause["kind"], JoinKind>> = {
   INNER: "inner",
@@ -57,6 +58,7 @@ function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): Pl
       on,
       `${leftSide.on.text} and ${rightSide.on.text} have different forms as keys, because of a type of the dialect postgresql. CAST both, or join them in a view.`,
     );
+  if (context.compileStandard) requireJoinKey(on, leftSide.on.type);
   const kind = kinds[clause.kind];
   const isForeign = leftSide.isTable && !leftSide.isKey;
   checkKinds(clause, left.relation, right.relation, { leftSide, rightSide });

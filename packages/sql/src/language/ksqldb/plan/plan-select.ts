@@ -14,11 +14,12 @@ import { findColumnIndex, type KeyColumn, type Relation } from "../../planning/r
 import { type PlanStage, scopeOfRelation } from "../../planning/stage.ts";
 import type { SourceKind } from "../../sources/declaration.ts";
 import type { KeyWindow } from "../../sources/source.ts";
-import type { SelectStatement } from "../parser/select.ts";
+import { hasStandardExpressions, type SelectStatement } from "../parser/select.ts";
 import { defaultColumnName } from "./default-name.ts";
 import { planGroupBy } from "./plan-groups.ts";
 import { planFromClause } from "./plan-joins.ts";
 import { expandSelectItems, type ProjectionItem } from "./select-items.ts";
+import { findSetCalls, planSetCall, withStandardExpressions } from "./standard-expressions.ts";
 
 export interface ResultColumn {
   readonly name: string;
@@ -44,7 +45,8 @@ export interface PlannedQuery {
 }
 
 /** `into` is the stream or table that gets the result; undefined if the query only returns rows. */
-export function planSelect(select: SelectStatement, context: PlanContext, into: string | undefined): PlannedQuery {
+export function planSelect(select: SelectStatement, given: PlanContext, into: string | undefined): PlannedQuery {
+  const context = hasStandardExpressions(select) ? withStandardExpressions(select, given) : given;
   const stage = planSelectClauses(select, context, into);
   return planProjection(select, stage, planProjectionItems(select, stage, context, into), context, into);
 }
@@ -104,7 +106,9 @@ export function planSelectClauses(select: SelectStatement, context: PlanContext,
   if (where !== undefined) stage = filtered(stage, where, context, "WHERE");
   const expressions = items.flatMap((item) => (item.type === "value" ? [item.value] : []));
   const grouped = having === undefined ? expressions : [...expressions, having];
-  const tableCalls = findFunctionCalls("table", expressions, stage.relation, context);
+  const tableCalls = context.compileStandard
+    ? findSetCalls(expressions, stage.relation, context)
+    : findFunctionCalls("table", expressions, stage.relation, context);
   const aggregateCalls = findFunctionCalls("aggregate", grouped, stage.relation, context);
   const [firstCall] = aggregateCalls.values();
   if (firstCall !== undefined && groupBy.length === 0 && into !== undefined)
@@ -172,7 +176,8 @@ function exploded(stage: PlanStage, found: ReturnType<typeof findFunctionCalls>,
       "Table functions are only allowed for streams, not for tables.",
     );
   }
-  const calls = [...found.values()].map((call) => planTableFunctionCall(call, scope, context));
+  const planCall = context.compileStandard ? planSetCall : planTableFunctionCall;
+  const calls = [...found.values()].map((call) => planCall(call, scope, context));
   const known = callResultColumns(found.keys(), calls, relation.columns.length);
   return { node: { type: "explode", from: stage.node, calls }, relation, scope: scopeOfRelation(relation, known) };
 }

@@ -169,7 +169,7 @@ function compileRegistered(call: FunctionCall, compiler: ExpressionCompiler): Co
 }
 
 /** The registry's functions know only ksqlDB's types. */
-function withPlainOperands(compiler: ExpressionCompiler): ExpressionCompiler {
+export function withPlainOperands(compiler: ExpressionCompiler): ExpressionCompiler {
   return {
     context: compiler.context,
     compile: (node) => asPlainOperand(compiler.compile(node)),

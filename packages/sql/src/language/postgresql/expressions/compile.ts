@@ -47,7 +47,11 @@ export function compileStandardExpression(
   scope: ColumnScope,
   context: CompilerContext,
 ): CompiledExpression {
-  return new StandardCompiler(scope, context, new Map()).compile(expression);
+  return createStandardCompiler(scope, context).compile(expression);
+}
+
+export function createStandardCompiler(scope: ColumnScope, context: CompilerContext): ExpressionCompiler {
+  return new StandardCompiler(scope, context, new Map());
 }
 
 /** The value of `INTERVAL '1' HOUR`, `2 * INTERVAL '1 day'` or `'5 minutes'`; undefined for anything but such a constant. */

@@ -9,6 +9,7 @@ import { isSameType } from "../../../common/values/sql-type.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { queriesUsingSource } from "../../../engine/catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
+import { asReadFor } from "../../../engine/catalogue/query-expressions.ts";
 import { withDefaultStorage } from "../../../engine/catalogue/stored-tables.ts";
 import { postgresqlVersion, syntaxOf } from "../../../language/settings/statement-version.ts";
 import { type DataSource, hasJsonFields } from "../../../language/sources/source.ts";
@@ -62,8 +63,11 @@ export function isSourceUnchanged(create: CreateSource, old: DataSource, catalog
   const partsOf = ({ kind, isReadOnly, columns, watermark, uniqueKeys, properties }: CreateSource) => {
     return { kind, isReadOnly, columns, watermark, uniqueKeys, properties };
   };
-  if (create.query !== undefined)
-    return queriesUsingSource(old, catalogue).writers.some((query) => isSameSyntax(statementOf(query), create));
+  const { query } = create;
+  if (query !== undefined)
+    return queriesUsingSource(old, catalogue).writers.some((writer) =>
+      isSameSyntax(statementOf(writer), asReadFor(writer, { ...create, query })),
+    );
   if (old.declaration !== undefined)
     return isSameSyntax(
       partsOf(old.declaration),
