@@ -19,6 +19,16 @@ export interface SqlSessionState {
   readonly variables: ReadonlyMap<string, string>;
   /** The last statement of this session that changed the server's state: it is executed before the next one. */
   readonly commandSequenceNumber: number;
+  /** The id of the server's session that has the open transaction. */
+  readonly samsaSession?: string | undefined;
+  /** The transaction is that of a text without BEGIN, which has no further change. */
+  readonly hasOnlyReadsLeft?: true | undefined;
+}
+
+/** `properties` is undefined if the session has expired. */
+interface CheckedSession {
+  readonly isInTransaction: boolean;
+  readonly properties: ReadonlyMap<string, string> | undefined;
 }
 
 export const postgresqlSession: SqlSessionState = {
@@ -86,6 +96,27 @@ export class SqlRestClient {
   async execute(ksql: string, state: SqlSessionState, signal: AbortSignal): Promise<readonly unknown[]> {
     const response = await this.#requestJson("ksql", bodyOf(ksql, state), signal);
     return Array.isArray(response) ? response : [response];
+  }
+
+  /** Returns the id of a session that outlasts its requests. */
+  async openSession(state: SqlSessionState, signal: AbortSignal): Promise<string> {
+    const response = await this.#request("samsa/session", bodyOf("", state), signal);
+    const opened = await this.#contentOf(response).catch((error: unknown) => {
+      if (response.status !== 404) throw error;
+      throw new StartError(`${this.address} has no transactions for a prompt. Upgrade that server.`);
+    });
+    return String(getJsonField(opened, "samsaSession"));
+  }
+
+  /** Renews the session while it has a transaction, and else ends it. */
+  async checkSession(samsaSession: string): Promise<CheckedSession> {
+    const signal = AbortSignal.timeout(greetingTimeoutMs);
+    const checked = await this.#requestJson("samsa/session/check", JSON.stringify({ samsaSession }), signal);
+    const properties = getJsonField(checked, "properties") as Record<string, string> | undefined;
+    return {
+      isInTransaction: getJsonField(checked, "isInTransaction") === true,
+      properties: properties && new Map(Object.entries(properties)),
+    };
   }
 
   /** Resolves when a view or a sink has everything that was committed before the call, or with the reasons for doubt. */
@@ -271,9 +302,10 @@ export class SqlRestClient {
   }
 }
 
-function bodyOf(ksql: string, { properties, variables, commandSequenceNumber }: SqlSessionState): string {
+function bodyOf(ksql: string, { properties, variables, commandSequenceNumber, ...kept }: SqlSessionState): string {
   return JSON.stringify({
     ksql,
+    ...kept,
     streamsProperties: Object.fromEntries(properties),
     sessionVariables: Object.fromEntries(variables),
     ...(commandSequenceNumber < 0 ? {} : { commandSequenceNumber }),

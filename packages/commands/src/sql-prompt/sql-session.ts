@@ -1,6 +1,6 @@
 /**
  * A session with a SQL server: runs statements and shows their results. The values of SET and DEFINE are kept here,
- * because servers do not keep them between requests.
+ * because servers do not keep them between requests. Only a transaction has a session there.
  */
 
 import { isUtf8 } from "node:buffer";
@@ -8,6 +8,7 @@ import { accessSync, constants } from "node:fs";
 import { withLineFeeds } from "@samsa/env";
 import type { Dialect } from "@samsa/sql/dialects";
 import { RepeatedNotices } from "@samsa/sql/repeated-notices";
+import { endsWholeTransaction, needsTransaction } from "@samsa/sql/session-control";
 import { dialectNameOf, dialectSetting, sessionDialectOf } from "@samsa/sql/settings";
 import { parseStatements } from "@samsa/sql/statements";
 import { substituteVariables } from "@samsa/sql/variables";
@@ -19,14 +20,23 @@ import { formatKsqlEntityOrJson } from "./results/entity.ts";
 import { showQueryRows } from "./results/rows.ts";
 import type { SqlPromptScreen } from "./screen.ts";
 import { readFileAsUtf8, ScriptReader } from "./script-reader.ts";
+import { ServerSession } from "./server-session.ts";
 import { getJsonField, type SqlRestClient, type SqlSessionState } from "./sql-service.ts";
 import { type EnteredSqlStatement, refuseReplacedCharacters, SqlStatementSplitter } from "./statement-reader.ts";
 
 /** The maximum depth of scripts that run scripts, which stops a script that runs itself. */
 const scriptDepthMax = 20;
+const closeTimeoutMs = 5000;
 
 /** Statements that the session handles itself. */
 const ownStatement = /^(?:SET|UNSET|RESET|DEFINE|UNDEFINE|RUN|SPOOL)\b/i;
+
+/** Statements that need a session at the server. */
+const controlStatement =
+  /^(?:BEGIN|START|COMMIT|END|ROLLBACK|ABORT|DISCARD|SET\s+(?:TRANSACTION|SESSION\s+CHARACTERISTICS))\b/i;
+const plainRead = /^(?:SELECT|SHOW|DESCRIBE|PRINT)\b/i;
+/** Such a read follows a topic, which has only commits. */
+const topicRead = /^PRINT\b|\bEMIT\s+CHANGES\b/i;
 
 const writeAfterWith = /^WITH\b.*\)\s*(?:INSERT|UPDATE|DELETE)\s/is;
 /** A dump has these calls. Each is a statement that the server does not take as a query. */
@@ -53,6 +63,9 @@ export class SqlSession {
   readonly #lookedUp = new Set<string>();
   #commandSequenceNumber = -1;
   #scriptDepth = 0;
+  /** Set while a transaction is open. */
+  #kept: ServerSession | undefined;
+  #hasOnlyReadsLeft: true | undefined;
   readonly #notices = new RepeatedNotices();
   /** For the data of COPY. Undefined while it is used for statements. */
   standardInput: AsyncIterable<Uint8Array> | undefined;
@@ -82,6 +95,17 @@ export class SqlSession {
     return { properties, variables, commandSequenceNumber: this.#commandSequenceNumber };
   }
 
+  get #stateInTransaction(): SqlSessionState {
+    return { ...this.state, samsaSession: this.#kept?.id, hasOnlyReadsLeft: this.#hasOnlyReadsLeft };
+  }
+
+  /** Rolls an open transaction back. If the server does not respond, it does so by itself later. */
+  async close(): Promise<void> {
+    if (this.#kept === undefined) return;
+    await this.#controlSilently("ROLLBACK", AbortSignal.timeout(closeTimeoutMs)).catch(() => {});
+    this.#screen.writeMessage("The open transaction was rolled back.");
+  }
+
   /** Resolves when the statement is complete or the signal is aborted. Rejects if the statement fails. */
   async run(statement: EnteredSqlStatement, signal: AbortSignal, readData?: DataReader): Promise<void> {
     const { text, margin, skippedLines = 0 } = statement;
@@ -93,8 +117,11 @@ export class SqlSession {
       return input;
     };
     this.#screen.note(`sql> ${text}\n`);
+    this.#kept?.stopRenewing();
     try {
-      if (this.dialect.hasUtilityStatements && /^\\?copy\b/i.test(text)) {
+      if (this.dialect.hasUtilityStatements && controlStatement.test(text))
+        await this.#runControl(margin + text, signal);
+      else if (this.dialect.hasUtilityStatements && /^\\?copy\b/i.test(text)) {
         linesBefore = 0;
         await this.#copy(statement, { signal, openInput, isInScript: readData !== undefined });
       } else if (this.dialect.hasUtilityStatements && setConfigCall.test(text))
@@ -109,6 +136,8 @@ export class SqlSession {
       else await this.#execute(margin + text, signal);
     } catch (error) {
       if (!signal.aborted) throw withLinesBefore(error, linesBefore);
+    } finally {
+      this.#kept?.renew();
     }
   }
 
@@ -157,11 +186,80 @@ export class SqlSession {
     }
   }
 
+  /** As in psql, the statements outside BEGIN … COMMIT are a transaction too. After an error, `close` rolls it back. */
   async runText(text: string, signal: AbortSignal): Promise<void> {
+    // A SET can change how the rest is split, so this is only a forecast.
+    const all = Array.from(this.newSplitter().split(this.#withOwnLineEnds(text)), (each) => each.text);
+    const lastChange = all.findLastIndex((each) => !plainRead.test(each));
+    let implicit: ServerSession | undefined;
+    let count = 0;
     for (const statement of this.newSplitter().split(this.#withOwnLineEnds(text))) {
       if (signal.aborted || this.hasQuit) return;
+      if (++count < all.length && this.#kept === undefined && this.#needsTransaction(statement.text)) {
+        await this.#controlSilently("BEGIN ISOLATION LEVEL READ COMMITTED", signal);
+        implicit = this.#kept;
+      }
+      // The user's own statement takes the transaction over.
+      if (/^(?:BEGIN|START)\b/i.test(statement.text)) implicit = undefined;
+      if (implicit !== undefined && implicit === this.#kept && count > lastChange) this.#hasOnlyReadsLeft = true;
+      if (this.#hasOnlyReadsLeft && this.#kept && topicRead.test(statement.text))
+        await this.#controlSilently("COMMIT", signal);
       await this.run(statement, signal);
     }
+    this.#hasOnlyReadsLeft = undefined;
+    if (implicit !== undefined && implicit === this.#kept && !signal.aborted)
+      await this.#controlSilently("COMMIT", signal);
+  }
+
+  /** A statement that cannot be parsed here fails by itself, or is a command of the prompt such as `\\copy`. */
+  #needsTransaction(text: string): boolean {
+    if (!this.dialect.hasUtilityStatements) return false;
+    try {
+      return this.#parse(text).some(needsTransaction);
+    } catch {
+      return true;
+    }
+  }
+
+  #substitute(text: string): string {
+    const variables = new Map(Array.from(this.#variables, ([name, value]) => [name.toUpperCase(), value]));
+    return substituteVariables(text, variables, { dialect: dialectNameOf(this.#properties) });
+  }
+
+  #parse(text: string): ReturnType<typeof parseStatements> {
+    return parseStatements(this.#substitute(text), { dialect: dialectNameOf(this.#properties) });
+  }
+
+  #runControl(text: string, signal: AbortSignal): Promise<void> {
+    return this.#control(text, signal, () => this.#execute(text, signal));
+  }
+
+  #controlSilently(text: string, signal: AbortSignal): Promise<void> {
+    return this.#control(text, signal, async () => {
+      for (const entity of await this.#service.execute(text, this.#stateInTransaction, signal)) this.#follow(entity);
+    });
+  }
+
+  /** A lost transaction ends here only with COMMIT or ROLLBACK, so that its further statements do not run without it. */
+  async #control(text: string, signal: AbortSignal, execute: () => Promise<void>): Promise<void> {
+    const mayEnd = this.#parse(text).some(endsWholeTransaction) || this.#kept === undefined;
+    this.#kept ??= await ServerSession.open(this.#service, this.state, signal);
+    const kept = this.#kept;
+    kept.stopRenewing();
+    try {
+      await execute();
+    } finally {
+      const checked = mayEnd ? await this.#service.checkSession(kept.id).catch(() => undefined) : undefined;
+      if (checked?.isInTransaction === false) this.#leaveTransaction(checked.properties);
+    }
+  }
+
+  /** The server has undone SET LOCAL, and after a rollback each SET. */
+  #leaveTransaction(properties: ReadonlyMap<string, string> | undefined): void {
+    this.#kept = undefined;
+    if (properties === undefined) return;
+    this.#properties.clear();
+    for (const [name, value] of properties) this.#properties.set(name, value);
   }
 
   /** As in psql, a literal keeps its CR LF. */
@@ -181,10 +279,14 @@ export class SqlSession {
     { text, margin, skippedLines = 0 }: EnteredSqlStatement,
     { isInScript, ...options }: CopyOptions,
   ): Promise<void> {
-    const variables = new Map(Array.from(this.#variables, ([name, value]) => [name.toUpperCase(), value]));
-    const command = parseCopyCommand(substituteVariables(text, variables, { dialect: "postgresql" }));
+    const command = parseCopyCommand(this.#substitute(text));
     try {
-      await runCopyCommand(command, { ...options, service: this.#service, state: this.state, screen: this.#screen });
+      await runCopyCommand(command, {
+        ...options,
+        service: this.#service,
+        state: this.#stateInTransaction,
+        screen: this.#screen,
+      });
     } catch (error) {
       if (!isInScript || !isUserFacingError(error)) throw error;
       throw new StartError(`COPY in line ${skippedLines + margin.split("\n").length} failed. ${error.message}`);
@@ -198,14 +300,19 @@ export class SqlSession {
     else if (command.type === "file") await this.runFile(command.path, signal);
     else if (command.type === "statement") await this.#execute(command.text, signal);
     else if (command.type === "list")
-      showRelations(command, await this.#service.execute(relationsStatements, this.state, signal), this.#screen);
+      showRelations(
+        command,
+        await this.#service.execute(relationsStatements, this.#stateInTransaction, signal),
+        this.#screen,
+      );
   }
 
   async #runOwn(written: string, signal: AbortSignal): Promise<void> {
-    const variables = new Map(Array.from(this.#variables, ([name, value]) => [name.toUpperCase(), value]));
-    const dialect = dialectNameOf(this.#properties);
-    const text = substituteVariables(written, variables, { dialect });
-    const [statement] = parseStatements(text, { dialect });
+    const text = this.#substitute(written);
+    const [statement] = parseStatements(text, { dialect: dialectNameOf(this.#properties) });
+    // The server has the settings of a transaction, and returns them at its end.
+    if ((statement?.type === "set" || statement?.type === "unset") && (this.#kept || statement.scope === "local"))
+      return this.#execute(written, signal);
     switch (statement?.type) {
       case "session control":
         if (statement.command === "RESET ALL")
@@ -216,7 +323,7 @@ export class SqlSession {
         if (!this.dialect.hasUtilityStatements) await this.#service.checkProperty(name, signal);
         // A server ignores an invalid value that comes with a statement, such as a dialect that it lacks.
         if (this.dialect.hasUtilityStatements || (name === dialectSetting && /^p/i.test(value)))
-          await this.#service.execute(written, this.state, signal);
+          await this.#service.execute(written, this.#stateInTransaction, signal);
         this.#properties.set(name, value);
         return this.#screen.remark(`${name} is ${value} for the following statements.`);
       }
@@ -248,7 +355,11 @@ export class SqlSession {
 
   async #select(text: string, signal: AbortSignal): Promise<void> {
     const isPush = /\bEMIT\b/i.test(text);
-    const count = await showQueryRows(this.#screen, this.#service.query(text, this.state, signal), isPush);
+    const count = await showQueryRows(
+      this.#screen,
+      this.#service.query(text, this.#stateInTransaction, signal),
+      isPush,
+    );
     this.#screen.remark(count === 1 ? "1 row" : `${count} rows`);
     if (!isPush && this.dialect.hasKsqldbSelect && this.#screen.isWatched) await this.#hintOnLookUp(text, signal);
   }
@@ -261,7 +372,9 @@ export class SqlSession {
     const name = lookUp.exec(text)?.[1];
     if (name === undefined || this.#lookedUp.has(name)) return;
     this.#lookedUp.add(name);
-    const described = await this.#service.execute(`DESCRIBE ${name};`, this.state, signal).catch(() => []);
+    const described = await this.#service
+      .execute(`DESCRIBE ${name};`, this.#stateInTransaction, signal)
+      .catch(() => []);
     const source = getJsonField(described[0], "sourceDescription");
     const queries = getJsonField(source, "writeQueries");
     if (getJsonField(source, "type") !== "TABLE" || !Array.isArray(queries) || queries.length > 0) return;
@@ -271,28 +384,29 @@ export class SqlSession {
   }
 
   async #print(text: string, signal: AbortSignal): Promise<void> {
-    for await (const line of this.#service.print(text, this.state, signal)) {
+    for await (const line of this.#service.print(text, this.#stateInTransaction, signal)) {
       this.#screen.write(this.#screen.isJson ? `${JSON.stringify(line)}\n` : `${line}\n`);
       await this.#screen.waitForDrain();
     }
   }
 
   async #execute(text: string, signal: AbortSignal): Promise<void> {
-    const entities = await this.#service.execute(text, this.state, signal).catch((error: unknown) => {
+    const entities = await this.#service.execute(text, this.#stateInTransaction, signal).catch((error: unknown) => {
       if (signal.aborted) this.#screen.remark("The server may still execute it.");
       throw error;
     });
     for (const entity of entities) {
-      const sequenceNumber = getJsonField(entity, "commandSequenceNumber");
-      if (typeof sequenceNumber === "number")
-        this.#commandSequenceNumber = Math.max(this.#commandSequenceNumber, sequenceNumber);
-      this.#show(entity);
+      const formatted = formatKsqlEntityOrJson(entity, this.#screen.width, this.dialect);
+      this.#screen.write(this.#screen.isJson ? `${JSON.stringify(entity)}\n` : formatted);
+      this.#follow(entity);
     }
   }
 
-  #show(entity: unknown): void {
-    const text = formatKsqlEntityOrJson(entity, this.#screen.width, this.dialect);
-    this.#screen.write(this.#screen.isJson ? `${JSON.stringify(entity)}\n` : text);
+  /** Keeps the number of its statement, and shows its warnings. */
+  #follow(entity: unknown): void {
+    const sequenceNumber = getJsonField(entity, "commandSequenceNumber");
+    if (typeof sequenceNumber === "number")
+      this.#commandSequenceNumber = Math.max(this.#commandSequenceNumber, sequenceNumber);
     const warnings = getJsonField(entity, "warnings");
     if (Array.isArray(warnings))
       for (const message of warnings.map((warning) => String(getJsonField(warning, "message"))))

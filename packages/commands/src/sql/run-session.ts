@@ -38,6 +38,7 @@ export async function runSqlSession(
     throw new StartError(`${service.address} lacks the dialect ${dialect}. Use samsa sql without --dialect.`);
   const screen = new SqlPromptScreen(terminal, options.json === true);
   const session = new SqlSession(service, screen, hasDialects ? (dialect ?? "postgresql") : undefined);
+  await using _closing = { [Symbol.asyncDispose]: () => session.close() };
   for (const [name, value] of propertiesFromPairsAndFile(variables)) session.define(name, value);
   const { keyboard } = terminal;
   if (keyboard !== undefined && scripts.length === 0) return await runSqlPrompt({ keyboard, service, session, screen });

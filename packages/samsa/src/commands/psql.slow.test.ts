@@ -213,3 +213,26 @@ test("\\copy writes and loads files, a literal keeps its CR LF, and a script tha
   await assert.rejects(psql("-f", script), /COPY in line 2 failed. The file ends within the data/);
   assert.equal(await psql("-c", "COPY (SELECT * FROM texts ORDER BY 1) TO STDOUT"), "a\\r\\nb\nü\n");
 });
+
+test("a transaction lasts over several commands, and one command is a transaction", async () => {
+  const commands = (...texts: string[]): Promise<string> => psql("--json", ...texts.flatMap((text) => ["-c", text]));
+  const rowsOf = async (...texts: string[]): Promise<string> =>
+    ((await commands(...texts)).match(/(?<=^\{"n":)\d+/gm) ?? []).join();
+  const read = "SELECT n FROM till ORDER BY n";
+  await commands("CREATE TABLE till (n int PRIMARY KEY); INSERT INTO till VALUES (1), (2)");
+  await commands("CREATE MATERIALIZED VIEW tills AS SELECT count(*) AS n FROM till");
+  assert.equal(await rowsOf("BEGIN", "DELETE FROM till WHERE n = 1", `${read} FOR UPDATE`, "ROLLBACK", read), "2,1,2");
+  await assert.rejects(commands("BEGIN", "DELETE FROM till", "SELECT 1 / 0", "COMMIT"), /division by zero/);
+  await assert.rejects(commands("DELETE FROM till; SELECT 1 / 0"), /division by zero/);
+  await assert.rejects(commands("BEGIN READ ONLY", "DELETE FROM till"), /read-only/);
+  await assert.rejects(
+    commands("SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY", "DELETE FROM till"),
+    /read-only/,
+  );
+  assert.match(await commands("BEGIN", "DELETE FROM till"), /was rolled back/);
+  assert.equal(await rowsOf(read), "1,2");
+  assert.equal(await rowsOf("INSERT INTO till VALUES (3); SELECT n FROM tills"), "3");
+  const shown = "SELECT current_setting('app.n')::int AS n";
+  const settings = ["BEGIN", "SET app.n = 1", "SET LOCAL app.n = 2", shown, "COMMIT", shown];
+  assert.equal(await rowsOf(...settings, "BEGIN", "SET app.n = 3", "ROLLBACK", shown), "2,1,1");
+});

@@ -1,6 +1,7 @@
 /** The services that all endpoints share. */
 import type { CommandStatusEntity, SqlEngine, StatementChangeListener } from "@samsa/sql";
 import type { FastifyRequest } from "fastify";
+import type { KeptSessions } from "./kept-sessions.ts";
 import type { SqlServerLimits } from "./limits.ts";
 import type { StreamingResponses } from "./streaming-responses.ts";
 
@@ -21,4 +22,5 @@ export interface SqlCallerContext {
   readonly engine: SqlEngine;
   /** The status of recent statements at this server, by command id. */
   readonly outcomes: Map<string, CommandStatusEntity["commandStatus"]>;
+  readonly sessions: KeptSessions;
 }

@@ -30,6 +30,10 @@ export interface SqlServerLimits {
   readonly drainMs: number;
   /** The number of statements whose status is kept. */
   readonly outcomesMax: number;
+  /** The open transactions of one user's prompts. */
+  readonly keptSessionsMax: number;
+  /** The transaction of a prompt is rolled back after this time without a request. */
+  readonly keptSessionMs: number;
 }
 
 export const defaultSqlServerLimits: SqlServerLimits = {
@@ -46,4 +50,6 @@ export const defaultSqlServerLimits: SqlServerLimits = {
   healthMs: 5000,
   drainMs: 1000,
   outcomesMax: 1000,
+  keptSessionsMax: 1000,
+  keptSessionMs: 20_000,
 };

@@ -28,7 +28,7 @@ export function streamRows(
   response: StreamingResponse,
   result: QueryResult,
   form: RowsResponseFormat,
-): Promise<void> {
+): Promise<boolean> {
   const { rows: items, kind, problems } = result;
   const trailers = () => (problems?.count ? { "samsa-row-errors": String(problems.count) } : undefined);
   if ((reply.request.query as { readonly warnings?: string }).warnings !== "true")
@@ -46,23 +46,27 @@ interface Items<Item> {
   readonly trailers?: () => Readonly<Record<string, string>> | undefined;
 }
 
+/** Returns false if the response has ended with an error. */
 export async function streamResponseItems<Item>(
   reply: FastifyReply,
   response: StreamingResponse,
   { items, form, trailers }: Items<Item>,
-): Promise<void> {
+): Promise<boolean> {
   const { signal } = response;
   response.begin(reply, form.mediaType, form.heartbeat);
   let last: string;
+  let isComplete = false;
   try {
     await response.send(form.begin);
     for await (const item of items) {
       await response.send(form.item(item));
       if (signal.aborted) break;
     }
+    isComplete = !signal.aborted;
     last = signal.aborted ? form.failure(signal.reason) : form.end();
   } catch (error) {
     last = form.failure(signal.aborted ? signal.reason : error);
   }
   response.end(last, trailers?.());
+  return isComplete;
 }

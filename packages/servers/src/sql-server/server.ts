@@ -19,11 +19,13 @@ import { serveLive } from "./endpoints/live.ts";
 import { serveProblems } from "./endpoints/problems.ts";
 import { serveQuery } from "./endpoints/query.ts";
 import { serveQueryStream } from "./endpoints/query-stream.ts";
+import { serveSession } from "./endpoints/session.ts";
 import { serveStatus } from "./endpoints/status.ts";
 import { serveTerminate } from "./endpoints/terminate.ts";
 import { serveWait } from "./endpoints/wait.ts";
 import { toKsqlErrorBody } from "./failure.ts";
 import { createHttp1And2Server } from "./http1-and-2-server.ts";
+import { KeptSessions } from "./kept-sessions.ts";
 import { defaultSqlServerLimits, type SqlServerLimits } from "./limits.ts";
 import { jsonMediaType } from "./media-types.ts";
 import { type JsonBody, parseJsonObject } from "./request-body.ts";
@@ -55,6 +57,7 @@ const endpoints = [
   serveLive,
   serveApply,
   serveCopy,
+  serveSession,
 ];
 
 export function createSqlServer(options: SqlApiOptions): FastifyInstance {
@@ -81,7 +84,11 @@ export function createSqlServer(options: SqlApiOptions): FastifyInstance {
   const callers = new WeakMap<SqlEngine, SqlCallerContext>();
   const callerOf = (request: FastifyRequest): SqlCallerContext => {
     const { engine: own } = sessionOf(request);
-    const caller = callers.get(own) ?? { engine: own, outcomes: new BoundedMap(limits.outcomesMax) };
+    const caller = callers.get(own) ?? {
+      engine: own,
+      outcomes: new BoundedMap(limits.outcomesMax),
+      sessions: new KeptSessions(limits),
+    };
     callers.set(own, caller);
     return caller;
   };

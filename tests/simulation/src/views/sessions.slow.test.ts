@@ -135,7 +135,7 @@ test("a transaction with a serial number commits after the server has renewed it
     assert.equal(await sql("SELECT number FROM b ORDER BY 1"), "SELECT 2 | number | 1 | 2");
   }));
 
-test("a request without a connection has a transaction only if it also ends it", () =>
+test("a request without a connection is a transaction, and must end one that it begins", () =>
   play(async (connect, _, servers) => {
     const sql = connect();
     const execute = (text: string) => servers.on("sql").execute(text, sql.session);
@@ -144,8 +144,10 @@ test("a request without a connection has a transaction only if it also ends it",
       execute("BEGIN; DELETE FROM a WHERE id = 2; INSERT INTO a VALUES (1); COMMIT"),
       /Duplicate key/,
     );
-    assert.match(JSON.stringify(await execute("BEGIN; DELETE FROM a WHERE id = 1")), /BEGIN has no effect/);
+    await assert.rejects(execute("BEGIN; DELETE FROM a"), /BEGIN without COMMIT/);
     await assert.rejects(execute("ROLLBACK"), /not supported here/);
+    await assert.rejects(execute("DELETE FROM a WHERE id = 2; SHOW TABLES; INSERT INTO a VALUES (3)"), /Duplicate key/);
+    assert.equal((await execute("DELETE FROM a WHERE id = 1; DELETE FROM a WHERE id = 9")).length, 2);
     assert.equal(await sql("SELECT id FROM a ORDER BY id"), "SELECT 2 | id | 2 | 3");
   }));
 

@@ -8,7 +8,7 @@ import { splitFirstLine } from "../body-lines.ts";
 import type { SqlServerContext } from "../context.ts";
 import { toKsqlErrorBody } from "../failure.ts";
 import { jsonMediaType } from "../media-types.ts";
-import { decodeLine, parseJsonObject, requireStringField, sessionFromRequestBody } from "../request-body.ts";
+import { decodeLine, parseJsonObject, requireStringField } from "../request-body.ts";
 import { RequestRefused } from "../request-refused.ts";
 import { type StreamingResponseFormat, streamResponseItems } from "../send-items.ts";
 import { awaitEarlierStatement } from "./ksql.ts";
@@ -37,15 +37,16 @@ export function serveCopy(server: FastifyInstance, { callerOf, responses, limits
         const chunks = request.raw.iterator({ destroyOnReturn: false });
         const { line, rest } = await splitFirstLine(chunks, limits.bodyBytesMax);
         const body = parseJsonObject(decodeLine(line, "The first line"), "The first line");
-        const { engine } = callerOf(request);
+        const { engine, sessions } = callerOf(request);
+        using used = await sessions.use(body);
         await awaitEarlierStatement(body, engine, limits);
-        const prepared = await engine.prepare?.(requireStringField(body, "ksql"), sessionFromRequestBody(body));
+        const prepared = await engine.prepare?.(requireStringField(body, "ksql"), used.session);
         if (prepared?.copy === undefined || prepared.parameterTypes.length > 0)
           throw new RequestRefused(400, "The statement must be a COPY without parameters.");
         const response = responses.open(request, reply);
         const onNotice = (warning: string): void => void response.send(lineOf({ warning }), Number.POSITIVE_INFINITY);
         const items = eventsOf(prepared.run([], { signal: response.signal, input: rest, onNotice }));
-        await streamResponseItems(reply, response, { items, form });
+        if (await streamResponseItems(reply, response, { items, form })) used.succeed();
       } finally {
         request.raw.on("data", () => {});
       }

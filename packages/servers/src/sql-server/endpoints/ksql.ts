@@ -4,7 +4,7 @@ import { type Entity, isQueryStatement, parseStatementsInSlices } from "@samsa/s
 import type { FastifyInstance } from "fastify";
 import type { SqlCallerContext, SqlServerContext } from "../context.ts";
 import { jsonMediaType, ksqlMediaType, negotiateMediaType } from "../media-types.ts";
-import { type JsonBody, requireStringField, sessionFromRequestBody } from "../request-body.ts";
+import { type JsonBody, requireStringField } from "../request-body.ts";
 import { RequestRefused } from "../request-refused.ts";
 import { resolvesWithin } from "../resolves-within.ts";
 
@@ -18,13 +18,14 @@ export function serveKsql(server: FastifyInstance, { callerOf, auditOf, limits }
   server.post<{ Body: JsonBody }>("/ksql", async (request, reply) => {
     const mediaType = negotiateMediaType(request, [ksqlMediaType, jsonMediaType]);
     const { body } = request;
-    const { engine, outcomes } = callerOf(request);
+    const { engine, outcomes, sessions } = callerOf(request);
     const text = requireStringField(body, "ksql");
-    const session = sessionFromRequestBody(body);
+    using used = await sessions.use(body);
     if (await isQuery(text))
       throw new RequestRefused(400, "Send SELECT and PRINT to /query-stream or /query, not to /ksql.", queryEndpoint);
     await awaitEarlierStatement(body, engine, limits);
-    const entities = await engine.execute(text, session, auditOf(request));
+    const entities = await engine.execute(text, used.session, auditOf(request));
+    used.succeed();
     for (const entity of entities) keep(entity, outcomes);
     // Sent as a buffer, because fastify would add a charset to the content type of a string, which ksqlDB's responses
     // do not have.

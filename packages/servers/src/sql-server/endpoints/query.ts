@@ -5,19 +5,21 @@ import type { SqlServerContext } from "../context.ts";
 import { toKsqlErrorBody } from "../failure.ts";
 import { jsonMediaType, ksqlMediaType, negotiateMediaType } from "../media-types.ts";
 import { printTopicResponseFormat } from "../printed-lines.ts";
-import { type JsonBody, requireStringField, sessionFromRequestBody } from "../request-body.ts";
+import { type JsonBody, requireStringField } from "../request-body.ts";
 import { type RowsResponseFormat, streamResponseItems, streamRows } from "../send-items.ts";
 
 export function serveQuery(server: FastifyInstance, { callerOf, responses }: SqlServerContext): void {
   server.post<{ Body: JsonBody }>("/query", async (request, reply) => {
     const mediaType = negotiateMediaType(request, [ksqlMediaType, jsonMediaType]);
     const text = requireStringField(request.body, "ksql");
-    const session = sessionFromRequestBody(request.body);
+    const { engine, sessions } = callerOf(request);
+    using used = await sessions.use(request.body);
     const response = responses.open(request, reply);
-    const result = await callerOf(request).engine.query(text, session, response);
-    if (result.type === "lines")
-      await streamResponseItems(reply, response, { items: result.lines, form: printTopicResponseFormat });
-    else await streamRows(reply, response, result, (isLookUp(result) ? rowsAlone : rowsWithMessage)(result, mediaType));
+    const result = await engine.query(text, used.session, response);
+    const isComplete = await (result.type === "lines"
+      ? streamResponseItems(reply, response, { items: result.lines, form: printTopicResponseFormat })
+      : streamRows(reply, response, result, (isLookUp(result) ? rowsAlone : rowsWithMessage)(result, mediaType)));
+    if (isComplete) used.succeed();
   });
 }
 

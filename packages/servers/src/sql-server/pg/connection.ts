@@ -15,7 +15,7 @@ import { PgError } from "./pg-error.ts";
 import type { PlanCache } from "./plan-cache.ts";
 import { Portal } from "./portal.ts";
 import { type StatementSource, writeError, writeRowDescription } from "./responses.ts";
-import { type PgEngine, PgSession } from "./session.ts";
+import { type PgEngine, PgSession, type RestOfBatch } from "./session.ts";
 import { Statement } from "./statement.ts";
 
 const knownTypes = new Set<string>(Object.values(requestTypes));
@@ -24,6 +24,7 @@ const allRows = Number.POSITIVE_INFINITY;
 const messagesPerTurnMax = 256;
 /** They also get it after this time, between two messages or statements. */
 const turnMsMax = 20;
+const plainRead = /^(?:select|show)\b/i;
 
 const isHeld = ({ lifetime }: Portal): boolean => lifetime !== "transaction";
 const outlastsTransactions = ({ lifetime }: Portal): boolean => lifetime === "session";
@@ -165,7 +166,8 @@ export class Connection {
     this.#source = { text, start: 0 };
     const ranges = await this.#split(text);
     if (ranges.length === 0) output.begin(responseTypes.emptyQuery).end();
-    for (const range of ranges) {
+    const lastChange = ranges.findLastIndex(({ start, end }) => !plainRead.test(text.slice(start, end)));
+    for (const [index, range] of ranges.entries()) {
       if (this.#isTurnOver) await this.#endTurn();
       const statement = await this.#prepare(text, range, []);
       if (this.#isTurnOver) await this.#endTurn();
@@ -174,7 +176,8 @@ export class Connection {
       const portal = new Portal(statement, [], [], 0);
       this.#portals.add("", portal);
       if (statement.fields !== undefined) writeRowDescription(output, statement.fields, []);
-      await this.#run(portal, allRows, range === ranges.at(-1));
+      const rest = index < lastChange ? "any statements" : range === ranges.at(-1) ? "nothing" : "reads";
+      await this.#run(portal, allRows, rest);
     }
     await this.#session.endBatch();
   }
@@ -246,7 +249,8 @@ export class Connection {
   #execute(message: MessageReader): Promise<void> {
     const [portal, rowsMax] = [this.#portals.get(message.string()), message.int32()];
     message.end();
-    return this.#run(portal, rowsMax > 0 ? rowsMax : allRows, this.#channel.nextType === requestTypes.sync);
+    const rest = this.#channel.nextType === requestTypes.sync ? "nothing" : "any statements";
+    return this.#run(portal, rowsMax > 0 ? rowsMax : allRows, rest);
   }
 
   #close(message: MessageReader): void {
@@ -255,14 +259,14 @@ export class Connection {
     this.#channel.output.begin(responseTypes.closeComplete).end();
   }
 
-  async #run(portal: Portal, rowsMax: number, isLastOfBatch: boolean): Promise<void> {
+  async #run(portal: Portal, rowsMax: number, rest: RestOfBatch): Promise<void> {
     const { output, closed } = this.#channel;
     closed.throwIfAborted();
     const timer = this.#session.startTimer("statement_timeout", () => this.cancel("statement timeout"));
     this.#source = portal.statement.source;
     this.#running = portal;
     try {
-      const beginning = this.#session.beforeStatement(portal.statement.verb, isLastOfBatch);
+      const beginning = this.#session.beforeStatement(portal.statement, rest);
       if (beginning !== undefined) await beginning;
       const tag = await portal.execute(this.#channel, rowsMax, this.#onChange);
       if (tag === "DISCARD ALL") this.#statements.clear();

@@ -18,8 +18,11 @@ import { dialectSetting, isDialectSetting } from "@samsa/sql/settings";
 import type { Channel } from "./channel.ts";
 import { responseTypes } from "./message-writer.ts";
 import { PgError } from "./pg-error.ts";
+import type { Statement } from "./statement.ts";
 
 export type PgEngine = Required<Pick<SqlEngine, "prepare">>;
+
+export type RestOfBatch = "nothing" | "reads" | "any statements";
 
 /** The client gets these at its start, and those that can change after each change. */
 const fixedSettings = [
@@ -36,7 +39,6 @@ const fixedSettings = [
 const changingSettings = new Map(
   ["application_name", "default_transaction_read_only", "TimeZone"].map((name) => [name.toLowerCase(), name]),
 );
-const writingVerbs = ["INSERT", "UPDATE", "DELETE", "TRUNCATE"];
 const transactionVerbs = ["BEGIN", "START", "COMMIT", "END", "ROLLBACK", "ABORT"];
 
 export class PgSession {
@@ -89,12 +91,12 @@ export class PgSession {
     return this.#engine.prepare(text, this.#session, types);
   }
 
-  /** Consecutive writes share a transaction. Another statement commits it first, since a view has only committed rows. */
-  beforeStatement(verb: string, isLastOfBatch: boolean): Promise<void> | undefined {
+  /** `rest` is what follows the statement in its batch. */
+  beforeStatement({ verb, prepared }: Statement, rest: RestOfBatch): Promise<void> | undefined {
     // The client's own statement takes the transaction over.
     if (transactionVerbs.includes(verb)) this.#isInImplicitTransaction = false;
-    if (!writingVerbs.includes(verb)) return this.endBatch();
-    return isLastOfBatch || this.status !== "I" ? undefined : this.#control("BEGIN");
+    this.#session.hasOnlyReadsLeft = this.#isInImplicitTransaction && rest !== "any statements";
+    return prepared.needsTransaction && rest !== "nothing" && this.status === "I" ? this.#control("BEGIN") : undefined;
   }
 
   endBatch(): Promise<void> | undefined {
@@ -119,6 +121,7 @@ export class PgSession {
 
   async #control(command: "BEGIN" | "COMMIT" | "ROLLBACK"): Promise<void> {
     this.#isInImplicitTransaction = command === "BEGIN";
+    this.#session.hasOnlyReadsLeft = false;
     // The session's default level can be one that only reads.
     const text = command === "BEGIN" ? "BEGIN ISOLATION LEVEL READ COMMITTED" : command;
     await (await this.prepare(text)).run([], { signal: this.#channel.closed }).next();

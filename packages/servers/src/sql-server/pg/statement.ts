@@ -21,7 +21,7 @@ const planBytesOf = (text: string): number => 4096 + 8 * text.length;
 export class Statement {
   readonly prepared: PreparedStatement;
   readonly source: StatementSource;
-  /** The first word, in upper case. A load counts as an INSERT. */
+  /** The first word, in upper case. */
   readonly verb: string;
   readonly parameterOids: readonly number[];
   readonly fields: RowDescription;
@@ -32,10 +32,7 @@ export class Statement {
   constructor(prepared: PreparedStatement, source: StatementSource, givenOids: readonly number[]) {
     this.prepared = prepared;
     this.source = source;
-    this.verb =
-      prepared.copy?.direction === "in"
-        ? "INSERT"
-        : (/^\w*/.exec(source.text.slice(source.start))?.[0].toUpperCase() ?? "");
+    this.verb = /^\w*/.exec(source.text.slice(source.start))?.[0].toUpperCase() ?? "";
     this.parameterOids = prepared.parameterTypes.map((type, index) => {
       const given = givenOids[index] ?? 0;
       return untypedOids.includes(given) ? oidOfType(type) : given;

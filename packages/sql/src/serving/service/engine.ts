@@ -22,6 +22,13 @@ export interface Session {
   processId?: number;
   /** Lists the open cursors of the connection, for `pg_cursors`. */
   readonly cursors?: SystemConnection["cursors"];
+  /** Its owner ends it with `endSession`, so a transaction can outlast a call of `execute`. */
+  readonly isKept?: true;
+  /**
+   * Set while the open transaction is that of a text without BEGIN, which has no further change. A SELECT of a view
+   * then commits it first, because a view has only committed rows.
+   */
+  hasOnlyReadsLeft?: boolean;
 }
 
 export interface SqlEngine extends AsyncDisposable {
@@ -29,7 +36,8 @@ export interface SqlEngine extends AsyncDisposable {
   readonly clusterId: string;
   /**
    * Executes all statements but SELECT and PRINT in order, and returns a result for each. Rejects with an SqlError or a
-   * StatementFailed; the statements before the failed one stay in effect.
+   * StatementFailed. In the dialect `postgresql` the text is one transaction; in the others, the statements before the
+   * failed one stay in effect.
    */
   execute(text: string, session: Session, onChange?: StatementChangeListener): Promise<readonly Entity[]>;
   /** Runs one SELECT or PRINT until it ends or `signal` aborts it. Rejects with an SqlError if it is invalid. */
@@ -69,6 +77,8 @@ export interface PreparedStatement {
   readonly columns: readonly QueryResultColumn[] | undefined;
   /** Set for a SELECT. */
   readonly sources?: readonly unknown[];
+  /** True if a failure of a later statement of its text must undo it. */
+  readonly needsTransaction?: boolean;
   /** Set for COPY. Each row of an export has one value: a piece of its data, as text or bytes. */
   readonly copy?: CopyDescription;
   /** True if it can be used in place of preparing its text again. */

@@ -81,8 +81,14 @@ import type { SqlServiceState } from "./service-state.ts";
 import { ownRowsOptions } from "./sessions/own-writes.ts";
 import { prepareCommand } from "./sessions/prepare-command.ts";
 import { failingAtErrors } from "./sessions/row-error-log.ts";
-import { endSession, requireUsableSession } from "./sessions/session-state.ts";
-import { groupTransactions, retryTransaction, withWholeTransactions } from "./sessions/whole-transactions.ts";
+import { endSession, requireUsableSession, transactionStatusOf } from "./sessions/session-state.ts";
+import { queryInTransaction } from "./sessions/transaction-query.ts";
+import {
+  groupTransactions,
+  isImplied,
+  retryTransaction,
+  withWholeTransactions,
+} from "./sessions/whole-transactions.ts";
 import type { ConnectRequestSender } from "./statements/connect-api.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./statements/execute-statement.ts";
 import { createRowInserter, withAcknowledgement } from "./statements/inserter.ts";
@@ -107,12 +113,16 @@ export class SqlService implements SqlEngine {
     return this.executeWritten(await this.#parse(text, session), session, onChange);
   }
 
-  /** A transaction ends with the text, because the caller may never send another. */
+  /** Unless the session is kept, a transaction ends with the text, because the caller may never send another. */
   async executeWritten(
     written: Written,
     session: Session,
     onChange?: StatementChangeListener,
   ): Promise<readonly Entity[]> {
+    if (session.isKept) {
+      if (!written.statements.slice(0, 1).some(isTransactionEnd)) requireUsableSession(session);
+      return this.#execute(written, session, onChange);
+    }
     try {
       return await this.#execute({ ...written, statements: withWholeTransactions(written) }, session, onChange);
     } finally {
@@ -154,7 +164,8 @@ export class SqlService implements SqlEngine {
         entities.length = length;
         for (const statement of group) {
           if (slice.isOver) await slice.pause();
-          entities.push(await executeStatement(statement, context));
+          const entity = await executeStatement(statement, context);
+          if (!isImplied(statement) || entity.warnings.length > 0) entities.push(entity);
         }
       });
     }
@@ -192,6 +203,8 @@ export class SqlService implements SqlEngine {
   ): Promise<QueryResult | PrintResult> {
     const liveReport = session.properties.get(liveReportProperty);
     if (liveReport !== undefined) return this.live.reports.serve(liveReport);
+    if (transactionStatusOf(session) !== "I")
+      return queryInTransaction(await this.prepare((await this.#parse(text, session)).text, session), signal);
     const forwardedWrite = session.properties.get(leaseRequestProperty);
     if (forwardedWrite === undefined) return this.runQuery(await this.#parse(text, session), session, signal);
     const rows = this.#parts.writer.served.serve(decodeLeaseRequest(forwardedWrite), this.#parts, signal);
@@ -261,7 +274,7 @@ export class SqlService implements SqlEngine {
       if (statement.type === "write rows" && statement.action.command === "SELECT")
         throw new StatementError(
           statement,
-          "FOR UPDATE is only supported over PostgreSQL's protocol.",
+          "FOR UPDATE needs a transaction of samsa psql, or PostgreSQL's protocol.",
           "feature_not_supported",
         );
       if (statement.type !== "print topic")

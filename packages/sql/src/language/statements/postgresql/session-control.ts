@@ -98,3 +98,18 @@ function readModes(reader: TokenReader): Pick<SessionControl, "isReadOnly" | "is
 export function isTransactionEnd(statement: Statement): boolean {
   return statement.type === "session control" && ["COMMIT", "END", "ROLLBACK", "ABORT"].includes(statement.command);
 }
+
+/** Whether a text without BEGIN opens its transaction for the statement. Up to the first such one, nothing can be undone. */
+export function needsTransaction(statement: Statement): boolean {
+  if (statement.type === "set" || statement.type === "unset") return statement.scope === "local";
+  if (statement.type === "insert select") return statement.asWrite !== undefined;
+  if (statement.type === "copy") return statement.rows.direction === "in";
+  return statement.type === "write rows";
+}
+
+export const isTransactionBegin = (statement: Statement | undefined): boolean =>
+  statement?.type === "session control" && (statement.command === "BEGIN" || statement.command === "START TRANSACTION");
+
+/** COMMIT or ROLLBACK, but not to a savepoint. */
+export const endsWholeTransaction = (statement: Statement): boolean =>
+  isTransactionEnd(statement) && !("savepoint" in statement);

@@ -63,6 +63,7 @@ export async function prepareLoad(
   return {
     parameterTypes: [],
     columns: undefined,
+    needsTransaction: true,
     copy: { direction: "in", isBinary: format.name === "binary", columnCount: columns.length },
     async *run(_, { input, signal, onNotice }): StatementRun {
       if (input === undefined) throw conditionError("feature_not_supported", "COPY FROM is not supported here.");

@@ -23,7 +23,8 @@ import { pendingColumnsOf } from "../../reads/views/table-columns.ts";
 import type { PreparedStatement, QueryResultColumn, StatementRun, StatementRunOptions } from "../engine.ts";
 import { findReadWarnings } from "../problems/query-problems.ts";
 import { ChangedColumnsError, isSameForDrivers } from "../sessions/changed-columns.ts";
-import { awaitOwnWrites, ownRowsOptions } from "../sessions/own-writes.ts";
+import { commitTransaction } from "../sessions/commit-transaction.ts";
+import { awaitOwnWrites, findViewOfOpenWrites, ownRowsOptions } from "../sessions/own-writes.ts";
 import { admitRepeatableRead } from "../sessions/repeatable-read.ts";
 import { createRowErrorLog } from "../sessions/row-error-log.ts";
 import { changeDriverSetting } from "../sessions/session-settings.ts";
@@ -131,9 +132,11 @@ export class PreparedSelect implements PreparedStatement {
     } = this.#context;
     requireUsableSession(this.#context.session);
     const { clock } = kafka.cluster.world;
+    const { transaction } = stateOfSession(this.#context.session);
+    if (transaction && this.#context.session.hasOnlyReadsLeft && findViewOfOpenWrites(this.sources, this.#context))
+      await commitTransaction(transaction, this.#context);
     const plan = this.#takeIdlePlan(values) ?? (await this.#planAgain(values));
     const { select, visible, delay, restarts } = plan;
-    const { transaction } = stateOfSession(this.#context.session);
     if (transaction !== undefined) transaction.hasStarted = true;
     plan.parameters.transactionClock = transactionClockOf(this.#context.session);
     delay.ms = 0;

@@ -7,7 +7,7 @@ import { isDialectSetting } from "../../../language/settings/settings.ts";
 import { isTransactionEnd, type SessionControl } from "../../../language/statements/postgresql/session-control.ts";
 import { PendingWrites } from "../../writes/pending-writes.ts";
 import type { Session, StatementRunOptions } from "../engine.ts";
-import { commitWrites } from "./execute-write.ts";
+import { commitTransaction } from "./commit-transaction.ts";
 import { changeSetting, putProperty } from "./session-settings.ts";
 import {
   type Isolation,
@@ -37,7 +37,7 @@ export async function controlSession(
   if (command === "BEGIN" || command === "START TRANSACTION") {
     if (state.transaction !== undefined) notify?.("A transaction is already open.");
     else {
-      const chosen = state.hasChosenIsolation && session.properties.get("default_transaction_isolation");
+      const chosen = session.properties.get("default_transaction_isolation");
       beginTransaction(context, chosen === "repeatable read" ? chosen : "read committed");
     }
   }
@@ -84,7 +84,7 @@ async function endTransaction(command: "COMMIT" | "ROLLBACK", context: WriteCont
   let tag = "ROLLBACK";
   try {
     if (command === "COMMIT" && transaction.status === "open") {
-      await commitWrites(transaction.pending, context);
+      await commitTransaction(transaction, context);
       tag = command;
       for (const [name, value] of transaction.locals) putProperty(session, name, value);
     }

@@ -29,22 +29,32 @@ export interface OwnWritesContext {
 
 const freshSourcesMax = 1000;
 
+/** Returns the first source that is computed from a table which the open transaction has written, and that table. */
+export function findViewOfOpenWrites(
+  sources: readonly DataSource[],
+  { session, state }: Pick<OwnWritesContext, "session" | "state">,
+): readonly [view: DataSource, table: DataSource] | undefined {
+  const open = stateOfSession(session).transaction?.pending.sources;
+  for (const source of open?.size ? sources : []) {
+    const [table] = upstreamTopics([source], state.catalogue).flatMap((topic) => open?.get(topic) ?? []);
+    if (table !== undefined) return [source, table];
+  }
+  return undefined;
+}
+
 /** Throws if a source lacks the open transaction's writes. Returns a promise only if there is something to wait for. */
 export function awaitOwnWrites(
   sources: readonly DataSource[],
   { session, state }: OwnWritesContext,
   options: SelectOptions,
 ): Promise<void> | undefined {
-  const { transaction, written, freshSources } = stateOfSession(session);
-  const open = transaction?.pending.sources;
-  for (const source of open?.size ? sources : []) {
-    const [table] = upstreamTopics([source], state.catalogue).flatMap((topic) => open?.get(topic) ?? []);
-    if (table !== undefined)
-      throw conditionError(
-        "feature_not_supported",
-        `Reading ${defaultSpelling(source.name)} is not supported in a transaction that has written to ${defaultSpelling(table.name)}, because it follows only commits. Read it after COMMIT.`,
-      );
-  }
+  const { written, freshSources } = stateOfSession(session);
+  const [view, table] = findViewOfOpenWrites(sources, { session, state }) ?? [];
+  if (view !== undefined && table !== undefined)
+    throw conditionError(
+      "feature_not_supported",
+      `Reading ${defaultSpelling(view.name)} is not supported in a transaction that has written to ${defaultSpelling(table.name)}, because it follows only commits. Read it after COMMIT.`,
+    );
   if (written.size === 0) return undefined;
   // Views are read at a common epoch, so each combination counts.
   const id = sources.map(({ topic }) => topic).join();

@@ -13,7 +13,7 @@ import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { QueryParameters } from "../../../language/expressions/parameters.ts";
 import { allNodes, parameterIndexOf } from "../../../language/postgresql/parser/nodes.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
-import { isTransactionEnd } from "../../../language/statements/postgresql/session-control.ts";
+import { isTransactionEnd, needsTransaction } from "../../../language/statements/postgresql/session-control.ts";
 import type { WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
 import { propertyNameOf, type SetProperty, type UnsetProperty } from "../../../language/statements/settings.ts";
 import type { Statement } from "../../../language/statements/statement.ts";
@@ -64,6 +64,7 @@ export async function prepareCommand(
     parameterTypes,
     columns,
     revalidate,
+    needsTransaction: needsTransaction(statement),
     async *run(values, options) {
       if (!isTransactionEnd(statement)) requireUsableSession(context.session);
       const { tag, rows = [] } = await execute(options, values);

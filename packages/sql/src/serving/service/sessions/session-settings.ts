@@ -40,7 +40,6 @@ export function changeSetting(
   const isRepeatable = isolationSettings.includes(name) && given?.trim().toLowerCase() === "repeatable read";
   const value =
     given === undefined ? session.defaults?.get(name) : isRepeatable ? "repeatable read" : checkedSetting(name, given);
-  if (name === "default_transaction_isolation") stateOfSession(session).hasChosenIsolation = true;
   if (name === "transaction_isolation") changeIsolation(session, isRepeatable ? "repeatable read" : "read committed");
   if (session.properties.size >= settingsMax && value !== undefined && !session.properties.has(name))
     throw conditionError("program_limit_exceeded", `A session can have at most ${settingsMax} settings.`);

@@ -38,8 +38,6 @@ export interface SessionTransaction {
 
 interface SessionState {
   transaction: SessionTransaction | undefined;
-  /** Whether a SET has chosen its default isolation level. In the properties of a request, that has no effect. */
-  hasChosenIsolation?: true;
   /** The topics of all its commits. */
   readonly written: Set<string>;
   /** The lists of sources that are known to include its last commit. */

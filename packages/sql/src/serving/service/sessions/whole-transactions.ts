@@ -1,8 +1,13 @@
-/** Runs BEGIN … COMMIT within one HTTP request or embedded call, and retries it after a conflict. */
+/** Runs the transactions of one HTTP request or embedded call, and retries them after a conflict. */
 
 import { SqlError } from "../../../common/parser/sql-error.ts";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";
-import { isTransactionEnd } from "../../../language/statements/postgresql/session-control.ts";
+import {
+  endsWholeTransaction,
+  isTransactionBegin,
+  needsTransaction,
+  type SessionControl,
+} from "../../../language/statements/postgresql/session-control.ts";
 import type { Statement } from "../../../language/statements/statement.ts";
 import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { OwnerChanged, retryWrite } from "../../writes/retry-write.ts";
@@ -13,11 +18,23 @@ import { commitWrites } from "./execute-write.ts";
 import { endSession, stateOfSession } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
-const isBegin = (statement: Statement | undefined): boolean =>
-  statement?.type === "session control" && (statement.command === "BEGIN" || statement.command === "START TRANSACTION");
-const isEnd = (statement: Statement): boolean => isTransactionEnd(statement) && !("savepoint" in statement);
+const implied = (command: "BEGIN" | "COMMIT"): SessionControl => ({
+  type: "session control",
+  command,
+  // The session's default level can be one that only reads.
+  ...(command === "BEGIN" && { isolation: "read committed" }),
+  text: command,
+  at: { start: 0, end: 0 },
+});
+const [impliedBegin, impliedCommit] = [implied("BEGIN"), implied("COMMIT")];
 
-/** A BEGIN or COMMIT whose other half is not in the same text has no effect. */
+/** The text lacks such a statement, so it has no result. */
+export const isImplied = (statement: Statement): boolean => statement === impliedBegin || statement === impliedCommit;
+
+/**
+ * As in PostgreSQL, the statements outside BEGIN … COMMIT are a transaction too. Throws if the text has only one half
+ * of a transaction, because its session ends with it.
+ */
 export function withWholeTransactions({
   text,
   statements,
@@ -25,31 +42,37 @@ export function withWholeTransactions({
   readonly text: string;
   readonly statements: readonly Statement[];
 }): Statement[] {
-  const lastEnd = statements.findLastIndex(isEnd);
-  const reason = "a transaction must be in one request, or use PostgreSQL's protocol";
-  let isOpen = false;
-  return statements.map((statement, index) => {
-    if (statement.type !== "session control") return statement;
-    const { command, at } = statement;
-    const begins = isBegin(statement);
-    if (!begins && !isEnd(statement)) return statement;
-    if (begins ? index < lastEnd : isOpen) {
-      isOpen = begins;
-      return statement;
+  const refuse = ({ at }: Statement, what: string): never => {
+    const remedy = "Send the whole transaction as one text, or use samsa psql or PostgreSQL's protocol";
+    throw new SqlError(text, at.start, `${what} in the same request is not supported here. ${remedy}`);
+  };
+  const all: Statement[] = [];
+  let begin: Statement | undefined;
+  for (const statement of statements) {
+    if (isTransactionBegin(statement)) begin = statement;
+    else if (endsWholeTransaction(statement)) {
+      if (begin === undefined && isRollback(statement)) refuse(statement, "ROLLBACK without BEGIN");
+      begin = undefined;
+    } else if (begin === undefined && needsTransaction(statement) && statement !== statements.at(-1)) {
+      begin = impliedBegin;
+      all.push(begin);
     }
-    if (command === "ROLLBACK" || command === "ABORT")
-      throw new SqlError(text, at.start, `ROLLBACK is not supported here: ${reason}`);
-    return { type: "without effect", text: statement.text, notices: [`${command} has no effect: ${reason}.`], at };
-  });
+    all.push(statement);
+  }
+  if (begin === undefined) return all;
+  return begin === impliedBegin ? [...all, impliedCommit] : refuse(begin, "BEGIN without COMMIT");
 }
+
+const isRollback = (statement: Statement): boolean =>
+  statement.type === "session control" && (statement.command === "ROLLBACK" || statement.command === "ABORT");
 
 /** A transaction that has only writes is one group, and each other statement is its own. */
 export function* groupTransactions(statements: readonly Statement[]): Generator<readonly Statement[], void, undefined> {
   for (let first = 0, end = 1; first < statements.length; first = end++) {
-    if (isBegin(statements[first])) {
+    if (isTransactionBegin(statements[first])) {
       let last = end;
       while (statements[last]?.type === "write rows") last++;
-      if (statements.slice(last, last + 1).some(isEnd)) end = last + 1;
+      if (statements.slice(last, last + 1).some(endsWholeTransaction)) end = last + 1;
     }
     yield statements.slice(first, end);
   }
@@ -62,7 +85,11 @@ export function retryTransaction(
   execute: () => Promise<void>,
 ): Promise<void> {
   if (group.length === 1 || stateOfSession(context.session).transaction !== undefined) return execute();
-  return retryAfterConflict(context, execute);
+  return retryAfterConflict(context, () => {
+    // A conflict before COMMIT has left the transaction open.
+    endSession(context.session);
+    return execute();
+  });
 }
 
 /** Calls `work` in the session's transaction, or else in one of its own. */

@@ -19,6 +19,7 @@ import type { FunctionRegistry } from "../../../language/expressions/calls/regis
 import { refusingAt } from "../../../language/postgresql/expressions/evaluation.ts";
 import { allNodes } from "../../../language/postgresql/parser/nodes.ts";
 import {
+  isDialectSetting,
   isSettingEffective,
   sessionDialectOf,
   settingValueError,
@@ -31,7 +32,12 @@ import type { DropSource } from "../../../language/statements/change-source.ts";
 import type { InsertValues } from "../../../language/statements/insert.ts";
 import type { WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
 import { printStatement } from "../../../language/statements/print-statement.ts";
-import { applySetting, propertyNameOf } from "../../../language/statements/settings.ts";
+import {
+  applySetting,
+  propertyNameOf,
+  type SetProperty,
+  type UnsetProperty,
+} from "../../../language/statements/settings.ts";
 import { isQueryStatement, type Statement } from "../../../language/statements/statement.ts";
 import type { StandardSelect } from "../../../language/statements/views.ts";
 import { SchemaNotReady } from "../../../storage/formats/registry/subject.ts";
@@ -41,7 +47,7 @@ import { insertStatementToRecord } from "../../writes/insert-values.ts";
 import { type PlannedWrite, planWrite, resolveInsert } from "../../writes/plan-write.ts";
 import { addPrimaryKey } from "../copy/add-primary-key.ts";
 import { fillColumns } from "../copy/fill-columns.ts";
-import type { StatementChangeListener } from "../engine.ts";
+import type { Session, StatementChangeListener } from "../engine.ts";
 import type { CommandStatusEntity, Entity, KsqlEntityBody } from "../entities.ts";
 import { executeIntrospection, isIntrospectionStatement } from "../introspection/introspect.ts";
 import type { IntrospectionContext } from "../introspection/introspection-context.ts";
@@ -203,6 +209,8 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     return { ...statusOf(statement, done), losses: [...(done.warnings ?? []), ...ofQuery, ...ofCopy, ...readers] };
   }
   if (isIntrospectionStatement(statement)) return executeIntrospection(statement, context);
+  if (session.isKept && (statement.type === "set" || statement.type === "unset"))
+    return setInTransaction(statement, session);
   switch (statement.type) {
     case "insert values":
       return insertValues(statement, context);
@@ -228,9 +236,16 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     case "show setting":
       return { "@type": "variables", variables: [showSetting(statement, session)] };
     case "set":
-      if (statement.scope === "local")
-        changeSetting(propertyNameOf(statement), statement.value.value, { session, isLocal: true });
-      else applySetting(statement, session.properties);
+      if (statement.scope === "local") {
+        const losses: string[] = [];
+        changeSetting(propertyNameOf(statement), statement.value.value, {
+          session,
+          isLocal: true,
+          notify: (each) => losses.push(each),
+        });
+        return { ...succeeded("property/set", "SET"), losses };
+      }
+      applySetting(statement, session.properties);
       return succeeded("property/set", settingText(statement.name.value, statement.value.value));
     case "unset":
       applySetting(statement, session.properties, context.defaultDialect);
@@ -252,6 +267,14 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     default:
       throw new StatementError(statement, `${printStatement(statement)} is not supported yet.`);
   }
+}
+
+/** As for a driver, the dialect stays: the others have no COMMIT. */
+function setInTransaction(statement: SetProperty | UnsetProperty, session: Session): Body {
+  const [name, value] = [propertyNameOf(statement), statement.type === "set" ? statement.value.value : undefined];
+  if (isDialectSetting(name)) throw new StatementError(statement, "The dialect cannot change in a transaction.");
+  changeSetting(name, value, { session, isLocal: statement.scope === "local" });
+  return succeeded("property/set", value === undefined ? "RESET" : "SET");
 }
 
 async function dropSeveral(statement: DropSource, context: StatementContext): Promise<Body> {
