@@ -142,7 +142,7 @@ export class TestService {
       const { catalogue, properties, context } = this;
       const text = " ".repeat(statement.at.start) + statement.text;
       const plan = runAtOnce(planWrite(statement, { text, catalogue, properties, plan: context }));
-      for (const each of [plan, ...(plan.others ?? [])])
+      for (const each of plan.isLock ? [] : [plan, ...(plan.others ?? [])])
         for (const { record } of refusingAt(statement, () => runWrite(each, (source) => this.#rowsOf(source))))
           this.#insert(each.source, record);
     } else if (

@@ -267,6 +267,18 @@ test("FOR UPDATE returns the row that it has waited for, adds no record to an UP
       await assert.rejects(one(`SELECT 1 FROM ${text}`), /0A000/);
   }));
 
+test("FOR UPDATE writes no record, also with other names for the columns or a LIMIT after it", () =>
+  play(async (servers) => {
+    const [one, two] = [servers.connect("one"), servers.connect("two")];
+    await one("BEGIN");
+    assert.deepEqual(await one("SELECT list FROM a AS s (list, id) ORDER BY 1 DESC FOR UPDATE LIMIT 1"), ["3"]);
+    await two("SET lock_timeout = 100");
+    await assert.rejects(two("SELECT 1 FROM a WHERE id = 3 FOR UPDATE"), /55P03/);
+    await two("SELECT 1 FROM a WHERE id = 2 FOR UPDATE");
+    for (const text of ["INSERT INTO b VALUES (9, '')", "COMMIT"]) await one(text);
+    assert.equal((await readWholeTopic(servers.client(), "a")).length, 3);
+  }));
+
 test("a transaction whose FOR UPDATE lock was lost with its owner does not commit", () =>
   play(async (servers) => {
     const [one, two] = [servers.connect("one"), servers.connect("two")];

@@ -51,6 +51,8 @@ export interface CommitListeners {
 export interface CommitScope {
   /** By topic. A stream has none. */
   readonly fences: ReadonlyMap<string, TableFence>;
+  /** The topics of the rows that are locked without a record. Their fences are exclusive. */
+  readonly locked: ReadonlySet<string>;
   readonly read: ReadOffsets;
   readonly credentials: WriteCredentials;
 }
@@ -90,6 +92,8 @@ export class Commits {
   readonly #logger: Logger;
   /** The fences that have had their warning. */
   readonly #unverified = new WeakSet<object>();
+  /** The fences before which no commit of another server is open. */
+  readonly #settled = new WeakSet<TopicFence>();
   readonly #idle: BytesProducer[] = [];
   #producerCount = 0;
 
@@ -116,7 +120,8 @@ export class Commits {
     if (first === undefined) return;
     const { topic } = first.source;
     const fence = scope.fences.get(topic) ?? "unfenced";
-    if (second !== undefined || fence instanceof SharedFence) return this.writeSeveral(records, scope);
+    const hasOtherLocks = scope.locked.size > (scope.locked.has(topic) ? 1 : 0);
+    if (second !== undefined || fence instanceof SharedFence || hasOtherLocks) return this.writeSeveral(records, scope);
     const { partition, offset } = await this.#writeOne(first, fence, scope.credentials);
     await this.#tables.append(first.source, { ...first, partition, offset });
     // The record is hidden while an earlier commit is open.
@@ -135,12 +140,33 @@ export class Commits {
       () => false,
     );
     if (isStable) return;
+    for (const { transactionalId, topics } of await this.#openCommitsOfOthers())
+      if (topics.includes(topic)) await transactions.fence(transactionalId);
+  }
+
+  /**
+   * A former owner's commit can rest on its locks in the fenced table, and have all its records in other topics. It has
+   * checked the fence after these records, so it is open by now, or will fail.
+   */
+  async awaitFormerOwners(fence: TopicFence): Promise<void> {
+    if (this.#settled.has(fence)) return;
+    const open = await this.#openCommitsOfOthers().catch((error: unknown) =>
+      isPermanentRefusal(error) ? [] : Promise.reject(error),
+    );
+    await Promise.all([...new Set(open.flatMap(({ topics }) => topics))].map((topic) => this.abortAbandoned(topic)));
+    this.#settled.add(fence);
+  }
+
+  async #openCommitsOfOthers(): Promise<{ readonly transactionalId: string; readonly topics: string[] }[]> {
+    const { transactions } = this.#kafka.admin();
     const ids = (await transactions.list({ states: ["Ongoing"], onMissing() {} }))
       .map(({ transactionalId }) => transactionalId)
       .filter((id) => id.startsWith(this.#idPrefix) && !id.startsWith(this.#ownIdPrefix));
-    for (const found of await transactions.describe(ids))
-      if (found.error === undefined && found.partitions.some((partition) => partition.topic === topic))
-        await transactions.fence(found.transactionalId);
+    return (await transactions.describe(ids)).flatMap((found) =>
+      found.error === undefined
+        ? { transactionalId: found.transactionalId, topics: found.partitions.map(({ topic }) => topic) }
+        : [],
+    );
   }
 
   async #writeOne(
@@ -201,6 +227,10 @@ export class Commits {
         const sent = endsOf(parts);
         await Promise.all([
           ...Array.from(sent.keys(), (topic) => this.#verify(topic, records, sent, scope)),
+          // A new owner fences all partitions, so the first one tells.
+          ...Array.from(scope.locked, (topic) =>
+            sent.has(topic) ? undefined : this.#verify(topic, records, new Map([[topic, [1]]]), scope),
+          ),
           this.#epochs.listCommit(parts, "batches" in records ? Number.POSITIVE_INFINITY : records.length),
         ]);
         await new Promise<void>(

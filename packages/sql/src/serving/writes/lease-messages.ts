@@ -21,7 +21,12 @@ export type EncodedRecord = readonly [
 ];
 
 export type LeaseOperation =
-  | { readonly type: "begin"; readonly source: string; readonly timeoutMs: number }
+  | {
+      readonly type: "begin";
+      readonly source: string;
+      readonly isLock?: boolean | undefined;
+      readonly timeoutMs: number;
+    }
   | {
       readonly type: "reserve";
       readonly source: string;
@@ -76,7 +81,7 @@ const isRecord: Check = (value) =>
 
 const common = { server: isText, lease: isText, isFirst: isBoolean, after: Number.isSafeInteger };
 const fieldsByType: Readonly<Record<LeaseOperation["type"], Readonly<Record<string, Check>>>> = {
-  begin: { source: isText, timeoutMs: isDuration },
+  begin: { source: isText, isLock: (value) => isBoolean(value ?? false), timeoutMs: isDuration },
   reserve: {
     source: isText,
     column: isText,

@@ -20,8 +20,6 @@ export interface PendingRecord extends TableRecord, StoredRecord {
   /** Names its row among those of all tables; undefined in a stream. */
   readonly row: string | undefined;
   readonly basis: WriteBasis;
-  /** It has the row unchanged, and is left out if the transaction writes that again. */
-  readonly isLock?: true | undefined;
 }
 
 type LoadedBatches = AsyncIterable<
@@ -92,6 +90,8 @@ export class PendingWrites {
   lease: WriteLease | undefined;
   /** Some records were computed under an earlier lease, so their locks may be lost. */
   hasChangedOwner = false;
+  /** The tables in which SELECT … FOR UPDATE has locked rows, by their topics. These locks end with the lease. */
+  readonly locked: Map<string, DataSource> = new Map();
   readonly #memory: MemoryAccount;
 
   constructor(memory: MemoryAccount) {
@@ -172,6 +172,7 @@ export class PendingWrites {
     else {
       this.lease?.close();
       this.lease = undefined;
+      this.locked.clear();
     }
     this.dropRecords(mark?.records ?? 0, mark?.loads);
   }

@@ -31,6 +31,8 @@ export interface PlannedWrite {
   readonly columns: readonly Omit<ReturnedColumn, "evaluate">[] | undefined;
   /** Throws if any row is invalid, so that none is written. The rows have the values of `columns`. */
   readonly run: () => WriteWork<WrittenRow[]>;
+  /** Set for SELECT … FOR UPDATE. Its records only name the rows, and are not written. */
+  readonly isLock?: true;
   /** For the further tables of a TRUNCATE: the named ones, and then those of CASCADE. */
   readonly others?: readonly PlannedWrite[];
 }

@@ -60,8 +60,8 @@ export class RemoteLease implements WriteLease {
     this.#id = options.world.random.bytes(16).toString("hex");
   }
 
-  async begin({ name }: DataSource, { timeoutMs, signal }: LeaseWait): Promise<void> {
-    await this.#request({ type: "begin", source: name, timeoutMs: finite(timeoutMs) }, signal);
+  async begin({ name }: DataSource, { timeoutMs, signal }: LeaseWait, isLock?: boolean): Promise<void> {
+    await this.#request({ type: "begin", source: name, isLock, timeoutMs: finite(timeoutMs) }, signal);
   }
 
   async reserve({ name, columns }: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint> {

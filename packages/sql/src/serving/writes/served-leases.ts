@@ -141,7 +141,7 @@ async function execute(
     case "begin": {
       const source = writableSource(request.source, context);
       if (user !== undefined && !topics.has(source.topic)) await requirePermissions(user, { writes: [source.topic] });
-      await lease.begin(source, { ...request, signal });
+      await lease.begin(source, { ...request, signal }, request.isLock);
       topics.add(source.topic);
       return undefined;
     }

@@ -31,6 +31,12 @@ function conflictError({ name }: DataSource): Error {
   return withCondition("serialization_failure", new WriteConflict(message));
 }
 
+/** A lock without a record leaves no trace in the log, so nothing shows that no other transaction has had it since. */
+export function lostLockError({ name }: DataSource): Error {
+  const message = `Another server has taken over ${defaultSpelling(name)}, so the locks of FOR UPDATE are lost and no row was written. Run the transaction again.`;
+  return withCondition("serialization_failure", new WriteConflict(message));
+}
+
 async function readSince(
   { topic }: DataSource,
   starts: readonly number[],

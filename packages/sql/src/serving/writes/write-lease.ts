@@ -30,8 +30,11 @@ export interface SerialRequest {
 /** The asynchronous methods reject with OwnerChanged if the lease is no longer valid. */
 export interface WriteLease {
   readonly lockCount: number;
-  /** Precedes the reads of a statement that writes the source. */
-  begin(source: DataSource, wait: LeaseWait): Promise<void>;
+  /**
+   * Precedes the reads of a statement that writes the source. With `isLock` it only locks rows, so the commit must
+   * check the table's fence although it has no record there.
+   */
+  begin(source: DataSource, wait: LeaseWait, isLock?: boolean): Promise<void>;
   /** Returns the first of the numbers. */
   reserve(source: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint>;
   /** Takes sorted rows. Returns false if another transaction has released one of them since `begin`. */
@@ -60,6 +63,8 @@ export class LocalLease implements WriteLease {
   readonly #read = new ReadOffsets();
   /** The shared tables in which it has reserved serial numbers. */
   readonly #numbered = new Set<SharedFence>();
+  /** The topics of SELECT … FOR UPDATE. */
+  readonly #locked = new Set<string>();
 
   constructor(state: OwnerState, credentials: WriteCredentials) {
     this.#state = state;
@@ -74,13 +79,20 @@ export class LocalLease implements WriteLease {
     return [...this.#fences.values()].some((fence) => fence instanceof SharedFence);
   }
 
-  async begin(source: DataSource, wait: LeaseWait): Promise<void> {
+  async begin(source: DataSource, wait: LeaseWait, isLock = false): Promise<void> {
     const { topic } = source;
     const deadline = this.#deadline(wait);
     const held = this.#fences.get(topic);
     if (held !== undefined && isLost(held)) throw new OwnerChanged();
-    const fence = held ?? (await this.#state.fences.acquire(source, deadline));
+    // The servers that share a table know only of each other's records.
+    const acquire = () => this.#state.fences.acquire(source, deadline, isLock ? "exclusive" : "any");
+    if (isLock && held instanceof SharedFence) return acquire().then(() => Promise.reject(new OwnerChanged()));
+    const fence = held ?? (await acquire());
     this.#fences.set(topic, fence);
+    if (isLock && fence instanceof TopicFence) {
+      await this.#state.commits.awaitFormerOwners(fence);
+      this.#locked.add(topic);
+    }
     this.#state.locks.watch(this.#owner);
     if (!(fence instanceof SharedFence)) return;
     const written = await fetchHighWatermarks(this.#credentials.kafka.cluster, [topic], deadline);
@@ -152,6 +164,7 @@ export class LocalLease implements WriteLease {
     this.#fences.clear();
     this.#read.clear();
     this.#numbered.clear();
+    this.#locked.clear();
   }
 
   close(): void {
@@ -159,7 +172,7 @@ export class LocalLease implements WriteLease {
   }
 
   get #scope(): CommitScope {
-    return { fences: this.#fences, read: this.#read, credentials: this.#credentials };
+    return { fences: this.#fences, locked: this.#locked, read: this.#read, credentials: this.#credentials };
   }
 
   #deadline({ timeoutMs, signal }: LeaseWait): Deadline {

@@ -31,8 +31,7 @@ export type WriteRequest =
 export type WriteWork<Result> = Generator<WriteRequest | undefined, Result, readonly Row[]>;
 
 export interface WrittenRow {
-  /** `isLock` if it has the row unchanged. */
-  readonly record: RecordToInsert & { readonly isLock?: true };
+  readonly record: RecordToInsert;
   readonly row: Row;
 }
 

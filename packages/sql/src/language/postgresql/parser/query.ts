@@ -24,12 +24,16 @@ export function readQuery(reader: TokenReader, { allowsLock = false }: { readonl
       ...item,
       value: withNamedWindows(reader, item.value, windows),
     }));
-    const earlyOffset = takeOffset(reader);
-    const limits = { ...present("limit", takeLimit(reader)), ...present("offset", earlyOffset ?? takeOffset(reader)) };
+    const limits = readLimits(reader);
     refuseUnsupported(reader, ["FOR SHARE", "FOR KEY SHARE"]);
     if (!allowsLock) refuseUnsupported(reader, ["FOR UPDATE", "FOR NO KEY UPDATE"], " here");
     return resolveQualifiedColumns({ type: "query", with: tables, body, orderBy, ...limits, at: reader.since(start) });
   });
+}
+
+export function readLimits(reader: TokenReader): Pick<Query, "limit" | "offset"> {
+  const earlyOffset = takeOffset(reader);
+  return { ...present("limit", takeLimit(reader)), ...present("offset", earlyOffset ?? takeOffset(reader)) };
 }
 
 export function readSubquery(reader: TokenReader): Query {

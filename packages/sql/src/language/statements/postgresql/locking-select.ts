@@ -1,7 +1,7 @@
-/** Parses `SELECT … FOR [NO KEY] UPDATE [OF table]`. It is a write, which changes none of the rows that it locks. */
+/** Parses `SELECT … FOR [NO KEY] UPDATE [OF table]`. It takes the way of a write, for its locks. */
 
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
-import { readQuery } from "../../postgresql/parser/query.ts";
+import { readLimits, readQuery } from "../../postgresql/parser/query.ts";
 import { refuseUnsupported } from "../../postgresql/parser/words.ts";
 import type { WriteRows } from "./write-rows.ts";
 
@@ -38,7 +38,8 @@ export function readLockingSelect(reader: TokenReader): WriteRows {
     if (locked.name !== alias.name)
       reader.refuse(`FROM has no table ${locked.token}`, locked.at.start, "undefined_table");
     refuseUnsupported(reader, ["NOWAIT", "SKIP LOCKED"]);
-    return { into, alias, action: { command: "SELECT", query: { ...query, body } } as const };
+    const limits = (query.limit ?? query.offset) === undefined ? readLimits(reader) : {};
+    return { into, alias, action: { command: "SELECT", query: { ...query, ...limits, body } } as const };
   });
   return { type: "write rows", ...parts, with: [], returning: undefined, text, at: reader.since(start) };
 }

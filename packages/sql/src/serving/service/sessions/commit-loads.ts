@@ -5,6 +5,7 @@
  * its locks there. The fences then say nothing about the time before, so the log is searched for conflicts.
  */
 import { Deadline } from "@samsa/client/internals";
+import { conditionError } from "../../../common/parser/sql-state.ts";
 import { type PendingWrites, pendingBytesOf } from "../../writes/pending-writes.ts";
 import { rowNameOf } from "../../writes/row-locks.ts";
 import { needsOwner } from "../../writes/table-fences.ts";
@@ -58,6 +59,11 @@ export async function commitLoads(
   }
   const commit = (own: LocalLease): Promise<void> => own.load({ topics: [...sources.keys()], sizeBytes, batches });
   if (lease instanceof LocalLease && !lease.hasSharedFence) return commit(lease);
+  if (pending.locked.size > 0)
+    throw conditionError(
+      "feature_not_supported",
+      "A transaction with FOR UPDATE and a large load is only supported on the server that owns the writes.",
+    );
   await withOwnLease(context, async (own) => {
     for (const source of sources.values()) if (needsOwner(source)) await own.beginLoad(source, wait);
     // The owner has given out the serial numbers, and it is still the same.

@@ -128,7 +128,7 @@ export function noteReplacedRows(source: DataSource, session: Session, notify: W
 }
 
 export async function commitWrites(pending: PendingWrites, context: WriteContext): Promise<void> {
-  const isOwned = [...pending.sources.values()].some(needsOwner);
+  const isOwned = [...pending.sources.values()].some(needsOwner) || pending.locked.size > 0;
   await withOwner(pending, isOwned, context, (lease) => commitWith(lease, pending, context));
   const restarted = pending.loads.filter(({ truncation }) => truncation === "restart identity");
   for (const { source } of restarted) await restartSequencesOf(source, context);
@@ -143,8 +143,7 @@ async function commitWith(lease: WriteLease, pending: PendingWrites, context: Wr
   for (const topic of sources.keys()) written.add(topic);
   freshSources.clear();
   if (pending.hasChangedOwner) await resumeTransaction(pending, lease, context);
-  if (loads.length === 0)
-    await lease.commit(records.filter((each) => !each.isLock || pending.latest.get(each.row ?? "") === each));
+  if (loads.length === 0) await lease.commit(records);
   else await commitLoads(pending, lease, context, () => requireKeptColumns(pending, context));
 }
 
@@ -175,7 +174,7 @@ async function addRecords(
   const idOf = keyIdentifier(source);
   const nameOf = ({ key }: RecordToInsert): string | undefined =>
     source.kind === "TABLE" && key !== null ? rowNameOf(source, idOf(key)) : undefined;
-  if (needsOwner(source)) await lease.begin(source, leaseWaitOf(session, options.signal));
+  if (needsOwner(source)) await lease.begin(source, leaseWaitOf(session, options.signal), plan.isLock);
   const reads = trackReads(source, lease, context);
   const { candidates } = options;
   const computed = await computeRows(plan, reads, context, options);
@@ -202,6 +201,10 @@ async function addRecords(
     now.columns.some((each) => !sameColumnIn(source, each))
   )
     return undefined;
+  if (plan.isLock) {
+    if (written.length > 0) pending.locked.set(source.topic, source);
+    return written;
+  }
   const basis = basisOf(source, reads);
   const adding = mapIncrementally(written, ({ record }, index) => {
     const { key, value, timestamp = Math.floor(world.clock.nowMs()) } = record;
@@ -210,7 +213,6 @@ async function addRecords(
     pending.add({
       source,
       basis,
-      isLock: record.isLock,
       row,
       keptPartition: row === undefined ? undefined : keptPartitionOf(row, reads, pending),
       key: key && toBufferView(key),

@@ -8,7 +8,7 @@ import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { OwnerChanged, retryWrite, takeoversError } from "../../writes/retry-write.ts";
 import { tableLockOf } from "../../writes/row-locks.ts";
 import { needsOwner } from "../../writes/table-fences.ts";
-import { requireNoConflict, requireNoWriteSince } from "../../writes/write-conflicts.ts";
+import { lostLockError, requireNoConflict, requireNoWriteSince } from "../../writes/write-conflicts.ts";
 import type { LeaseWait, LocalLease, WriteLease } from "../../writes/write-lease.ts";
 import type { SqlServiceDependencies } from "../dependencies.ts";
 import type { Session } from "../engine.ts";
@@ -38,6 +38,8 @@ export function withOwner<Result>(
     // The session has ended meanwhile.
     if (isOwned && previous !== undefined && pending.lease !== lease) throw takeoversError();
     const failed = previous instanceof OwnerChanged ? lease : undefined;
+    const [locked] = pending.locked.values();
+    if (failed !== undefined && locked !== undefined) throw lostLockError(locked);
     if (failed !== undefined) pending.hasChangedOwner ||= !pending.isEmpty;
     if (isOwned && (pending.lease === undefined || failed)) pending.lease = await writer.openLease(context, failed);
     lease = (isOwned && pending.lease) || writer.localLease(context);
