@@ -236,3 +236,21 @@ test("a transaction lasts over several commands, and one command is a transactio
   const settings = ["BEGIN", "SET app.n = 1", "SET LOCAL app.n = 2", shown, "COMMIT", shown];
   assert.equal(await rowsOf(...settings, "BEGIN", "SET app.n = 3", "ROLLBACK", shown), "2,1,1");
 });
+
+test("db.insert and the INSERT of ksqlDB's dialect check the keys of a table, and fill its serial column", async () => {
+  await psql("-c", "CREATE TABLE seats (name text PRIMARY KEY, n serial); INSERT INTO seats VALUES ('taken')");
+  const ksqldb = ["-c", "SET samsa.sql.dialect = auto", "-c"];
+  await assert.rejects(psql(...ksqldb, "INSERT INTO seats (name) VALUES ('taken')"), /Duplicate key/);
+  await psql(...ksqldb, "INSERT INTO seats (name) VALUES ('a')");
+  const names = ["b", "c", "taken", "d", "c"];
+  const response = await fetch(`${node.sqlAddress}/inserts-stream`, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: [{ target: "seats" }, ...names.map((name) => ({ name }))].map((line) => JSON.stringify(line)).join("\n"),
+  });
+  assert.deepEqual((await response.text()).match(/(?<="status":")\w+/g), ["ok", "ok", "error", "ok", "error"]);
+  assert.equal(
+    await psql("--json", "-c", "SELECT count(DISTINCT n), min(n) FILTER (WHERE name = 'taken') FROM seats"),
+    '{"count":5,"min":1}\n',
+  );
+});

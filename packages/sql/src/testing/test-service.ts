@@ -32,13 +32,18 @@ import {
   versionOfSession,
 } from "../language/settings/statement-version.ts";
 import { timeZoneOf, withStoredTimeZone } from "../language/settings/time-zone.ts";
-import type { DataSource } from "../language/sources/source.ts";
+import { checksWrites, type DataSource } from "../language/sources/source.ts";
 import { fetchWriterSchemas } from "../language/sources/writer-schemas.ts";
+import { insertOfValues } from "../language/statements/postgresql/write-rows.ts";
 import { applySetting } from "../language/statements/settings.ts";
 import type { Statement } from "../language/statements/statement.ts";
 import { inferSourceColumns } from "../serving/service/schemas/infer-source.ts";
 import { registerSchemas } from "../serving/service/schemas/register-schemas.ts";
-import { insertStatementToRecord, type RecordToInsert } from "../serving/writes/insert-values.ts";
+import {
+  evaluateInsertedValues,
+  insertStatementToRecord,
+  type RecordToInsert,
+} from "../serving/writes/insert-values.ts";
 import { planWrite, resolveInsert } from "../serving/writes/plan-write.ts";
 import { MemoryRegistry } from "./memory-registry.ts";
 import { runWrite } from "./run-write.ts";
@@ -137,7 +142,9 @@ export class TestService {
     else if (statement.type === "set" || statement.type === "unset") applySetting(statement, this.properties);
     else if (statement.type === "insert values") {
       const source = findSource(statement.into, this.catalogue);
-      this.#insert(source, insertStatementToRecord(statement, source, this.context));
+      if (checksWrites(source))
+        this.run(insertOfValues(statement.into, [evaluateInsertedValues(statement, source, this.context).given]));
+      else this.#insert(source, insertStatementToRecord(statement, source, this.context));
     } else if (statement.type === "write rows") {
       const { catalogue, properties, context } = this;
       const text = " ".repeat(statement.at.start) + statement.text;

@@ -281,20 +281,14 @@ for (const [kind, properties] of [
     });
   });
 
-test("a table that adopts a topic with rows refuses their keys, and one with a KAFKA_TOPIC says that it replaces them", async () => {
+test("a table that adopts a topic with rows refuses their keys, like one with a KAFKA_TOPIC", async () => {
   await new WritingServers(testSeed).play(async (servers) => {
     const table = (name: string, properties: string): string =>
       `CREATE TABLE ${name} (name text PRIMARY KEY, n int) WITH (STORED = true${properties})`;
     await servers.define(table("t", ""), "INSERT INTO t VALUES ('ann', 1)");
     await servers.define(table("other", ", KAFKA_TOPIC = 't', KEY_FORMAT = 'JSON'"), "DROP TABLE t");
-    const warnings = await servers.execute(
-      "one",
-      "INSERT INTO other VALUES ('ann', 2); INSERT INTO other VALUES ('ann', 3)",
-    );
-    assert.deepEqual(
-      warnings.map((each) => each.includes("replaces the row of an existing key")),
-      [true],
-    );
+    await assert.rejects(servers.execute("one", "INSERT INTO other VALUES ('ann', 2)"), /Duplicate key/);
+    await servers.execute("one", "UPDATE other SET n = 3");
     const sql = servers.connect("one");
     await sql("DROP TABLE other");
     await assert.rejects(sql(table("t", "")), /ADOPT_TOPIC = true/);

@@ -61,7 +61,7 @@ export interface DataSource {
   readonly stored?: TableCopy | undefined;
   /** Set if it was declared in the dialect `postgresql`. It includes the changes of ALTER. */
   readonly declaration?: SourceDeclaration;
-  /** The table was declared without a topic. INSERT enforces its key, and DROP deletes its rows. */
+  /** The table was declared without a topic. DROP deletes its rows. */
   readonly ownsTopic?: true;
   /** Set once ALTER TABLE has migrated its rows: the fields of its dropped columns. See `record-fields.ts`. */
   readonly droppedFields?: readonly string[];
@@ -180,6 +180,15 @@ export const generatedKeyName = "_KEY";
 /** A table without a PRIMARY KEY has such a column too. It is not part of `*`. */
 export function isGeneratedKey({ view, ownsTopic }: DataSource, name: string): boolean {
   return name === generatedKeyName && (view ?? ownsTopic) !== undefined;
+}
+
+/** Each way of SQL into such a table checks its rows as PostgreSQL does. In any other, a row replaces that of its key. */
+export const checksWrites = ({ kind, declaration }: DataSource): boolean =>
+  kind === "TABLE" && declaration !== undefined;
+
+/** Whether a new row with the key of an existing one is refused. */
+export function enforcesKey(source: DataSource): boolean {
+  return checksWrites(source) && !source.columns.some(({ name }) => isGeneratedKey(source, name));
 }
 
 /** The column with a row's time in standard SQL; undefined if that is the record's timestamp. */

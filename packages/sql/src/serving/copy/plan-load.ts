@@ -6,7 +6,7 @@ import { conditionOf } from "../../common/parser/sql-state.ts";
 import type { Row } from "../../common/values/sql-value.ts";
 import { compileAssignment, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
 import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
-import { columnsWithRole, type DataSource, isGeneratedKey, type SourceColumn } from "../../language/sources/source.ts";
+import { columnsWithRole, type DataSource, enforcesKey, type SourceColumn } from "../../language/sources/source.ts";
 import type { CopyLoad, CopyStatement } from "../../language/statements/postgresql/copy.ts";
 import type { WriteRows } from "../../language/statements/postgresql/write-rows.ts";
 import { rowText } from "../../storage/stores/sort-keys.ts";
@@ -59,11 +59,6 @@ export function planLoad(
 /** The serial columns that the data does not have. */
 export function numberedColumnsOf({ target, columns }: LoadPlan): SourceColumn[] {
   return insertedColumns(target.source).filter((each) => each.default === "identity" && !columns.includes(each));
-}
-
-/** A table over another producer's topic has no unique key: a row replaces the one before. */
-export function enforcesKey(source: DataSource): boolean {
-  return source.ownsTopic === true && !source.columns.some(({ name }) => isGeneratedKey(source, name));
 }
 
 /** The work can run again. It asks only for serial numbers. */

@@ -89,6 +89,7 @@ import {
   retryTransaction,
   withWholeTransactions,
 } from "./sessions/whole-transactions.ts";
+import { BatchedInserts } from "./statements/batched-inserts.ts";
 import type { ConnectRequestSender } from "./statements/connect-api.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./statements/execute-statement.ts";
 import { createRowInserter, withAcknowledgement } from "./statements/inserter.ts";
@@ -374,6 +375,7 @@ export class SqlService implements SqlEngine {
       producer: withAcknowledgement(producer, this.#parts.state.commits),
       log,
       functions,
+      openBatches: (table, report) => new BatchedInserts(table, this.#parts, report),
     });
   }
 

@@ -46,11 +46,11 @@ export interface RecordToInsert {
 export const rowTimeColumn: SourceColumn = { name: "ROWTIME", type: bigintType, role: "value" };
 
 /** Throws StatementError if the values do not match the columns. */
-export function insertStatementToRecord(
+export function evaluateInsertedValues(
   insert: InsertValues,
   source: DataSource,
   context: PlanContext,
-): RecordToInsert {
+): { readonly given: Map<string, SqlValue>; readonly losses: ReadonlySet<string> } {
   checkSourceWritable(source, insert);
   const { columns: names, values } = insert;
   const own = insertedColumns(source);
@@ -67,6 +67,16 @@ export function insertStatementToRecord(
     if (given.has(column.name)) throw new StatementError(names[index] ?? insert, `${column.name} is specified twice.`);
     if (value !== undefined) given.set(column.name, evaluateForColumn(value, column, context, losses));
   }
+  return { given, losses };
+}
+
+/** For a source that does not check its writes. */
+export function insertStatementToRecord(
+  insert: InsertValues,
+  source: DataSource,
+  context: PlanContext,
+): RecordToInsert {
+  const { given, losses } = evaluateInsertedValues(insert, source, context);
   try {
     const record = columnValuesToRecord(withDefaults(given, source, context), source, insert);
     return { ...record, losses: [...losses, ...record.losses] };

@@ -9,7 +9,7 @@ import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { hasSubquery } from "../../language/postgresql/binding/expression-binder.ts";
 import { compileAssignment, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
 import type { Field } from "../../language/postgresql/binding/scope.ts";
-import { isGeneratedKey, type SourceColumn } from "../../language/sources/source.ts";
+import { checksWrites, enforcesKey, type SourceColumn } from "../../language/sources/source.ts";
 import type { AssignedValue, InsertAction, UpdateAction } from "../../language/statements/postgresql/write-rows.ts";
 import { rowText } from "../../storage/stores/sort-keys.ts";
 import { hasCaselessKey, keyFolderOf } from "./caseless-keys.ts";
@@ -34,14 +34,13 @@ import {
 } from "./write-target.ts";
 
 export function* planInsert(insert: InsertAction, target: WriteTarget): IncrementalWork<() => WriteWork<WrittenRow[]>> {
-  const { source, keys, context } = target;
+  const { source, context } = target;
   const { rows, onConflict } = insert;
   const given = "body" in rows ? planSelected(insert, rows, target) : yield* planValues(insert, rows, target);
   const resolveConflicts = planConflicts(insert, target);
-  const checksKeys =
-    (source.ownsTopic ?? onConflict) !== undefined && !keys.some(({ name }) => isGeneratedKey(source, name));
+  const checksKeys = checksWrites(source) ? enforcesKey(source) : onConflict !== undefined;
   return function* () {
-    const inserted = yield* given();
+    const inserted = insert.values?.map((values) => new Map(values)) ?? (yield* given());
     yield* mapIncrementally(inserted, (values) => withDefaults(values, source, context));
     for (const column of insertedColumns(source))
       if (column.default === "identity") yield* numberRows(inserted, column, target);

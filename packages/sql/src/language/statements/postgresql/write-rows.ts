@@ -16,6 +16,7 @@ import type { CommonTable, FromItem, Query, QueryItem, QuerySelect } from "../..
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
 import { present } from "../../../common/parser/tree.ts";
+import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { standardGrammar } from "../../postgresql/parser/expressions.ts";
 import { readColumnNames, readFrom } from "../../postgresql/parser/from.ts";
 import { isAtSubquery, readCommonTables, readItem, readQuery } from "../../postgresql/parser/query.ts";
@@ -39,6 +40,8 @@ export interface InsertAction {
   readonly command: "INSERT";
   readonly columns: readonly Identifier[];
   readonly rows: readonly (readonly AssignedValue[])[] | Query;
+  /** They take the place of `rows` if a program or another dialect has given them, by the names of the columns. */
+  readonly values?: readonly ReadonlyMap<string, SqlValue>[];
   /** DO NOTHING has no `update`. */
   readonly onConflict?: { readonly columns: readonly Identifier[]; readonly update?: UpdateAction };
 }
@@ -63,6 +66,11 @@ export interface DeleteAction {
 export interface LockAction {
   readonly command: "SELECT";
   readonly query: Query & { readonly body: QuerySelect };
+}
+
+export function insertOfValues(into: Identifier, values: NonNullable<InsertAction["values"]>): WriteRows {
+  const action = { command: "INSERT", columns: [], rows: [], values } as const;
+  return { type: "write rows", into, alias: into, action, with: [], returning: undefined, text: "", at: into.at };
 }
 
 const commands = ["INSERT", "UPDATE", "DELETE", "TRUNCATE"];

@@ -11,6 +11,7 @@ import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts
 import { hasIrreproducibleKeyBytes } from "../../../engine/records/source-keys.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
+import { enforcesKey } from "../../../language/sources/source.ts";
 import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
 import type { CopyLoad, CopyStatement } from "../../../language/statements/postgresql/copy.ts";
 import { type DuplicateKey, findExistingKey, findRepeatedKey } from "../../copy/find-duplicate.ts";
@@ -18,7 +19,6 @@ import type { LoadedRow, LoadPlan } from "../../copy/loaded-columns.ts";
 import {
   duplicateKeyError,
   encodeLoadedRows,
-  enforcesKey,
   insertLoadedRows,
   numberedColumnsOf,
   planLoad,
@@ -32,7 +32,7 @@ import { reserveNumbers } from "../../writes/serial-numbers.ts";
 import { highestNumber, serialColumnsOf } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
 import type { PreparedStatement, StatementRun } from "../engine.ts";
-import { executeWrite, noteReplacedRows } from "../sessions/execute-write.ts";
+import { executeWrite } from "../sessions/execute-write.ts";
 import { requireUsableSession, requireWritableSession, stateOfSession } from "../sessions/session-state.ts";
 import { leaseWaitOf, type WriteContext } from "../sessions/write-owner.ts";
 import { stateVisibleToUser } from "../visible-state.ts";
@@ -79,7 +79,6 @@ export async function prepareLoad(
         if (noticed.size < noticesMax && !noticed.has(message) && noticed.add(message)) onNotice?.(message);
       };
       const count = await loadRows(input, { ...context, source, plan, signal, onNotice: noticeOnce });
-      noteReplacedRows(source, session, onNotice);
       return `COPY ${count}`;
     },
   };

@@ -8,7 +8,7 @@ import { Deadline } from "@samsa/client/internals";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";
-import type { DataSource } from "../../../language/sources/source.ts";
+import { checksWrites, type DataSource } from "../../../language/sources/source.ts";
 import type { RecordSpool } from "../../copy/record-spool.ts";
 import type { CurrentRowsOptions } from "../../writes/current-copy.ts";
 import { keptPartitionsInTopic } from "../../writes/current-rows.ts";
@@ -81,7 +81,7 @@ export async function withLockedTable<Result>(
   try {
     return await withOwner(pending, needsOwner(source), access, async (lease) => {
       await lockTable(lease, access);
-      if (!needsOwner(source) || !source.ownsTopic) return work(lease, []);
+      if (!checksWrites(source)) return work(lease, []);
       const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
       return work(lease, (await fetchStableEnds(source.topic, { kafka, signal, deadline })).ends);
     });

@@ -3,7 +3,6 @@
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { toBufferView } from "@samsa/values";
 import { mapIncrementally, runInSlices } from "../../../common/parser/incremental-work.ts";
-import { defaultSpelling } from "../../../common/parser/names.ts";
 import { isSameType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
@@ -36,7 +35,7 @@ import { needsOwner } from "../../writes/table-fences.ts";
 import { keyIdentifier } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
 import type { WriteRequest, WrittenRow } from "../../writes/write-target.ts";
-import type { Session, StatementRunOptions } from "../engine.ts";
+import type { StatementRunOptions } from "../engine.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
 import { commitLoads } from "./commit-loads.ts";
@@ -107,7 +106,6 @@ export async function executeWrite(
       return rows;
     });
     for (const loss of new Set(written.flatMap(({ record }) => record.losses))) options.onNotice?.(loss);
-    if (action.command === "INSERT" && !action.onConflict) noteReplacedRows(plan.source, session, options.onNotice);
     const tag =
       command === "TRUNCATE" ? "TRUNCATE TABLE" : `${command === "INSERT" ? "INSERT 0" : command} ${written.length}`;
     return { rows: written.map(({ row }) => row), tag };
@@ -115,16 +113,6 @@ export async function executeWrite(
     // The session can also have ended meanwhile.
     if (state.transaction?.pending !== pending) pending.truncate();
   }
-}
-
-/** A stored table is used like one of a database, where a PRIMARY KEY refuses such a row. */
-export function noteReplacedRows(source: DataSource, session: Session, notify: WriteOptions["onNotice"]): void {
-  const { replacedTopics } = stateOfSession(session);
-  if (source.ownsTopic || source.stored === undefined || replacedTopics.has(source.topic)) return;
-  replacedTopics.add(source.topic);
-  notify?.(
-    `An INSERT into ${defaultSpelling(source.name)} replaces the row of an existing key, because the table has a KAFKA_TOPIC. Add ON CONFLICT, or declare it WITH (ADOPT_TOPIC = true) instead.`,
-  );
 }
 
 export async function commitWrites(pending: PendingWrites, context: WriteContext): Promise<void> {

@@ -43,8 +43,6 @@ interface SessionState {
   /** The lists of sources that are known to include its last commit. */
   readonly freshSources: Set<string>;
   readonly notices: RepeatedNotices;
-  /** The topics for which it has had the notice that an INSERT replaces rows. */
-  readonly replacedTopics: Set<string>;
 }
 
 const states = new WeakMap<Session, SessionState>();
@@ -56,7 +54,6 @@ export function stateOfSession(session: Session): SessionState {
       transaction: undefined,
       written: new Set(),
       freshSources: new Set(),
-      replacedTopics: new Set(),
       notices: new RepeatedNotices(),
     };
     states.set(session, state);

@@ -26,11 +26,11 @@ import {
   waitTimeoutOf,
 } from "../../../language/settings/settings.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
-import { extensionOffsetsOf } from "../../../language/sources/source.ts";
+import { checksWrites, extensionOffsetsOf } from "../../../language/sources/source.ts";
 import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
 import type { DropSource } from "../../../language/statements/change-source.ts";
 import type { InsertValues } from "../../../language/statements/insert.ts";
-import type { WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
+import { insertOfValues, type WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
 import { printStatement } from "../../../language/statements/print-statement.ts";
 import {
   applySetting,
@@ -43,7 +43,7 @@ import type { StandardSelect } from "../../../language/statements/views.ts";
 import { SchemaNotReady } from "../../../storage/formats/registry/subject.ts";
 import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
 import type { SelectContext } from "../../reads/select/plan-select.ts";
-import { insertStatementToRecord } from "../../writes/insert-values.ts";
+import { evaluateInsertedValues, insertStatementToRecord } from "../../writes/insert-values.ts";
 import { type PlannedWrite, planWrite, resolveInsert } from "../../writes/plan-write.ts";
 import { addPrimaryKey } from "../copy/add-primary-key.ts";
 import { fillColumns } from "../copy/fill-columns.ts";
@@ -139,8 +139,10 @@ async function runSetval(
 }
 
 function checkInsert(statement: InsertValues, catalogue: Catalogue, functions: FunctionRegistry): void {
+  const source = findSource(statement.into, catalogue);
+  const check = checksWrites(source) ? evaluateInsertedValues : insertStatementToRecord;
   try {
-    insertStatementToRecord(statement, findSource(statement.into, catalogue), createPlanContext(catalogue, functions));
+    check(statement, source, createPlanContext(catalogue, functions));
   } catch (error) {
     // The values are right, and only their schema is missing yet.
     if (!(error instanceof SchemaNotReady)) throw error;
@@ -355,11 +357,15 @@ function settingText(name: string, value: string): string {
   return isSettingEffective(name) ? text : `${text} It has no effect here.`;
 }
 
-async function insertValues(
-  statement: InsertValues,
-  { producer, state, functions, writing }: StatementContext,
-): Promise<Body> {
+async function insertValues(statement: InsertValues, context: StatementContext): Promise<Body> {
+  const { producer, state, functions, writing } = context;
   const source = findSource(statement.into, state.catalogue);
+  const inserted = succeeded(`insert/${statement.into.name}/create`, "Row inserted.");
+  if (checksWrites(source)) {
+    const { given, losses } = evaluateInsertedValues(statement, source, createPlanContext(state.catalogue, functions));
+    const written = await writeRows(insertOfValues(statement.into, [given]), context);
+    return { ...inserted, losses: [...losses, ...(written.losses ?? [])] };
+  }
   await fetchWriterSchemas(source);
   const { key, value, timestamp, losses } = insertStatementToRecord(
     statement,
@@ -371,7 +377,7 @@ async function insertValues(
     value,
     ...(timestamp === undefined ? {} : { timestamp }),
   });
-  return { ...succeeded(`insert/${statement.into.name}/create`, "Row inserted."), losses };
+  return { ...inserted, losses };
 }
 
 function planWithoutRows(

@@ -9,7 +9,7 @@ import type { ProcessingLog } from "../../../engine/records/graph-context.ts";
 import type { RecordProducer } from "../../../engine/users/user-producer.ts";
 import type { FunctionRegistry } from "../../../language/expressions/calls/registry.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
-import type { DataSource } from "../../../language/sources/source.ts";
+import { checksWrites, type DataSource } from "../../../language/sources/source.ts";
 import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
 import { withHiddenProperties } from "../../../storage/formats/hidden-properties.ts";
 import { runWithExactNumbers } from "../../../storage/formats/json-digits.ts";
@@ -18,6 +18,7 @@ import { type AcknowledgedCommits, endsOfRecord } from "../../reads/commits/ackn
 import { checkSourceWritable, columnValuesToRecord, rowTimeColumn, withDefaults } from "../../writes/insert-values.ts";
 import type { RowInserter } from "../engine.ts";
 import type { CatalogueAndQueries } from "../visible-state.ts";
+import type { BatchedInserts } from "./batched-inserts.ts";
 
 const nowhere: SyntaxNode = { at: { start: 0, end: 0 } };
 
@@ -39,11 +40,13 @@ export function createRowInserter(
     producer,
     log,
     functions,
+    openBatches,
   }: {
     readonly state: CatalogueAndQueries;
     readonly producer: RecordProducer<unknown>;
     readonly log: ProcessingLog;
     readonly functions?: FunctionRegistry;
+    readonly openBatches?: (table: DataSource, report: (loss: string) => void) => BatchedInserts;
   },
 ): RowInserter {
   const { sources } = state.catalogue;
@@ -52,6 +55,10 @@ export function createRowInserter(
   checkSourceWritable(source, nowhere);
   const report = (reason: string): void => log({ doing: `writing a row to ${source.topic}`, reason });
   const valuesOf = rowReader(source, report);
+  if (openBatches !== undefined && checksWrites(source)) {
+    const batches = openBatches(source, report);
+    return { insert: async (row) => batches.insert(valuesOf(row)) };
+  }
   let readying: Promise<void> | undefined;
   return {
     async insert(row) {

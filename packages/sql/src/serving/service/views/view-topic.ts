@@ -34,7 +34,7 @@ export async function requireOwnableTopic(
     ? "If it has the rows of this table, as after a restore, add WITH (ADOPT_TOPIC = true). If other producers write it, add"
     : "Delete it, or add";
   throw new Error(
-    `The topic ${name} exists, but a new table needs one that is empty and compacted. ${advice} WITH (KAFKA_TOPIC = '…'), with which an INSERT replaces the row of an existing key.`,
+    `The topic ${name} exists, but a new table needs one that is empty and compacted. ${advice} WITH (KAFKA_TOPIC = '…').`,
   );
 }
 
