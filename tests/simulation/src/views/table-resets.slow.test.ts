@@ -340,3 +340,32 @@ for (const [kind, properties] of [
       assert.deepEqual(await two("SELECT count(*) FROM t"), ["146"]);
     });
   });
+
+test("an UPDATE keeps the fields that its table does not declare, with their spelling and digits", () =>
+  new WritingServers(testSeed).play(async (servers) => {
+    const kafka = servers.client();
+    await using producer = kafka.producer();
+    const person = (city: string, n: number): string =>
+      `{"City":"${city}","n":${n},"phone":12345678901234567890.10,"home":{"zip":1,"floor":2}}`;
+    for (const isStored of [true, false]) {
+      const topic = `people_${isStored}`;
+      await kafka.admin().topics.create([{ name: topic, partitions: 2, configs: { "cleanup.policy": "compact" } }]);
+      await servers.define(
+        `CREATE TABLE ${topic} (id int PRIMARY KEY, city text, n int, home STRUCT<zip int>)
+          WITH (KAFKA_TOPIC = '${topic}', KEY_FORMAT = 'JSON', VALUE_FORMAT = 'JSON', STORED = ${isStored})`,
+      );
+      for (const key of ["1", "2"])
+        for (const value of [person("Oslo", 0).replace("phone", "fax"), person("Oslo", 0)]) {
+          await producer.send(topic, { key, value });
+          await sleep(servers.clock, 1000);
+        }
+      await servers.execute(
+        "two",
+        `UPDATE ${topic} SET city = 'Bergen'; INSERT INTO ${topic} (id) VALUES (2) ON CONFLICT (id) DO UPDATE SET n = 7`,
+      );
+      const latest = new Map(
+        (await readWholeTopic(kafka, topic)).map(({ key, value }) => [String(key), String(value)]),
+      );
+      assert.deepEqual([latest.get("1"), latest.get("2")], [person("Bergen", 0), person("Bergen", 7)]);
+    }
+  }));

@@ -30,8 +30,17 @@ export type WriteRequest =
 /** A write does no I/O. It yields what it needs, and its caller resumes it with the rows. It yields undefined now and then during long work. */
 export type WriteWork<Result> = Generator<WriteRequest | undefined, Result, readonly Row[]>;
 
+/** The record from which a changed row was read. */
+export interface ReplacedRecord {
+  readonly partition: number;
+  readonly offset: number;
+  /** The columns that get a new value. */
+  readonly assigned: readonly string[];
+}
+
 export interface WrittenRow {
-  readonly record: RecordToInsert;
+  /** It has `replaced` if other producers can have given the row further fields. */
+  readonly record: RecordToInsert & { readonly replaced?: ReplacedRecord };
   readonly row: Row;
 }
 
@@ -91,12 +100,16 @@ export function updateRow(
     if (set === undefined) values.delete(name);
     else values.set(name, set(row));
   const written = writtenRowOf(withDefaults(values, source, context), target);
-  if (isSameValue(primaryKeyOf(written.row, target), primaryKeyOf(row, target))) return written;
-  throw new StatementError(
-    statement,
-    "Changing the PRIMARY KEY of a row is not supported. Use DELETE and INSERT.",
-    "feature_not_supported",
-  );
+  if (!isSameValue(primaryKeyOf(written.row, target), primaryKeyOf(row, target)))
+    throw new StatementError(
+      statement,
+      "Changing the PRIMARY KEY of a row is not supported. Use DELETE and INSERT.",
+      "feature_not_supported",
+    );
+  if (source.ownsTopic) return written;
+  const pseudo = (name: string): number => Number(row[fields.findLastIndex((field) => field.name === name)]);
+  const replaced = { partition: pseudo("ROWPARTITION"), offset: pseudo("ROWOFFSET"), assigned: [...setters.keys()] };
+  return { ...written, record: { ...written.record, replaced } };
 }
 
 export function writtenRowOf(values: ColumnValues, { statement, source, fields }: WriteTarget): WrittenRow {

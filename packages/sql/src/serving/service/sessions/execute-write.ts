@@ -24,6 +24,7 @@ import { hasCaselessKey, lockNamerOf } from "../../writes/caseless-keys.ts";
 import { withAllSpellings } from "../../writes/current-copy.ts";
 import { readCurrentRows } from "../../writes/current-rows.ts";
 import type { RecordToInsert } from "../../writes/insert-values.ts";
+import { withOtherFields } from "../../writes/other-fields.ts";
 import { keyIdOfRow, PendingWrites, type WriteBasis } from "../../writes/pending-writes.ts";
 import type { PlannedWrite } from "../../writes/plan-write.ts";
 import { ReadOutdated } from "../../writes/retry-write.ts";
@@ -165,7 +166,8 @@ async function addRecords(
   if (needsOwner(source)) await lease.begin(source, leaseWaitOf(session, options.signal), plan.isLock);
   const reads = trackReads(source, lease, context);
   const { candidates } = options;
-  const computed = await computeRows(plan, reads, context, options);
+  const reading = { kafka: context.kafka, signal: options.signal, pending };
+  const computed = await withOtherFields(await computeRows(plan, reads, context, options), source, reading);
   const written = candidates?.rows ? computed.filter(({ record }) => candidates.rows?.has(nameOf(record))) : computed;
   const names = await runInSlices(
     mapIncrementally(written, ({ record }) => nameOf(record)),

@@ -1,0 +1,153 @@
+/**
+ * A table over a topic of other producers need not declare all fields, and the topic's other readers need them. So an
+ * UPDATE changes only the assigned fields of the row's record.
+ */
+
+import { isPlainObject, typesHeaderName } from "@samsa/values";
+import { defaultSpelling } from "../../common/parser/names.ts";
+import { conditionError } from "../../common/parser/sql-state.ts";
+import { partitionRangesOf, type StoredRecord } from "../../engine/topics/topic-records.ts";
+import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
+import { hasWrappedColumns } from "../../storage/formats/create-format.ts";
+import { schemaMismatchReports } from "../../storage/formats/typed/unread-fields.ts";
+import type { PendingWrites } from "./pending-writes.ts";
+import { readBetween, type TableReadOptions } from "./table-records.ts";
+import type { ReplacedRecord, WrittenRow } from "./write-target.ts";
+
+type Options = Pick<TableReadOptions, "kafka" | "signal"> & { readonly pending: PendingWrites };
+type Members = Record<string, unknown>;
+
+/** Records that are further apart get their own request. */
+const gapOffsetsMax = 2000;
+
+const positionOf = ({ partition, offset }: Pick<StoredRecord, "partition" | "offset">): string =>
+  `${partition} ${offset}`;
+
+export async function withOtherFields(
+  written: readonly WrittenRow[],
+  source: DataSource,
+  options: Options,
+): Promise<readonly WrittenRow[]> {
+  const { valueFormat } = source;
+  if (!written.some(({ record }) => record.replaced)) return written;
+  if (valueFormat.name !== "JSON") return requireAllFields(source).then(() => written);
+  if (!hasWrappedColumns(valueFormat, columnsWithRole(source, "value"), "value")) return written;
+  const open = new Map(
+    written.flatMap(({ record: { replaced } }, at) => (replaced ? [[positionOf(replaced), at]] : [])),
+  );
+  const merged = [...written];
+  for await (const batch of readReplaced(
+    source,
+    written.flatMap(({ record }) => record.replaced ?? []),
+    options,
+  ))
+    for (const old of batch) {
+      const at = open.get(positionOf(old)) ?? -1;
+      const each = written[at];
+      if (each === undefined) continue;
+      open.delete(positionOf(old));
+      merged[at] = { ...each, record: { ...each.record, value: mergeValues(old, each.record, source) } };
+    }
+  options.signal.throwIfAborted();
+  if (open.size > 0)
+    await requireExpired(
+      [...open.values()].flatMap((at) => written[at]?.record.replaced ?? []),
+      source,
+      options,
+    );
+  return merged;
+}
+
+/** A record with a schema is encoded as a whole. */
+async function requireAllFields(source: DataSource): Promise<void> {
+  const { name, valueFormat } = source;
+  const { schemas } = valueFormat;
+  const columns = columnsWithRole(source, "value");
+  if (schemas === undefined || !hasWrappedColumns(valueFormat, columns, "value")) return;
+  const type = schemas.typeOf(await schemas.required());
+  // Only the check of a primary key reports each field without a column.
+  const [loss] = schemaMismatchReports({ part: "primaryKey" }, type, { kind: "STRUCT", fields: columns }, "");
+  if (loss !== undefined)
+    throw conditionError(
+      "feature_not_supported",
+      `The schema ${schemas.name} has fields that ${defaultSpelling(name)} does not declare, and an UPDATE would erase them. Declare all fields.`,
+    );
+}
+
+/** Also yields other records. Those of the transaction have the partition -1. */
+async function* readReplaced(
+  { topic }: DataSource,
+  all: readonly ReplacedRecord[],
+  { pending, kafka, signal }: Options,
+): AsyncGenerator<readonly StoredRecord[]> {
+  for (const [partition, own] of Map.groupBy(all, (each) => each.partition)) {
+    const offsets = own.map(({ offset }) => offset).sort((one, other) => one - other);
+    if (partition < 0) yield offsets.flatMap((offset) => pending.records[offset] ?? []);
+    else
+      for (const { start, end } of rangesOf(offsets)) {
+        const only = (offset: number): number[] => [...Array<number>(partition).fill(0), offset];
+        yield* readBetween(topic, only(start), only(end), { kafka, signal });
+      }
+  }
+}
+
+function rangesOf(sorted: readonly number[]): { readonly start: number; end: number }[] {
+  const ranges: { start: number; end: number }[] = [];
+  for (const offset of sorted) {
+    const last = ranges.at(-1);
+    if (last !== undefined && offset < last.end + gapOffsetsMax) last.end = offset + 1;
+    else ranges.push({ start: offset, end: offset + 1 });
+  }
+  return ranges;
+}
+
+/** A stored row outlives a record that has expired. Any other missing record has been replaced and compacted. */
+async function requireExpired(
+  missing: readonly ReplacedRecord[],
+  source: DataSource,
+  { kafka }: Options,
+): Promise<void> {
+  const ranges = await partitionRangesOf(kafka, new Map([[source.topic, "earliest"]]));
+  const startOf = (partition: number) => ranges.find((each) => each.partition === partition)?.startOffset;
+  if (missing.some(({ partition, offset }) => partition >= 0 && offset >= (startOf(partition) ?? 0)))
+    throw conditionError(
+      "serialization_failure",
+      `A producer has replaced a row of ${defaultSpelling(source.name)} during the statement. Run it again.`,
+    );
+}
+
+function mergeValues(
+  old: StoredRecord,
+  { key, value, replaced }: WrittenRow["record"],
+  source: DataSource,
+): Uint8Array | null {
+  const [before, after] = [parseMembers(old.value), parseMembers(value)];
+  // The rows of a transaction's load have the position of its next record.
+  const isOtherRow = old.partition < 0 && !(key && old.key?.equals(key));
+  if (before === undefined || after === undefined || isOtherRow) return value;
+  // The new record lacks the header that gives the old values their meaning.
+  const isTyped = old.headers?.headers.some((header) => header.key === typesHeaderName);
+  for (const { name } of columnsWithRole(source, "value")) {
+    if (!isTyped && !replaced?.assigned.includes(name)) continue;
+    const [own, given] = [fieldIn(before, name), fieldIn(after, name)];
+    const field = own ?? given;
+    if (field !== undefined) before[field] = given === undefined ? null : after[given];
+  }
+  return Buffer.from(JSON.stringify(before));
+}
+
+/** As for readers, a field with the exact name comes first. */
+function fieldIn(members: Members, column: string): string | undefined {
+  if (Object.hasOwn(members, column)) return column;
+  return Object.keys(members).findLast((name) => name.toUpperCase() === column.toUpperCase());
+}
+
+const utf8 = new TextDecoder();
+
+/** Numbers keep their digits. */
+function parseMembers(bytes: Uint8Array | null): Members | undefined {
+  const parsed: unknown = JSON.parse(bytes === null ? "null" : utf8.decode(bytes), (_, value, { source } = {}) =>
+    typeof value === "number" && source !== undefined ? JSON.rawJSON(source) : value,
+  );
+  return isPlainObject(parsed) ? { ...parsed } : undefined;
+}
