@@ -9,6 +9,7 @@
  *   empty         writer        the id and the endpoint of the server to which the others pass their writes
  *   a lease       read lease    true while a server relies on the write notices that it has replayed
  *   topic NAME    write notice  who writes that stored table, so that other servers ask for its end before a read
+ *   column …      retired number  an upper bound of the serial numbers of its deleted rows
  */
 import type { ProblemFilter } from "./problem.ts";
 
@@ -23,6 +24,7 @@ export const sqlStatusNames = {
   writer: "writer",
   readLease: "read lease",
   writeNotice: "write notice",
+  retiredNumber: "retired number",
 } as const;
 
 /** An older report is that of a server that was killed. */

@@ -18,7 +18,7 @@ type RowsOf = (source: DataSource) => readonly Row[];
 
 export function runWrite({ source, run }: PlannedWrite, rowsOf: RowsOf): WrittenRow[] {
   const rowsFor = (request: WriteRequest | undefined): readonly Row[] => {
-    if (request === undefined) return [];
+    if (request === undefined || request.type === "retire") return [];
     if (request.type === "select") return selectRows(request.select, rowsOf);
     if (request.type === "keys") return rowsOf(source);
     const index = fieldsOfRow(source).findIndex(({ name }) => name === request.column);

@@ -369,3 +369,22 @@ test("an UPDATE keeps the fields that its table does not declare, with their spe
       assert.deepEqual([latest.get("1"), latest.get("2")], [person("Bergen", 0), person("Bergen", 7)]);
     }
   }));
+
+test("the serial number of a deleted row is not given out again after a restart", () =>
+  new WritingServers(testSeed).play(async (servers) => {
+    await servers.define("CREATE TABLE users (id serial PRIMARY KEY, n serial) WITH (STORED = true)");
+    await servers.connect("one")("INSERT INTO users SELECT generate_series(1, 12000)");
+    const insert = "INSERT INTO users DEFAULT VALUES RETURNING id, n";
+    assert.deepEqual(await servers.connect("one")(insert), ["12001|12001"]);
+    for (const [text, next] of [
+      ["DELETE FROM users WHERE id = 12001", "12002|12002"],
+      ["TRUNCATE users", "12003|12003"],
+    ] as const) {
+      await servers.connect("two")(text);
+      await servers.connect("one")("SELECT count(*) FROM users");
+      for (const host of sqlHosts) servers.kill(host);
+      for (const host of sqlHosts) await servers.start(host);
+      await sleep(servers.clock, 60_000);
+      assert.deepEqual(await servers.connect("one")(insert), [next]);
+    }
+  }));

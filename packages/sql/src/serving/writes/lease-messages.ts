@@ -34,6 +34,7 @@ export type LeaseOperation =
       readonly count: number;
       readonly above: string;
       readonly isAboveRows?: boolean | undefined;
+      readonly isRetiring?: boolean | undefined;
       readonly timeoutMs: number;
     }
   | { readonly type: "lock"; readonly rows: readonly string[]; readonly hasMore: boolean; readonly timeoutMs: number }
@@ -66,6 +67,7 @@ type Check = (value: unknown) => boolean;
 
 const isText: Check = (value) => typeof value === "string";
 const isBoolean: Check = (value) => typeof value === "boolean";
+const isFlag: Check = (value) => isBoolean(value ?? false);
 const isCount: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
 const isDuration: Check = (value) => typeof value === "number" && value >= 0;
 const listOf =
@@ -81,13 +83,14 @@ const isRecord: Check = (value) =>
 
 const common = { server: isText, lease: isText, isFirst: isBoolean, after: Number.isSafeInteger };
 const fieldsByType: Readonly<Record<LeaseOperation["type"], Readonly<Record<string, Check>>>> = {
-  begin: { source: isText, isLock: (value) => isBoolean(value ?? false), timeoutMs: isDuration },
+  begin: { source: isText, isLock: isFlag, timeoutMs: isDuration },
   reserve: {
     source: isText,
     column: isText,
     count: isCount,
     above: (value) => typeof value === "string" && /^\d{1,19}$/.test(value),
-    isAboveRows: (value) => isBoolean(value ?? false),
+    isAboveRows: isFlag,
+    isRetiring: isFlag,
     timeoutMs: isDuration,
   },
   lock: { rows: listOf(isText), hasMore: isBoolean, timeoutMs: isDuration },

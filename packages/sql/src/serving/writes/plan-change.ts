@@ -14,6 +14,7 @@ import { allNodes } from "../../language/postgresql/parser/nodes.ts";
 import type { DeleteAction, UpdateAction } from "../../language/statements/postgresql/write-rows.ts";
 import { rowText } from "../../storage/stores/sort-keys.ts";
 import { encodeKey } from "./insert-values.ts";
+import { highestNumber } from "./table-records.ts";
 import {
   assignField,
   findTargetColumns,
@@ -41,9 +42,14 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
     assignments.map(({ name }) => name),
     target,
   );
-  // A deletion needs only the key, so the other values take no memory.
+  const serials = (action.command === "UPDATE" ? columns : source.columns).filter(
+    (each) => each.default === "identity",
+  );
+  // A deletion needs only the key and the serial numbers, so the other values take no memory.
   const isRead = (name: string): boolean =>
-    action.command === "UPDATE" || statement.returning !== undefined || target.keys.some((key) => key.name === name);
+    action.command === "UPDATE" ||
+    statement.returning !== undefined ||
+    [...target.keys, ...serials].some((each) => each.name === name);
   const items = [
     ...fields.map(
       ({ name }): Expression =>
@@ -95,6 +101,11 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
     fields: [...fields, ...others],
     *run() {
       const rows = yield { type: "select", select };
+      for (const { name } of serials) {
+        const at = fields.findIndex((field) => field.name === name);
+        const highest = highestNumber(rows.map((row) => row[at]));
+        if (highest > 0n) yield { type: "retire", column: name, highest };
+      }
       // A row with several matches in FROM is changed once.
       const distinct = new Map<string, Row>();
       yield* mapIncrementally(rows, (row) => distinct.set(rowText(primaryKeyOf(row, target)), row));

@@ -65,7 +65,7 @@ export class RemoteLease implements WriteLease {
   }
 
   async reserve({ name, columns }: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint> {
-    const { column, count, above, isAboveRows } = request;
+    const { column, count, above, isAboveRows, isRetiring } = request;
     const fields = {
       source: name,
       // The owner can have another name for it.
@@ -73,6 +73,7 @@ export class RemoteLease implements WriteLease {
       count,
       above: String(above),
       isAboveRows,
+      isRetiring,
       timeoutMs: finite(wait.timeoutMs),
     };
     return BigInt(String(await this.#request({ type: "reserve", ...fields }, wait.signal)));

@@ -1,4 +1,4 @@
-/** The next numbers of a serial column: above those of the table's rows and of the transaction's loads. */
+/** The next numbers of a serial column: above those of the table's rows, of its deleted rows and of the transaction's loads. */
 
 import type { DataSource } from "../../language/sources/source.ts";
 import { type CurrentRowsOptions, hasCurrentCopy } from "./current-copy.ts";
@@ -21,4 +21,13 @@ export async function reserveNumbers(
   const loaded = loads.slice(restart + 1).map((load) => load.highest.get(column));
   const above = highestNumber([request.above, highest, ...loaded]);
   return lease.reserve(source, { ...request, above, isAboveRows: highest !== undefined }, wait);
+}
+
+/** Resolves when no later row can get a number up to `highest`, also after a restart. */
+export async function retireNumbers(
+  source: DataSource,
+  { column, highest }: { readonly column: string; readonly highest: bigint },
+  { lease, wait }: { readonly lease: WriteLease; readonly wait: LeaseWait },
+): Promise<void> {
+  await lease.reserve(source, { column, count: 0, above: highest, isAboveRows: true, isRetiring: true }, wait);
 }

@@ -83,6 +83,13 @@ export class TableCache {
     return isReset && (this.#counters.get(`${source.topic} ${field}`)?.since ?? -1) < since;
   }
 
+  /** The last one that this server has given out, or zero. */
+  lastNumber(source: DataSource, column: string): bigint {
+    const { field, since } = counterOf(source, column);
+    const known = this.#counters.get(`${source.topic} ${field}`);
+    return known?.since === since ? known.last : 0n;
+  }
+
   /** Returns the first of the numbers. */
   async reserve(source: DataSource, request: SerialRequest, options: TableReadOptions, slot?: number): Promise<bigint> {
     const { column, count, above } = request;

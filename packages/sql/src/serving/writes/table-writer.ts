@@ -14,6 +14,7 @@ import type { QueryForwarder } from "../reads/pull/forward-query.ts";
 import { type CommitListeners, Commits, type WriteCredentials } from "./commits.ts";
 import { OwnerRegistry } from "./owner-registry.ts";
 import { RemoteLease, type WriteOwner } from "./remote-lease.ts";
+import { RetiredNumbers } from "./retired-numbers.ts";
 import { RowLocks } from "./row-locks.ts";
 import { ServedLeases } from "./served-leases.ts";
 import { TableCache } from "./table-cache.ts";
@@ -60,7 +61,8 @@ export class TableWriter {
     // If that fails, the coordinator aborts them after their timeout.
     const abortAbandoned = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
     const fences = new TableFences(kafka, idPrefix, logger, abortAbandoned);
-    this.#state = { locks: new RowLocks(), fences, commits, tables: this.tables, slots: new WeakMap() };
+    const retired = new RetiredNumbers(kafka, options.statusTopic);
+    this.#state = { locks: new RowLocks(), fences, commits, retired, tables: this.tables, slots: new WeakMap() };
     this.#registry = new OwnerRegistry(kafka, idPrefix);
     this.served = new ServedLeases(this.#id, this.#state, kafka);
   }

@@ -7,12 +7,13 @@ import { Deadline, fetchHighWatermarks, SharedFence, TopicFence } from "@samsa/c
 import type { DataSource } from "../../language/sources/source.ts";
 import type { CommitScope, Commits, LargeCommit, WriteCredentials } from "./commits.ts";
 import { randomSlot } from "./interleaved-numbers.ts";
+import type { RetiredNumbers } from "./retired-numbers.ts";
 import { OwnerChanged } from "./retry-write.ts";
 import { LockOwner, type RowLocks } from "./row-locks.ts";
 import { ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
 import { isLost, needsOwner, type TableFence, type TableFences } from "./table-fences.ts";
-import type { TableRecord } from "./table-records.ts";
+import { highestNumber, type TableRecord } from "./table-records.ts";
 
 export interface LeaseWait {
   readonly timeoutMs: number;
@@ -25,6 +26,8 @@ export interface SerialRequest {
   readonly above: bigint;
   /** `above` counts all rows, which the statement has read from their copy under this lease. */
   readonly isAboveRows?: boolean | undefined;
+  /** It takes no numbers: a row with the number `above` is about to lose it, and no other may ever get it. */
+  readonly isRetiring?: boolean | undefined;
 }
 
 /** The asynchronous methods reject with OwnerChanged if the lease is no longer valid. */
@@ -50,6 +53,7 @@ export interface OwnerState {
   readonly fences: TableFences;
   readonly tables: TableCache;
   readonly commits: Commits;
+  readonly retired: RetiredNumbers;
   /** The slots of this server among the serial numbers of shared tables. Each ends with its fence. */
   readonly slots: WeakMap<SharedFence, number>;
 }
@@ -99,10 +103,19 @@ export class LocalLease implements WriteLease {
     this.#read.begin(topic, written.get(topic) ?? []);
   }
 
-  async reserve(source: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint> {
+  async reserve(source: DataSource, given: SerialRequest, wait: LeaseWait): Promise<bigint> {
     const options = { kafka: this.#credentials.kafka, signal: wait.signal, deadline: this.#deadline(wait) };
-    const { tables, slots } = this.#state;
-    const fence = this.#fences.get(source.topic);
+    const { tables, slots, retired } = this.#state;
+    const fence = this.#fences.get(source.topic) ?? "unfenced";
+    const bound = await retired.highest(source, given.column, fence, options.deadline);
+    const request = { ...given, above: highestNumber([given.above, bound]) };
+    if (request.isRetiring) {
+      // The deletions of all existing rows then need no further entry.
+      const number = highestNumber([request.above, tables.lastNumber(source, request.column)]);
+      if (given.above > bound) retired.raise(source, request.column, number);
+      await retired.stored(options.deadline);
+      return number;
+    }
     // A large TRUNCATE on another server has taken the fence, and a refused commit would use up the first numbers.
     if (typeof fence === "object" && tables.isRestarted(source, request.column)) {
       const checking =

@@ -21,10 +21,14 @@ import type { WriteRows } from "../../language/statements/postgresql/write-rows.
 import { type PlannedStandardSelect, planStandardSelect, type SelectContext } from "../reads/select/plan-select.ts";
 import { columnValuesToRecord, type RecordToInsert, rowTimeColumn, withDefaults } from "./insert-values.ts";
 
-/** `keys` asks for the table's rows with these keys. `numbers` reserves values of a serial column, and gets the first. */
+/**
+ * `keys` asks for the table's rows with these keys. `numbers` reserves values of a serial column, and gets the first.
+ * `retire` names the highest one that the statement takes from a row.
+ */
 export type WriteRequest =
   | { readonly type: "select"; readonly select: PlannedStandardSelect }
   | { readonly type: "keys"; readonly keys: readonly Row[] }
+  | { readonly type: "retire"; readonly column: string; readonly highest: bigint }
   | { readonly type: "numbers"; readonly column: string; readonly count: number; readonly above: bigint };
 
 /** A write does no I/O. It yields what it needs, and its caller resumes it with the rows. It yields undefined now and then during long work. */

@@ -15,13 +15,14 @@ import { readCurrentKeys } from "../../writes/current-keys.ts";
 import type { PendingWrites } from "../../writes/pending-writes.ts";
 import type { PlannedWrite } from "../../writes/plan-write.ts";
 import { ReadOutdated } from "../../writes/retry-write.ts";
+import { reserveNumbers, retireNumbers } from "../../writes/serial-numbers.ts";
 import { serialColumnsOf } from "../../writes/table-records.ts";
 import { type TableAccess, withCurrentRows, withLockedTable } from "../copy/whole-table.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
 import { executeWrite, type WriteOptions, type WriteResult } from "./execute-write.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
 import { withTransaction } from "./whole-transactions.ts";
-import type { WriteContext } from "./write-owner.ts";
+import { leaseWaitOf, type WriteContext } from "./write-owner.ts";
 
 /** Up to this number, the rows are locked one by one and wait in memory. */
 const lockedRowsMax = 10_000;
@@ -87,13 +88,18 @@ function addTombstones(
   pending: PendingWrites,
   access: TableAccess,
 ): Promise<number> {
-  const { source, world, state } = access;
-  return withLockedTable(access, pending, async (_, ends) => {
+  const { source, world, state, session, signal } = access;
+  return withLockedTable(access, pending, async (lease, ends) => {
     await using stack = new AsyncDisposableStack();
     const spool = stack.use(new RecordSpool(world, state.stateDirectory));
     const timestamp = Math.floor(world.clock.nowMs());
     await fetchWriterSchemas(source);
     await withCurrentRows(access, async (options) => {
+      const atOwner = { lease, wait: leaseWaitOf(session, signal) };
+      for (const column of restartsIdentity ? [] : serialColumnsOf(source).keys()) {
+        const next = await reserveNumbers(source, { column, count: 0, above: 0n }, atOwner, options);
+        await retireNumbers(source, { column, highest: next - 1n }, atOwner);
+      }
       for await (const keys of readCurrentKeys(source, options))
         await spool.add(keys.map(({ key, partition }) => ({ key, value: null, line: partition, timestamp })));
     }).catch((error: unknown) => Promise.reject(error instanceof ViewTaskMoved ? new ReadOutdated() : error));

@@ -29,7 +29,7 @@ import { keyIdOfRow, PendingWrites, type WriteBasis } from "../../writes/pending
 import type { PlannedWrite } from "../../writes/plan-write.ts";
 import { ReadOutdated } from "../../writes/retry-write.ts";
 import { rowNameOf } from "../../writes/row-locks.ts";
-import { reserveNumbers } from "../../writes/serial-numbers.ts";
+import { reserveNumbers, retireNumbers } from "../../writes/serial-numbers.ts";
 import { tableChangedError } from "../../writes/served-leases.ts";
 import type { TableReader } from "../../writes/table-cache.ts";
 import { needsOwner } from "../../writes/table-fences.ts";
@@ -325,7 +325,9 @@ async function* rowsFor(
     const first = await reserveNumbers(target, request, { lease, wait }, reading);
     reserved.push({ ...request, first });
     yield [first];
-  } else if (request.type === "keys")
+  } else if (request.type === "retire")
+    await retireNumbers(target, request, { lease, wait: leaseWaitOf(session, options.signal) });
+  else if (request.type === "keys")
     for await (const rows of readCurrentRows(target, await withAllSpellings(target, request.keys, reading), reading))
       yield* rows;
   else {

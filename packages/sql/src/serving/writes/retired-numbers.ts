@@ -1,0 +1,74 @@
+/**
+ * A serial column continues above the numbers of its rows, which forget those of deleted rows. So before a statement
+ * removes a number, the owner stores an upper bound of it in the status topic. An INSERT then stores nothing, and a
+ * restart leaves no gap.
+ */
+
+import type { Kafka } from "@samsa/client";
+import { type Deadline, fetchHighWatermarks } from "@samsa/client/internals";
+import { messageOf } from "@samsa/env";
+import { sqlStatusNames } from "@samsa/health/problems";
+import type { StatusTopic } from "../../engine/status/status-topic.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import { isPermanentRefusal, type TableFence } from "./table-fences.ts";
+import { counterOf } from "./table-records.ts";
+
+interface Entry {
+  /** That of its `SerialCounter`, so that a restart or a new table ends it. */
+  readonly since: number;
+  readonly number: string;
+}
+
+export class RetiredNumbers {
+  readonly #kafka: Kafka;
+  readonly #status: StatusTopic;
+  /** The fences since which the topic has been read to its end, so that it has the entries of former owners. */
+  readonly #followed = new WeakSet<object>();
+
+  constructor(kafka: Kafka, status: StatusTopic) {
+    this.#kafka = kafka;
+    this.#status = status;
+  }
+
+  /** No deleted row had a higher number. */
+  async highest(source: DataSource, column: string, fence: TableFence, deadline: Deadline): Promise<bigint> {
+    const holder = typeof fence === "object" ? fence : source;
+    if (!this.#followed.has(holder))
+      // A server that may not use the topic has deleted no such row.
+      await this.#catchUp(deadline).catch((error: unknown) => isPermanentRefusal(error) || Promise.reject(error));
+    this.#followed.add(holder);
+    return this.#boundOf(source, column);
+  }
+
+  #boundOf(source: DataSource, column: string): bigint {
+    const { field, since } = counterOf(source, column);
+    const entry = this.#status.entriesOf(ownerOf(source, field)).get(sqlStatusNames.retiredNumber) as Entry | undefined;
+    return entry?.since === since ? BigInt(entry.number) : 0n;
+  }
+
+  /** Raises the bound. It counts at once, and is durable after `stored`. */
+  raise(source: DataSource, column: string, number: bigint): void {
+    // Another statement can have raised it further since the caller has asked.
+    if (number <= this.#boundOf(source, column)) return;
+    const { field, since } = counterOf(source, column);
+    const entry: Entry = { since, number: String(number) };
+    this.#status.set(ownerOf(source, field), sqlStatusNames.retiredNumber, entry);
+  }
+
+  async stored(deadline: Deadline): Promise<void> {
+    await deadline.within(this.#status.stored(), "it has not responded").catch((cause: unknown) => {
+      const reason = `The serial numbers of deleted rows cannot be stored in ${this.#status.name}, so no row was written`;
+      throw new Error(`${reason}: ${messageOf(cause)}`, { cause });
+    });
+  }
+
+  async #catchUp(deadline: Deadline): Promise<void> {
+    const { name } = this.#status;
+    const failure = `The serial numbers of deleted rows were not read from ${name}`;
+    await deadline.within(this.#status.load(), failure);
+    const [end = 0] = (await fetchHighWatermarks(this.#kafka.cluster, [name], deadline)).get(name) ?? [];
+    if (!(await this.#status.reached(end, deadline))) throw new Error(`${failure}.`);
+  }
+}
+
+const ownerOf = ({ topic }: DataSource, field: string): string => `column ${topic} ${field}`;
