@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { sleep } from "@samsa/env";
 import { testSeed } from "@samsa/env/seeds";
 import { assertGrowth } from "@samsa/env/simulated";
+import { readWholeTopic } from "../streams/read-whole.ts";
 import { sqlHosts, WritingServers } from "./writing-servers.ts";
 
 const stored = "WITH (STORED = true)";

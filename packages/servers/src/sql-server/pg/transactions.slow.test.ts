@@ -30,3 +30,53 @@ test("a text is one transaction, whatever stands between its writes", async () =
   assert.equal(await run("SET LOCAL jit = on; SHOW jit"), "on");
   assert.equal(await run("SHOW jit"), "off");
 });
+
+test("a failed migration keeps the table and the column that it has dropped", async () => {
+  await run("CREATE TABLE orders (id int PRIMARY KEY, cents int, note text); INSERT INTO orders VALUES (1, 5, 'a')");
+  await run("CREATE TABLE purchases (id int PRIMARY KEY, cents bigint)");
+  const move = "INSERT INTO purchases SELECT id, cents FROM orders; DROP TABLE orders";
+  assert.equal(await run(`${move}; SELECT * FROM orders`), "E:42P01");
+  assert.equal(
+    await run("BEGIN; ALTER TABLE orders DROP note; SELECT count(*) FROM orders; SELECT note FROM orders"),
+    "1 E:42703",
+  );
+  assert.equal(await run("SELECT note FROM orders", other), "a");
+  assert.equal(await run("ROLLBACK; BEGIN; SAVEPOINT s; DROP TABLE orders; ROLLBACK TO s; COMMIT"), "");
+  assert.equal(await run("DROP TABLE orders; CREATE TABLE orders (n int); INSERT INTO orders VALUES (1)"), "E:0A000");
+  assert.equal(await run("SELECT note FROM orders"), "a");
+  assert.equal(await run(move), "");
+  assert.equal(await run("SELECT cents FROM purchases; SELECT * FROM orders", other), "5 E:42P01");
+});
+
+test("a transaction uses a table with the columns that it will have after COMMIT", async () => {
+  await run("CREATE TABLE people (id serial PRIMARY KEY, name text NOT NULL, age int) WITH (STORED = true)");
+  await run("INSERT INTO people (name, age) VALUES ('ann', 30)");
+  const steps = [
+    "BEGIN",
+    "ALTER TABLE people ADD initial text",
+    "UPDATE people SET initial = left(name, 1)",
+    "ALTER TABLE people DROP name",
+    "ALTER TABLE people RENAME age TO years",
+    "ALTER TABLE people ADD name text DEFAULT 'x'",
+    "CREATE INDEX ON people (years)",
+    "CREATE TABLE pets (id int PRIMARY KEY)",
+    "INSERT INTO people (years, initial) VALUES (40, 'b')",
+    "INSERT INTO pets SELECT id FROM people",
+    "ALTER TABLE pets ADD token uuid NOT NULL DEFAULT gen_random_uuid()",
+  ];
+  for (const step of steps) assert.equal(await run(step), "", `${step}: ${client.reports.at(-1)}`);
+  const read = "SELECT concat(id, years, initial, name) FROM people ORDER BY id";
+  assert.equal(await run(read), "130ax 240bx");
+  assert.equal(await run("SELECT name FROM people", other), "ann");
+  assert.equal(await run("COMMIT"), "");
+  assert.equal(await run(`${read}; SELECT count(DISTINCT token) FROM pets`, other), "130ax 240bx 2");
+});
+
+test("a table that its transaction has created is dropped at once, and a DROP that is no longer valid commits nothing", async () => {
+  const create = "CREATE TABLE again (id int PRIMARY KEY)";
+  assert.equal(await run(`BEGIN; ${create}; DROP TABLE again; ${create}; INSERT INTO again VALUES (1); COMMIT`), "");
+  await run("BEGIN; DELETE FROM again; DROP TABLE again");
+  await run("CREATE VIEW late AS SELECT * FROM again", other);
+  assert.equal(await run("COMMIT"), "E:40001");
+  assert.equal(await run("SELECT * FROM again"), "1");
+});

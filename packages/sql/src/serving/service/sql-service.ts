@@ -79,6 +79,7 @@ import { type SelectOptions, startSelect, startStandardSelect } from "./selects/
 import { TransientQueries, type TransientQuery } from "./selects/transient-queries.ts";
 import type { SqlServiceState } from "./service-state.ts";
 import { ownRowsOptions } from "./sessions/own-writes.ts";
+import { withPlannedCatalogue } from "./sessions/planned-catalogue.ts";
 import { prepareCommand } from "./sessions/prepare-command.ts";
 import { failingAtErrors } from "./sessions/row-error-log.ts";
 import { endSession, requireUsableSession, transactionStatusOf } from "./sessions/session-state.ts";
@@ -125,7 +126,11 @@ export class SqlService implements SqlEngine {
       return this.#execute(written, session, onChange);
     }
     try {
-      return await this.#execute({ ...written, statements: withWholeTransactions(written) }, session, onChange);
+      return await this.#execute(
+        { ...written, statements: withWholeTransactions(written, session.properties, this.#parts.defaultDialect) },
+        session,
+        onChange,
+      );
     } finally {
       endSession(session);
     }
@@ -138,7 +143,7 @@ export class SqlService implements SqlEngine {
     signal?: AbortSignal,
   ): Promise<readonly Entity[]> {
     const entities: Entity[] = [];
-    const state = await this.#state();
+    const state = withPlannedCatalogue(await this.#state(), session);
     const statements = await this.#inferred(given, state, session).catch((error: unknown) =>
       throwAsSqlError(text, error),
     );

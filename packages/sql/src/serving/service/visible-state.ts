@@ -13,6 +13,8 @@ export type CatalogueAndQueries = Pick<SqlServiceState, "catalogue" | "queries" 
   readonly replacements?: SqlServiceState["replacements"];
   readonly tables?: SqlServiceState["tables"];
   readonly mayReadInputOf?: (queryId: string) => boolean;
+  /** Set if the catalogue is that of a session. This one lacks the definitions that wait for its COMMIT. */
+  readonly committed?: CatalogueAndQueries;
 };
 
 /** The permission for a topic counts also after the topic is deleted. */

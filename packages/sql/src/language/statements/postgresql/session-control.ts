@@ -104,7 +104,15 @@ export function needsTransaction(statement: Statement): boolean {
   if (statement.type === "set" || statement.type === "unset") return statement.scope === "local";
   if (statement.type === "insert select") return statement.asWrite !== undefined;
   if (statement.type === "copy") return statement.rows.direction === "in";
-  return statement.type === "write rows";
+  return statement.type === "write rows" || isDestructive(statement);
+}
+
+/** Whether it removes something, or can change stored values. */
+export function isDestructive(statement: Statement): boolean {
+  if (statement.type !== "alter table") return ["drop source", "drop type", "drop index"].includes(statement.type);
+  return statement.changes.some(
+    (each) => each.type === "drop" || (each.type === "change" && each.to.dataType !== undefined),
+  );
 }
 
 export const isTransactionBegin = (statement: Statement | undefined): boolean =>

@@ -17,7 +17,6 @@ import { RecordSpool } from "../../copy/record-spool.ts";
 import { sessionPlanContext } from "../../reads/select/plan-select.ts";
 import { readLatestInPasses } from "../../writes/current-keys.ts";
 import type { ExecutedStatement } from "../service-state.ts";
-import { stateOfSession } from "../sessions/session-state.ts";
 import { fetchKeptPartitions, type TableAccess, withCurrentRows, withWholeTable } from "./whole-table.ts";
 
 /** `access` has the table without the columns, and `next` with them. `log` logs the statement. */
@@ -27,9 +26,7 @@ export async function fillColumns(
   access: TableAccess,
   log: () => Promise<ExecutedStatement>,
 ): Promise<ExecutedStatement> {
-  const { source, session, kafka, user, world, state } = access;
-  // It would wait for the locks of its own transaction.
-  if (stateOfSession(session).transaction?.pending.sources.has(source.topic)) return log();
+  const { source, kafka, user, world, state } = access;
   const logFilled = async (): Promise<ExecutedStatement> => {
     const done = await log();
     return { ...done, warnings: done.warnings?.filter((each) => !columns.some(({ notice }) => notice === each)) ?? [] };

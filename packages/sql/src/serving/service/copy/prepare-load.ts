@@ -33,6 +33,7 @@ import { highestNumber, serialColumnsOf } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
 import type { PreparedStatement, StatementRun } from "../engine.ts";
 import { executeWrite } from "../sessions/execute-write.ts";
+import { plannedCatalogueOf, requireUsableSources } from "../sessions/planned-catalogue.ts";
 import { requireUsableSession, requireWritableSession, stateOfSession } from "../sessions/session-state.ts";
 import { leaseWaitOf, type WriteContext } from "../sessions/write-owner.ts";
 import { stateVisibleToUser } from "../visible-state.ts";
@@ -55,7 +56,7 @@ export async function prepareLoad(
   const { state, user, functions, session, text } = context;
   const { properties } = session;
   const createPlan = async (): Promise<LoadPlan> => {
-    const { catalogue } = await stateVisibleToUser(state, user);
+    const catalogue = plannedCatalogueOf((await stateVisibleToUser(state, user)).catalogue, session);
     const plan = sessionPlanContext(catalogue, functions, properties, postgresqlVersion);
     return withSqlErrors(text, () => planLoad(statement, rows, { text, properties, catalogue, plan }));
   };
@@ -71,6 +72,7 @@ export async function prepareLoad(
       requireWritableSession(session);
       const plan = await createPlan();
       const { source } = plan.target;
+      requireUsableSources([source]);
       const reads = enforcesKey(source) || numberedColumnsOf(plan).length > 0 ? [source.topic] : [];
       if (user !== undefined) await requirePermissions(user, { reads, writes: [source.topic] });
       await fetchWriterSchemas(source);

@@ -25,10 +25,16 @@ import { findReadWarnings } from "../problems/query-problems.ts";
 import { ChangedColumnsError, isSameForDrivers } from "../sessions/changed-columns.ts";
 import { commitTransaction } from "../sessions/commit-transaction.ts";
 import { awaitOwnWrites, findViewOfOpenWrites, ownRowsOptions } from "../sessions/own-writes.ts";
+import { needsCommit, withPlannedCatalogue } from "../sessions/planned-catalogue.ts";
 import { admitRepeatableRead } from "../sessions/repeatable-read.ts";
 import { createRowErrorLog } from "../sessions/row-error-log.ts";
 import { changeDriverSetting } from "../sessions/session-settings.ts";
-import { requireUsableSession, stateOfSession, transactionClockOf } from "../sessions/session-state.ts";
+import {
+  requireUsableSession,
+  type SessionTransaction,
+  stateOfSession,
+  transactionClockOf,
+} from "../sessions/session-state.ts";
 import type { WriteContext } from "../sessions/write-owner.ts";
 import { restartSequence } from "../statements/restart-sequence.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
@@ -50,6 +56,7 @@ interface Plan {
   readonly parameters: QueryParameters;
   /** The service's own, which is one object until it changes. */
   readonly catalogue: Catalogue;
+  readonly deferred: SessionTransaction["deferred"];
   readonly timeZone: string | undefined;
   readonly searchPath: string | undefined;
   readonly visible: CatalogueAndQueries;
@@ -133,8 +140,8 @@ export class PreparedSelect implements PreparedStatement {
     requireUsableSession(this.#context.session);
     const { clock } = kafka.cluster.world;
     const { transaction } = stateOfSession(this.#context.session);
-    if (transaction && this.#context.session.hasOnlyReadsLeft && findViewOfOpenWrites(this.sources, this.#context))
-      await commitTransaction(transaction, this.#context);
+    if (transaction && this.#context.session.hasOnlyReadsLeft && this.#needsCommit)
+      await commitTransaction(transaction, this.#context, onNotice);
     const plan = this.#takeIdlePlan(values) ?? (await this.#planAgain(values));
     const { select, visible, delay, restarts } = plan;
     if (transaction !== undefined) transaction.hasStarted = true;
@@ -215,6 +222,10 @@ export class PreparedSelect implements PreparedStatement {
     });
   }
 
+  get #needsCommit(): boolean {
+    return this.sources.some(needsCommit) || findViewOfOpenWrites(this.sources, this.#context) !== undefined;
+  }
+
   #takeIdlePlan(values: Row): Plan | undefined {
     const at = this.#idle.findLastIndex((plan) => this.#isCurrent(plan) && plan.parameters.bind(values));
     return at < 0 ? undefined : this.#idle.splice(at, 1)[0];
@@ -225,10 +236,11 @@ export class PreparedSelect implements PreparedStatement {
     this.#idle.push(plan);
   }
 
-  #isCurrent({ expiresMs, catalogue, timeZone, searchPath }: Plan): boolean {
+  #isCurrent({ expiresMs, catalogue, deferred, timeZone, searchPath }: Plan): boolean {
     const { state, session, kafka } = this.#context;
     if (expiresMs !== undefined && expiresMs < kafka.cluster.world.clock.monotonicMs()) return false;
     if (searchPath !== session.properties.get("search_path")) return false;
+    if (deferred !== stateOfSession(session).transaction?.deferred) return false;
     return catalogue === state.catalogue && timeZone === timeZoneOf(session.properties);
   }
 
@@ -250,7 +262,9 @@ async function createPlan(
   earlier?: Plan,
 ): Promise<Plan> {
   const { catalogue } = earlier ?? state;
-  const visible = earlier?.visible ?? (user === undefined ? state : await stateVisibleToUser(state, user));
+  const deferred = stateOfSession(session).transaction?.deferred;
+  const committed = earlier?.visible ?? (user === undefined ? state : await stateVisibleToUser(state, user));
+  const visible = deferred === undefined || earlier ? committed : withPlannedCatalogue(committed, session);
   const plan = {
     ...sessionPlanContext(visible.catalogue, functions, properties, postgresqlVersion),
     parameters,
@@ -305,6 +319,7 @@ async function createPlan(
     select,
     parameters,
     catalogue,
+    deferred,
     visible,
     timeZone: plan.timeZone,
     searchPath: properties.get("search_path"),

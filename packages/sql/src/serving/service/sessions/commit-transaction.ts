@@ -1,14 +1,41 @@
-/** Makes the changes of a transaction permanent. */
+/** Makes the changes of a transaction permanent: first its rows, and then the definitions that have waited. */
 
+import { messageOf } from "@samsa/env";
+import { conditionError } from "../../../common/parser/sql-state.ts";
+import type { StatementRunOptions } from "../engine.ts";
 import { commitWrites } from "./execute-write.ts";
+import { applyDeferred } from "./planned-catalogue.ts";
 import type { SessionTransaction } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
 /** The transaction has no changes and no locks afterwards, also after an error. */
-export async function commitTransaction({ pending }: SessionTransaction, context: WriteContext): Promise<void> {
+export async function commitTransaction(
+  transaction: SessionTransaction,
+  context: WriteContext,
+  notify: StatementRunOptions["onNotice"],
+): Promise<void> {
+  const { pending, deferred = [] } = transaction;
+  transaction.deferred = undefined;
   try {
+    requireValidDefinitions(deferred, context);
     await commitWrites(pending, context);
   } finally {
     pending.truncate();
+  }
+  for (const [index, { run }] of deferred.entries())
+    try {
+      for (const warning of await run()) notify?.(warning);
+    } catch (cause) {
+      const state = `The transaction's rows are committed, but only ${index} of the ${deferred.length} definitions that waited for COMMIT have run`;
+      throw conditionError("transaction_resolution_unknown", `${state}: ${messageOf(cause)}`, { cause });
+    }
+}
+
+function requireValidDefinitions(deferred: NonNullable<SessionTransaction["deferred"]>, { state }: WriteContext): void {
+  try {
+    applyDeferred(state.catalogue, deferred);
+  } catch (cause) {
+    const reason = `A definition of the transaction is no longer valid, so no row was written: ${messageOf(cause)}`;
+    throw conditionError("serialization_failure", reason, { cause });
   }
 }

@@ -2,20 +2,13 @@
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
-import type { StatementOutcome } from "../../../engine/catalogue/catalogue-statement.ts";
 import { isDialectSetting } from "../../../language/settings/settings.ts";
 import { isTransactionEnd, type SessionControl } from "../../../language/statements/postgresql/session-control.ts";
 import { PendingWrites } from "../../writes/pending-writes.ts";
 import type { Session, StatementRunOptions } from "../engine.ts";
 import { commitTransaction } from "./commit-transaction.ts";
 import { changeSetting, putProperty } from "./session-settings.ts";
-import {
-  type Isolation,
-  requireWritableSession,
-  type Savepoint,
-  type SessionTransaction,
-  stateOfSession,
-} from "./session-state.ts";
+import { type Isolation, type Savepoint, type SessionTransaction, stateOfSession } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
 type Notify = StatementRunOptions["onNotice"];
@@ -66,6 +59,8 @@ export function beginTransaction({ session, memory, state }: WriteContext, isola
     savepoints: [],
     locals: new Map(),
     definitions: 0,
+    deferred: undefined,
+    created: new Set(),
   };
   stateOfSession(session).transaction = transaction;
   addSavepoint(undefined, transaction, session);
@@ -84,7 +79,7 @@ async function endTransaction(command: "COMMIT" | "ROLLBACK", context: WriteCont
   let tag = "ROLLBACK";
   try {
     if (command === "COMMIT" && transaction.status === "open") {
-      await commitTransaction(transaction, context);
+      await commitTransaction(transaction, context, notify);
       tag = command;
       for (const [name, value] of transaction.locals) putProperty(session, name, value);
     }
@@ -115,37 +110,31 @@ function applySavepointCommand(
 
 function addSavepoint(
   name: string | undefined,
-  { savepoints, pending, locals, definitions }: SessionTransaction,
+  { savepoints, pending, locals, definitions, deferred, created }: SessionTransaction,
   { properties }: Session,
 ): void {
   if (savepoints.length > savepointsMax)
     throw conditionError("program_limit_exceeded", `A transaction can have at most ${savepointsMax} savepoints.`);
-  savepoints.push({ name, mark: pending.mark, properties: new Map(properties), locals: new Map(locals), definitions });
+  savepoints.push({
+    name,
+    mark: pending.mark,
+    properties: new Map(properties),
+    locals: new Map(locals),
+    definitions,
+    deferred,
+  });
+  created.clear();
 }
 
 function rollBack(index: number, transaction: SessionTransaction, session: Session, notify: Notify): void {
-  const { mark, properties, locals, definitions } = transaction.savepoints[index] as Savepoint;
+  const { mark, properties, locals, definitions, deferred } = transaction.savepoints[index] as Savepoint;
   transaction.savepoints.length = index + 1;
   transaction.pending.truncate(mark);
+  transaction.deferred = deferred;
   transaction.status = "open";
   transaction.locals = new Map(locals);
   session.properties.clear();
   for (const [name, value] of properties) session.properties.set(name, value);
-  if (transaction.definitions > definitions) notify?.("The transaction's CREATE, ALTER and DROP stay in effect.");
-}
-
-/** A definition takes effect at once, so it must keep the open transaction's records valid. */
-export function admitDefinition(session: Session, outcomeOf: () => StatementOutcome): void {
-  requireWritableSession(session);
-  const { transaction } = stateOfSession(session);
-  if (transaction === undefined) return;
-  const { sources } = transaction.pending;
-  const { deletedTopic, emptyTopic, migratedTopic } = sources.size > 0 ? outcomeOf() : {};
-  const table = sources.get(deletedTopic ?? emptyTopic ?? migratedTopic ?? "");
-  if (table !== undefined)
-    throw conditionError(
-      "feature_not_supported",
-      `This change is not supported in a transaction that has written to ${defaultSpelling(table.name)}.`,
-    );
-  transaction.definitions++;
+  if (transaction.definitions > definitions)
+    notify?.("What the transaction has created, added or renamed stays in effect.");
 }

@@ -20,6 +20,7 @@ import { serialColumnsOf } from "../../writes/table-records.ts";
 import { type TableAccess, withCurrentRows, withLockedTable } from "../copy/whole-table.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
 import { executeWrite, type WriteOptions, type WriteResult } from "./execute-write.ts";
+import { requireUsableSources } from "./planned-catalogue.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
 import { withTransaction } from "./whole-transactions.ts";
 import { leaseWaitOf, type WriteContext } from "./write-owner.ts";
@@ -35,6 +36,7 @@ export async function executeWriteStatement(
   options: WriteOptions,
 ): Promise<WriteResult> {
   const { action, returning } = statement;
+  requireUsableSources([plan, ...(plan.others ?? [])].map(({ source }) => source));
   if ((action.command !== "DELETE" && action.command !== "TRUNCATE") || (action.where ?? action.from ?? returning))
     return executeWrite(statement, plan, context, options);
   const { session, user } = context;

@@ -41,6 +41,7 @@ import type { SelectOptions } from "../selects/start-select.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
 import { commitLoads } from "./commit-loads.ts";
 import { awaitOwnWrites, ownRowsOptions } from "./own-writes.ts";
+import { committedSourceOf } from "./planned-catalogue.ts";
 import { createRowErrorLog } from "./row-error-log.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
 import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withOwner } from "./write-owner.ts";
@@ -137,7 +138,7 @@ async function commitWith(lease: WriteLease, pending: PendingWrites, context: Wr
 }
 
 function requireKeptColumns({ sources }: PendingWrites, { state }: WriteContext): void {
-  for (const { name, topic, columns } of sources.values()) {
+  for (const { name, topic, columns } of sources.values().map(committedSourceOf)) {
     const now = state.catalogue.sources.get(name);
     const isKept = (old: SourceColumn): boolean => {
       // A migrated table reads the records of all its earlier versions.
@@ -183,12 +184,13 @@ async function addRecords(
   const rows = (await runInSlices(sorting, world.clock)).map(({ key }) => key);
   if (!(await lease.lock(rows, lockWaitOf(session, options.signal)))) throw new ReadOutdated();
   // A row that it has waited for can have a field that the plan would not write back.
-  const now = context.state.catalogue.sources.get(source.name) ?? source;
+  const committed = committedSourceOf(source);
+  const now = context.state.catalogue.sources.get(source.name) ?? committed;
   if (
     options.planAgain &&
-    now !== source &&
+    now !== committed &&
     now.topic === source.topic &&
-    now.columns.some((each) => !sameColumnIn(source, each))
+    now.columns.some((each) => !sameColumnIn(committed, each))
   )
     return undefined;
   if (plan.isLock) {

@@ -18,6 +18,7 @@ import type { TableReader } from "../../writes/table-cache.ts";
 import type { Session } from "../engine.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
 import type { SqlServiceState } from "../service-state.ts";
+import { requireUsableSources } from "./planned-catalogue.ts";
 import { stateOfSession } from "./session-state.ts";
 
 export interface OwnWritesContext {
@@ -49,6 +50,7 @@ export function awaitOwnWrites(
   options: SelectOptions,
 ): Promise<void> | undefined {
   const { written, freshSources } = stateOfSession(session);
+  requireUsableSources(sources);
   const [view, table] = findViewOfOpenWrites(sources, { session, state }) ?? [];
   if (view !== undefined && table !== undefined)
     throw conditionError(

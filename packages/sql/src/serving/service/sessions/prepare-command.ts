@@ -29,6 +29,7 @@ import { ChangedColumnsError } from "./changed-columns.ts";
 import { controlSession } from "./control-session.ts";
 import { executeWriteStatement } from "./empty-tables.ts";
 import { entityTableOf, planColumns, planRowsOf } from "./entity-rows.ts";
+import { plannedCatalogueOf } from "./planned-catalogue.ts";
 import { changeDriverSetting, showSetting } from "./session-settings.ts";
 import { requireUsableSession, stateOfSession, transactionClockOf } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
@@ -53,7 +54,10 @@ export async function prepareCommand(
   types: GivenTypes,
   context: CommandContext,
 ): Promise<PreparedStatement> {
-  const statement = resolveInsert(given, context.state.catalogue);
+  const statement =
+    given.type === "insert select"
+      ? resolveInsert(given, plannedCatalogueOf(context.state.catalogue, context.session))
+      : given;
   const {
     execute,
     revalidate = () => undefined,
@@ -93,7 +97,7 @@ const isParameter = (node: ReturnType<typeof allNodes>[number]): boolean =>
 async function prepareExplain(select: StandardSelect, types: GivenTypes, context: CommandContext): Promise<Command> {
   const { state, user, functions, text, session } = context;
   const explain = async (parameters: QueryParameters): Promise<string> => {
-    const { catalogue } = await stateVisibleToUser(state, user);
+    const catalogue = plannedCatalogueOf((await stateVisibleToUser(state, user)).catalogue, session);
     const { properties } = session;
     const plan = { ...sessionPlanContext(catalogue, functions, properties, postgresqlVersion), parameters };
     return withSqlErrors(text, () => explainWithParameters(select, { text, properties, catalogue, plan }));
@@ -119,7 +123,8 @@ async function prepareWrite(statement: WriteRows, types: GivenTypes, context: Co
     text,
     session: { properties },
   } = context;
-  const visible = async (): Promise<Catalogue> => (await stateVisibleToUser(state, user)).catalogue;
+  const visible = async (): Promise<Catalogue> =>
+    plannedCatalogueOf((await stateVisibleToUser(state, user)).catalogue, context.session);
   const slice = new TimeSlice(context.world.clock, foregroundSliceMs);
   const planWith = async (parameters: QueryParameters, catalogue: Catalogue): Promise<PlannedWrite> => {
     slice.begin();

@@ -1,6 +1,7 @@
 /** The transaction of a session, and what the session has written. */
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
+import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { QueryParameters } from "../../../language/expressions/parameters.ts";
 import { postgresqlSettingOf } from "../../../language/settings/postgresql-settings.ts";
 import { RepeatedNotices } from "../../../language/statements/postgresql/repeated-notices.ts";
@@ -10,6 +11,16 @@ import type { Session } from "../engine.ts";
 
 export type Isolation = "read committed" | "repeatable read";
 
+/** A statement that takes effect at COMMIT. */
+export interface DeferredDefinition {
+  /** Has no side effects. */
+  readonly apply: (catalogue: Catalogue) => Catalogue;
+  /** Executes it outside the transaction, and returns its warnings. */
+  readonly run: () => Promise<readonly string[]>;
+  /** The names of the sources that cannot be read or written until then. */
+  readonly unusable: readonly string[];
+}
+
 export interface Savepoint {
   /** Undefined for the beginning of the transaction. */
   readonly name: string | undefined;
@@ -17,6 +28,7 @@ export interface Savepoint {
   readonly properties: ReadonlyMap<string, string>;
   readonly locals: SessionTransaction["locals"];
   readonly definitions: number;
+  readonly deferred: SessionTransaction["deferred"];
 }
 
 export interface SessionTransaction {
@@ -34,6 +46,10 @@ export interface SessionTransaction {
   locals: Map<string, string | undefined>;
   /** The number of statements that have changed the catalogue. */
   definitions: number;
+  /** In their order; undefined if there is none. */
+  deferred: readonly DeferredDefinition[] | undefined;
+  /** The names of what it has created since its last savepoint. */
+  readonly created: Set<string>;
 }
 
 interface SessionState {

@@ -1,13 +1,14 @@
 /** Runs the transactions of one HTTP request or embedded call, and retries them after a conflict. */
 
 import { SqlError } from "../../../common/parser/sql-error.ts";
-import { waitTimeoutOf } from "../../../language/settings/settings.ts";
+import { sessionDialectOf, waitTimeoutOf } from "../../../language/settings/settings.ts";
 import {
   endsWholeTransaction,
   isTransactionBegin,
   needsTransaction,
   type SessionControl,
 } from "../../../language/statements/postgresql/session-control.ts";
+import { applySetting } from "../../../language/statements/settings.ts";
 import type { Statement } from "../../../language/statements/statement.ts";
 import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { OwnerChanged, retryWrite } from "../../writes/retry-write.ts";
@@ -35,13 +36,18 @@ export const isImplied = (statement: Statement): boolean => statement === implie
  * As in PostgreSQL, the statements outside BEGIN … COMMIT are a transaction too. Throws if the text has only one half
  * of a transaction, because its session ends with it.
  */
-export function withWholeTransactions({
-  text,
-  statements,
-}: {
-  readonly text: string;
-  readonly statements: readonly Statement[];
-}): Statement[] {
+export function withWholeTransactions(
+  {
+    text,
+    statements,
+  }: {
+    readonly text: string;
+    readonly statements: readonly Statement[];
+  },
+  ofSession: ReadonlyMap<string, string>,
+  defaultDialect: string | undefined,
+): Statement[] {
+  const properties = new Map(ofSession);
   const refuse = ({ at }: Statement, what: string): never => {
     const remedy = "Send the whole transaction as one text, or use samsa psql or PostgreSQL's protocol";
     throw new SqlError(text, at.start, `${what} in the same request is not supported here. ${remedy}`);
@@ -49,11 +55,18 @@ export function withWholeTransactions({
   const all: Statement[] = [];
   let begin: Statement | undefined;
   for (const statement of statements) {
+    const hasTransactions = sessionDialectOf(properties).hasUtilityStatements;
+    applySetting(statement, properties, defaultDialect);
     if (isTransactionBegin(statement)) begin = statement;
     else if (endsWholeTransaction(statement)) {
       if (begin === undefined && isRollback(statement)) refuse(statement, "ROLLBACK without BEGIN");
       begin = undefined;
-    } else if (begin === undefined && needsTransaction(statement) && statement !== statements.at(-1)) {
+    } else if (
+      begin === undefined &&
+      hasTransactions &&
+      needsTransaction(statement) &&
+      statement !== statements.at(-1)
+    ) {
       begin = impliedBegin;
       all.push(begin);
     }

@@ -56,9 +56,12 @@ import { assertSchema } from "../schemas/assert-schema.ts";
 import { PreparedSelect } from "../selects/prepared-select.ts";
 import type { TransientQueries } from "../selects/transient-queries.ts";
 import type { ExecutedStatement } from "../service-state.ts";
-import { admitDefinition, controlSession } from "../sessions/control-session.ts";
+import { controlSession } from "../sessions/control-session.ts";
+import { deferDefinition } from "../sessions/defer-definition.ts";
 import { executeWriteStatement } from "../sessions/empty-tables.ts";
+import { withPlannedCatalogue } from "../sessions/planned-catalogue.ts";
 import { changeSetting, checkedSetting, showSetting } from "../sessions/session-settings.ts";
+import { requireWritableSession, transactionStatusOf } from "../sessions/session-state.ts";
 import type { WriteContext } from "../sessions/write-owner.ts";
 import { StatementFailed } from "../statement-failed.ts";
 import { findDroppedViewReaders } from "../views/view-readers.ts";
@@ -153,6 +156,8 @@ export async function executeStatement(given: Statement, context: StatementConte
   const statement = resolveInsert(given, context.state.catalogue);
   const statementText = `${printStatement(statement)};`;
   try {
+    const deferred = await tryDefer(statement, context);
+    if (deferred !== undefined) return { ...deferred, statementText, warnings: [] };
     const before = context.state.catalogue;
     const {
       losses = [],
@@ -172,11 +177,27 @@ export async function executeStatement(given: Statement, context: StatementConte
   }
 }
 
+/** Returns undefined unless the statement waits for the COMMIT of the open transaction. */
+async function tryDefer(statement: Statement, context: StatementContext): Promise<Body | undefined> {
+  const { session, writing, transientQueries } = context;
+  if (!isCatalogueStatement(statement) || transientQueries.terminatedBy(statement) !== undefined) return undefined;
+  requireWritableSession(session);
+  if (transactionStatusOf(session) === "I") return undefined;
+  const state = context.state.committed ?? context.state;
+  const own: Session = { properties: new Map(session.properties), variables: session.variables };
+  const later = { ...context, state, session: own, writing: { ...writing, session: own }, signal: undefined };
+  const run = async () => (await executeStatement(statement, later)).warnings.map(({ message }) => message);
+  const message = await deferDefinition(statement, state, writing, run);
+  return message === undefined ? undefined : succeeded(commandIdOf(statement), message);
+}
+
 /** `losses` are the inserted values that the formats do not keep, or what a replaced query does not update. `notices` replace the statement's. */
 type Body = KsqlEntityBody & { readonly notices?: readonly string[]; readonly losses?: readonly string[] };
 
 async function bodyOf(statement: Statement, context: StatementContext): Promise<Body> {
   const { state, session, transientQueries } = context;
+  if (state.committed && isCatalogueStatement(statement))
+    return bodyOf(statement, { ...context, state: state.committed });
   const transientId = transientQueries.terminatedBy(statement);
   if (transientId !== undefined) {
     transientQueries.end(transientId);
@@ -191,7 +212,6 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
         hasFailed,
       });
     const before = state.catalogue;
-    admitDefinition(session, () => applyStatement(statement, before, state.applyOptions(session.properties)));
     const readers = statement.type === "drop source" ? await findDroppedViewReaders(statement, context) : [];
     const done = await changeCatalogue(statement, context).catch((error: unknown) => {
       notify(true);
@@ -283,12 +303,6 @@ async function dropSeveral(statement: DropSource, context: StatementContext): Pr
   const { state, session } = context;
   const [{ catalogue }, options] = [state, state.applyOptions(session.properties)];
   const drops = splitDrop(statement, catalogue, options);
-  // Nothing is dropped if the open transaction has written to one of them.
-  drops.reduce((before, each) => {
-    const outcome = applyStatement(each, before, options);
-    admitDefinition(session, () => outcome);
-    return outcome.catalogue;
-  }, catalogue);
   const bodies: Body[] = [];
   for (const each of drops) bodies.push(await bodyOf(each, context));
   const last = bodies.findLast((body) => body["@type"] === "currentStatus") ?? succeeded("statement/skip", "Skipped.");
@@ -407,7 +421,7 @@ async function writeRows(
   const { tag } = await executeWriteStatement(statement, plan, writing, {
     signal: new AbortController().signal,
     onNotice: (notice) => losses.push(notice),
-    planAgain: async () => planWith(await stateVisibleToUser(newest, user)),
+    planAgain: async () => planWith(withPlannedCatalogue(await stateVisibleToUser(newest, user), session)),
   });
   return { ...succeeded(`${statement.action.command.toLowerCase()}/${plan.source.name}/execute`, tag), losses };
 }

@@ -1,0 +1,149 @@
+/**
+ * Decides which definitions of a transaction wait for its COMMIT. The log of statements has no rollback, so these are:
+ *
+ * - those that destroy something, unless the transaction has created it;
+ * - those that need the transaction's rows in the topic;
+ * - those that depend on one that waits.
+ */
+
+import { conditionError } from "../../../common/parser/sql-state.ts";
+import { StatementError } from "../../../common/statement-error.ts";
+import { applyStatement } from "../../../engine/catalogue/apply-statement.ts";
+import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import type {
+  ApplyStatementOptions,
+  CatalogueStatement,
+  StatementOutcome,
+} from "../../../engine/catalogue/catalogue-statement.ts";
+import { splitDrop } from "../../../engine/catalogue/split-drop.ts";
+import { withCompletedReplacements } from "../../../engine/catalogue/view-versions.ts";
+import { hasRecords } from "../../../engine/topics/topic-records.ts";
+import { isDestructive } from "../../../language/statements/postgresql/session-control.ts";
+import type { CatalogueAndQueries } from "../visible-state.ts";
+import { applyDeferred } from "./planned-catalogue.ts";
+import { type DeferredDefinition, type SessionTransaction, stateOfSession } from "./session-state.ts";
+import type { WriteContext } from "./write-owner.ts";
+
+/** These keep the topic of each table that they change. */
+const alterations: readonly CatalogueStatement["type"][] = [
+  "alter table",
+  "alter type",
+  "create index",
+  "drop index",
+  "drop source",
+];
+/** These can read any source. */
+const queries: readonly CatalogueStatement["type"][] = [
+  "create view",
+  "create plain view",
+  "refresh view",
+  "insert select",
+  "control query",
+];
+
+/** Returns the statement's message if it waits, and undefined if the caller must run it now. */
+export async function deferDefinition(
+  statement: CatalogueStatement,
+  state: CatalogueAndQueries,
+  { session, kafka }: WriteContext,
+  run: DeferredDefinition["run"],
+): Promise<string | undefined> {
+  const { transaction } = stateOfSession(session);
+  if (transaction === undefined) return undefined;
+  const { deferred = [], pending, created } = transaction;
+  const properties = new Map(session.properties);
+  const outcomeOf = (catalogue: Catalogue, hasRecords: boolean): StatementOutcome => {
+    const options = state.applyOptions(properties);
+    return applyWhole(statement, catalogue, { ...options, number: options.number + deferred.length, hasRecords });
+  };
+  const { catalogue: committed } = state;
+  const before = applyDeferred(committed, deferred);
+  // The transaction can still write to an empty table, so a change must keep records valid if it can.
+  const keeping = tryApply(() => outcomeOf(before, true));
+  const outcome = keeping ?? outcomeOf(before, false);
+  const apply = (catalogue: Catalogue): Catalogue =>
+    withCompletedReplacements(outcomeOf(catalogue, keeping !== undefined).catalogue, catalogue);
+  const changed = changedNames(before, outcome.catalogue);
+  const { migratedTopic, emptyTopic, rekeyedTable, addedColumns } = outcome;
+  const filled = addedColumns?.filledColumns.length ? before.sources.get(changed[0] ?? "")?.topic : undefined;
+  const isWritten = (topic: string | undefined): boolean => topic !== undefined && pending.sources.has(topic);
+  const dropped = changed.flatMap((name) =>
+    outcome.catalogue.sources.has(name) ? [] : (before.sources.get(name)?.topic ?? []),
+  );
+  if (isWritten(emptyTopic)) throw usedTableError();
+  const dependsOnDeferred =
+    deferred.length > 0 && !isIndependent(statement, changed, { committed, before, deferred }, apply);
+  // A change that needs an empty table destroys no rows.
+  const destroys = isDestructive(statement) && emptyTopic === undefined && changed.some((name) => !created.has(name));
+  if (!dependsOnDeferred && !destroys && ![...dropped, migratedTopic, filled].some(isWritten)) {
+    noteCreated(changed, before, transaction);
+    return undefined;
+  }
+  const isNew = deferred.some(({ unusable }) => unusable.some((name) => changed.includes(name)));
+  if (emptyTopic !== undefined && !isNew && (await hasRecords(kafka, emptyTopic))) throw usedTableError();
+  const isUsable = alterations.includes(statement.type) && (emptyTopic ?? rekeyedTable ?? filled) === undefined;
+  transaction.deferred = [...deferred, { apply, run, unusable: isUsable ? [] : changed }];
+  return outcome.message;
+}
+
+/** For a DROP of several names, the outcome is that of the last. */
+function applyWhole(
+  statement: CatalogueStatement,
+  catalogue: Catalogue,
+  options: ApplyStatementOptions,
+): StatementOutcome {
+  const parts = statement.type === "drop source" ? splitDrop(statement, catalogue, options) : [statement];
+  const start: StatementOutcome = { catalogue, message: "Skipped." };
+  return parts.reduce<StatementOutcome>((before, each) => applyStatement(each, before.catalogue, options), start);
+}
+
+const usedTableError = (): Error =>
+  conditionError(
+    "feature_not_supported",
+    "This change is not supported for a table that has rows, or that the transaction has written to.",
+  );
+
+function tryApply<Result>(apply: () => Result): Result | undefined {
+  try {
+    return apply();
+  } catch (error) {
+    if (error instanceof StatementError) return undefined;
+    throw error;
+  }
+}
+
+/** Whether the statement has the same effect before the deferred ones. */
+function isIndependent(
+  { type }: CatalogueStatement,
+  changed: readonly string[],
+  {
+    committed,
+    before,
+    deferred,
+  }: Record<"committed" | "before", Catalogue> & { readonly deferred: readonly DeferredDefinition[] },
+  apply: DeferredDefinition["apply"],
+): boolean {
+  const earlier = changedNames(committed, before);
+  if (queries.includes(type) || changed.some((name) => earlier.includes(name))) return false;
+  const now = tryApply(() => apply(committed));
+  if (now === undefined || String(changedNames(committed, now)) !== String(changed)) return false;
+  return tryApply(() => applyDeferred(now, deferred)) !== undefined;
+}
+
+function changedNames(before: Catalogue, after: Catalogue): string[] {
+  return (["sources", "plainViews", "types"] as const).flatMap((part) =>
+    [...new Set([...(before[part]?.keys() ?? []), ...(after[part]?.keys() ?? [])])].filter(
+      (name) => before[part]?.get(name) !== after[part]?.get(name),
+    ),
+  );
+}
+
+function noteCreated(
+  changed: readonly string[],
+  { sources, plainViews, types }: Catalogue,
+  transaction: SessionTransaction,
+): void {
+  for (const name of changed)
+    if (!sources.has(name) && !plainViews?.has(name) && !types.has(name)) transaction.created.add(name);
+  if (changed.length > 0) transaction.definitions++;
+}
