@@ -127,25 +127,19 @@ scenario("a request whose properties name REPEATABLE READ still writes, as in 0.
   assert.equal(await sql.fresh("SELECT * FROM t"), "1");
 });
 
-scenario(
-  "now() moves as in 0.10, but not at REPEATABLE READ, with samsa.stable_now or beside transaction_timestamp()",
-  async (sql) => {
-    await sql.run("CREATE TABLE times (at timestamptz PRIMARY KEY DEFAULT now(), n int)");
-    const session = connect(sql);
-    const ages = ["now()", "transaction_timestamp()"].map((time) => `${time} < statement_timestamp() - interval '1 s'`);
-    const areOld = `SELECT pg_sleep(1.5); SELECT ${ages}`;
-    assert.equal(await session(`BEGIN; SELECT pg_sleep(1.5); SELECT ${ages.join("; SELECT ")}; COMMIT`), " false true");
-    const others = ["now()", "current_timestamp", "localtimestamp"].map((time) => `${time} = transaction_timestamp()`);
-    const write = "INSERT INTO times VALUES (now(), (now() = transaction_timestamp())::int) RETURNING n";
-    assert.equal(
-      await session(`BEGIN; ${areOld}; SELECT ${others}; ${write}; ROLLBACK`),
-      " true,true true,true,true 1",
-    );
-    assert.equal(await session(`${begin}; ${areOld}; COMMIT`), " true,true");
-    const text = `SET samsa.stable_now = on; BEGIN; INSERT INTO times (n) VALUES (1); ${areOld}; SELECT at = now() FROM times`;
-    assert.equal(await session(`${text}; COMMIT; ${areOld}`), " true,true true  false,false");
-  },
-);
+scenario("now() is the start of the transaction at each isolation level", async (sql) => {
+  await sql.run("CREATE TABLE times (at timestamptz PRIMARY KEY DEFAULT now(), n int)");
+  const session = connect(sql);
+  const ages = ["now()", "transaction_timestamp()"].map((time) => `${time} < statement_timestamp() - interval '1 s'`);
+  const areOld = `SELECT pg_sleep(1.5); SELECT ${ages}`;
+  assert.equal(await session(`BEGIN; SELECT pg_sleep(1.5); SELECT ${ages.join("; SELECT ")}; COMMIT`), " true true");
+  const others = ["now()", "current_timestamp", "localtimestamp"].map((time) => `${time} = transaction_timestamp()`);
+  const write = "INSERT INTO times VALUES (now(), (now() = transaction_timestamp())::int) RETURNING n";
+  assert.equal(await session(`BEGIN; ${areOld}; SELECT ${others}; ${write}; ROLLBACK`), " true,true true,true,true 1");
+  assert.equal(await session(`${begin}; ${areOld}; COMMIT`), " true,true");
+  const text = `BEGIN; INSERT INTO times (n) VALUES (1); ${areOld}; SELECT at = now() FROM times`;
+  assert.equal(await session(`${text}; COMMIT; ${areOld}`), " true,true true  false,false");
+});
 
 test("REPEATABLE READ never returns the later rows of a compacted topic after it has read another state", () =>
   StreamsNode.with(

@@ -7,10 +7,8 @@ import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 
 export class QueryParameters {
-  /** Set if the run is in a transaction. With `isNow`, its start is also the value of `now()`. */
-  transactionClock: { readonly startMs: number; readonly isNow: boolean } | undefined;
-  /** The statement calls `transaction_timestamp()`, which its `now()` must equal. */
-  readsTransactionTime = false;
+  /** Set if the run is in a transaction. It is the value of `now()`. */
+  transactionStartMs: number | undefined;
   /** `$1` comes first. An undefined type is inferred from the parameter's first use. */
   readonly #types: (SqlType | undefined)[];
   readonly #tentativeTypes = new Map<number, SqlType>();

@@ -83,7 +83,7 @@ export const postgresqlSettings: ReadonlyMap<string, PostgresqlSetting> = new Ma
     max_index_keys: { default: "32" },
     row_security: flag("on"),
     "samsa.recheck_rows": flag("off"),
-    "samsa.stable_now": flag("off"),
+    "samsa.stable_now": only("on", on),
     // Tools that qualify all names leave only pg_catalog, or nothing.
     search_path: matching('"$user", public', "a list with public", /(?:^|,) *"?public"? *(?:,|$)|^(?:pg_catalog)?$/i),
     server_encoding: { default: "UTF8" },

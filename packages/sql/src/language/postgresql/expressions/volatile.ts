@@ -45,12 +45,8 @@ export function compileVolatile(call: FunctionCall, compiler: ExpressionCompiler
   const { parameters } = compiler.context;
   const { name } = call.name;
   const ofStatement = parameters?.timeOfRun(types.timestamp, () => callOf("UNIX_TIMESTAMP").evaluate([]));
-  if (parameters !== undefined && name === "TRANSACTION_TIMESTAMP") parameters.readsTransactionTime = true;
-  const evaluate = (): SqlValue => {
-    const clock = parameters?.transactionClock;
-    const isOfTransaction = (clock?.isNow || parameters?.readsTransactionTime) && name !== "STATEMENT_TIMESTAMP";
-    return (isOfTransaction ? clock?.startMs : undefined) ?? ofStatement?.evaluate([]) ?? null;
-  };
+  const evaluate = (): SqlValue =>
+    (name === "STATEMENT_TIMESTAMP" ? undefined : parameters?.transactionStartMs) ?? ofStatement?.evaluate([]) ?? null;
   const now =
     (ofStatement && { ...ofStatement, evaluate }) ??
     startTimes.get(compiler.context) ??

@@ -29,12 +29,7 @@ import { needsCommit, withPlannedCatalogue } from "../sessions/planned-catalogue
 import { admitRepeatableRead } from "../sessions/repeatable-read.ts";
 import { createRowErrorLog } from "../sessions/row-error-log.ts";
 import { changeDriverSetting } from "../sessions/session-settings.ts";
-import {
-  requireUsableSession,
-  type SessionTransaction,
-  stateOfSession,
-  transactionClockOf,
-} from "../sessions/session-state.ts";
+import { requireUsableSession, type SessionTransaction, stateOfSession } from "../sessions/session-state.ts";
 import type { WriteContext } from "../sessions/write-owner.ts";
 import { restartSequence } from "../statements/restart-sequence.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
@@ -145,7 +140,7 @@ export class PreparedSelect implements PreparedStatement {
     const plan = this.#takeIdlePlan(values) ?? (await this.#planAgain(values));
     const { select, visible, delay, restarts } = plan;
     if (transaction !== undefined) transaction.hasStarted = true;
-    plan.parameters.transactionClock = transactionClockOf(this.#context.session);
+    plan.parameters.transactionStartMs = transaction?.startMs;
     delay.ms = 0;
     if (restarts.size > 0) restarts.clear();
     const memory = this.#context.memory.openAccount();

@@ -31,7 +31,7 @@ import { executeWriteStatement } from "./empty-tables.ts";
 import { entityTableOf, planColumns, planRowsOf } from "./entity-rows.ts";
 import { plannedCatalogueOf } from "./planned-catalogue.ts";
 import { changeDriverSetting, showSetting } from "./session-settings.ts";
-import { requireUsableSession, stateOfSession, transactionClockOf } from "./session-state.ts";
+import { requireUsableSession, stateOfSession } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
 interface CommandContext extends WriteContext {
@@ -128,7 +128,7 @@ async function prepareWrite(statement: WriteRows, types: GivenTypes, context: Co
   const slice = new TimeSlice(context.world.clock, foregroundSliceMs);
   const planWith = async (parameters: QueryParameters, catalogue: Catalogue): Promise<PlannedWrite> => {
     slice.begin();
-    parameters.transactionClock = transactionClockOf(context.session);
+    parameters.transactionStartMs = stateOfSession(context.session).transaction?.startMs;
     const plan = { ...createPlanContext(catalogue, functions, postgresqlVersion), parameters };
     const planning = wrapWork(planWrite(statement, { text, properties, catalogue, plan }), (resume) =>
       withSqlErrors(text, resume),

@@ -2,7 +2,6 @@
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
-import type { QueryParameters } from "../../../language/expressions/parameters.ts";
 import { postgresqlSettingOf } from "../../../language/settings/postgresql-settings.ts";
 import { RepeatedNotices } from "../../../language/statements/postgresql/repeated-notices.ts";
 import type { TransactionSnapshot } from "../../reads/views/transaction-snapshot.ts";
@@ -97,14 +96,6 @@ export function endSession(session: Session): void {
   state.transaction?.pending.truncate();
   state.transaction?.snapshot?.close();
   state.transaction = undefined;
-}
-
-/** 0.10 promised that `now()` is the time of its statement, so a session must ask for PostgreSQL's rule. */
-export function transactionClockOf(session: Session): QueryParameters["transactionClock"] {
-  const { transaction } = stateOfSession(session);
-  if (transaction === undefined) return undefined;
-  const isNow = transaction.isolation === "repeatable read" || session.properties.get("samsa.stable_now") === "on";
-  return { startMs: transaction.startMs, isNow };
 }
 
 export function requireUsableSession(session: Session): void {

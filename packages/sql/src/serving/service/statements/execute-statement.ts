@@ -61,7 +61,7 @@ import { deferDefinition } from "../sessions/defer-definition.ts";
 import { executeWriteStatement } from "../sessions/empty-tables.ts";
 import { withPlannedCatalogue } from "../sessions/planned-catalogue.ts";
 import { changeSetting, checkedSetting, showSetting } from "../sessions/session-settings.ts";
-import { requireWritableSession, transactionStatusOf } from "../sessions/session-state.ts";
+import { requireWritableSession, stateOfSession, transactionStatusOf } from "../sessions/session-state.ts";
 import type { WriteContext } from "../sessions/write-owner.ts";
 import { StatementFailed } from "../statement-failed.ts";
 import { findDroppedViewReaders } from "../views/view-readers.ts";
@@ -398,11 +398,13 @@ function planWithoutRows(
   statement: WriteRows,
   context: Omit<SelectContext, "plan">,
   functions: FunctionRegistry,
+  nowMs?: number,
 ): IncrementalWork<PlannedWrite> {
   const [returned] = statement.returning ?? [];
   if (returned !== undefined)
     throw new StatementError(returned, "RETURNING is only supported over PostgreSQL's protocol.");
-  return planWrite(statement, { ...context, plan: createPlanContext(context.catalogue, functions, postgresqlVersion) });
+  const plan = { ...createPlanContext(context.catalogue, functions, postgresqlVersion), nowMs };
+  return planWrite(statement, { ...context, plan });
 }
 
 /** The message is PostgreSQL's command tag. */
@@ -410,9 +412,10 @@ async function writeRows(
   statement: WriteRows,
   { written, state, session, functions, writing }: StatementContext,
 ): Promise<Body> {
+  const startMs = stateOfSession(session).transaction?.startMs;
   const planWith = ({ catalogue }: CatalogueAndQueries): Promise<PlannedWrite> =>
     runInSlices(
-      planWithoutRows(statement, { text: written, catalogue, properties: session.properties }, functions),
+      planWithoutRows(statement, { text: written, catalogue, properties: session.properties }, functions, startMs),
       writing.world.clock,
     );
   const plan = await planWith(state);
