@@ -303,7 +303,7 @@ suite("COPY", () => {
     await run("ALTER TABLE tickets ADD PRIMARY KEY (id); COMMIT");
     const insert = "INSERT INTO tickets (body) VALUES ('') RETURNING id";
     for (const [statement, id] of [
-      ["SELECT setval('unused_seq', 9000)", 3011],
+      ["ALTER SEQUENCE IF EXISTS unused_seq RESTART WITH 9000", 3011],
       [`SELECT pg_catalog.setval('public."Old_seq"', 4000, false)`, 4000],
       ['ALTER SEQUENCE IF EXISTS "Old_seq" RESTART WITH 5000', 5000],
       ["ALTER TABLE tickets ALTER id RESTART WITH 6000", 6000],

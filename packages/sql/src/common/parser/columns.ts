@@ -22,6 +22,8 @@ export interface ColumnDefinition extends SyntaxNode {
   readonly restartNumber?: number | undefined;
   /** The name that the declaration gives the sequence, as PostgreSQL stores it. */
   readonly sequence?: string;
+  /** Its COLLATE, unless that is the order of code points. Only the statements of earlier releases can have one. */
+  readonly collation?: Identifier;
   /** Set for the role COMPUTED. Unless it `hasType`, the expression's type replaces `dataType`. */
   readonly computed?: WrittenExpression & { readonly hasType: boolean };
 }

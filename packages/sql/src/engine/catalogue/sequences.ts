@@ -9,7 +9,7 @@ import { matchingName } from "../../language/postgresql/binding/scope.ts";
 import type { DataSource, SerialCounter } from "../../language/sources/source.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
 import type { AlterTable } from "../../language/statements/postgresql/alter-table.ts";
-import { isSerialNumber, type SequenceRestart } from "../../language/statements/postgresql/sequences.ts";
+import type { SequenceRestart } from "../../language/statements/postgresql/sequences.ts";
 import { parseStatements } from "../../language/statements/read-statements.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import { type Catalogue, withMapEntry } from "./catalogue.ts";
@@ -26,7 +26,6 @@ export function restartStatementsOf(
   { sequence, restartNumber }: SequenceRestart,
   { sources }: Catalogue,
 ): AlterTable[] {
-  if (!isSerialNumber(restartNumber ?? 1)) return [];
   const restart = restartNumber === undefined ? "RESTART" : `RESTART ${restartNumber}`;
   return [...sources.values()].flatMap((source) =>
     (source.declaration?.columns ?? []).flatMap((column) => {

@@ -18,6 +18,7 @@ import type {
   CatalogueStatement,
   StatementOutcome,
 } from "../../engine/catalogue/catalogue-statement.ts";
+import { refuseIgnoredClauses } from "../../engine/catalogue/ignored-clauses.ts";
 import { requireOneTask } from "../../engine/catalogue/indexes.ts";
 import { UnavailableSources } from "../../engine/catalogue/outdated-sources.ts";
 import { hasCorrections, type PersistentQuery } from "../../engine/catalogue/persistent-query.ts";
@@ -249,6 +250,9 @@ export class SqlServiceState {
       checked = withoutNeedlessReplacement(statement, result, this);
       if (checked.catalogue === before) return undefined;
       this.#outdated.check(statement);
+      await refuseIgnoredClauses(statement, before, checked.catalogue, (topic) =>
+        topicHasRecords(user?.kafka ?? kafka, topic),
+      );
       requireAdvancingSources(statement, checked, this.epochs);
       if (statement.type === "drop source" && statement.isImported) {
         const copied = [findSource(statement.name, before)].filter(isStoredTable);

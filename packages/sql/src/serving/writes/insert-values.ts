@@ -9,6 +9,7 @@ import { printExpression } from "../../common/parser/print-expression.ts";
 import type { SyntaxNode } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { lossyInsertWarnings } from "../../common/values/insert-losses.ts";
+import { isJsonType } from "../../common/values/postgresql-types.ts";
 import { bigintType } from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
 import { takeValueLosses } from "../../common/values/value-losses.ts";
@@ -182,6 +183,13 @@ export function columnValuesToRecord(
       node,
       `The column ${defaultSpelling(missing.name)} is NOT NULL, but has no value.`,
       "not_null_violation",
+    );
+  const nullDocument = values.find(({ name, type }) => isJsonType(type) && given.get(name) === "null");
+  if (nullDocument !== undefined)
+    throw new StatementError(
+      node,
+      `JSON's null is not supported as the whole value of ${defaultSpelling(nullDocument.name)}, because it would be read as NULL. Write NULL, or another document.`,
+      "feature_not_supported",
     );
   const valuesOf = (columns: readonly SourceColumn[]): SqlValue[] => columns.map(({ name }) => given.get(name) ?? null);
   const keyValues = valuesOf(keys);

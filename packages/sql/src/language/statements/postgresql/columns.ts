@@ -81,8 +81,15 @@ export function takeColumnOption(reader: TokenReader): Partial<ColumnDefinition>
     return "restartNumber" in options ? { default: "identity", ...options } : { ...identity, ...options };
   }
   if (reader.takeWord("GENERATED", "ALWAYS", "AS") || reader.takePhrase("AS")) return readComputed(reader, true);
+  if (reader.takePhrase("COLLATE")) return readCollation(reader);
   const role = takeRole(reader);
   return role && { role };
+}
+
+function readCollation(reader: TokenReader): Partial<ColumnDefinition> {
+  let collation = reader.readLabel();
+  while (reader.takeSymbol(".")) collation = reader.readLabel();
+  return /^(?:C(?:\.utf-?8)?|POSIX|default|ucs_basic|pg_c_utf8)$/i.test(collation.name) ? {} : { collation };
 }
 
 function readComputed(reader: TokenReader, hasType: boolean): Partial<ColumnDefinition> {
@@ -130,10 +137,10 @@ function takeConstraint(
     ? reader.inParentheses(() => reader.list(() => reader.readLabel()))
     : own;
   const isForeignKey = reader.takeWord("REFERENCES");
-  if (isForeignKey || reader.takePhrase("COLLATE")) {
+  if (isForeignKey) {
     let [schema, referencedTable] = ["PUBLIC", reader.readLabel()];
     while (reader.takeSymbol(".")) [schema, referencedTable] = [referencedTable.name, reader.readLabel()];
-    if (isForeignKey && schema === "PUBLIC") foreignKeys.push({ type: "add", name, columns, referencedTable });
+    if (schema === "PUBLIC") foreignKeys.push({ type: "add", name, columns, referencedTable });
   } else if (reader.takeWord("UNIQUE")) {
     if (!reader.takePhrase("NULLS DISTINCT")) reader.takePhrase("NULLS NOT DISTINCT");
   } else if (!reader.takeWord("CHECK")) return false;

@@ -7,6 +7,7 @@ export interface SequenceRestart {
   readonly sequence: string;
   /** Undefined for its START. */
   readonly restartNumber: number | undefined;
+  readonly isIfExists?: boolean;
 }
 
 export const sequenceReason = "a serial column continues after its highest value";
@@ -39,6 +40,30 @@ function readNumber(reader: TokenReader): number {
   const { value } = reader.next;
   reader.advance();
   return sign * Number(value);
+}
+
+/** The highest numbers of the integer types, which a column reaches anyway. */
+const typeMaxima = [2 ** 15 - 1, 2 ** 31 - 1, 2 ** 63];
+
+/** Parses one option of CREATE or ALTER SEQUENCE, and refuses it unless a serial column does the same. */
+export function takeSequenceOption(reader: TokenReader): boolean {
+  const { start, value } = reader.next;
+  const isOne = ["START WITH", "START", "INCREMENT BY", "INCREMENT", "MINVALUE"].some((each) =>
+    reader.takePhrase(each),
+  );
+  if (isOne ? readNumber(reader) === 1 : reader.takePhrase("MAXVALUE") && typeMaxima.includes(readNumber(reader)))
+    return true;
+  if (isOne || value === "MAXVALUE" || reader.takePhrase("CYCLE"))
+    reader.refuse(
+      `this ${value} of a sequence is not supported, because a serial column counts up from 1. For a higher start, call setval once its column exists`,
+      start,
+      "feature_not_supported",
+    );
+  if (reader.takePhrase("CACHE")) readNumber(reader);
+  else if (reader.takePhrase("OWNED BY") || reader.takePhrase("OWNER TO") || reader.takePhrase("AS"))
+    readSequenceName(reader);
+  else return ["NO MINVALUE", "NO MAXVALUE", "NO CYCLE"].some((each) => reader.takePhrase(each));
+  return true;
 }
 
 /** Parses the options of an identity, and skips those without an effect. */

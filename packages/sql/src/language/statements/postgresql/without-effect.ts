@@ -7,7 +7,13 @@ import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { refuseUnsupported } from "../../postgresql/parser/words.ts";
 import { isAtStatementEnd } from "./parts.ts";
-import { readRestartNumber, readSequenceName, type SequenceRestart, sequenceReason } from "./sequences.ts";
+import {
+  readRestartNumber,
+  readSequenceName,
+  type SequenceRestart,
+  sequenceReason,
+  takeSequenceOption,
+} from "./sequences.ts";
 
 export interface StatementWithoutEffect extends SyntaxNode {
   readonly type: "without effect";
@@ -15,7 +21,7 @@ export interface StatementWithoutEffect extends SyntaxNode {
   readonly notices: readonly string[];
   /** It fails with this message when its turn comes. An import ends so, after it has changed the tables that it can. */
   readonly failure?: string;
-  /** That of ALTER SEQUENCE. It has an effect if a serial column has the sequence. */
+  /** That of ALTER SEQUENCE. It fails unless a serial column has the sequence. */
   readonly restart?: SequenceRestart;
 }
 
@@ -27,8 +33,7 @@ const reasons = Object.entries({
   "CREATE EXTENSION": "there are no extensions",
   "CREATE SCHEMA": "a schema exists as soon as an import or a view names it",
   "CREATE SEQUENCE,ALTER SEQUENCE,DROP SEQUENCE": sequenceReason,
-  "GRANT,ALTER DEFAULT PRIVILEGES,REVOKE USAGE ON SCHEMA,REVOKE ALL ON SCHEMA":
-    "the ACLs of the topics give permissions",
+  "GRANT,ALTER DEFAULT PRIVILEGES": "the ACLs of the topics give permissions",
   "CREATE PUBLICATION,ALTER PUBLICATION,CREATE STATISTICS": storageReason,
   "COMMENT ON": "comments are not stored",
 }).flatMap(([phrases, reason]) => phrases.split(",").map((phrase) => ({ phrase, reason })));
@@ -60,8 +65,8 @@ export function tryReadWithoutEffect(reader: TokenReader): StatementWithoutEffec
     const match = dumped === undefined ? reasons.find(({ phrase }) => reader.takePhrase(phrase)) : undefined;
     // These have words such as SELECT in them.
     if (dumped !== undefined || /GRANT|PRIVILEGES/.test(match?.phrase ?? ""))
-      while (!isAtStatementEnd(reader)) reader.advance();
-    else if (match?.phrase === "ALTER SEQUENCE") restart = readAlterSequence(reader);
+      for (; !isAtStatementEnd(reader); reader.advance()) refuseUnsupported(reader, ["REVOKE"]);
+    else if (match?.phrase === "ALTER SEQUENCE" || match?.phrase === "CREATE SEQUENCE") restart = readSequence(reader);
     else if (match) skipStatement(reader);
     return dumped ?? match?.reason;
   });
@@ -73,12 +78,14 @@ export function tryReadWithoutEffect(reader: TokenReader): StatementWithoutEffec
   return { type: "without effect", text, notices: [notice], ...(restart && { restart }), at: reader.since(start) };
 }
 
-function readAlterSequence(reader: TokenReader): SequenceRestart | undefined {
-  reader.takePhrase("IF EXISTS");
+/** Parses what follows CREATE SEQUENCE or ALTER SEQUENCE. */
+function readSequence(reader: TokenReader): SequenceRestart | undefined {
+  const isIfExists = !reader.takePhrase("IF NOT EXISTS") && reader.takePhrase("IF EXISTS");
   const sequence = readSequenceName(reader);
-  skipStatement(reader, "RESTART");
-  const isRestart = reader.peek(1).value !== "." && reader.takePhrase("RESTART");
-  const restart = isRestart ? { sequence, restartNumber: readRestartNumber(reader) } : undefined;
+  let restart: SequenceRestart | undefined;
+  for (;;)
+    if (reader.takePhrase("RESTART")) restart = { sequence, restartNumber: readRestartNumber(reader), isIfExists };
+    else if (!takeSequenceOption(reader)) break;
   skipStatement(reader);
   return restart;
 }
@@ -106,7 +113,6 @@ function reasonOfDumped(reader: TokenReader): string | undefined {
 }
 
 /** After a forgotten semicolon, the next statement must not be skipped too. */
-export function skipStatement(reader: TokenReader, untilWord?: string): void {
-  while (!isAtStatementEnd(reader) && reader.wordAhead(0) !== untilWord && !statementWords.has(reader.wordAhead(0)))
-    reader.advance();
+export function skipStatement(reader: TokenReader): void {
+  while (!isAtStatementEnd(reader) && !statementWords.has(reader.wordAhead(0))) reader.advance();
 }

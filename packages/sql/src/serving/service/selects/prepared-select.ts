@@ -184,11 +184,7 @@ export class PreparedSelect implements PreparedStatement {
       for (const error of findReadWarnings(select.sources, visible, state.epochs, faults)) log(error);
       let count = 0;
       const wait = async (): Promise<void> => {
-        for (const restart of restarts.values())
-          if (!(await restartSequence(restart, { ...this.#context, state: visible })))
-            onNotice?.(
-              `setval of ${restart.sequence} has no effect: no serial column has the sequence, or the number is not from 1 to 2^53.`,
-            );
+        for (const restart of restarts.values()) await restartSequence(restart, { ...this.#context, state: visible });
         restarts.clear();
         await sleep(clock, Math.min(delay.ms, delayMsMax), { signal });
         signal.throwIfAborted();

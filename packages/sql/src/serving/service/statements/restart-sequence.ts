@@ -1,19 +1,27 @@
 /** `setval` and ALTER SEQUENCE RESTART. As in PostgreSQL, a rollback does not undo them. */
+import { conditionError } from "../../../common/parser/sql-state.ts";
 import { restartStatementsOf, sequenceOf } from "../../../engine/catalogue/sequences.ts";
 import { dialectSetting } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
-import type { SequenceRestart } from "../../../language/statements/postgresql/sequences.ts";
+import { isSerialNumber, type SequenceRestart } from "../../../language/statements/postgresql/sequences.ts";
 import type { Session } from "../engine.ts";
 import { requireWritableSession } from "../sessions/session-state.ts";
 import type { WriteContext } from "../sessions/write-owner.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
 
-/** Returns false if no serial column has the sequence, or can have the number. */
+/** Throws if no serial column has the sequence, because a later one would not get the number. With IF EXISTS it returns false. */
 export async function restartSequence(
   restart: SequenceRestart,
   { state, session }: { readonly state: CatalogueAndQueries; readonly session: Session },
 ): Promise<boolean> {
+  if (!isSerialNumber(restart.restartNumber ?? 1))
+    throw conditionError("numeric_value_out_of_range", "The next number of a sequence must be from 1 to 2^53.");
   const statements = restartStatementsOf(restart, state.catalogue);
+  if (statements.length === 0 && !restart.isIfExists)
+    throw conditionError(
+      "undefined_table",
+      `No serial column has the sequence ${restart.sequence}, and other sequences keep no number. Create its column first, or leave this statement out.`,
+    );
   if (statements.length > 0) requireWritableSession(session);
   for (const statement of statements) await state.change(statement, session.properties);
   return statements.length > 0;

@@ -1,0 +1,58 @@
+/**
+ * Refuses the clauses of a new statement that would have no effect, where PostgreSQL's has one. The statements of
+ * earlier releases have them, so a replay must not call this.
+ */
+
+import type { ColumnDefinition } from "../../common/parser/columns.ts";
+import { printAsWritten } from "../../common/parser/names.ts";
+import { StatementError } from "../../common/statement-error.ts";
+import { type DataSource, hasJsonFields } from "../../language/sources/source.ts";
+import type { Catalogue } from "./catalogue.ts";
+import type { CatalogueStatement } from "./catalogue-statement.ts";
+import { sequenceOf } from "./sequences.ts";
+
+export async function refuseIgnoredClauses(
+  statement: CatalogueStatement,
+  before: Catalogue,
+  after: Catalogue,
+  hasRecords: (topic: string) => Promise<boolean>,
+): Promise<void> {
+  if (statement.type !== "create source" && statement.type !== "alter table") return;
+  const [old, table] = [before, after].map(({ sources }) => sources.get(statement.name.name));
+  if (table === undefined || table.envelope !== undefined) return;
+  const refuse = (reason: string): never => {
+    throw new StatementError(statement.name, reason, "feature_not_supported");
+  };
+  const known = new Set(old?.declaration?.columns.map(({ name }) => name.name));
+  const given =
+    statement.type === "create source"
+      ? statement.columns
+      : statement.changes.flatMap((each) => (each.type === "add" ? each.column : []));
+  const added = given.filter(({ name }) => !known.has(name.name));
+  for (const { name, collation } of added)
+    if (collation !== undefined)
+      refuse(
+        `COLLATE is not supported for the column ${printAsWritten(name)}, because texts are sorted by code points. Write it in the queries, as in ORDER BY ${printAsWritten(name)} COLLATE ${printAsWritten(collation)}.`,
+      );
+  const [earlier, now] = [sequencesIn(before), sequencesIn(after)];
+  for (const { sequence } of table.declaration?.columns ?? [])
+    if (sequence !== undefined && (now.get(sequence)?.length ?? 0) > Math.max(1, earlier.get(sequence)?.length ?? 0))
+      refuse(
+        `Another column has the sequence ${sequence}, and each serial column counts by itself. Use a uuid for ids that are unique across tables.`,
+      );
+  const unfilled = added.find((column) => lacksDefault(column, table));
+  if (statement.type === "alter table" && unfilled !== undefined && (await hasRecords(table.topic)))
+    refuse(
+      `The existing rows would have NULL in ${printAsWritten(unfilled.name)}, because only a table that owns a topic in JSON can give them a default. Add the column without one, and then SET DEFAULT.`,
+    );
+}
+
+const lacksDefault = (column: ColumnDefinition, table: DataSource): boolean =>
+  column.default !== undefined && !(table.ownsTopic && hasJsonFields(table));
+
+function sequencesIn({ sources }: Catalogue): Map<string, string[]> {
+  const all = [...sources.values()].flatMap(
+    (source) => source.declaration?.columns.flatMap((column) => sequenceOf(source, column) ?? []) ?? [],
+  );
+  return Map.groupBy(all, (sequence) => sequence);
+}
