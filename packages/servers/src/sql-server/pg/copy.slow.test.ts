@@ -132,6 +132,13 @@ suite("COPY", () => {
     await run("RESET TimeZone");
   });
 
+  test("the binary format of a type that is passed through is not taken for its text", async () => {
+    await run("CREATE TABLE cards (address macaddr, owner citext); COPY (SELECT 'DESTB0') TO STDOUT BINARY");
+    const bytes = Buffer.concat(client.copyData);
+    assert.match(await load("COPY cards (address) FROM STDIN BINARY", bytes), /E:0A000 .*format of macaddr/);
+    assert.equal(await load("COPY cards (owner) FROM STDIN BINARY", bytes), "COPY 1");
+  });
+
   test("cut or invalid binary data names its row and column, and loads nothing", async () => {
     await run("CREATE TABLE packed (id int PRIMARY KEY, name varchar(2), price numeric(4, 2))");
     const signature = "5047434f50590aff0d0a00";

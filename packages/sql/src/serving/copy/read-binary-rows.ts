@@ -1,8 +1,10 @@
 /** Splits and converts the data of COPY FROM in the binary format. As in PostgreSQL, an error calls the n-th row line n. */
 import { messageOf } from "@samsa/env";
 import { conditionError, conditionOf } from "../../common/parser/sql-state.ts";
+import type { SqlType } from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
 import { binaryFormatOf } from "../wire-formats/binary-format.ts";
+import type { ValueFormat } from "../wire-formats/text-format.ts";
 import { binarySignature } from "./copy-format.ts";
 import { createLoadedColumns, type LoadedColumn, type LoadedRow, type LoadPlan } from "./loaded-columns.ts";
 import { columnError, lineError, rowBytesMax } from "./split-rows.ts";
@@ -12,6 +14,23 @@ const headerBytes = binarySignature.length + 8;
 /** A reader must refuse these flags unless it knows them. The lowest one announces OIDs. */
 const criticalFlags = 0xffff_0000;
 const [trailer, nullLength] = [-1, -1];
+
+/** Of the types that are passed through, only these have their text as their binary format. */
+const textTypes: readonly (string | undefined)[] = ["citext", "xml", "name", "undetermined"];
+
+/** The data does not name its types, so the bytes of an `inet` cannot be told from a text. */
+function loadedFormatOf(type: SqlType): ValueFormat {
+  const item = type.kind === "ARRAY" ? type.items : type;
+  const format = binaryFormatOf(type);
+  if (item.variant !== "opaque" || textTypes.includes(item.name)) return format;
+  const decode = (): never => {
+    throw conditionError(
+      "feature_not_supported",
+      `The binary format of ${item.name} is not supported. Use FORMAT text or csv.`,
+    );
+  };
+  return { ...format, decode };
+}
 
 export class BinaryRowReader {
   readonly #columns: readonly LoadedColumn[];
@@ -23,7 +42,7 @@ export class BinaryRowReader {
   #neededBytes = 0;
 
   constructor(plan: LoadPlan) {
-    this.#columns = createLoadedColumns(plan, binaryFormatOf);
+    this.#columns = createLoadedColumns(plan, loadedFormatOf);
   }
 
   add(chunk: Buffer, rows: LoadedRow[]): void {
