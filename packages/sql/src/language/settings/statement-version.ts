@@ -27,6 +27,8 @@ const version1 = {
   unnestsSubqueries: false,
   /** The window bounds of joined sources are ordinary columns. */
   joinsKeepWindowBounds: false,
+  /** GROUP BY, DISTINCT and UNION treat equal intervals and equal `jsonb` as one value. */
+  groupsEqualValues: false,
   /** Keys are compared by their bytes. */
   hasRawKeys: true,
   /** Rows without a key pass on their key format, or take the default one. */
@@ -100,6 +102,7 @@ const version6: StatementVersion = {
   storesTables: true,
   queryDefaults: { "auto.offset.reset": "earliest" },
   hasStandardStreamQueries: true,
+  groupsEqualValues: true,
 };
 
 const versions: Record<SqlSemanticsVersion, StatementVersion> = {

@@ -2,6 +2,7 @@
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import type { ValueConversion } from "../../../common/values/casts.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
+import { versionOf } from "../../settings/statement-version.ts";
 import { type ComparisonUse, comparisonKeyOf } from "../expressions/comparison-keys.ts";
 import { comparedType } from "../expressions/conversions.ts";
 import { refusingAt } from "../expressions/evaluation.ts";
@@ -30,11 +31,23 @@ export function requireComparable(node: SyntaxNode, values: readonly { readonly 
   for (const { type } of values) keyFunctionOf(node, type, "grouping");
 }
 
-/** Values of `citext` are grouped in lower case. Other columns are their own keys. */
-export function withGroupingKeys(node: SyntaxNode, input: Relation, columns: readonly Column[]): [Relation, Column[]] {
+/** Whether equal values can be spelled in several ways, such as `1 day` and `24 hours`, or `1` and `1.0` in `jsonb`. */
+export function hasSpellings(type: SqlType, { plan }: Pick<BindContext, "plan">): boolean {
+  return (
+    isCitext(type) || (versionOf(plan).groupsEqualValues && (type.variant === "interval" || type.variant === "jsonb"))
+  );
+}
+
+/** A value with several spellings is grouped by its key. Other columns are their own keys. */
+export function withGroupingKeys(
+  node: SyntaxNode,
+  input: Relation,
+  columns: readonly Column[],
+  context: Pick<BindContext, "plan">,
+): [Relation, Column[]] {
   let relation = input;
   const keys = columns.map((column) => {
-    if (!isCitext(column.type)) return column;
+    if (!hasSpellings(column.type, context)) return column;
     const [next, key] = withColumn(relation, keyScalar(node, columnScalar(column), "distinctness"));
     relation = next;
     return key;
@@ -47,16 +60,16 @@ export function distinctRows(
   node: SyntaxNode,
   input: Relation,
   columns: readonly Column[],
-  { scales }: Pick<BindContext, "scales">,
+  context: Pick<BindContext, "scales" | "plan">,
   outerKeys: readonly Column[] = [],
 ): Relation {
-  const [relation, keys] = withGroupingKeys(node, input, columns);
+  const [relation, keys] = withGroupingKeys(node, input, columns, context);
   const order = columns
     .filter((column) => !keys.includes(column))
     .map((column) => ({ column, isDescending: false, areNullsFirst: false }));
   const all = [...outerKeys, ...keys];
   return order.length === 0
-    ? aggregate(relation, all, greatestScales(keys, scales))
+    ? aggregate(relation, all, greatestScales(keys, context.scales))
     : firstRows(relation, all, order, 1)[0];
 }
 

@@ -3,11 +3,11 @@
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { visitExpression } from "../../../common/parser/visit.ts";
 import { dialectOf, versionOf } from "../../settings/statement-version.ts";
-import { isCitext } from "../expressions/types.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Aggregate, AggregateCall } from "../relations/relation.ts";
 import { type Column, columnScalar, computedScalar, distinctColumns, isSubset } from "../relations/scalar.ts";
 import { bindAggregateCall, bindAggregateCalls, isAggregateCall } from "./aggregate-calls.ts";
+import { hasSpellings } from "./comparable.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 import { aggregateSets, bindGroupingCall, type GroupingSets } from "./grouping-sets.ts";
 import { forgetLostScales, groupScaleCall, withScales } from "./kept-scales.ts";
@@ -54,20 +54,23 @@ export function bindGroups(
   keys: readonly GroupKey[] = [],
 ): void {
   const { scales } = binder.context;
-  const caseless = keys.filter(({ column }) => isCitext(column.type));
+  // Grouping sets have the values themselves as their keys.
+  const spelled = keys.filter(
+    ({ column }) => hasSpellings(column.type, binder.context) && !sets.flat().includes(column),
+  );
   const scaled = keys.filter(({ column }) => scales.has(column));
   const own = calls.map((call) => withScales(call, binder));
   const all = [
     ...own.flatMap((each) => each.calls),
-    ...caseless.map(({ value }) => firstSpellingOf(value)),
+    ...spelled.map(firstSpellingOf),
     ...scaled.map(({ value }) => groupScaleCall(value)),
   ];
-  bindCalls(sets, caseless.length === 0 && scales.size === 0 ? calls : findCalls("aggregate", all, binder), binder);
+  bindCalls(sets, spelled.length === 0 && scales.size === 0 ? calls : findCalls("aggregate", all, binder), binder);
   for (const { value, column } of scaled) scales.set(column, binder.column(groupScaleCall(value)));
   forgetLostScales(binder.relation, scales);
   for (const { finish } of own) finish?.();
-  for (const { value, column } of caseless) {
-    const text = columnScalar(binder.column(firstSpellingOf(value)));
+  for (const { value, column } of spelled) {
+    const text = columnScalar(binder.column(firstSpellingOf({ value, column })));
     const shown = binder.add(computedScalar(column.name, column.type, [text], ([own = null]) => own));
     binder.remember(value, shown);
     binder.spellings.set(column, shown);
@@ -75,10 +78,15 @@ export function bindGroups(
 }
 
 /** By code points, so that a view does not depend on the order of its input. */
-function firstSpellingOf(value: Expression): FunctionCall {
+function firstSpellingOf({ value, column }: GroupKey): FunctionCall {
   const { at } = value;
   const text: Expression = { type: "cast", value, to: { type: "postgresql", name: "text", modifiers: [], at }, at };
-  return { type: "call", name: { name: "MIN", written: "min", at }, arguments: [text], at };
+  return {
+    type: "call",
+    name: { name: "MIN", written: "min", at },
+    arguments: [column.type.variant === "interval" ? value : text],
+    at,
+  };
 }
 
 function bindCalls(sets: GroupingSets, all: readonly FunctionCall[], binder: ExpressionBinder): void {

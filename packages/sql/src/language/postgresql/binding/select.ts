@@ -87,7 +87,7 @@ export function bindSelect(
     });
     const [relation, keys] = groupingSets
       ? [binder.relation, columns]
-      : withGroupingKeys(select, binder.relation, columns);
+      : withGroupingKeys(select, binder.relation, columns, context);
     binder.relation = relation;
     requireComparable(select, keys);
     const written = values.flatMap((value, index) =>
@@ -124,7 +124,7 @@ export function bindSelect(
     return { relation: binder.relation, fields, order, correlation };
   const outerKeys = correlationKeys(correlation, select);
   if (distinct !== "rows") {
-    const [relation, keys] = withGroupingKeys(select, binder.relation, distinctOn);
+    const [relation, keys] = withGroupingKeys(select, binder.relation, distinctOn, context);
     return { relation: firstRows(relation, [...outerKeys, ...keys], order, 1)[0], fields, order, correlation };
   }
   const columns = fields.map(({ column }) => column);

@@ -101,3 +101,20 @@ test("a citext is compared, joined, sorted, grouped and matched without its case
   ] as const)
     assert.equal(await select(service, text), expected, text);
 });
+
+test("equal intervals and equal documents form one group", async () => {
+  const service = open();
+  for (const [one, other, shown] of [
+    ["interval '1 day'", "interval '24 hours'", "extract(epoch FROM x)::int / 86400"],
+    ["'[1]'::jsonb", "'[1.0]'::jsonb", "jsonb_array_length(x)"],
+  ]) {
+    const values = `(VALUES (${one}), (${other})) v (x)`;
+    for (const rows of [
+      `SELECT DISTINCT x FROM ${values}`,
+      `SELECT DISTINCT ON (x) x FROM ${values}`,
+      `SELECT x FROM ${values} GROUP BY x HAVING count(*) = 2`,
+      `SELECT ${one} AS x UNION SELECT ${other}`,
+    ])
+      assert.equal(await select(service, `SELECT ${shown} FROM (${rows}) r`), "1", rows);
+  }
+});
