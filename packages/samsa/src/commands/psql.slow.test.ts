@@ -222,8 +222,8 @@ test("a transaction lasts over several commands, and one command is a transactio
   await commands("CREATE TABLE till (n int PRIMARY KEY); INSERT INTO till VALUES (1), (2)");
   await commands("CREATE MATERIALIZED VIEW tills AS SELECT count(*) AS n FROM till");
   assert.equal(await rowsOf("BEGIN", "DELETE FROM till WHERE n = 1", `${read} FOR UPDATE`, "ROLLBACK", read), "2,1,2");
-  await assert.rejects(commands("BEGIN", "DELETE FROM till", "SELECT 1 / 0", "COMMIT"), /division by zero/);
-  await assert.rejects(commands("DELETE FROM till; SELECT 1 / 0"), /division by zero/);
+  await assert.rejects(commands("BEGIN", "DELETE FROM till", "SELECT 1 / 0", "COMMIT"), /Division by zero/);
+  await assert.rejects(commands("DELETE FROM till; SELECT 1 / 0"), /Division by zero/);
   await assert.rejects(commands("BEGIN READ ONLY", "DELETE FROM till"), /read-only/);
   await assert.rejects(
     commands("SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY", "DELETE FROM till"),

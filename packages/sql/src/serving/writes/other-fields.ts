@@ -3,7 +3,7 @@
  * UPDATE changes only the assigned fields of the row's record.
  */
 
-import { isPlainObject, typesHeaderName } from "@samsa/values";
+import { isPlainObject, parseExactJson, printJson, typesHeaderName } from "@samsa/values";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { conditionError } from "../../common/parser/sql-state.ts";
 import { partitionRangesOf, type StoredRecord } from "../../engine/topics/topic-records.ts";
@@ -133,7 +133,7 @@ function mergeValues(
     const field = own ?? given;
     if (field !== undefined) before[field] = given === undefined ? null : after[given];
   }
-  return Buffer.from(JSON.stringify(before));
+  return Buffer.from(printJson(before));
 }
 
 /** As for readers, a field with the exact name comes first. */
@@ -146,8 +146,6 @@ const utf8 = new TextDecoder();
 
 /** Numbers keep their digits. */
 function parseMembers(bytes: Uint8Array | null): Members | undefined {
-  const parsed: unknown = JSON.parse(bytes === null ? "null" : utf8.decode(bytes), (_, value, { source } = {}) =>
-    typeof value === "number" && source !== undefined ? JSON.rawJSON(source) : value,
-  );
+  const parsed = bytes && parseExactJson(utf8.decode(bytes), "text");
   return isPlainObject(parsed) ? { ...parsed } : undefined;
 }

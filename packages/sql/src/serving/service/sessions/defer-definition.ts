@@ -62,7 +62,7 @@ export async function deferDefinition(
   const keeping = tryApply(() => outcomeOf(before, true));
   const outcome = keeping ?? outcomeOf(before, false);
   const apply = (catalogue: Catalogue): Catalogue =>
-    withCompletedReplacements(outcomeOf(catalogue, keeping !== undefined).catalogue, catalogue);
+    withCompletedReplacements(outcomeOf(catalogue, keeping !== undefined), catalogue);
   const changed = changedNames(before, outcome.catalogue);
   const { migratedTopic, emptyTopic, rekeyedTable, addedColumns } = outcome;
   const filled = addedColumns?.filledColumns.length ? before.sources.get(changed[0] ?? "")?.topic : undefined;

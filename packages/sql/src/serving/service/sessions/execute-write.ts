@@ -138,7 +138,7 @@ async function commitWith(lease: WriteLease, pending: PendingWrites, context: Wr
 }
 
 function requireKeptColumns({ sources }: PendingWrites, { state }: WriteContext): void {
-  for (const { name, topic, columns } of sources.values().map(committedSourceOf)) {
+  for (const { name, topic, columns } of Array.from(sources.values(), committedSourceOf)) {
     const now = state.catalogue.sources.get(name);
     const isKept = (old: SourceColumn): boolean => {
       // A migrated table reads the records of all its earlier versions.

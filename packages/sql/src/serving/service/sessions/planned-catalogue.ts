@@ -13,7 +13,7 @@ import type { Session } from "../engine.ts";
 import type { CatalogueAndQueries } from "../visible-state.ts";
 import { type DeferredDefinition, stateOfSession } from "./session-state.ts";
 
-const planned = new WeakMap<readonly DeferredDefinition[], WeakMap<Catalogue, Catalogue>>();
+const planned = new WeakMap<readonly DeferredDefinition[], Readonly<Record<"committed" | "catalogue", Catalogue>>>();
 /** For each planned source, the one that other sessions see. */
 const origins = new WeakMap<DataSource, DataSource | "unusable">();
 
@@ -25,17 +25,18 @@ export function applyDeferred(committed: Catalogue, deferred: readonly DeferredD
 export function plannedCatalogueOf(committed: Catalogue, session: Session): Catalogue {
   const deferred = stateOfSession(session).transaction?.deferred;
   if (deferred === undefined) return committed;
-  const known = planned.getOrInsertComputed(deferred, () => new WeakMap());
-  return known.getOrInsertComputed(committed, () => {
-    const catalogue = applyDeferred(committed, deferred);
-    const unusable = new Set(deferred.flatMap((each) => each.unusable));
-    const sources = new Map<string, DataSource>();
-    for (const [name, source] of catalogue.sources) {
-      const old = committed.sources.get(name);
-      sources.set(name, source === old ? old : plannedSource(source, unusable.has(name) ? undefined : old));
-    }
-    return { ...catalogue, sources };
-  });
+  const known = planned.get(deferred);
+  if (known?.committed === committed) return known.catalogue;
+  const applied = applyDeferred(committed, deferred);
+  const unusable = new Set(deferred.flatMap((each) => each.unusable));
+  const sources = new Map<string, DataSource>();
+  for (const [name, source] of applied.sources) {
+    const old = committed.sources.get(name);
+    sources.set(name, source === old ? old : plannedSource(source, unusable.has(name) ? undefined : old));
+  }
+  const catalogue = { ...applied, sources };
+  planned.set(deferred, { committed, catalogue });
+  return catalogue;
 }
 
 function plannedSource(source: DataSource, old: DataSource | undefined): DataSource {
