@@ -2,6 +2,7 @@
 
 export { SqlError } from "./common/parser/sql-error.ts";
 export { sqlStateOf } from "./common/parser/sql-state.ts";
+export { violationOf } from "./common/parser/violations.ts";
 export { rowToJson } from "./common/values/json-text.ts";
 export { plainType } from "./common/values/plain-types.ts";
 export { formatSqlType, type SqlType } from "./common/values/sql-type.ts";

@@ -51,7 +51,7 @@ test("a migration in UTF-16 creates a compacted topic, and files and commands ru
     "-c",
     "no SQL",
   );
-  assert.match(output, /Not enforced: note UNIQUE.*unitPrice +numeric\(10,2\) +NOT NULL.*INSERT 0 1/s);
+  assert.match(output, /unitPrice +numeric\(10,2\) +NOT NULL.*INSERT 0 1/s);
   assert.equal(
     await psql("--json", "-c", 'SELECT * FROM "Item"', "-c", "\\dt i*"),
     '{"id":1,"unitPrice":2.00,"note":";"}\n{"name":"Item","type":"table","topic":"Item"}\n',

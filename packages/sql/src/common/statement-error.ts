@@ -6,6 +6,7 @@
 import { SqlError } from "./parser/sql-error.ts";
 import { conditionOf, type SqlCondition, withCondition } from "./parser/sql-state.ts";
 import type { SyntaxNode, TextRange } from "./parser/tree.ts";
+import { violationOf, withViolation } from "./parser/violations.ts";
 
 export class StatementError extends Error {
   override readonly name = "Refusal";
@@ -30,5 +31,6 @@ export function withSqlErrors<Result>(text: string, work: () => Result): Result 
 /** Gives a StatementError its position in the text. Any other error is thrown as it is. */
 export function throwAsSqlError(text: string, error: unknown): never {
   if (!(error instanceof StatementError)) throw error;
-  throw withCondition(conditionOf(error) as SqlCondition, new SqlError(text, error.at.start, error.message));
+  const positioned = withViolation(violationOf(error), new SqlError(text, error.at.start, error.message));
+  throw withCondition(conditionOf(error) as SqlCondition, positioned);
 }

@@ -68,7 +68,7 @@ test("unquoted names fold to lower case and quoted ones keep theirs, in results,
   assert.equal(await select("SELECT id FROM user"), "ID | 7");
 });
 
-test("the statements of migrations run, and each constraint that is not enforced is named", async () => {
+test("the statements of migrations run without a notice", async () => {
   const { notices, select } = open(`
     DO $$ BEGIN CREATE TYPE "public"."role" AS ENUM('user', 'admin'); EXCEPTION WHEN duplicate_object THEN null; END $$;
     CREATE TABLE IF NOT EXISTS "Member" ("id" SERIAL NOT NULL, "mail" varchar(80) UNIQUE, old int, "role" "role" DEFAULT 'user' NOT NULL,
@@ -82,12 +82,7 @@ test("the statements of migrations run, and each constraint that is not enforced
     ALTER TYPE role RENAME TO "Role"; ALTER TYPE "Role" ADD VALUE 'guest' BEFORE 'user';
     INSERT INTO "Member" (email, role) VALUES ('a', DEFAULT), ('b' || 1, 'guest'); INSERT INTO "Member" DEFAULT VALUES;
     INSERT INTO "_Likes" VALUES (1, 2), (1, 3), (1, 2) ON CONFLICT DO NOTHING; DELETE FROM "_Likes" WHERE "A" = 1 AND "B" = 3`);
-  assert.deepEqual(notices, [
-    'Not enforced: "mail" UNIQUE.',
-    "Not enforced: CHECK (id > (0)).",
-    'CREATE UNIQUE INDEX "key" ON "Member" USING btree ("mail") has no effect: uniqueness is not enforced.',
-    'Not enforced: FOREIGN KEY ("A") REFERENCES "public"."Member"("id") ON DELETE SET NULL ON UPDATE no action.',
-  ]);
+  assert.deepEqual(notices, []);
   assert.equal(
     await select('SELECT id, email, role, "likeCount" FROM "Member" WHERE at IS NOT NULL ORDER BY id'),
     "id,email,role,likeCount | 1,a,user,-1 | 2,b1,guest,-1 | 3,,user,-1",
@@ -133,7 +128,7 @@ test("an invalid statement is refused with its cause, and writes none of its row
     ["INSERT INTO stock VALUES (3, 1), (4, NULL)", /n is NOT NULL/],
     ["INSERT INTO stock VALUES (3, 1), (NULL, 1)", /needs its key/],
     ["INSERT INTO stock VALUES (3, 1), (4)", /Row 2 has 1 values/],
-    ["INSERT INTO stock VALUES (3, 1) ON CONFLICT (n) DO NOTHING", /only supported for the PRIMARY KEY/],
+    ["INSERT INTO stock VALUES (3, 1) ON CONFLICT (n) DO NOTHING", /No PRIMARY KEY or unique constraint matches/],
     ["UPDATE stock SET n = 1 / (id - 2)", /zero/],
     ["UPDATE stock SET id = id + 5", /Changing the PRIMARY KEY/],
     ["WITH d AS (DELETE FROM stock RETURNING id) SELECT 1", /DELETE inside a query is not supported/],

@@ -9,6 +9,7 @@ import type { Row } from "../common/values/sql-value.ts";
 import { applyStatement, createPlanContext, isCatalogueStatement } from "../engine/catalogue/apply-statement.ts";
 import { type Catalogue, emptyCatalogue, findSource } from "../engine/catalogue/catalogue.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "../engine/catalogue/catalogue-statement.ts";
+import { newRulesOf } from "../engine/catalogue/constraints/new-rules.ts";
 import { sourcesReadByPlan } from "../engine/catalogue/new-query.ts";
 import type { PersistentQuery } from "../engine/catalogue/persistent-query.ts";
 import { splitDrop } from "../engine/catalogue/split-drop.ts";
@@ -46,7 +47,7 @@ import {
 } from "../serving/writes/insert-values.ts";
 import { planWrite, resolveInsert } from "../serving/writes/plan-write.ts";
 import { MemoryRegistry } from "./memory-registry.ts";
-import { runWrite } from "./run-write.ts";
+import { checkNewRules, runWrite, type TableWrite } from "./run-write.ts";
 
 export interface TestTopicRecord extends Pick<RecordToInsert, "key" | "value"> {
   readonly timestamp: number;
@@ -148,10 +149,11 @@ export class TestService {
     } else if (statement.type === "write rows") {
       const { catalogue, properties, context } = this;
       const text = " ".repeat(statement.at.start) + statement.text;
-      const plan = runAtOnce(planWrite(statement, { text, catalogue, properties, plan: context }));
-      for (const each of plan.isLock ? [] : [plan, ...(plan.others ?? [])])
-        for (const { record } of refusingAt(statement, () => runWrite(each, (source) => this.#rowsOf(source))))
-          this.#insert(each.source, record);
+      const selectContext = { text, catalogue, properties, plan: context };
+      const plan = runAtOnce(planWrite(statement, selectContext));
+      const run = (): TableWrite[] =>
+        runWrite(plan, { statement, selectContext }, (source, own) => this.#rowsOf(source, own));
+      for (const { source, record } of plan.isLock ? [] : refusingAt(statement, run)) this.#insert(source, record);
     } else if (
       statement.type !== "without effect" &&
       !(statement.type === "session control" && ["BEGIN", "START TRANSACTION", "COMMIT"].includes(statement.command))
@@ -184,9 +186,9 @@ export class TestService {
     return { ...defaultFormats(this.properties), registry: this.registry };
   }
 
-  #insert({ topic }: DataSource, { losses, ...record }: RecordToInsert): void {
+  #insert({ topic }: DataSource, { key, value, timestamp, losses }: RecordToInsert): void {
     for (const reason of losses) this.problems.push({ doing: `writing a row to ${topic}`, reason });
-    this.write(topic, { ...record, timestamp: record.timestamp ?? this.#nowMs ?? 0 });
+    this.write(topic, { key, value, timestamp: timestamp ?? this.#nowMs ?? 0 });
   }
 
   #moveClock(given: SyntaxNode & { readonly value: string }): void {
@@ -200,10 +202,12 @@ export class TestService {
     }
   }
 
-  #rowsOf(source: DataSource): Row[] {
+  /** `own` are those of the running statement. */
+  #rowsOf(source: DataSource, own: readonly TableWrite[] = []): Row[] {
     const decoder = new SourceChangeDecoder({ source }, () => {});
     const rows = new Map<string, Row | null>();
-    for (const [offset, record] of this.records(source.topic).entries()) {
+    const added = own.flatMap((each) => (each.source.topic === source.topic ? { ...each.record, timestamp: 0 } : []));
+    for (const [offset, record] of [...this.records(source.topic), ...added].entries()) {
       const change = decoder.changeOf({ headers: [], ...record }, { partition: 0, offset });
       if (typeof change !== "object") continue;
       if (source.kind === "STREAM") rows.set(String(offset), change.row);
@@ -243,6 +247,9 @@ export class TestService {
         statement,
         `This view reads the clock. Set it first, as in SET '${testClockSetting}' = '2026-03-01 12:00';`,
       );
+    const checking = { catalogue: applied.catalogue, plan: this.context };
+    for (const rules of newRulesOf(statement, applied, this.catalogue))
+      refusingAt(statement, () => checkNewRules(rules, checking, (source) => this.#rowsOf(source)));
     this.#number++;
     for (const topic of applied.cascadedTopics ?? []) this.#topics.delete(topic);
     if (applied.deletedTopic !== undefined) this.#topics.delete(applied.deletedTopic);

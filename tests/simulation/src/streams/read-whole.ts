@@ -14,8 +14,12 @@ export interface ReadRecord {
   readonly value: Buffer;
 }
 
-/** Resolves at the end of each partition, when there is no open transaction. */
-export async function readWholeTopic(kafka: Kafka, topic: string): Promise<ReadRecord[]> {
+/** Resolves at the end of each partition, when there is no open transaction. A tombstone has an empty value. */
+export async function readWholeTopic(
+  kafka: Kafka,
+  topic: string,
+  tombstones?: "with tombstones",
+): Promise<ReadRecord[]> {
   const { clock } = kafka.cluster.world;
   const { partitions } = await kafka.cluster.topic(topic, new Deadline(clock, learnMsMax));
   const targets = partitions.map(({ partition }) => ({ topic, partition }));
@@ -25,7 +29,7 @@ export async function readWholeTopic(kafka: Kafka, topic: string): Promise<ReadR
   const states: ConsumedPartitionState[] = [];
   const arrived = (): void => {
     try {
-      for (const state of states) takeAll(state, records);
+      for (const state of states) takeAll(state, records, tombstones !== undefined);
       reader.wake();
     } catch (error) {
       reject(error);
@@ -57,12 +61,12 @@ export async function readWholeTopic(kafka: Kafka, topic: string): Promise<ReadR
   return records;
 }
 
-function takeAll(state: ConsumedPartitionState, records: ReadRecord[]): void {
+function takeAll(state: ConsumedPartitionState, records: ReadRecord[], takesTombstones: boolean): void {
   while (state.hasReady) {
     const record = state.take();
-    if (record?.value == null) continue;
+    if (record == null || (record.value === null && !takesTombstones)) continue;
     const { offset, key, value } = record;
-    records.push({ partition: state.partition, offset, key: String(key), value: Buffer.from(value) });
+    records.push({ partition: state.partition, offset, key: String(key), value: Buffer.from(value ?? []) });
   }
 }
 

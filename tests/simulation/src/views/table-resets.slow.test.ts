@@ -159,13 +159,13 @@ test("RESTART IDENTITY of a large table gives the next row the number 1 through 
   });
 });
 
-test("TRUNCATE with CASCADE empties the tables whose foreign keys lead to its own, on any server", async () => {
+test("TRUNCATE with CASCADE also follows the foreign keys that are not enforced, on any server", async () => {
   await new WritingServers(testSeed).play(async (servers) => {
     await servers.define(
-      `CREATE TABLE a (id int PRIMARY KEY, parent int REFERENCES a) ${stored}`,
-      `CREATE TABLE b (id int PRIMARY KEY, a int REFERENCES public.a (id) ON DELETE SET NULL) ${stored}`,
-      'CREATE TABLE "C" (id int, b int, CONSTRAINT to_b FOREIGN KEY (b) REFERENCES b)',
-      "CREATE TABLE d (id int PRIMARY KEY, a int REFERENCES auth.a)",
+      `CREATE TABLE a (id int PRIMARY KEY, parent int REFERENCES a NOT ENFORCED) ${stored}`,
+      `CREATE TABLE b (id int PRIMARY KEY, a int REFERENCES public.a (id) ON DELETE SET NULL NOT ENFORCED) ${stored}`,
+      'CREATE TABLE "C" (id int, b int, CONSTRAINT to_b FOREIGN KEY (b) REFERENCES b NOT ENFORCED)',
+      "CREATE TABLE d (id int PRIMARY KEY, a int REFERENCES auth.a NOT ENFORCED)",
     );
     const [sql, other] = [servers.connect("one"), servers.connect("two")];
     const tables = ["a", "b", '"C"', "d"];
@@ -181,11 +181,17 @@ test("TRUNCATE with CASCADE empties the tables whose foreign keys lead to its ow
     assert.equal(await emptiedBy("TRUNCATE a"), "a");
     assert.equal(await emptiedBy("TRUNCATE b RESTART IDENTITY CASCADE"), 'b "C"');
     assert.equal(await cascade(), 'a b "C"');
-    assert.equal(await cascade('ALTER TABLE d ADD FOREIGN KEY (id) REFERENCES "public"."C" ("id")'), 'a b "C" d');
+    assert.equal(
+      await cascade('ALTER TABLE d ADD FOREIGN KEY (id) REFERENCES "public"."C" ("id") NOT ENFORCED'),
+      'a b "C" d',
+    );
     assert.equal(await cascade("ALTER TABLE d DROP CONSTRAINT IF EXISTS d_id_fkey"), 'a b "C"');
     assert.equal(await cascade('ALTER TABLE "C" RENAME CONSTRAINT to_b TO f', 'ALTER TABLE "C" ADD x int'), 'a b "C"');
     assert.equal(await cascade('ALTER TABLE "C" DROP CONSTRAINT f'), "a b");
-    assert.equal(await cascade("ALTER TABLE d ADD b int REFERENCES b", "ALTER TABLE d RENAME b TO e"), "a b d");
+    assert.equal(
+      await cascade("ALTER TABLE d ADD b int REFERENCES b NOT ENFORCED", "ALTER TABLE d RENAME b TO e"),
+      "a b d",
+    );
     assert.equal(await cascade("ALTER TABLE d DROP COLUMN e"), "a b");
     assert.equal(await cascade("DROP TABLE a CASCADE", "CREATE TABLE a (id int PRIMARY KEY)"), "a");
   });

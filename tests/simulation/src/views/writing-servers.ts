@@ -14,6 +14,7 @@ import {
   type QueryForwarder,
   type SqlService,
   sqlStateOf,
+  violationOf,
 } from "@samsa/sql";
 import { createMemoryStorage } from "@samsa/streams/internals";
 import { singleSeedLogger } from "../chosen-seeds.ts";
@@ -23,10 +24,12 @@ export const sqlHosts = ["one", "two"] as const;
 /** `code` is the SQLSTATE, or `lost` if the server has not responded. */
 export class SqlFailure extends Error {
   readonly code: string;
+  readonly constraint: string | undefined;
 
-  constructor(code: string, message: string) {
+  constructor(code: string, message: string, constraint?: string) {
     super(`${code}: ${message}`);
     this.code = code;
+    this.constraint = constraint;
   }
 }
 
@@ -63,6 +66,8 @@ export class WritingServers {
   readonly clock: Clock;
   /** Whether requests between the SQL servers get lost. */
   isCut = false;
+  /** Plants a bug in the requests between them. */
+  rewriteRequest = (body: string): string => body;
   readonly #processes = new Map<string, Process>();
 
   constructor(seed: number, nodes = 1, settings: Readonly<Record<string, string>> = {}) {
@@ -147,7 +152,7 @@ export class WritingServers {
         return rows;
       } catch (error) {
         failTransaction(session);
-        throw new SqlFailure(sqlStateOf(error), messageOf(error));
+        throw new SqlFailure(sqlStateOf(error), messageOf(error), violationOf(error)?.constraint);
       }
     };
     const run = (text: string, data?: string): Promise<string[]> =>
@@ -173,12 +178,23 @@ export class WritingServers {
     return (entities ?? []).flatMap(({ warnings }) => warnings.map(({ message }) => message));
   }
 
-  /** Like `db.apply`. */
-  async apply(host: string, text: string): Promise<void> {
+  /** Like `db.insert` for each row at once. Returns their SQLSTATEs. */
+  async insert(host: string, table: string, rows: readonly Record<string, unknown>[]): Promise<string[]> {
+    const { service, clock } = this.#processes.get(host) ?? assert.fail(`${host} does not run`);
+    await sleep(clock, 1);
+    const inserter = await service.inserter(table);
+    return Promise.all(rows.map((row) => inserter.insert(row).then(() => "ok", sqlStateOf)));
+  }
+
+  /** Like `db.apply`. Returns the names of what it has changed. */
+  async apply(host: string, text: string): Promise<string[]> {
     const { service, clock } = this.#processes.get(host) ?? assert.fail(`${host} does not run`);
     const request = { dryRun: false, drop: true, signal: new AbortController().signal };
     await sleep(clock, 1);
-    for await (const _ of service.apply(text, { properties: new Map(), variables: new Map() }, request));
+    const changed: string[] = [];
+    for await (const event of service.apply(text, { properties: new Map(), variables: new Map() }, request))
+      if ("change" in event) changed.push(event.change.name);
+    return changed;
   }
 
   /** Creates tables, and waits until both servers know them. */
@@ -195,7 +211,7 @@ export class WritingServers {
       const target = this.#processes.get(endpoint.replace(":1", ""));
       if (target === undefined) throw socketError("ECONNREFUSED");
       await travel(target.clock);
-      const { sql, properties } = JSON.parse(body);
+      const { sql, properties } = JSON.parse(this.rewriteRequest(body));
       const session = { properties: new Map<string, string>(Object.entries(properties)), variables: new Map() };
       return target.service.query(sql, session, { signal });
     };

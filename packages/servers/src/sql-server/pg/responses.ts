@@ -1,6 +1,6 @@
 /** The responses that have more than a few fields. */
 import { messageOf } from "@samsa/env";
-import { ChangedColumnsError, type PreparedStatement, SqlError, sqlStateOf } from "@samsa/sql";
+import { ChangedColumnsError, type PreparedStatement, SqlError, sqlStateOf, violationOf } from "@samsa/sql";
 import { driverTypeOf, isDriverArray, modifierOfType, oidOfType } from "@samsa/sql/wire-formats";
 import { type MessageWriter, responseTypes } from "./message-writer.ts";
 import { PgError } from "./pg-error.ts";
@@ -22,7 +22,11 @@ export function writeError(
 ): void {
   const code = error instanceof PgError ? error.code : sqlStateOf(error);
   const message = error instanceof SqlError ? error.reason : messageOf(error);
-  writeReport(output.begin(responseTypes.error), severity, code, message);
+  const violation = violationOf(error) ?? {};
+  writeReport(output.begin(responseTypes.error), severity, code, violation.message ?? message);
+  const { detail, table, column, dataType, constraint } = violation;
+  const fields = { D: detail, s: (table ?? dataType) && "public", t: table, c: column, d: dataType, n: constraint };
+  for (const [type, text] of Object.entries(fields)) if (text) output.string(type + text.slice(0, messageLengthMax));
   // Drivers prepare a statement again if the error names one of these routines of PostgreSQL.
   if (error instanceof ChangedColumnsError) output.string("RRevalidateCachedQuery");
   if (error instanceof PgError && error.condition === "invalid_sql_statement_name")

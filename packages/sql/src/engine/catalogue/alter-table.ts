@@ -23,6 +23,7 @@ import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withSour
 import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
 import { alterSource } from "./change-source.ts";
 import { followsDatabase, withFormerColumns } from "./database-columns.ts";
+import { declarationWarnings } from "./declared-source.ts";
 import { defineSource } from "./define-source.ts";
 import { migrateTable } from "./migrate-table.ts";
 import { sequenceOf } from "./sequences.ts";
@@ -82,7 +83,6 @@ export function alterTable(
   if (addsFirstKey(changes, old))
     return { catalogue: withSource(catalogue, { ...source, hadGeneratedKey: true }), message, rekeyedTable: old };
   const changesRecords = changes.some(changesMeaningOfRecords);
-  const warnings = changes.flatMap(warningsOfChange);
   const { readers, writers } = queriesUsingSource(old, catalogue);
   const hasOnlyViews = writers.length === 0 && readers.every(({ plan }) => "relation" in plan);
   if (
@@ -93,14 +93,14 @@ export function alterTable(
     (options.hasRecords || readers.length > 0)
   ) {
     const outcome = migrateTable(statement, old, source, catalogue, context);
-    if (outcome !== undefined) return { ...outcome, warnings: [...warnings, ...(outcome.warnings ?? [])] };
+    if (outcome !== undefined) return outcome;
   }
   if (changesRecords && !(isFollowing && keepsKey(source, old))) requireUnused(old, catalogue, name);
   const stored = old.stored && { ...old.stored, indexes: withRenamedColumns(old.stored.indexes, changes) };
   return {
     catalogue: withSource(catalogue, { ...source, ...(stored && { stored }) }),
     message,
-    warnings,
+    warnings: changes.some(addsNotNull) ? declarationWarnings(source) : [],
     ...(changesRecords && old.ownsTopic && { emptyTopic: old.topic }),
   };
 }
@@ -228,8 +228,4 @@ function changesMeaningOfRecords(change: TableChange): boolean {
   return change.type !== "change" || (change.to.name ?? change.to.dataType ?? change.to.role) !== undefined;
 }
 
-function warningsOfChange(change: TableChange): string[] {
-  if (change.type === "change" && change.to.isNotNull && change.to.default !== "identity")
-    return [`Not enforced for existing rows: ${change.name.token} NOT NULL.`];
-  return [];
-}
+const addsNotNull = (change: TableChange): boolean => change.type === "change" && change.to.isNotNull === true;

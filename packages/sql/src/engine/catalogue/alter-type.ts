@@ -74,7 +74,7 @@ export function sourcesDeclaredWith(name: Identifier, { sources }: Catalogue): D
   );
 }
 
-function usesType(type: DataType, own: Identifier): boolean {
+export function usesType(type: DataType, own: Pick<Identifier, "name">): boolean {
   if (type.type === "ARRAY") return usesType(type.items, own);
   if (type.type === "MAP") return usesType(type.keys, own) || usesType(type.values, own);
   return type.type === "STRUCT"

@@ -4,16 +4,19 @@
  */
 
 import { StatementError } from "../../common/statement-error.ts";
+import { printPostgresqlType } from "../../common/values/postgresql-types.ts";
 import { resolveType } from "../../common/values/resolve-type.ts";
 import { formatSqlType } from "../../common/values/sql-type.ts";
 import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { spelling } from "../../language/postgresql/binding/scope.ts";
+import { compileDomain } from "../../language/postgresql/constraints/row-rules.ts";
 import {
   defaultSqlSemanticsVersion,
   dialectOf,
   postgresqlVersion,
   type SqlSemanticsVersion,
+  versionOf,
   withQueryDefaults,
 } from "../../language/settings/statement-version.ts";
 import { storedTimeZoneOf, timeZoneOf } from "../../language/settings/time-zone.ts";
@@ -34,12 +37,15 @@ import {
 } from "./catalogue.ts";
 import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from "./catalogue-statement.ts";
 import { alterSource } from "./change-source.ts";
+import { withChangedConstraints } from "./constraints/change-constraints.ts";
+import { withDomain } from "./constraints/domains.ts";
+import { withEnforcedConstraints } from "./constraints/enforced-constraints.ts";
+import { createUniqueIndex, dropAnyIndex } from "./constraints/unique-indexes.ts";
 import { applyQueryControl } from "./control-query.ts";
 import { createSource } from "./create-source.ts";
 import { createView } from "./create-view.ts";
 import { planInsert } from "./derive-source.ts";
-import { withForeignKeys } from "./foreign-keys.ts";
-import { createIndex, dropIndex } from "./indexes.ts";
+import { createIndex } from "./indexes.ts";
 import { withKeptFields } from "./migrate-table.ts";
 import { createPersistentQuery, withNewQuery } from "./new-query.ts";
 import { createPlainView, dropWithViews, withValidPlainViews } from "./plain-views.ts";
@@ -82,6 +88,12 @@ export function createPlanContext(
     findImportedTable: (topic) => findImportedTable(topic, catalogue),
     resolveType: (type) => resolveType(type, catalogue.types),
     findColumnEnum: (name) => (dialectOf({ version }).hasExactTypes ? findColumnEnum(name, catalogue) : undefined),
+    findDomainCheck({ name }) {
+      const [domain, type] = [catalogue.domains?.get(name), catalogue.types.get(name)];
+      // Without this domain, a replaced one that names itself cannot recur.
+      const others = domain && { ...catalogue, domains: withoutMapEntry(catalogue.domains ?? new Map(), name) };
+      return domain && type && others && compileDomain(domain, type, createPlanContext(others, functions, version));
+    },
   };
 }
 
@@ -103,22 +115,22 @@ export function applyStatement(
       `The view ${spelling(statement.name).written} already exists.`,
       "duplicate_table",
     );
+  const applied = applyByType(statement, catalogue, options);
+  const context = contextOfStatement(applied.catalogue, options);
   const changed = withAddedDefaults(
-    withKeptFields(
-      withForeignKeys(applyByType(statement, catalogue, options), catalogue, statement, options.foreignKeys),
-      catalogue,
-    ),
+    withKeptFields(withChangedConstraints(applied, catalogue, statement, context, options.foreignKeys), catalogue),
     catalogue,
     statement,
     options.missingFields,
     () => ({ ...contextOfPlainViews(catalogue, options), timeZone: timeZoneOf(options.properties) }),
   );
-  const outcome = withTableCopies(
+  const copied = withTableCopies(
     withCounters(changed, catalogue, statement, options.number),
     catalogue,
     statement,
     options,
   );
+  const outcome = withEnforcedConstraints(copied, catalogue, statement, options.number, context);
   requireReadColumns(outcome.catalogue, statement);
   return withValidPlainViews(outcome, catalogue, statement, (each) => contextOfPlainViews(each, options));
 }
@@ -160,9 +172,11 @@ function applyByType(
     case "alter table":
       return alterTable(statement, catalogue, context, options);
     case "create index":
-      return createIndex(statement, catalogue, options);
+      return statement.isUnique && versionOf(context).enforcesConstraints
+        ? createUniqueIndex(statement, catalogue, context, options)
+        : createIndex(statement, catalogue, options);
     case "drop index":
-      return dropIndex(statement, catalogue);
+      return dropAnyIndex(statement, catalogue);
     case "alter type":
       return alterType(statement, catalogue, context, options.formats);
     case "drop source":
@@ -170,7 +184,7 @@ function applyByType(
     case "insert select":
       return insertSelect(statement, catalogue, context, ofQuery);
     case "create type":
-      return createType(statement, catalogue);
+      return createType(statement, catalogue, context);
     case "drop type":
       return dropType(statement, catalogue);
     case "control query":
@@ -205,16 +219,20 @@ function insertSelect(
   return withNewQuery(catalogue, query);
 }
 
-function createType({ name, dataType, isIfNotExists }: CreateType, catalogue: Catalogue): StatementOutcome {
+function createType(create: CreateType, catalogue: Catalogue, context: PlanContext): StatementOutcome {
+  const { name, dataType, isIfNotExists, isReplacing } = create;
   const named = dataType.type === "enum" ? { ...dataType, name: spelling(name).written } : dataType;
   const type = resolveType(named, catalogue.types);
-  if (catalogue.types.has(name.name)) {
-    const message = `Type ${name.name} already exists.`;
+  const old = catalogue.types.get(name.name);
+  if (old !== undefined) {
+    if (isReplacing && printPostgresqlType(old) === printPostgresqlType(type))
+      return { catalogue: withDomain(create, catalogue, context), message: "Type changed" };
+    const message = `Type ${name.name} already exists${isReplacing ? ", and can only get other constraints" : ""}.`;
     if (isIfNotExists) return { catalogue, message };
     throw new StatementError(name, message, "duplicate_object");
   }
   return {
-    catalogue: { ...catalogue, types: withMapEntry(catalogue.types, name.name, type) },
+    catalogue: withDomain(create, { ...catalogue, types: withMapEntry(catalogue.types, name.name, type) }, context),
     message: name.token
       ? "Type created"
       : `Registered custom type with name '${name.name}' and SQL type ${formatSqlType(type)}`,
@@ -234,8 +252,9 @@ function dropType({ name, isIfExists }: DropType, catalogue: Catalogue): Stateme
       `Type ${name.name} is used by ${user.name}. DROP that first.`,
       "dependent_objects_still_exist",
     );
+  const domains = catalogue.domains?.has(name.name) && { domains: withoutMapEntry(catalogue.domains, name.name) };
   return {
-    catalogue: { ...catalogue, types: withoutMapEntry(catalogue.types, name.name) },
+    catalogue: { ...catalogue, types: withoutMapEntry(catalogue.types, name.name), ...domains },
     message: `Dropped type '${name.name}'`,
   };
 }

@@ -15,7 +15,7 @@ import type { AlterTable } from "../../language/statements/postgresql/alter-tabl
 import type { CreateIndex, DropIndex } from "../../language/statements/postgresql/indexes.ts";
 import type { QueryControlStatement } from "../../language/statements/running-queries.ts";
 import type { CreateView, RefreshView } from "../../language/statements/views.ts";
-import type { Catalogue, ForeignKey } from "./catalogue.ts";
+import type { Catalogue } from "./catalogue.ts";
 import type { HistoryStart, StartOffsets } from "./persistent-query.ts";
 
 /** Statements that change the catalogue. All others only read it, or change the session. */
@@ -54,12 +54,18 @@ export interface ApplyStatementOptions {
   readonly isReplayed?: true;
   /** Set for a statement from the log: by field, the defaults of its new columns in JSON. */
   readonly missingFields?: Readonly<Record<string, string>> | undefined;
-  /** Set for a statement from the log. */
-  readonly foreignKeys?: readonly ForeignKey[] | "unchanged";
+  /** Set for a statement of 0.12 that has changed the foreign keys of its table: all that it then had. */
+  readonly foreignKeys?: readonly LoggedForeignKey[] | undefined;
   /** Set if the statement only adds columns to a stored table: no record before these offsets has their fields. */
   readonly endOffsets?: readonly number[] | undefined;
   /** A view keeps the key that it has among these, if that is still unique. */
   readonly formerSources?: Catalogue["sources"];
+}
+
+export interface LoggedForeignKey {
+  readonly name: string;
+  readonly columns: readonly string[];
+  readonly referencedTable: string;
 }
 
 export interface StatementOutcome {
@@ -81,8 +87,6 @@ export interface StatementOutcome {
   /** The table before it got its PRIMARY KEY. Its records need that key before the statement is logged. */
   readonly rekeyedTable?: DataSource;
   readonly addedColumns?: AddedColumns;
-  /** Those of the statement's table, if they have changed. */
-  readonly foreignKeys?: readonly ForeignKey[];
   readonly deletedTopic?: string;
   /** The topics of the views that CASCADE has dropped. */
   readonly cascadedTopics?: readonly string[];

@@ -11,6 +11,7 @@ import { StatementError } from "../../common/statement-error.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import type { PlainView } from "../../language/planning/plain-view.ts";
 import { quoteQualifiedName } from "../../language/postgresql/parser/words.ts";
+import type { Domain } from "../../language/sources/constraints.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
 
@@ -18,9 +19,9 @@ export interface Catalogue {
   readonly sources: ReadonlyMap<string, DataSource>;
   /** No source has one of their names. */
   readonly plainViews?: ReadonlyMap<string, PlainView>;
-  /** By the names of their tables. */
-  readonly foreignKeys?: ReadonlyMap<string, readonly ForeignKey[]>;
   readonly types: ReadonlyMap<string, SqlType>;
+  /** Those of the types that have constraints. */
+  readonly domains?: ReadonlyMap<string, Domain>;
   /** The principal that has created each type; undefined without logins. */
   readonly typeAuthors?: ReadonlyMap<string, string | undefined>;
   readonly queries: ReadonlyMap<string, PersistentQuery>;
@@ -135,10 +136,4 @@ export function findColumnEnum(name: Identifier, { sources, types }: Catalogue):
       .sort((one, other) => (other.labels?.length ?? 0) - (one.labels?.length ?? 0))[0];
   const all = [...sources.values()];
   return findIn(all.filter(({ declaration }) => declaration?.name.schema === name.schema)) ?? findIn(all);
-}
-
-export interface ForeignKey {
-  readonly name: string;
-  readonly columns: readonly string[];
-  readonly referencedTable: string;
 }

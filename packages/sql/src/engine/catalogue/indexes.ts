@@ -8,7 +8,6 @@ import { intType } from "../../common/values/sql-type.ts";
 import { isIndexable } from "../../language/postgresql/binding/condition-bounds.ts";
 import { compileSearchIndex } from "../../language/postgresql/text-search/search-index.ts";
 import {
-  columnsWithRole,
   type DataSource,
   type IndexColumn,
   indexesOf,
@@ -35,9 +34,8 @@ export function createIndex(
   const catalogue = isReplayed ? withoutSearchIndexNamed(create, given) : given;
   const source = findSource(create.on, catalogue);
   if (source.view === undefined && source.stored === undefined) {
-    const reason = create.isUnique
-      ? "uniqueness is not enforced"
-      : "only a stored table or a materialized view has indexes. Run ALTER TABLE … SET (STORED = true) first";
+    const reason =
+      "only a stored table or a materialized view has indexes. Run ALTER TABLE … SET (STORED = true) first";
     return withoutEffect(create, catalogue, reason);
   }
   const { search, reasons, columns: read } = defineSearch(create.searched ?? [], source);
@@ -66,13 +64,11 @@ export function createIndex(
       create,
       `A ${kindInWords(source)} can have at most ${indexesMax} ${search ? "search " : ""}indexes.`,
     );
-  const hasKey = columnsWithRole(source, "key").every((key) => columns.some((each) => each.name === key.name));
   const index = search ? { id: idOfSearchIndex(number), name, columns, search } : { id: number, name, columns };
   return {
     catalogue: withIndexes(catalogue, source, [...indexes, index]),
     message: "Index created",
     warnings: [
-      ...(create.isUnique && !hasKey ? ["UNIQUE is not enforced."] : []),
       ...(create.isPartial ? ["WHERE has no effect: an index has all rows."] : []),
       ...reasons.map(([item, reason]) => `The index leaves out ${item}: ${reason}.`),
     ],
@@ -113,7 +109,7 @@ export function dropIndex(drop: DropIndex, before: Catalogue): StatementOutcome 
     : { catalogue, message: "Index dropped" };
 }
 
-function hasPlainColumns({ columns }: CreateIndex, source: DataSource): boolean {
+export function hasPlainColumns({ columns }: CreateIndex, source: DataSource): boolean {
   const typeOf = ({ name }: Identifier) =>
     source.columns.find((each) => each.name.toUpperCase() === name.toUpperCase());
   return columns?.every(({ name }) => isIndexable(typeOf(name)?.type ?? intType)) === true;

@@ -2,7 +2,7 @@
 
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { withoutSchema } from "../../common/parser/qualified-names.ts";
-import { bigintType, type SqlType } from "../../common/values/sql-type.ts";
+import { bigintType, type SqlType, varcharType } from "../../common/values/sql-type.ts";
 import type { PlainView } from "../../language/planning/plain-view.ts";
 import { relationOfSource, windowColumnNames } from "../../language/planning/read-source.ts";
 import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
@@ -10,9 +10,12 @@ import { quoteName } from "../../language/postgresql/parser/words.ts";
 import { notNullColumns } from "../../language/postgresql/relations/not-null.ts";
 import { printDocuments } from "../../language/postgresql/text-search/search-index.ts";
 import { syntaxOf } from "../../language/settings/statement-version.ts";
+import type { UniqueConstraint } from "../../language/sources/constraints.ts";
 import { type DataSource, declaredKeyOf, type IndexColumn, isGeneratedKey } from "../../language/sources/source.ts";
 import { parseStatements } from "../../language/statements/read-statements.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
+import { keyNameOf } from "../catalogue/constraints/define-constraint.ts";
+import { indexNameOf } from "../catalogue/constraints/unique-indexes.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 
 export interface Class {
@@ -25,6 +28,7 @@ export interface Class {
   readonly plainView?: PlainView;
   readonly query?: PersistentQuery | undefined;
   readonly index?: { readonly table: Class; readonly kind: "primary" | "unique" | "plain" };
+  readonly unique?: UniqueConstraint;
   /** The items of a search index, as in CREATE INDEX. */
   readonly documents?: readonly string[];
 }
@@ -35,7 +39,7 @@ export interface Attribute {
   readonly isNotNull?: boolean;
   readonly isIdentity?: boolean;
   readonly isComputed?: boolean;
-  /** That of DEFAULT, or of a computed column. */
+  /** That of DEFAULT, of a computed column, or of an index. */
   readonly expression?: string | undefined;
   /** In an index, such as ` DESC`. */
   readonly order?: string;
@@ -126,7 +130,19 @@ function indexesOf(table: Class, source: DataSource): Class[] {
       : [{ ...placeOfIndex(name, table), kind: "i", attributes, source, index: { table, kind } }];
   if (source.kind === "STREAM") return [];
   const key = [...declaredKeyOf(source), ...windowNamesOf(source)].flatMap((name) => attributeOf(name));
-  const created = ((source.view ?? source.stored)?.indexes ?? []).flatMap((own) => {
+  const uniques = source.constraints?.uniques ?? [];
+  const all = (source.view ?? source.stored)?.indexes ?? [];
+  const ofConstraints = uniques.flatMap((unique) => {
+    const ordered = all.find(({ name }) => name === indexNameOf(unique))?.columns;
+    const attributes = unique.items.flatMap((item) => {
+      if ("expression" in item) return { name: "expr", type: varcharType, order: "", expression: item.expression };
+      const column = ordered?.find(({ name }) => name === item.column);
+      return attributeOf(item.column, column && orderOf(column));
+    });
+    return index(unique.name, "unique", attributes).map((each) => ({ ...each, unique }));
+  });
+  const created = all.flatMap((own) => {
+    if (uniques.some((unique) => indexNameOf(unique) === own.name)) return [];
     const attributes = own.columns.flatMap((each) => attributeOf(each.name, orderOf(each)));
     const documents = own.search && printDocuments(own, (column) => quoteName(spellingOfColumn(source, column)));
     return index(defaultSpelling(own.name), "plain", attributes).map((each) => ({
@@ -134,7 +150,7 @@ function indexesOf(table: Class, source: DataSource): Class[] {
       ...(documents && { documents }),
     }));
   });
-  if (source.view === undefined) return [...index(`${defaultSpelling(source.name)}_pkey`, "primary", key), ...created];
+  if (source.view === undefined) return [...index(keyNameOf(source), "primary", key), ...ofConstraints, ...created];
   return [...index(`${table.name}_key`, "unique", key), ...created];
 }
 

@@ -3,6 +3,7 @@
 import type { SqlType } from "../../common/values/sql-type.ts";
 import { driverTypeOf, modifierOfType } from "../../common/values/type-oids.ts";
 import { type Class, definitionOf } from "./classes.ts";
+import { constraintsIn } from "./constraints.ts";
 import { defineRelation, type SystemClass } from "./define-relation.ts";
 import { databaseName, formatType, type SystemObjects } from "./system-objects.ts";
 
@@ -15,11 +16,10 @@ const namesOf = ({ schema, name }: Class) => ({ table_catalog: databaseName, tab
 export const isWritable = ({ source }: Class): boolean => source?.isReadOnly === false && source.envelope === undefined;
 
 const keyColumns = "constraint_catalog constraint_schema constraint_name table_catalog table_schema table_name";
-const primaryKeysIn = ({ classes }: SystemObjects) =>
-  [...classes.values()].flatMap(({ schema, name, index, attributes }) => {
-    if (index?.kind !== "primary") return [];
-    const own = { constraint_catalog: databaseName, constraint_schema: schema, constraint_name: name };
-    return { names: { ...own, ...namesOf(index.table) }, attributes };
+const namedConstraintsIn = (objects: SystemObjects) =>
+  constraintsIn(objects).map((each) => {
+    const own = { constraint_catalog: databaseName, constraint_schema: each.table.schema, constraint_name: each.name };
+    return { ...each, names: { ...own, ...namesOf(each.table) } };
   });
 
 export const informationSchema: readonly SystemClass[] = [
@@ -81,12 +81,18 @@ export const informationSchema: readonly SystemClass[] = [
         })),
   ),
   defineRelation("information_schema.table_constraints", `${keyColumns} constraint_type`, (objects) =>
-    primaryKeysIn(objects).map(({ names }) => ({ ...names, constraint_type: "PRIMARY KEY" })),
+    namedConstraintsIn(objects).map(({ names, type }) => ({ ...names, constraint_type: type })),
   ),
   defineRelation("information_schema.key_column_usage", `${keyColumns} column_name ordinal_position:int4`, (objects) =>
-    primaryKeysIn(objects).flatMap(({ names, attributes }) =>
-      attributes.map(({ name }, at) => ({ ...names, column_name: name, ordinal_position: at + 1 })),
+    namedConstraintsIn(objects).flatMap(({ names, type, columns }) =>
+      type === "CHECK" ? [] : columns.map((name, at) => ({ ...names, column_name: name, ordinal_position: at + 1 })),
     ),
+  ),
+  defineRelation("information_schema.constraint_column_usage", `${keyColumns} column_name`, (objects) =>
+    namedConstraintsIn(objects).flatMap(({ names, parent, ...own }) => {
+      const { table, columns } = parent ?? own;
+      return columns.map((name) => ({ ...names, ...namesOf(table), column_name: name }));
+    }),
   ),
 ];
 

@@ -4,6 +4,7 @@ import { modifierOfType } from "../../common/values/type-oids.ts";
 import { postgresqlSettingOf, postgresqlSettings } from "../../language/settings/postgresql-settings.ts";
 import type { Attribute, Class } from "./classes.ts";
 import { definitionOf } from "./classes.ts";
+import { constraintsIn, pgConstraintRowOf } from "./constraints.ts";
 import { defineRelation, type SystemClass } from "./define-relation.ts";
 import { authorOf, databaseName, indexDefinitionOf, roleOf, type SystemObjects } from "./system-objects.ts";
 
@@ -54,6 +55,10 @@ export const pgCatalog: readonly SystemClass[] = [
     relrowsecurity:bool relforcerowsecurity:bool relreplident:char relispartition:bool reloptions:text[] relpartbound
     reltype:oid relpages:int4 reltuples:float4 relnatts:int2 relhassubclass:bool relispopulated:bool relacl:text[]`,
     (objects) => {
+      const checks = Map.groupBy(
+        constraintsIn(objects).filter(({ type }) => type === "CHECK"),
+        ({ table }) => table,
+      );
       const indexed = new Set(indexesIn(objects).map(({ tableOid }) => tableOid));
       return [...objects.classes].map(([oid, { schema, name, kind, index, attributes, documents }]) => ({
         oid,
@@ -62,6 +67,7 @@ export const pgCatalog: readonly SystemClass[] = [
         relowner: ownerOid(objects, authorOf(objects.classes.get(oid) as Class)),
         relam: index && (documents ? ginOid : btreeOid),
         relhasindex: indexed.has(oid),
+        relchecks: checks.get(objects.classes.get(oid) as Class)?.length,
         relpersistence: "p",
         relkind: kind,
         relreplident: "d",
@@ -139,7 +145,8 @@ export const pgCatalog: readonly SystemClass[] = [
         indrelid: tableOid,
         indnkeyatts: numbers.length,
         indisunique: kind !== "plain",
-        indnullsnotdistinct: kind === "unique",
+        indnullsnotdistinct: own.unique?.areNullsEqual ?? kind === "unique",
+        indpred: own.unique?.condition,
         indisprimary: kind === "primary",
         indimmediate: true,
         indisvalid: true,
@@ -156,20 +163,7 @@ export const pgCatalog: readonly SystemClass[] = [
     `oid:oid conname contype:char condeferrable:bool condeferred:bool convalidated:bool conrelid:oid conindid:oid
     conparentid:oid confrelid:oid conislocal:bool coninhcount:int2 connoinherit:bool conperiod:bool conkey:int2[]
     connamespace:oid contypid:oid confupdtype:char confdeltype:char confmatchtype:char confkey:int2[] conbin`,
-    (objects) =>
-      indexesIn(objects)
-        .filter(({ kind }) => kind === "primary")
-        .map(({ oid, own, tableOid, numbers }) => ({
-          oid,
-          conname: own.name,
-          contype: "p",
-          connamespace: objects.schemas.get(own.schema),
-          convalidated: true,
-          conrelid: tableOid,
-          conindid: oid,
-          conislocal: true,
-          conkey: numbers,
-        })),
+    (objects) => constraintsIn(objects).map((each) => pgConstraintRowOf(each, objects)),
   ),
   defineRelation("pg_am", "oid:oid amname", () => [
     { oid: btreeOid, amname: "btree" },

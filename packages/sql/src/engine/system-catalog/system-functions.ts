@@ -14,18 +14,12 @@ import { settingNameError, settingValueOf } from "../../language/settings/settin
 import { type SequenceRestart, sequenceNameOf } from "../../language/statements/postgresql/sequences.ts";
 import { sequenceOf } from "../catalogue/sequences.ts";
 import { definitionOf } from "./classes.ts";
+import { constraintsIn } from "./constraints.ts";
 import { typeNamed } from "./define-relation.ts";
 import { isWritable } from "./information-schema.ts";
 import { type NameKind, objectNamesOf, splitQualifiedName } from "./object-names.ts";
 import { utf8Encoding } from "./pg-catalog.ts";
-import {
-  databaseName,
-  formatType,
-  indexDefinitionOf,
-  indexedColumnsOf,
-  roleOf,
-  type SystemObjects,
-} from "./system-objects.ts";
+import { databaseName, formatType, indexDefinitionOf, roleOf, type SystemObjects } from "./system-objects.ts";
 
 export interface SystemSession {
   readonly principal: string | undefined;
@@ -232,10 +226,12 @@ const definitions: readonly Definition[] = [
     const name = index?.attributes[column - 1]?.name;
     return column ? name && quoteName(name) : index && indexDefinitionOf(index);
   }),
-  define("pg_get_constraintdef", "oid boolean?", "text", ({ objects }, oid: number) => {
-    const key = objects.classes.get(oid);
-    return key?.index?.kind === "primary" ? `PRIMARY KEY ${indexedColumnsOf(key)}` : null;
-  }),
+  define(
+    "pg_get_constraintdef",
+    "oid boolean?",
+    "text",
+    ({ objects }, oid: number) => constraintsIn(objects).find((each) => each.oid === oid)?.definition ?? null,
+  ),
 
   // A service has no comments, collations, statistics, publications, partitioned tables or advisory locks.
   define(

@@ -147,11 +147,13 @@ export function formatType({ item, name, labels }: SystemType, modifier = -1): s
 }
 
 export const indexedColumnsOf = ({ attributes }: Class): string =>
-  `(${attributes.map(({ name, order }) => quoteName(name) + order).join(", ")})`;
+  `(${attributes.map(({ name, order, expression }) => (expression ?? quoteName(name)) + order).join(", ")})`;
 
 export function indexDefinitionOf(each: Class): string | undefined {
   if (each.index === undefined) return undefined;
   const head = `CREATE ${each.index.kind === "plain" ? "" : "UNIQUE "}INDEX ${quoteName(each.name)}`;
   const items = each.documents ? `gin (${each.documents.join(", ")})` : `btree ${indexedColumnsOf(each)}`;
-  return `${head} ON ${quoteName(each.index.table.schema)}.${quoteName(each.index.table.name)} USING ${items}`;
+  const { areNullsEqual, condition } = each.unique ?? {};
+  const tail = `${areNullsEqual ? " NULLS NOT DISTINCT" : ""}${condition ? ` WHERE ${condition}` : ""}`;
+  return `${head} ON ${quoteName(each.index.table.schema)}.${quoteName(each.index.table.name)} USING ${items}${tail}`;
 }

@@ -55,7 +55,10 @@ export function topicsOfOtherAuthors(
   const targets = queries.flatMap(({ into }) => before.sources.get(into) ?? []);
   const topics = new Set([...sources, ...targets].map(({ topic }) => topic));
   for (const name of before.types.keys())
-    if (after.types.get(name) !== before.types.get(name) && before.typeAuthors?.get(name) !== principal)
+    if (
+      (after.types.get(name) !== before.types.get(name) || after.domains?.get(name) !== before.domains?.get(name)) &&
+      before.typeAuthors?.get(name) !== principal
+    )
       topics.add(statementTopic);
   for (const [name, view] of before.plainViews ?? [])
     if (after.plainViews?.get(name)?.create !== view.create && view.principal !== principal) topics.add(statementTopic);

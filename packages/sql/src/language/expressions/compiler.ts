@@ -17,6 +17,8 @@ export interface CompilerContext {
   readonly resolveType: (dataType: DataType) => SqlType;
   /** Finds an enum that only the columns of a database's tables have. */
   readonly findColumnEnum?: (name: Identifier) => SqlType | undefined;
+  /** The function throws for a value that the domain with this name does not have. */
+  readonly findDomainCheck?: (name: Identifier) => ((value: SqlValue) => void) | undefined;
   /** Set for a prepared statement. */
   readonly parameters?: QueryParameters | undefined;
   readonly findSystemFunction?: (name: string) => Overload | undefined;

@@ -19,7 +19,10 @@ import type { PlainView } from "./plain-view.ts";
 import type { PlannedExpression } from "./plan-nodes.ts";
 
 export interface PlanContext
-  extends Pick<CompilerContext, "timeZone" | "castZone" | "keepsFunctions" | "onCorrection" | "observer"> {
+  extends Pick<
+    CompilerContext,
+    "timeZone" | "castZone" | "keepsFunctions" | "onCorrection" | "observer" | "findDomainCheck"
+  > {
   /** Set for a query of `samsa/live`. A result that comes from a column with a kept scale is then its text. */
   readonly showsScales?: boolean | undefined;
   /** Such a column is no part of `*`. */

@@ -55,6 +55,8 @@ const version1 = {
   storesTables: false,
   /** The settings whose default for a persistent query is not that of `sessionSettings`. */
   queryDefaults: { "processing.guarantee": "at_least_once", "samsa.watermarks": "false" } as Record<string, string>,
+  /** Otherwise its constraints have no effect, apart from the PRIMARY KEY and NOT NULL. */
+  enforcesConstraints: false,
 };
 
 export type StatementVersion = Readonly<typeof version1>;
@@ -94,6 +96,7 @@ const version4: StatementVersion = {
 const version5: StatementVersion = {
   ...version3,
   queryDefaults: {},
+  enforcesConstraints: true,
 };
 
 /** That of 0.13 for PostgreSQL's dialect. */
@@ -103,6 +106,7 @@ const version6: StatementVersion = {
   queryDefaults: { "auto.offset.reset": "earliest" },
   hasStandardStreamQueries: true,
   groupsEqualValues: true,
+  enforcesConstraints: true,
 };
 
 const versions: Record<SqlSemanticsVersion, StatementVersion> = {

@@ -2,6 +2,7 @@
 
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty } from "../../common/parser/tree.ts";
+import type { Constraint } from "./constraints.ts";
 
 export type SourceKind = "STREAM" | "TABLE";
 
@@ -9,16 +10,6 @@ export interface WatermarkClause extends SyntaxNode {
   readonly column: Identifier;
   readonly delayMs: number;
 }
-
-export type ForeignKeyChange =
-  | {
-      readonly type: "add";
-      readonly name: Identifier | undefined;
-      readonly columns: readonly Identifier[];
-      readonly referencedTable: Identifier;
-    }
-  | { readonly type: "drop"; readonly name: Identifier }
-  | { readonly type: "rename"; readonly name: Identifier; readonly to: Identifier };
 
 export interface SourceDeclaration extends SyntaxNode {
   readonly type: "create source";
@@ -32,8 +23,10 @@ export interface SourceDeclaration extends SyntaxNode {
   readonly watermark?: WatermarkClause;
   /** The unique constraints that the table's database enforces. */
   readonly uniqueKeys?: readonly (readonly Identifier[])[] | undefined;
-  /** The printed statement lacks them. */
-  readonly foreignKeys?: readonly ForeignKeyChange[];
+  /** In the catalogue they have names, and include the table's unique indexes. */
+  readonly constraints?: readonly Constraint[] | undefined;
+  /** The table is from a release that accepted constraints without keeping them. */
+  readonly hasLostConstraints?: true | undefined;
   readonly properties: readonly WithClauseProperty[];
   /** The KAFKA_TOPIC is created if it is missing. */
   readonly createsTopic?: boolean;

@@ -6,6 +6,7 @@ import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import type { ChangeEnvelopeKind, FormerColumns } from "../../storage/formats/database-format.ts";
 import type { FormatSettings } from "../../storage/formats/format-settings.ts";
 import type { FormatColumn } from "../../storage/formats/row-format.ts";
+import type { EnforcedConstraints } from "./constraints.ts";
 import type { SourceDeclaration, SourceKind } from "./declaration.ts";
 
 /** The numbers that a serial column gives out, through all versions of its table. */
@@ -63,6 +64,8 @@ export interface DataSource {
   readonly declaration?: SourceDeclaration;
   /** The table was declared without a topic. DROP deletes its rows. */
   readonly ownsTopic?: true;
+  /** Undefined if it has none. It is another object whenever one of them changes. */
+  readonly constraints?: EnforcedConstraints | undefined;
   /** Set once ALTER TABLE has migrated its rows: the fields of its dropped columns. See `record-fields.ts`. */
   readonly droppedFields?: readonly string[];
   /** By field, the value in JSON of a record without it: the default with which its column was added. */
@@ -206,6 +209,18 @@ export interface ViewIndex {
   readonly id: number;
   readonly name: string;
   readonly columns: readonly IndexColumn[];
+  /** It exists only to check a unique constraint, and ends with that. */
+  readonly isOfConstraint?: true;
+  /**
+   * Set if that constraint compares expressions, or values that are equal in several forms. It is then a search index
+   * without documents, in which a row has at most one term.
+   */
+  readonly term?: {
+    /** That of the `RowKey`. */
+    readonly keyId: string;
+    /** Takes the values of `columns`. */
+    readonly of: (values: Row) => string | undefined;
+  };
   /** Set for a search index. It has no order, and `columns` are those that these read. */
   readonly search?: readonly SearchDocument[] | undefined;
 }

@@ -49,7 +49,7 @@ export function tryReadAssertValuesOrSource(
   const name = reader.readName();
   const columns = readColumnDefinitions(
     reader,
-    reader.dialect.hasStandardDdl ? (own) => readColumn(own, { texts: [], foreignKeys: [] }) : undefined,
+    reader.dialect.hasStandardDdl ? (own) => readColumn(own, []) : undefined,
   );
   return { type: "assert source", kind, name, columns, properties: readProperties(reader) };
 }

@@ -10,18 +10,18 @@ import type { TokenReader } from "../../common/parser/token-reader.ts";
 import type { Identifier, WithClauseProperty, WithoutTextRange } from "../../common/parser/tree.ts";
 import { printSelect, readSelect, type SelectStatement, standardStreamQuery } from "../ksqldb/parser/select.ts";
 import { refuseUnsupported } from "../postgresql/parser/words.ts";
+import { type Constraint, isUniqueIndex } from "../sources/constraints.ts";
 import type { SourceDeclaration, SourceKind } from "../sources/declaration.ts";
 import { booleanOf, isNamed } from "../sources/source-properties.ts";
 import {
-  noticesOfUnenforced,
   printDatabaseUnique,
   readColumn,
   tryReadDatabaseUnique,
   tryReadTableConstraint,
-  type UnenforcedConstraints,
   withKeyOrder,
   withPrimaryKey,
 } from "./postgresql/columns.ts";
+import { printConstraint } from "./postgresql/constraints.ts";
 import { inOwnDialect, isAtStatementEnd, readNewName } from "./postgresql/parts.ts";
 import { storageReason } from "./postgresql/without-effect.ts";
 import { printWatermark, tryReadWatermark } from "./watermark.ts";
@@ -72,7 +72,7 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
     name,
     ...elements,
     columns: withKeyOrder(elements.columns, key),
-    ...(notices.length > 0 && { notices: [...(elements.notices ?? []), ...notices] }),
+    ...(notices.length > 0 && { notices }),
     ...(adoption && booleanOf(adoption) && { adoptsTopic: true }),
     properties,
     ...query,
@@ -119,13 +119,15 @@ function withDefaultTopic(create: WithoutTextRange<CreateSource>): WithoutTextRa
 function readElements(
   reader: TokenReader,
   kind: SourceKind,
-): Pick<CreateSource, "columns" | "watermark" | "uniqueKeys" | "foreignKeys" | "notices"> & {
+): Pick<CreateSource, "columns" | "watermark" | "uniqueKeys" | "constraints"> & {
   readonly key?: readonly Identifier[];
 } {
-  const unenforced: UnenforcedConstraints = { texts: [], foreignKeys: [] };
+  const constraints: Constraint[] = [];
   const readElement = () =>
     reader.dialect.hasStandardDdl
-      ? (tryReadDatabaseUnique(reader) ?? tryReadTableConstraint(reader, unenforced) ?? readColumn(reader, unenforced))
+      ? (tryReadDatabaseUnique(reader) ??
+        tryReadTableConstraint(reader, constraints) ??
+        readColumn(reader, constraints))
       : readColumnDefinition(reader);
   const elements = reader.inParentheses(() => reader.list(() => tryReadWatermark(reader) ?? readElement()));
   const [watermark, second] = elements.filter((element) => "delayMs" in element);
@@ -145,16 +147,19 @@ function readElements(
     key: keys[0] ?? [],
     ...(watermark && { watermark }),
     ...(uniqueKeys.length > 0 && { uniqueKeys }),
-    ...(unenforced.foreignKeys.length > 0 && { foreignKeys: unenforced.foreignKeys }),
-    ...(unenforced.texts.length > 0 && { notices: noticesOfUnenforced(unenforced.texts) }),
+    ...(constraints.length > 0 && { constraints }),
   };
 }
 
 export function printCreateSource(create: CreateSource): string {
-  const key = orderedKeyOf(create.columns);
+  const constraints = create.constraints?.filter((each) => !isUniqueIndex(each)) ?? [];
+  const keyName = constraints.find(({ kind }) => kind === "primary key");
+  const key = orderedKeyOf(create.columns) ?? (keyName && create.columns.filter(({ role }) => role === "PRIMARY KEY"));
+  const keyColumns = key?.map(({ name }) => name.token ?? printIdentifier(name)).join(", ");
   const elements = [
     ...create.columns.map((each) => printColumnDefinition(key?.includes(each) ? { ...each, role: undefined } : each)),
-    ...(key ? [`PRIMARY KEY (${key.map(({ name }) => name.token ?? printIdentifier(name)).join(", ")})`] : []),
+    ...(keyColumns ? [`${keyName ? printConstraint(keyName) : "PRIMARY KEY"} (${keyColumns})`] : []),
+    ...constraints.filter(({ kind }) => kind !== "primary key").map(printConstraint),
     ...(create.uniqueKeys ?? []).map(printDatabaseUnique),
   ];
   if (create.watermark !== undefined) elements.push(printWatermark(create.watermark));

@@ -6,15 +6,19 @@ import { readPostgresqlType } from "../../common/parser/postgresql-types.ts";
 import type { TokenReader } from "../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode, TextLiteral, WithoutTextRange } from "../../common/parser/tree.ts";
 import { refuseUnsupported } from "../postgresql/parser/words.ts";
-import { noticesOfUnenforced } from "./postgresql/columns.ts";
-import { isAtStatementEnd, readCatalogueName, readNewName, skipParentheses } from "./postgresql/parts.ts";
+import type { CheckConstraint, Domain } from "../sources/constraints.ts";
+import { printConstraint, readConstraintName, tryReadConstraint } from "./postgresql/constraints.ts";
+import { isAtStatementEnd, readCatalogueName, readNewName } from "./postgresql/parts.ts";
 
 export interface CreateType extends SyntaxNode {
   readonly type: "create type";
   readonly isIfNotExists: boolean;
   readonly name: Identifier;
   readonly dataType: DataType;
-  readonly notices?: readonly string[];
+  /** Set for CREATE DOMAIN. */
+  readonly domain?: Omit<Domain, "name">;
+  /** The domain gets other constraints. */
+  readonly isReplacing?: boolean;
 }
 
 export interface DropType extends SyntaxNode {
@@ -38,25 +42,29 @@ export function readCreateType(reader: TokenReader): WithoutTextRange<CreateType
   };
 }
 
-/** Parses what follows CREATE DOMAIN. A domain is another name for its type. */
+/** Parses what follows CREATE DOMAIN. */
 export function readCreateDomain(reader: TokenReader): WithoutTextRange<CreateType> {
   const name = readNewName(reader);
   reader.takeWord("AS");
   const dataType = readPostgresqlType(reader);
-  const [, text] = reader.withText(() => {
-    while (!isAtStatementEnd(reader)) {
-      refuseUnsupported(reader, ["DEFAULT", "COLLATE"], " of a domain");
-      if (reader.takePhrase("CONSTRAINT")) reader.readLabel();
-      if (reader.takeWord("CHECK")) skipParentheses(reader);
-      else if (!reader.takeWord("NOT", "NULL")) reader.expectWord("NULL");
-    }
-  });
-  const notices = noticesOfUnenforced(text === "" ? [] : [`${name.token} ${text}`]);
-  return { type: "create type", isIfNotExists: false, name, dataType, notices };
+  const checks: CheckConstraint[] = [];
+  let isNotNull = false;
+  while (!isAtStatementEnd(reader)) {
+    refuseUnsupported(reader, ["DEFAULT", "COLLATE", "UNIQUE", "REFERENCES"], " of a domain");
+    const check = tryReadConstraint(reader, reader.takePhrase("CONSTRAINT") ? readConstraintName(reader) : "");
+    if (check?.kind === "check") checks.push(check);
+    else if (check !== undefined) reader.refuse("a domain can only have CHECK and NOT NULL", check.at.start);
+    else if (reader.takeWord("NOT", "NULL")) isNotNull = true;
+    else reader.expectWord("NULL");
+  }
+  return { type: "create type", isIfNotExists: false, name, dataType, domain: { isNotNull, checks } };
 }
 
-export function printCreateType({ isIfNotExists, name, dataType }: CreateType): string {
-  return `CREATE TYPE ${isIfNotExists ? "IF NOT EXISTS " : ""}${printAsWritten(name)} AS ${printDataType(dataType)}`;
+export function printCreateType({ isIfNotExists, isReplacing, name, dataType, domain }: CreateType): string {
+  const definition = `${printAsWritten(name)} AS ${printDataType(dataType)}`;
+  if (domain === undefined) return `CREATE TYPE ${isIfNotExists ? "IF NOT EXISTS " : ""}${definition}`;
+  const constraints = [...(domain.isNotNull ? ["NOT NULL"] : []), ...domain.checks.map(printConstraint)];
+  return [`CREATE ${isReplacing ? "OR REPLACE " : ""}DOMAIN ${definition}`, ...constraints].join(" ");
 }
 
 /** Parses what follows DROP TYPE. */

@@ -144,6 +144,8 @@ function tryReadPostgresqlStatement(reader: TokenReader): WithoutTextRange<State
   if (reader.wordAhead(0) === "IMPORT") return inOwnDialect(reader, readImportSchema);
   if (reader.wordAhead(0) === "COPY") return readCopy(reader);
   if (reader.takePhrase("CREATE DOMAIN")) return inOwnDialect(reader, readCreateDomain);
+  if (reader.takePhrase("CREATE OR REPLACE DOMAIN"))
+    return { ...inOwnDialect(reader, readCreateDomain), isReplacing: true };
   if (reader.takePhrase("DROP DOMAIN")) return readDropType(reader);
   if (reader.takePhrase("DO")) return readGuardedStatement(reader.readBlock());
   if (reader.takePhrase("REFRESH TABLE")) return readRefreshTable(reader);
@@ -164,7 +166,8 @@ function readGuardedStatement(block: TokenReader): WithoutTextRange<Statement> {
   block.takeSymbol(";");
   if (block.next.kind !== "end") refuse();
   if (statement.type === "create type") return { ...statement, isIfNotExists: true };
-  return statement.type === "alter table" || statement.type === "without effect" ? statement : refuse();
+  if (statement.type === "alter table") return { ...statement, skipsDuplicates: true };
+  return statement.type === "without effect" ? statement : refuse();
 }
 
 function readCreate(reader: TokenReader): WithoutTextRange<Statement> {

@@ -3,6 +3,7 @@
 import { messageOf } from "@samsa/env";
 import { mapIncrementally } from "../../common/parser/incremental-work.ts";
 import { conditionOf } from "../../common/parser/sql-state.ts";
+import { violationOf, withViolation } from "../../common/parser/violations.ts";
 import type { Row } from "../../common/values/sql-value.ts";
 import { compileAssignment, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
 import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
@@ -16,6 +17,7 @@ import { checkSourceWritable, insertedColumns } from "../writes/insert-values.ts
 import { numberRows } from "../writes/plan-insert.ts";
 import {
   type ColumnValues,
+  duplicateKeyViolation,
   findTargetColumns,
   formatKey,
   primaryKeyOf,
@@ -82,7 +84,8 @@ export function* encodeLoadedRows(rows: readonly LoadedRow[], plan: LoadPlan): W
     try {
       return writtenRowOf(all[index] as ColumnValues, target);
     } catch (error) {
-      throw lineError(line, messageOf(error), conditionOf(error) ?? "data_exception");
+      const { message: _, ...violation } = violationOf(error) ?? {};
+      throw withViolation(violation, lineError(line, messageOf(error), conditionOf(error) ?? "data_exception"));
     }
   });
 }
@@ -110,5 +113,6 @@ export function* insertLoadedRows(rows: readonly LoadedRow[], plan: LoadPlan): W
 /** Without an earlier line, the table has the key. */
 export function duplicateKeyError(source: DataSource, key: Row, line: number, earlierLine: number | undefined): Error {
   const reason = earlierLine === undefined ? "such a row exists" : `line ${earlierLine} has it too`;
-  return lineError(line, `Duplicate key ${formatKey(source, key)}: ${reason}.`, "unique_violation");
+  const error = lineError(line, `Duplicate key ${formatKey(source, key)}: ${reason}.`, "unique_violation");
+  return withViolation(duplicateKeyViolation(source, key), error);
 }

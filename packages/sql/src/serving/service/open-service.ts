@@ -84,6 +84,7 @@ export async function openSqlService(
         endpoint: endpoint ?? viewEndpoint,
         lastStatement: () => state.lastStatement,
         caughtUp: (number) => state.caughtUp(number),
+        catchUp: (deadline) => state.replacements.catchUp(deadline),
       }),
       expiringTables: new ExpiringTables(kafka),
       memory: new QueryMemory(queryBytesMax),

@@ -7,6 +7,7 @@ import { defaultSpelling } from "../../common/parser/names.ts";
 import { formatDidYouMeanHint } from "../../common/parser/nearest-name.ts";
 import { printExpression } from "../../common/parser/print-expression.ts";
 import type { SyntaxNode } from "../../common/parser/tree.ts";
+import { withViolation } from "../../common/parser/violations.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { lossyInsertWarnings } from "../../common/values/insert-losses.ts";
 import { isJsonType } from "../../common/values/postgresql-types.ts";
@@ -178,12 +179,13 @@ export function columnValuesToRecord(
     ({ name, role }) => role === "value" || (repeatsKey && role === "key" && !isGeneratedKey(source, name)),
   );
   const missing = values.find(({ name, isNotNull }) => isNotNull && (given.get(name) ?? null) === null);
-  if (missing !== undefined)
-    throw new StatementError(
-      node,
-      `The column ${defaultSpelling(missing.name)} is NOT NULL, but has no value.`,
-      "not_null_violation",
+  const nullError = ({ name }: SourceColumn, message: string): Error =>
+    withViolation(
+      { table: defaultSpelling(source.name), column: defaultSpelling(name) },
+      new StatementError(node, message, "not_null_violation"),
     );
+  if (missing !== undefined)
+    throw nullError(missing, `The column ${defaultSpelling(missing.name)} is NOT NULL, but has no value.`);
   const nullDocument = values.find(({ name, type }) => isJsonType(type) && given.get(name) === "null");
   if (nullDocument !== undefined)
     throw new StatementError(
@@ -195,7 +197,10 @@ export function columnValuesToRecord(
   const keyValues = valuesOf(keys);
   if (source.kind === "TABLE" && keyValues.includes(null)) {
     const names = keys.map(({ name }) => name).join(", ");
-    throw new StatementError(node, `A row of the table ${source.name} needs its key ${names}.`, "not_null_violation");
+    throw nullError(
+      keys[keyValues.indexOf(null)] as SourceColumn,
+      `A row of the table ${source.name} needs its key ${names}.`,
+    );
   }
   const time = given.get(rowTimeColumn.name) ?? null;
   const losses: string[] = [];

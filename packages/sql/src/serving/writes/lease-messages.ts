@@ -27,6 +27,7 @@ export type LeaseOperation =
       readonly isLock?: boolean | undefined;
       readonly timeoutMs: number;
     }
+  | { readonly type: "guard"; readonly source: string; readonly timeoutMs: number }
   | {
       readonly type: "reserve";
       readonly source: string;
@@ -84,6 +85,7 @@ const isRecord: Check = (value) =>
 const common = { server: isText, lease: isText, isFirst: isBoolean, after: Number.isSafeInteger };
 const fieldsByType: Readonly<Record<LeaseOperation["type"], Readonly<Record<string, Check>>>> = {
   begin: { source: isText, isLock: isFlag, timeoutMs: isDuration },
+  guard: { source: isText, timeoutMs: isDuration },
   reserve: {
     source: isText,
     column: isText,

@@ -6,6 +6,7 @@ import { entryBytes } from "../../common/values/value-bytes.ts";
 import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
+import type { Claim } from "./constraints/claims.ts";
 import { rowNameOf } from "./row-locks.ts";
 import type { TableRecord } from "./table-records.ts";
 import type { WriteLease } from "./write-lease.ts";
@@ -20,6 +21,8 @@ export interface PendingRecord extends TableRecord, StoredRecord {
   /** Names its row among those of all tables; undefined in a stream. */
   readonly row: string | undefined;
   readonly basis: WriteBasis;
+  /** The last record of a statement in a table has the claims of all, so a rollback removes them too. */
+  claims?: readonly Claim[];
 }
 
 type LoadedBatches = AsyncIterable<
@@ -104,6 +107,15 @@ export class PendingWrites {
 
   get isEmpty(): boolean {
     return this.sources.size === 0;
+  }
+
+  get claims(): Claim[] {
+    return this.records.flatMap(({ claims = [] }) => claims);
+  }
+
+  /** They are those of the records that were just added. */
+  addClaims(claims: readonly Claim[]): void {
+    (this.records.at(-1) ?? assert.fail("a claim has a record")).claims = claims;
   }
 
   loadsOf(topic: string): PendingLoad[] {

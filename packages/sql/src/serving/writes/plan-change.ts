@@ -11,6 +11,8 @@ import { present } from "../../common/parser/tree.ts";
 import type { Row } from "../../common/values/sql-value.ts";
 import { type Field, findField } from "../../language/postgresql/binding/scope.ts";
 import { allNodes } from "../../language/postgresql/parser/nodes.ts";
+import { isGuarded } from "../../language/sources/constraints.ts";
+import type { SourceColumn } from "../../language/sources/source.ts";
 import type { DeleteAction, UpdateAction } from "../../language/statements/postgresql/write-rows.ts";
 import { rowText } from "../../storage/stores/sort-keys.ts";
 import { encodeKey } from "./insert-values.ts";
@@ -45,10 +47,11 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
   const serials = (action.command === "UPDATE" ? columns : source.columns).filter(
     (each) => each.default === "identity",
   );
-  // A deletion needs only the key and the serial numbers, so the other values take no memory.
+  // Without constraints, a deletion needs only the key and the serial numbers, so the other values take no memory.
   const isRead = (name: string): boolean =>
     action.command === "UPDATE" ||
     statement.returning !== undefined ||
+    isGuarded(source) ||
     [...target.keys, ...serials].some((each) => each.name === name);
   const items = [
     ...fields.map(
@@ -80,12 +83,7 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
     ]),
   );
   const change = (row: Row): WrittenRow =>
-    action.command === "UPDATE"
-      ? updateRow(row, setters, target)
-      : {
-          record: { key: encodeKey(primaryKeyOf(row, target), source), value: null, timestamp: undefined, losses: [] },
-          row: row.slice(0, fields.length),
-        };
+    action.command === "UPDATE" ? updateRow(row, setters, target) : deleteRow(row, target);
   // What `*` stands for has no name here, so that it makes no other name ambiguous.
   const others = select.fields.slice(items.length).map(({ written, type }, index): Field => {
     const { name, source } = joined[index] ?? {};
@@ -101,11 +99,7 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
     fields: [...fields, ...others],
     *run() {
       const rows = yield { type: "select", select };
-      for (const { name } of serials) {
-        const at = fields.findIndex((field) => field.name === name);
-        const highest = highestNumber(rows.map((row) => row[at]));
-        if (highest > 0n) yield { type: "retire", column: name, highest };
-      }
+      yield* retireSerials(rows, serials, target);
       // A row with several matches in FROM is changed once.
       const distinct = new Map<string, Row>();
       yield* mapIncrementally(rows, (row) => distinct.set(rowText(primaryKeyOf(row, target)), row));
@@ -115,6 +109,26 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
       });
     },
   };
+}
+
+export function deleteRow(found: Row, target: WriteTarget): WrittenRow {
+  const { source, fields } = target;
+  const row = found.slice(0, fields.length);
+  const record = { key: encodeKey(primaryKeyOf(row, target), source), value: null, timestamp: undefined, losses: [] };
+  return { record: source.constraints ? { ...record, before: row } : record, row };
+}
+
+/** The rows are about to lose their values in these columns. */
+export function* retireSerials(
+  rows: readonly Row[],
+  columns: readonly SourceColumn[],
+  { fields }: WriteTarget,
+): WriteWork<void> {
+  for (const { name } of columns.filter((each) => each.default === "identity")) {
+    const at = fields.findIndex((field) => field.name === name);
+    const highest = highestNumber(rows.map((row) => row[at]));
+    if (highest > 0n) yield { type: "retire", column: name, highest };
+  }
 }
 
 /** The columns in RETURNING that the table does not have. */

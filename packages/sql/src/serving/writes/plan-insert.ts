@@ -3,6 +3,7 @@
 import type { Expression } from "../../common/parser/expression-tree.ts";
 import { type IncrementalWork, mapIncrementally } from "../../common/parser/incremental-work.ts";
 import type { Query } from "../../common/parser/query-tree.ts";
+import { withViolation } from "../../common/parser/violations.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { booleanType, type SqlType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
@@ -13,11 +14,13 @@ import { checksWrites, enforcesKey, type SourceColumn } from "../../language/sou
 import type { AssignedValue, InsertAction, UpdateAction } from "../../language/statements/postgresql/write-rows.ts";
 import { rowText } from "../../storage/stores/sort-keys.ts";
 import { hasCaselessKey, keyFolderOf } from "./caseless-keys.ts";
+import { findArbiters, resolveByArbiters } from "./constraints/arbiters.ts";
 import { evaluateForColumn, insertedColumns, withDefaults } from "./insert-values.ts";
 import { highestNumber } from "./table-records.ts";
 import {
   assignField,
   type ColumnValues,
+  duplicateKeyViolation,
   findTargetColumns,
   formatKey,
   itemOfValue,
@@ -37,7 +40,9 @@ export function* planInsert(insert: InsertAction, target: WriteTarget): Incremen
   const { source, context } = target;
   const { rows, onConflict } = insert;
   const given = "body" in rows ? planSelected(insert, rows, target) : yield* planValues(insert, rows, target);
-  const resolveConflicts = planConflicts(insert, target);
+  const arbiters = onConflict && findArbiters(onConflict, target);
+  const update = onConflict?.update && compileUpdate(onConflict.update, target);
+  const resolveConflicts = planConflicts(arbiters || !onConflict ? "fail" : (update ?? "skip"), target);
   const checksKeys = checksWrites(source) ? enforcesKey(source) : onConflict !== undefined;
   return function* () {
     const inserted = insert.values?.map((values) => new Map(values)) ?? (yield* given());
@@ -46,10 +51,13 @@ export function* planInsert(insert: InsertAction, target: WriteTarget): Incremen
       if (column.default === "identity") yield* numberRows(inserted, column, target);
       else if (source.ownsTopic)
         yield* mapIncrementally(inserted, (values) => values.set(column.name, values.get(column.name) ?? null));
-    const written = yield* mapIncrementally(inserted, (values) => writtenRowOf(values, target));
+    const proposed = yield* mapIncrementally(inserted, (values) => writtenRowOf(values, target));
+    const written = arbiters ? yield* resolveByArbiters(proposed, arbiters, update, target) : proposed;
     if (!checksKeys) return written;
-    const writtenKeys = yield* mapIncrementally(written, ({ row }) => primaryKeyOf(row, target));
-    return yield* resolveConflicts(written, yield { type: "keys", keys: writtenKeys });
+    const added = arbiters ? written.filter(({ record }) => record.before === undefined) : written;
+    const addedKeys = yield* mapIncrementally(added, ({ row }) => primaryKeyOf(row, target));
+    const resolved = yield* resolveConflicts(added, yield { type: "keys", keys: addedKeys });
+    return arbiters ? written : resolved;
   };
 }
 
@@ -141,19 +149,13 @@ export function* numberRows(
   );
 }
 
+/** `action` is for a row whose PRIMARY KEY exists. */
 function planConflicts(
-  { onConflict }: InsertAction,
+  action: "fail" | "skip" | ReturnType<typeof compileUpdate>,
   target: WriteTarget,
 ): (written: readonly WrittenRow[], existing: readonly Row[]) => IncrementalWork<WrittenRow[]> {
-  const { statement, keys } = target;
-  const named = findTargetColumns(onConflict?.columns ?? [], target);
-  if (named.length > 0 && (named.length !== keys.length || named.some(({ role }) => role !== "key")))
-    throw new StatementError(
-      onConflict?.columns[0] ?? statement,
-      "ON CONFLICT is only supported for the PRIMARY KEY.",
-      "invalid_column_reference",
-    );
-  const update = onConflict?.update && compileUpdate(onConflict.update, target);
+  const { statement, source } = target;
+  const update = typeof action === "function" ? action : undefined;
   const fold = keyFolderOf(target.source);
   const idOf = (row: Row): string => rowText(fold(primaryKeyOf(row, target)));
   const spellingOf = (row: Row): string => rowText(primaryKeyOf(row, target));
@@ -171,15 +173,17 @@ function planConflicts(
       const [old, isRepeated] = [existing.get(id), seen.has(id)];
       seen.add(id);
       if (old === undefined && !isRepeated) return each;
-      if (onConflict && !update) return [];
+      if (action === "skip") return [];
       if (update && old && !isRepeated) return update([...old, ...each.row]);
       const reason = isRepeated
         ? "the statement has it twice"
         : "such a row exists. ON CONFLICT … DO UPDATE changes it";
-      throw new StatementError(
-        statement,
-        `Duplicate key ${formatKey(target.source, primaryKeyOf(each.row, target))}: ${reason}.`,
-        update ? "cardinality_violation" : "unique_violation",
+      const key = primaryKeyOf(each.row, target);
+      const message = `Duplicate key ${formatKey(source, key)}: ${reason}.`;
+      if (update) throw new StatementError(statement, message, "cardinality_violation");
+      throw withViolation(
+        duplicateKeyViolation(source, key),
+        new StatementError(statement, message, "unique_violation"),
       );
     });
     return resolved.flat();

@@ -7,7 +7,7 @@ import { exactType, withZone } from "../../common/values/postgresql-types.ts";
 import { type SqlType, varcharType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { type Catalogue, tryFindSource } from "../../engine/catalogue/catalogue.ts";
-import { referencingTables } from "../../engine/catalogue/foreign-keys.ts";
+import { referencingTables, requireAllChildren } from "../../engine/catalogue/constraints/referencing-tables.ts";
 import { requireQualifiedTables } from "../../engine/catalogue/search-path.ts";
 import { compileOverRow, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
 import { findField } from "../../language/postgresql/binding/scope.ts";
@@ -76,11 +76,12 @@ export function* planWrite(statement: WriteRows, selectContext: SelectContext): 
       : refusingAt(statement, () => planChange(action, target));
   const columns = returning?.flatMap((item) => compileReturned(item, { ...target, fields }));
   const others: PlannedWrite[] = [];
-  if (action.command === "TRUNCATE") {
-    const { others: named = [], isCascading } = action;
+  if (action.command === "TRUNCATE" && action.others !== undefined) {
+    const { others: named, isCascading } = action;
     const tables = [into, ...named].map((name) => context.source(name).name);
     const referencing = isCascading ? referencingTables(tables, selectContext.catalogue) : [];
-    const single = { ...action, others: [], isCascading: false };
+    refusingAt(statement, () => requireAllChildren([...tables, ...referencing], selectContext.catalogue));
+    const { others: _, ...single } = action;
     for (const name of [...named, ...referencing.map((name) => ({ name, token: name, at: into.at }))])
       others.push(yield* planWrite({ ...statement, into: name, alias: name, action: single }, selectContext));
   }

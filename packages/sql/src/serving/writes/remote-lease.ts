@@ -64,6 +64,10 @@ export class RemoteLease implements WriteLease {
     await this.#request({ type: "begin", source: name, isLock, timeoutMs: finite(timeoutMs) }, signal);
   }
 
+  async guard({ name }: DataSource, { timeoutMs, signal }: LeaseWait): Promise<void> {
+    await this.#request({ type: "guard", source: name, timeoutMs: finite(timeoutMs) }, signal);
+  }
+
   async reserve({ name, columns }: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint> {
     const { column, count, above, isAboveRows, isRetiring } = request;
     const fields = {

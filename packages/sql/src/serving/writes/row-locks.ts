@@ -4,6 +4,8 @@
  * A statement computes its rows first, and then locks them. If another transaction has released one of them since the
  * statement began, it may have read an old version. It then runs again, and keeps its locks.
  *
+ * The values of constraints are locked like rows. Several transactions can share such a lock.
+ *
  * A large load locks its whole table. It waits for the transactions that have rows of it, and further ones wait for it.
  */
 
@@ -13,8 +15,12 @@ import { type Clock, foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { conditionError } from "../../common/parser/sql-state.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 
+const sharedMark = "∩";
+
 export class RowLocks {
   readonly #owners = new Map<string, LockOwner>();
+  /** By the names from `sharedLockOf`. */
+  readonly #sharers = new Map<string, Set<LockOwner>>();
   /** For each running statement, the rows that were released since it began. */
   readonly #watchers = new Map<LockOwner, Set<string>>();
 
@@ -44,6 +50,11 @@ export class RowLocks {
   release(owner: LockOwner, kept: number): void {
     this.unwatch(owner);
     for (const row of owner.rows.splice(kept)) {
+      const sharers = this.#sharers.get(row);
+      if (sharers?.delete(owner)) {
+        if (sharers.size === 0) this.#sharers.delete(row);
+        continue;
+      }
       assert(this.#owners.get(row) === owner, "a lock is released by its holder");
       this.#owners.delete(row);
       for (const released of this.#watchers.values()) released.add(row);
@@ -54,14 +65,22 @@ export class RowLocks {
 
   async #lock(row: string, table: string, owner: LockOwner, deadline: Deadline): Promise<void> {
     for (;;) {
-      const holder = this.#owners.get(row);
-      if (holder === owner) return;
-      if (holder !== undefined) await this.#awaitRelease(row, owner, deadline);
+      if (this.#owners.get(row) === owner || this.#sharers.get(row)?.has(owner)) return;
+      if (this.#blockersOf(row, owner).length > 0) await this.#awaitRelease(row, owner, deadline);
       else if (this.#isKeptOut(table, owner)) await this.#awaitRelease(table, owner, deadline);
       else break;
     }
-    this.#owners.set(row, owner);
+    if (row.endsWith(sharedMark)) this.#sharers.set(row, (this.#sharers.get(row) ?? new Set()).add(owner));
+    else this.#owners.set(row, owner);
     owner.rows.push(row);
+  }
+
+  /** The other transactions that keep this one from the lock. */
+  #blockersOf(row: string, owner: LockOwner): LockOwner[] {
+    const isShared = row.endsWith(sharedMark);
+    const holder = this.#owners.get(isShared ? row.slice(0, -1) : row);
+    const sharers = isShared || this.#sharers.size === 0 ? undefined : this.#sharers.get(sharedLockOf(row));
+    return [...(holder ? [holder] : []), ...(sharers ?? [])].filter((each) => each !== owner);
   }
 
   /** A transaction that has rows of the table continues, because the load waits for it. */
@@ -73,28 +92,33 @@ export class RowLocks {
 
   async #awaitRows(table: string, owner: LockOwner, deadline: Deadline): Promise<void> {
     const prefix = `${topicOfRow(table)} `;
-    // The iteration also reaches the locks that are taken meanwhile.
-    for (const row of this.#owners.keys())
-      while (row.startsWith(prefix) && (this.#owners.get(row) ?? owner) !== owner)
-        await this.#awaitRelease(row, owner, deadline);
+    const isHeld = (row: string): boolean => row.startsWith(prefix) && this.#blockersOf(row, owner).length > 0;
+    for (;;) {
+      // The iteration also reaches the locks that are taken meanwhile.
+      for (const row of this.#owners.keys()) while (isHeld(row)) await this.#awaitRelease(row, owner, deadline);
+      // A sharer can take further locks of either kind.
+      const shared = Array.from(this.#sharers.keys(), (name) => name.slice(0, -1)).find(isHeld);
+      if (shared === undefined) return;
+      await this.#awaitRelease(shared, owner, deadline);
+    }
   }
 
-  /** Resolves when the holder of the lock has released any of its locks. */
+  /** Resolves when a holder of the lock has released any of its locks. */
   async #awaitRelease(row: string, owner: LockOwner, deadline: Deadline): Promise<void> {
-    const holder = this.#owners.get(row);
-    assert(holder !== undefined && holder !== owner, "only the lock of another transaction is awaited");
-    for (let other: LockOwner | undefined = holder; other?.awaited !== undefined; ) {
-      other = this.#owners.get(other.awaited);
-      if (other === owner)
-        throw conditionError("deadlock_detected", "Deadlock: the transaction that has this row waits for this one.");
-    }
+    const awaited = new Set(this.#blockersOf(row, owner));
+    const [holder] = awaited;
+    assert(holder !== undefined, "only the lock of another transaction is awaited");
+    for (const other of awaited)
+      for (const next of other.awaited === undefined ? [] : this.#blockersOf(other.awaited, other)) awaited.add(next);
+    if (awaited.has(owner))
+      throw conditionError("deadlock_detected", "Deadlock: the transaction that has this row waits for this one.");
     owner.awaited = row;
     try {
       await deadline.within(holder.release.promise, "waiting for a row");
     } catch (cause) {
       deadline.signal?.throwIfAborted();
       const isTable = row === tableLockOf(topicOfRow(row));
-      const what = isTable ? "A load has locked the table" : "Another transaction has written the row";
+      const what = isTable ? "Another transaction has locked the table" : "Another transaction has written the row";
       throw conditionError("lock_not_available", `${what}, and has not ended within lock_timeout.`, { cause });
     } finally {
       owner.awaited = undefined;
@@ -115,3 +139,9 @@ export const topicOfRow = (row: string): string => row.slice(0, row.indexOf(" ")
 
 /** The name of the lock on all rows. No row has it, because the ids of keys are in Latin-1. */
 export const tableLockOf = (topic: string): string => `${topic} ∀`;
+
+/** `value` is in Latin-1, so it can be sorted with rows. A row that happens to have the same name only costs a wait. */
+export const valueLockOf = (topic: string, value: string): string => `${topic} value ${value}`;
+
+/** It excludes only the lock itself. */
+export const sharedLockOf = (lock: string): string => lock + sharedMark;

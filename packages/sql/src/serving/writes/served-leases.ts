@@ -10,6 +10,7 @@ import { entryBytes } from "../../common/values/value-bytes.ts";
 import type { Catalogue } from "../../engine/catalogue/catalogue.ts";
 import { Mutex } from "../../engine/topics/mutex.ts";
 import { requirePermissions } from "../../engine/users/require-permissions.ts";
+import { isGuarded } from "../../language/sources/constraints.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import type { MemoryAccount, QueryMemory } from "../reads/query-memory.ts";
@@ -42,6 +43,8 @@ interface ServedLease {
   readonly lease: LocalLease;
   /** The topics of `begin`, which the user may write. */
   readonly topics: Set<string>;
+  /** Those of `guard`, which the user may read and lock. */
+  readonly guarded: Set<string>;
   readonly records: TableRecord[];
   readonly memory: MemoryAccount;
   readonly mutex: Mutex;
@@ -98,7 +101,7 @@ export class ServedLeases {
     if (request.isFirst && !this.#leases.has(id)) {
       if (this.#leases.size >= leasesMax) return { status: "unavailable" };
       const [lease, memory] = [new LocalLease(this.#owner, context), context.memory.openAccount()];
-      this.#leases.set(id, { lease, memory, topics: new Set(), records: [], mutex: new Mutex() });
+      this.#leases.set(id, { lease, memory, topics: new Set(), guarded: new Set(), records: [], mutex: new Mutex() });
     }
     const served = this.#leases.get(id);
     if (served === undefined) return { status: "changed" };
@@ -135,7 +138,7 @@ async function execute(
   context: LeaseContext,
   signal: AbortSignal,
 ): Promise<LeaseResult> {
-  const { lease, topics, memory } = served;
+  const { lease, topics, guarded, memory } = served;
   const { user } = context;
   switch (request.type) {
     case "begin": {
@@ -143,6 +146,16 @@ async function execute(
       if (user !== undefined && !topics.has(source.topic)) await requirePermissions(user, { writes: [source.topic] });
       await lease.begin(source, { ...request, signal }, request.isLock);
       topics.add(source.topic);
+      return undefined;
+    }
+    case "guard": {
+      const source = writableSource(request.source, context);
+      const { topic } = source;
+      // A foreign key needs only READ on its other table.
+      const access = isGuarded(source) ? { reads: [topic] } : { writes: [topic] };
+      if (user !== undefined && !topics.has(topic) && !guarded.has(topic)) await requirePermissions(user, access);
+      await lease.guard(source, { ...request, signal });
+      guarded.add(topic);
       return undefined;
     }
     case "reserve": {
@@ -161,7 +174,7 @@ async function execute(
     }
     case "lock":
       for (const row of request.rows) {
-        requireBegun(topicOfRow(row), served);
+        if (!guarded.has(topicOfRow(row))) requireBegun(topicOfRow(row), served);
         memory.add(entryBytes + row.length);
       }
       return lease.lock(request.rows, { ...request, signal }, request.hasMore);

@@ -10,6 +10,7 @@ import { type Kafka, KafkaError } from "@samsa/client";
 import { Deadline, describeFence, isSameEpoch, SharedFence, TopicFence } from "@samsa/client/internals";
 import { type Logger, messageOf, type Timer } from "@samsa/env";
 import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
+import { isGuarded } from "../../language/sources/constraints.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { TransactionSupport } from "./transaction-support.ts";
 
@@ -55,13 +56,23 @@ export function isPermanentRefusal(error: unknown): boolean {
 
 export const isLost = (fence: TableFence): boolean => fence !== "unfenced" && fence.isLost;
 
-/** Conflicts are found by the bytes of keys. So a serial number must be the whole key, or two rows could get it. */
+/**
+ * Conflicts are found by the bytes of keys. So no constraint may compare other values, and a serial number must be the
+ * whole key, or two rows could get it.
+ */
 function canBeShared(source: DataSource): boolean {
   const keys = columnsWithRole(source, "key");
   const isChecked = source.columns.every(
     (each) => each.default !== "identity" || (keys.length === 1 && each === keys[0]),
   );
-  return isChecked && !hasIrreproducibleKeyBytes(source);
+  return isChecked && !isGuarded(source) && !hasIrreproducibleKeyBytes(source);
+}
+
+/** The service's log of statements. */
+export interface FollowedStatements {
+  readonly lastStatement: () => number;
+  /** Resolves when all statements from before the call are replayed. */
+  readonly catchUp: (deadline: Deadline) => Promise<void>;
 }
 
 export class TableFences {
@@ -70,9 +81,20 @@ export class TableFences {
   readonly #logger: Logger;
   readonly #abortAbandoned: (topic: string) => void;
   readonly #transactions: TransactionSupport;
+  readonly #statements: FollowedStatements;
   readonly #entries = new Map<string, TableEntry>();
+  /** For each fence, the sum of `#acquiredCount` and the last statement when it was last known to be held. */
+  readonly #confirmed = new WeakMap<TopicFence, number>();
+  #acquiredCount = 0;
 
-  constructor(kafka: Kafka, idPrefix: string, logger: Logger, abortAbandoned: (topic: string) => void) {
+  constructor(
+    kafka: Kafka,
+    idPrefix: string,
+    logger: Logger,
+    statements: FollowedStatements,
+    abortAbandoned: (topic: string) => void,
+  ) {
+    this.#statements = statements;
     this.#kafka = kafka;
     this.#idPrefix = idPrefix;
     this.#logger = logger;
@@ -94,6 +116,21 @@ export class TableFences {
     }
     if (entry.fence instanceof SharedFence) this.#scheduleAbandonedCheck(entry, source.topic);
     return entry.fence;
+  }
+
+  /**
+   * Whether the fence was still held at some time after this server took its other fences, and after its last statement.
+   * A holder that only reads the table would not notice its loss otherwise.
+   */
+  async confirm(fence: TopicFence, deadline: Deadline): Promise<boolean> {
+    const progress = this.#acquiredCount + this.#statements.lastStatement();
+    if (fence.isLost || this.#confirmed.get(fence) === progress) return !fence.isLost;
+    // A new holder fences all partitions, so the first one tells.
+    const isHeld = await fence
+      .verify([0], deadline)
+      .catch((error: unknown) => isPermanentRefusal(error) || Promise.reject(error));
+    if (isHeld) this.#confirmed.set(fence, progress);
+    return isHeld;
   }
 
   #isUsable({ fence, acquiredMs }: TableEntry, mode: FenceMode): boolean {
@@ -119,7 +156,11 @@ export class TableFences {
     try {
       if (entry.fence instanceof TopicFence && !entry.fence.isLost) await entry.fence.checkTopic(deadline);
       if (!this.#isUsable(entry, mode)) {
-        entry.fence = await this.#acquireNew(entry, topic, mode, deadline);
+        const fence = await this.#acquireNew(entry, topic, mode, deadline);
+        // The former holder can have added a constraint.
+        if (fence !== undefined) await this.#statements.catchUp(deadline);
+        this.#acquiredCount++;
+        entry.fence = fence;
         entry.acquiredMs = this.#nowMs;
         if (entry.fence === undefined) await this.#backOff(entry, deadline);
         else if (entry.fence instanceof TopicFence) this.#abortAbandoned(topic);

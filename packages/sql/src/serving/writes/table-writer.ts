@@ -18,17 +18,16 @@ import { RetiredNumbers } from "./retired-numbers.ts";
 import { RowLocks } from "./row-locks.ts";
 import { ServedLeases } from "./served-leases.ts";
 import { TableCache } from "./table-cache.ts";
-import { TableFences } from "./table-fences.ts";
+import { type FollowedStatements, TableFences } from "./table-fences.ts";
 import { LocalLease, type OwnerState, type WriteLease } from "./write-lease.ts";
 
-interface TableWriterOptions extends CommitListeners {
+interface TableWriterOptions extends CommitListeners, FollowedStatements {
   readonly kafka: Kafka;
   readonly logger: Logger;
   /** That of the service's topics and transactional ids. */
   readonly prefix: string;
   readonly statusTopic: StatusTopic;
   readonly endpoint: string | undefined;
-  readonly lastStatement: () => number;
   readonly caughtUp: (number: number) => Promise<void>;
 }
 
@@ -60,7 +59,7 @@ export class TableWriter {
     const commits = new Commits(kafka, idPrefix, this.#id, options, this.tables, logger);
     // If that fails, the coordinator aborts them after their timeout.
     const abortAbandoned = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
-    const fences = new TableFences(kafka, idPrefix, logger, abortAbandoned);
+    const fences = new TableFences(kafka, idPrefix, logger, options, abortAbandoned);
     const retired = new RetiredNumbers(kafka, options.statusTopic);
     this.#state = { locks: new RowLocks(), fences, commits, retired, tables: this.tables, slots: new WeakMap() };
     this.#registry = new OwnerRegistry(kafka, idPrefix);

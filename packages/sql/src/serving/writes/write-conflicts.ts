@@ -26,7 +26,7 @@ export async function requireNoWriteSince(loads: readonly PendingLoad[], options
   }
 }
 
-function conflictError({ name }: DataSource): Error {
+export function conflictError({ name }: DataSource): Error {
   const message = `Another server has written to ${defaultSpelling(name)} during the transaction, so no row was written. Run it again.`;
   return withCondition("serialization_failure", new WriteConflict(message));
 }

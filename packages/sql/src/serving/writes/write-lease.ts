@@ -4,6 +4,7 @@
 
 import assert from "node:assert";
 import { Deadline, fetchHighWatermarks, SharedFence, TopicFence } from "@samsa/client/internals";
+import { isGuarded } from "../../language/sources/constraints.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { CommitScope, Commits, LargeCommit, WriteCredentials } from "./commits.ts";
 import { randomSlot } from "./interleaved-numbers.ts";
@@ -38,6 +39,8 @@ export interface WriteLease {
    * check the table's fence although it has no record there.
    */
   begin(source: DataSource, wait: LeaseWait, isLock?: boolean): Promise<void>;
+  /** Precedes the reads and locks of a constraint in the table, and follows the `begin` of those that depend on them. */
+  guard(source: DataSource, wait: LeaseWait): Promise<void>;
   /** Returns the first of the numbers. */
   reserve(source: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint>;
   /** Takes sorted rows. Returns false if another transaction has released one of them since `begin`. */
@@ -90,7 +93,8 @@ export class LocalLease implements WriteLease {
     if (held !== undefined && isLost(held)) throw new OwnerChanged();
     // The servers that share a table know only of each other's records.
     const acquire = () => this.#state.fences.acquire(source, deadline, isLock ? "exclusive" : "any");
-    if (isLock && held instanceof SharedFence) return acquire().then(() => Promise.reject(new OwnerChanged()));
+    if ((isLock || isGuarded(source)) && held instanceof SharedFence)
+      return acquire().then(() => Promise.reject(new OwnerChanged()));
     const fence = held ?? (await acquire());
     this.#fences.set(topic, fence);
     if (isLock && fence instanceof TopicFence) {
@@ -101,6 +105,15 @@ export class LocalLease implements WriteLease {
     if (!(fence instanceof SharedFence)) return;
     const written = await fetchHighWatermarks(this.#credentials.kafka.cluster, [topic], deadline);
     this.#read.begin(topic, written.get(topic) ?? []);
+  }
+
+  async guard(source: DataSource, wait: LeaseWait): Promise<void> {
+    const [{ fences }, deadline] = [this.#state, this.#deadline(wait)];
+    const held = this.#fences.get(source.topic);
+    const fence = held instanceof TopicFence ? held : await fences.acquire(source, deadline, "exclusive");
+    if (held instanceof SharedFence || (fence instanceof TopicFence && !(await fences.confirm(fence, deadline))))
+      throw new OwnerChanged();
+    this.#fences.set(source.topic, fence);
   }
 
   async reserve(source: DataSource, given: SerialRequest, wait: LeaseWait): Promise<bigint> {

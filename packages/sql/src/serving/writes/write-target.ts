@@ -4,21 +4,27 @@ import type { Expression } from "../../common/parser/expression-tree.ts";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import type { Query, QueryBody, QueryItem } from "../../common/parser/query-tree.ts";
 import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
+import type { Violation } from "../../common/parser/violations.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { isSameValue } from "../../common/values/comparing.ts";
 import { postgresqlDataType } from "../../common/values/postgresql-types.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { formatSqlValue } from "../../common/values/value-text.ts";
+import { keyNameOf } from "../../engine/catalogue/constraints/define-constraint.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { hasSubquery } from "../../language/postgresql/binding/expression-binder.ts";
 import { asAssigned } from "../../language/postgresql/binding/row-expressions.ts";
 import { type Field, matchingName } from "../../language/postgresql/binding/scope.ts";
+import { describeKey, labelOfColumn } from "../../language/postgresql/constraints/row-keys.ts";
+import { compileRowRules } from "../../language/postgresql/constraints/row-rules.ts";
 import { withoutModifiers } from "../../language/postgresql/expressions/conversions.ts";
 import { parameterIndexOf } from "../../language/postgresql/parser/nodes.ts";
 import type { DataSource, SourceColumn } from "../../language/sources/source.ts";
 import { columnsWithRole } from "../../language/sources/source.ts";
 import type { WriteRows } from "../../language/statements/postgresql/write-rows.ts";
 import { type PlannedStandardSelect, planStandardSelect, type SelectContext } from "../reads/select/plan-select.ts";
+import type { RowChange } from "./constraints/changed-values.ts";
+import type { MatchesRequest } from "./constraints/claims.ts";
 import { columnValuesToRecord, type RecordToInsert, rowTimeColumn, withDefaults } from "./insert-values.ts";
 
 /**
@@ -26,6 +32,7 @@ import { columnValuesToRecord, type RecordToInsert, rowTimeColumn, withDefaults 
  * `retire` names the highest one that the statement takes from a row.
  */
 export type WriteRequest =
+  | MatchesRequest
   | { readonly type: "select"; readonly select: PlannedStandardSelect }
   | { readonly type: "keys"; readonly keys: readonly Row[] }
   | { readonly type: "retire"; readonly column: string; readonly highest: bigint }
@@ -43,8 +50,8 @@ export interface ReplacedRecord {
 }
 
 export interface WrittenRow {
-  /** It has `replaced` if other producers can have given the row further fields. */
-  readonly record: RecordToInsert & { readonly replaced?: ReplacedRecord };
+  /** It has `replaced` if other producers can have given the row further fields, and the rows if its table has constraints. */
+  readonly record: RecordToInsert & RowChange & { readonly replaced?: ReplacedRecord };
   readonly row: Row;
 }
 
@@ -110,17 +117,28 @@ export function updateRow(
       "Changing the PRIMARY KEY of a row is not supported. Use DELETE and INSERT.",
       "feature_not_supported",
     );
+  if (source.constraints) return { ...written, record: { ...written.record, before: row } };
   if (source.ownsTopic) return written;
   const pseudo = (name: string): number => Number(row[fields.findLastIndex((field) => field.name === name)]);
   const replaced = { partition: pseudo("ROWPARTITION"), offset: pseudo("ROWOFFSET"), assigned: [...setters.keys()] };
   return { ...written, record: { ...written.record, replaced } };
 }
 
-export function writtenRowOf(values: ColumnValues, { statement, source, fields }: WriteTarget): WrittenRow {
+/** Each plan compiles its own, because they can use `now()`. */
+const rowChecks = new WeakMap<WriteTarget, (row: Row) => void>();
+
+/** Throws if the row by itself breaks a constraint. */
+export function writtenRowOf(values: ColumnValues, target: WriteTarget): WrittenRow {
+  const { statement, source, fields, context } = target;
   const row = fields.map(({ name }) => values.get(name) ?? null);
   for (const { name, compute } of source.columns)
     if (compute !== undefined) row[fields.findIndex((field) => field.name === name)] = compute(row);
-  return { record: columnValuesToRecord(values, source, statement), row };
+  const record = columnValuesToRecord(values, source, statement);
+  if (source.constraints === undefined) return { record, row };
+  const check = rowChecks.get(target) ?? compileRowRules(source.constraints.rowRules, source, context, "new");
+  rowChecks.set(target, check);
+  check(row);
+  return { record: { ...record, after: row }, row };
 }
 
 export function primaryKeyOf(row: Row, { keys, fields }: WriteTarget): Row {
@@ -153,4 +171,11 @@ export function formatKey(source: DataSource, key: Row): string {
   return columnsWithRole(source, "key")
     .map(({ name, type }, index) => `${defaultSpelling(name)} = ${formatSqlValue(key[index] ?? null, type)}`)
     .join(", ");
+}
+
+/** For drivers. */
+export function duplicateKeyViolation(source: DataSource, key: Row): Violation {
+  const parts = columnsWithRole(source, "key").map(({ name, type }) => ({ label: labelOfColumn(name), type }));
+  const detail = `${describeKey({ parts }, key)} already exists.`;
+  return { detail, table: defaultSpelling(source.name), constraint: keyNameOf(source) };
 }

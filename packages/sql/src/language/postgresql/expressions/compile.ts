@@ -33,6 +33,7 @@ import { applyOperator, compileStandardCall } from "./calls.ts";
 import { findStandardCast } from "./casts.ts";
 import { combine, compareRows, evaluatingOnce, isComparison, isDistinct, isIn } from "./comparisons.ts";
 import { cast, inZone, isUntyped, numericTypeOf, unify } from "./conversions.ts";
+import { inDomain } from "./domains.ts";
 import { computed, constantOf, lenient, refusingAt } from "./evaluation.ts";
 import { fieldOf } from "./functions/json.ts";
 import { like } from "./functions/patterns.ts";
@@ -176,7 +177,7 @@ class StandardCompiler implements ExpressionCompiler {
       case "call":
         return this.#scales?.compileCall(node) ?? compileStandardCall(node, this);
       case "cast":
-        return this.#compileCast(node);
+        return inDomain(this.#compileCast(node), node.to, this.context);
       case "case":
         return this.#choose(node, () =>
           this.#all([...node.branches.map(({ result }) => result), ...(node.otherwise ? [node.otherwise] : [])]),

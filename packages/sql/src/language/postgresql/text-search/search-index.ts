@@ -71,7 +71,7 @@ export function printDocuments(
 
 /** Returns undefined if this version of the table lacks a column, or has one of a type that does not fit. */
 export function compileSearchIndex(
-  { columns, search = [] }: ViewIndex,
+  { columns, search = [], term: ofKey }: ViewIndex,
   source: Columns,
 ): CompiledSearchIndex | undefined {
   const inputs = columns.map(({ name }) => source.columns.findIndex((each) => each.name === name));
@@ -91,6 +91,8 @@ export function compileSearchIndex(
     inputs,
     termsOf(row) {
       const terms = new Set<string>();
+      const own = ofKey && valueOrNull((all) => ofKey.of(inputs.map((at) => all[at] ?? null)) ?? null, row);
+      if (typeof own === "string") terms.add(own);
       for (const { kind, evaluate, prefix } of documents) {
         const value = valueOrNull(evaluate, row);
         if (typeof value === "string") for (const term of termsOf(kind, value)) terms.add(prefix + term);

@@ -5,7 +5,7 @@
  *
  *     ADD [COLUMN] [IF NOT EXISTS] column | ADD constraint | DROP [COLUMN | CONSTRAINT] [IF EXISTS] name
  *     ALTER [COLUMN] name SET | DROP DEFAULT | NOT NULL | ALTER [COLUMN] name TYPE type [USING value]
- *     RENAME [COLUMN] name TO name | SET (property = value, …)
+ *     RENAME [COLUMN | CONSTRAINT] name TO name | VALIDATE CONSTRAINT name | SET (property = value, …)
  *
  *     REFRESH TABLE name [WITH (ALLOW_HISTORY_LOSS = true)]
  */
@@ -16,15 +16,11 @@ import { readPostgresqlType } from "../../../common/parser/postgresql-types.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../../../common/parser/tree.ts";
 import { refuseUnsupported } from "../../postgresql/parser/words.ts";
-import type { ForeignKeyChange, SourceKind } from "../../sources/declaration.ts";
+import type { Constraint } from "../../sources/constraints.ts";
+import type { SourceKind } from "../../sources/declaration.ts";
 import { readSourceKind } from "../create-source.ts";
-import {
-  noticesOfUnenforced,
-  readColumn,
-  takeColumnOption,
-  tryReadTableConstraint,
-  type UnenforcedConstraints,
-} from "./columns.ts";
+import { readColumn, takeColumnOption, tryReadTableConstraint } from "./columns.ts";
+import { readConstraintName } from "./constraints.ts";
 import { readCatalogueName, readWrittenExpression } from "./parts.ts";
 import { isSerialNumber, readRestartNumber } from "./sequences.ts";
 
@@ -34,7 +30,9 @@ export interface AlterTable extends SyntaxNode {
   readonly name: Identifier;
   readonly isIfExists: boolean;
   readonly changes: readonly TableChange[];
-  readonly foreignKeys?: readonly ForeignKeyChange[];
+  readonly constraints?: readonly ConstraintChange[] | undefined;
+  /** It is in a DO block, and has no effect if one of its constraints exists. */
+  readonly skipsDuplicates?: true;
   /** Those of SET or REFRESH. */
   readonly properties?: readonly WithClauseProperty[];
   readonly isRefresh?: true;
@@ -44,9 +42,15 @@ export interface AlterTable extends SyntaxNode {
 
 export type TableChange =
   | { readonly type: "add"; readonly column: ColumnDefinition; readonly isIfNotExists: boolean }
-  | { readonly type: "drop"; readonly name: Identifier; readonly isIfExists: boolean }
+  | { readonly type: "drop"; readonly name: Identifier; readonly isIfExists: boolean; readonly isCascading?: true }
   | ({ readonly type: "change"; readonly name: Identifier } & ColumnChange)
   | { readonly type: "key"; readonly columns: readonly Identifier[] };
+
+export type ConstraintChange =
+  | { readonly type: "add"; readonly constraint: Constraint; readonly ofNewColumn?: Identifier }
+  | { readonly type: "drop"; readonly name: string; readonly isIfExists: boolean; readonly isCascading: boolean }
+  | { readonly type: "rename"; readonly name: string; readonly to: string }
+  | { readonly type: "validate"; readonly name: string };
 
 interface ColumnChange {
   readonly to: Partial<ColumnDefinition>;
@@ -56,10 +60,10 @@ interface ColumnChange {
 /** Parses what follows ALTER. */
 export function readAlterTable(reader: TokenReader): WithoutTextRange<AlterTable> {
   const notices: string[] = [];
-  const foreignKeys: ForeignKeyChange[] = [];
+  const constraints: ConstraintChange[] = [];
   const properties: WithClauseProperty[] = [];
   const readItem = (): TableChange | undefined => {
-    if (reader.symbolAhead(1) !== "(" || !reader.takePhrase("SET")) return readChange(reader, notices, foreignKeys);
+    if (reader.symbolAhead(1) !== "(" || !reader.takePhrase("SET")) return readChange(reader, notices, constraints);
     return void properties.push(...readPropertyList(reader));
   };
   const [parts, text] = reader.withText(() => {
@@ -73,7 +77,7 @@ export function readAlterTable(reader: TokenReader): WithoutTextRange<AlterTable
     type: "alter table",
     ...parts,
     ...(properties.length > 0 && { properties }),
-    ...(foreignKeys.length > 0 && { foreignKeys }),
+    ...(constraints.length > 0 && { constraints }),
     notices,
     text: `ALTER ${text}`,
   };
@@ -89,47 +93,55 @@ export function readRefreshTable(reader: TokenReader): WithoutTextRange<AlterTab
   return { type: "alter table", ...unchanged, ...parts, isRefresh: true, text: `REFRESH TABLE ${text}` };
 }
 
-/** Returns undefined for a change without an effect. */
-function readChange(reader: TokenReader, notices: string[], foreignKeys: ForeignKeyChange[]): TableChange | undefined {
-  refuseUnsupported(reader, ["RENAME TO", "ENABLE ROW LEVEL SECURITY", "SET SCHEMA", "ATTACH PARTITION"]);
-  if (reader.takeWord("ADD")) return readAddition(reader, notices, foreignKeys);
-  const idle = ["DROP CONSTRAINT", "RENAME CONSTRAINT", "OWNER TO", "DISABLE ROW LEVEL SECURITY"].find((phrase) =>
-    reader.takePhrase(phrase),
-  );
+/** Returns undefined unless it changes a column or the key. */
+function readChange(reader: TokenReader, notices: string[], constraints: ConstraintChange[]): TableChange | undefined {
+  refuseUnsupported(reader, [
+    "RENAME TO",
+    "ENABLE ROW LEVEL SECURITY",
+    "SET SCHEMA",
+    "ATTACH PARTITION",
+    "ALTER CONSTRAINT",
+  ]);
+  if (reader.takeWord("ADD")) return readAddition(reader, constraints);
+  const ofConstraint = tryReadConstraintChange(reader);
+  if (ofConstraint !== undefined) return void constraints.push(ofConstraint);
+  const idle = ["OWNER TO", "DISABLE ROW LEVEL SECURITY"].find((phrase) => reader.takePhrase(phrase));
   if (idle !== undefined) {
-    reader.takePhrase("IF EXISTS");
-    const name = reader.isName() ? reader.readLabel() : undefined;
-    const to = reader.takePhrase("TO") ? reader.readLabel() : undefined;
-    if (name && idle.endsWith("CONSTRAINT"))
-      foreignKeys.push(to ? { type: "rename", name, to } : { type: "drop", name });
-    reader.takePhrase("CASCADE");
-    notices.push(`${idle} has no effect.`);
-    return undefined;
+    if (reader.isName()) reader.readLabel();
+    return void notices.push(`${idle} has no effect.`);
   }
   const action = ["DROP", "ALTER", "RENAME"].find((word) => reader.takeWord(word)) ?? reader.fail();
   reader.takePhrase("COLUMN");
   const isIfExists = action === "DROP" && reader.takePhrase("IF EXISTS");
   const name = reader.readLabel();
   if (action === "ALTER") return { type: "change", name, ...readColumnChange(reader) };
-  if (action === "DROP") {
-    reader.takePhrase("CASCADE");
-    return { type: "drop", name, isIfExists };
-  }
+  if (action === "DROP") return { type: "drop", name, isIfExists, ...(takeCascade(reader) && { isCascading: true }) };
   reader.expectWord("TO");
   return { type: "change", name, to: { name: reader.readLabel() } };
 }
 
-function readAddition(
-  reader: TokenReader,
-  notices: string[],
-  foreignKeys: ForeignKeyChange[],
-): TableChange | undefined {
-  const unenforced: UnenforcedConstraints = { texts: [], foreignKeys };
-  const columns = reader.takePhrase("COLUMN") ? undefined : tryReadTableConstraint(reader, unenforced);
+const takeCascade = (reader: TokenReader): boolean => !reader.takePhrase("RESTRICT") && reader.takePhrase("CASCADE");
+
+function tryReadConstraintChange(reader: TokenReader): ConstraintChange | undefined {
+  if (reader.takePhrase("VALIDATE CONSTRAINT")) return { type: "validate", name: readConstraintName(reader) };
+  if (reader.takePhrase("DROP CONSTRAINT")) {
+    const isIfExists = reader.takePhrase("IF EXISTS");
+    return { type: "drop", isIfExists, name: readConstraintName(reader), isCascading: takeCascade(reader) };
+  }
+  if (!reader.takePhrase("RENAME CONSTRAINT")) return undefined;
+  const name = readConstraintName(reader);
+  reader.expectWord("TO");
+  return { type: "rename", name, to: readConstraintName(reader) };
+}
+
+function readAddition(reader: TokenReader, constraints: ConstraintChange[]): TableChange | undefined {
+  const added: Constraint[] = [];
+  const columns = reader.takePhrase("COLUMN") ? undefined : tryReadTableConstraint(reader, added);
   const change: TableChange = columns
     ? { type: "key", columns }
-    : { type: "add", isIfNotExists: reader.takePhrase("IF NOT EXISTS"), column: readColumn(reader, unenforced) };
-  notices.push(...noticesOfUnenforced(unenforced.texts));
+    : { type: "add", isIfNotExists: reader.takePhrase("IF NOT EXISTS"), column: readColumn(reader, added) };
+  const condition = change.type === "add" && change.isIfNotExists && { ofNewColumn: change.column.name };
+  for (const constraint of added) constraints.push({ type: "add", constraint, ...condition });
   return columns?.length === 0 ? undefined : change;
 }
 

@@ -5,7 +5,7 @@
  *     name [type] AS expression
  *     [CONSTRAINT name] PRIMARY KEY (…) | UNIQUE (…) | CHECK (…) | FOREIGN KEY (…) REFERENCES …
  *
- * A constraint that is not enforced is added to `unenforced`.
+ * The constraints other than NOT NULL are added to `constraints`.
  */
 
 import { type ColumnDefinition, takeRole } from "../../../common/parser/columns.ts";
@@ -13,11 +13,12 @@ import type { DataType } from "../../../common/parser/data-types.ts";
 import { printIdentifier } from "../../../common/parser/names.ts";
 import { readPostgresqlType } from "../../../common/parser/postgresql-types.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
-import type { Identifier } from "../../../common/parser/tree.ts";
+import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
 import { precedences } from "../../postgresql/parser/expressions.ts";
 import { refuseUnsupported } from "../../postgresql/parser/words.ts";
-import type { ForeignKeyChange } from "../../sources/declaration.ts";
-import { readWrittenExpression, skipParentheses } from "./parts.ts";
+import type { Constraint } from "../../sources/constraints.ts";
+import { plainConstraint, readConstraintName, tryReadConstraint } from "./constraints.ts";
+import { readWrittenExpression } from "./parts.ts";
 import { readSequenceOptions, sequenceNameOf } from "./sequences.ts";
 
 const serialTypes = new Map([
@@ -29,17 +30,7 @@ const serialTypes = new Map([
   ["SERIAL8", "bigint"],
 ]);
 
-const constraintOptions =
-  `MATCH FULL,MATCH SIMPLE,ON DELETE,ON UPDATE,CASCADE,RESTRICT,NO ACTION,SET NULL,SET DEFAULT,DEFERRABLE,NOT DEFERRABLE,INITIALLY DEFERRED,INITIALLY IMMEDIATE,NOT VALID,NO INHERIT`.split(
-    ",",
-  );
-
-export interface UnenforcedConstraints {
-  readonly texts: string[];
-  readonly foreignKeys: ForeignKeyChange[];
-}
-
-export function readColumn(reader: TokenReader, unenforced: UnenforcedConstraints): ColumnDefinition {
+export function readColumn(reader: TokenReader, constraints: Constraint[]): ColumnDefinition {
   const name = reader.readLabel();
   const builtIn = (type: string): DataType => ({ type: "postgresql", name: type, modifiers: [], at: name.at });
   let column: ColumnDefinition = { name, dataType: builtIn("text"), at: name.at };
@@ -48,19 +39,22 @@ export function readColumn(reader: TokenReader, unenforced: UnenforcedConstraint
   if (serial !== undefined && reader.advance()) column = { ...column, dataType: builtIn(serial), ...identity };
   else column = { ...column, dataType: readPostgresqlType(reader) };
   for (;;) {
-    const constraint = reader.takePhrase("CONSTRAINT") ? reader.readLabel() : undefined;
+    const constraintName = reader.takePhrase("CONSTRAINT") ? readConstraintName(reader) : "";
     const option = takeColumnOption(reader);
     if (option?.role && column.role)
       reader.refuse("a column can only be one of a key, a header and a computed one", name.at.start);
+    if (option?.role === "PRIMARY KEY") addKeyName(constraintName, name, constraints);
     if (option !== undefined) column = { ...column, ...option };
     else {
-      const [isSkipped, text] = reader.withText(() => takeConstraint(reader, constraint, [name], unenforced));
-      if (!isSkipped) break;
-      unenforced.texts.push(`${name.token} ${text}`);
+      const constraint = tryReadConstraint(reader, constraintName, name);
+      if (constraint === undefined) return column;
+      constraints.push(constraint);
     }
   }
-  if (column.computed && column.isNotNull) unenforced.texts.push(`${name.token} NOT NULL`);
-  return column;
+}
+
+function addKeyName(name: string, node: SyntaxNode, constraints: Constraint[]): void {
+  if (name !== "") constraints.push({ ...plainConstraint(name, node), kind: "primary key" });
 }
 
 const identity = { default: "identity", isNotNull: true } as const;
@@ -111,46 +105,20 @@ export function printDatabaseUnique(columns: readonly Identifier[]): string {
 }
 
 /** Returns the columns of a primary key, none for another constraint, and undefined if no constraint is next. */
-export function tryReadTableConstraint(
-  reader: TokenReader,
-  unenforced: UnenforcedConstraints,
-): Identifier[] | undefined {
+export function tryReadTableConstraint(reader: TokenReader, constraints: Constraint[]): Identifier[] | undefined {
   const isAt = (ahead: number): boolean =>
     /^(?:(?:PRIMARY|FOREIGN) KEY|(?:UNIQUE|CHECK|EXCLUDE) (?:\(|NULLS|USING))$/.test(
       `${reader.wordAhead(ahead)} ${reader.peek(ahead + 1).value}`,
     );
-  const name = isAt(2) && reader.takePhrase("CONSTRAINT") ? reader.readLabel() : undefined;
+  const name = isAt(2) && reader.takePhrase("CONSTRAINT") ? readConstraintName(reader) : "";
   if (!isAt(0)) return undefined;
   refuseUnsupported(reader, ["EXCLUDE"]);
-  if (reader.takePhrase("PRIMARY KEY")) return reader.inParentheses(() => reader.list(() => reader.readLabel()));
-  unenforced.texts.push(reader.withText(() => takeConstraint(reader, name, [], unenforced) || reader.fail())[1]);
-  return [];
-}
-
-function takeConstraint(
-  reader: TokenReader,
-  name: Identifier | undefined,
-  own: readonly Identifier[],
-  { foreignKeys }: UnenforcedConstraints,
-): boolean {
-  const columns = reader.takePhrase("FOREIGN KEY")
-    ? reader.inParentheses(() => reader.list(() => reader.readLabel()))
-    : own;
-  const isForeignKey = reader.takeWord("REFERENCES");
-  if (isForeignKey) {
-    let [schema, referencedTable] = ["PUBLIC", reader.readLabel()];
-    while (reader.takeSymbol(".")) [schema, referencedTable] = [referencedTable.name, reader.readLabel()];
-    if (schema === "PUBLIC") foreignKeys.push({ type: "add", name, columns, referencedTable });
-  } else if (reader.takeWord("UNIQUE")) {
-    if (!reader.takePhrase("NULLS DISTINCT")) reader.takePhrase("NULLS NOT DISTINCT");
-  } else if (!reader.takeWord("CHECK")) return false;
-  if (reader.symbolAhead(0) === "(") skipParentheses(reader);
-  while (constraintOptions.some((phrase) => reader.takePhrase(phrase)));
-  return true;
-}
-
-export function noticesOfUnenforced(unenforced: readonly string[]): string[] {
-  return unenforced.map((text) => `Not enforced: ${text.replaceAll(/\s+/g, " ")}.`);
+  if (!reader.takePhrase("PRIMARY KEY")) {
+    constraints.push(tryReadConstraint(reader, name) ?? reader.fail());
+    return [];
+  }
+  addKeyName(name, { at: reader.since(reader.next.start) }, constraints);
+  return reader.inParentheses(() => reader.list(() => reader.readLabel()));
 }
 
 /** The columns with these as their only primary key. */

@@ -9,6 +9,7 @@
 import { nameInSchema } from "../../../common/parser/qualified-names.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
+import { takeNullsNotDistinct } from "./constraints.ts";
 import { isAtStatementEnd, readCatalogueName, readNewName, skipParentheses } from "./parts.ts";
 import { skipStatement } from "./without-effect.ts";
 
@@ -23,6 +24,8 @@ export interface CreateIndex extends SyntaxNode {
   readonly columns: readonly IndexedColumn[] | undefined;
   /** Set for the methods gin and gist: the text of each item. */
   readonly searched?: readonly string[] | undefined;
+  /** Set if it `isUnique`: the texts of its items and of its WHERE. */
+  readonly unique?: { readonly items: readonly string[]; readonly areNullsEqual: boolean; readonly condition: string };
   /** An import creates it, so it is expected to exist after the first one. */
   readonly isImported?: true;
   readonly text: string;
@@ -37,6 +40,7 @@ interface IndexedColumn {
 export interface DropIndex extends SyntaxNode {
   readonly type: "drop index";
   readonly names: readonly Identifier[];
+  readonly isCascading?: boolean;
   readonly text: string;
 }
 
@@ -53,8 +57,7 @@ export function tryReadIndexStatement(reader: TokenReader): CreateIndex | DropIn
 function readDrop(reader: TokenReader): Omit<DropIndex, "text" | "at"> {
   for (const phrase of ["CONCURRENTLY", "IF EXISTS"]) reader.takePhrase(phrase);
   const names = reader.list(() => readCatalogueName(reader));
-  if (!reader.takePhrase("CASCADE")) reader.takePhrase("RESTRICT");
-  return { type: "drop index", names };
+  return { type: "drop index", names, isCascading: !reader.takePhrase("RESTRICT") && reader.takePhrase("CASCADE") };
 }
 
 function readCreate(reader: TokenReader, isUnique: boolean): Omit<CreateIndex, "text" | "at"> {
@@ -70,13 +73,15 @@ function readCreate(reader: TokenReader, isUnique: boolean): Omit<CreateIndex, "
   const written = reader.inParentheses(() => reader.list(() => reader.withText(() => readColumn(reader))));
   const items = written.map(([item]) => item);
   if (reader.takePhrase("INCLUDE")) skipParentheses(reader);
-  if (!reader.takePhrase("NULLS DISTINCT")) reader.takePhrase("NULLS NOT DISTINCT");
+  const areNullsEqual = takeNullsNotDistinct(reader);
   if (reader.takePhrase("WITH")) skipParentheses(reader);
   const isPartial = reader.takePhrase("WHERE");
-  skipStatement(reader);
+  const [, rest] = reader.withText(() => skipStatement(reader));
+  const unique = { items: written.map(([, text]) => text), areNullsEqual, condition: isPartial ? rest : "" };
   const columns = ["BTREE", "HASH"].includes(method) && items.every((item) => item !== undefined) ? items : undefined;
   const searched = ["GIN", "GIST"].includes(method) ? written.map(([, text]) => text) : undefined;
-  return { type: "create index", name, on, isUnique, ifNotExists, isPartial, columns, ...(searched && { searched }) };
+  const parts = { ...(searched && { searched }), ...(isUnique && { unique }) };
+  return { type: "create index", name, on, isUnique, ifNotExists, isPartial, columns, ...parts };
 }
 
 /** Skips an expression. */

@@ -110,7 +110,7 @@ export function needsTransaction(statement: Statement): boolean {
 /** Whether it removes something, or can change stored values. */
 export function isDestructive(statement: Statement): boolean {
   if (statement.type !== "alter table") return ["drop source", "drop type", "drop index"].includes(statement.type);
-  return statement.changes.some(
+  return [...statement.changes, ...(statement.constraints ?? [])].some(
     (each) => each.type === "drop" || (each.type === "change" && each.to.dataType !== undefined),
   );
 }

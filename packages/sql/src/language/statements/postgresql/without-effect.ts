@@ -39,7 +39,7 @@ const reasons = Object.entries({
 }).flatMap(([phrases, reason]) => phrases.split(",").map((phrase) => ({ phrase, reason })));
 
 const unsupported = [
-  ..."LISTEN,NOTIFY,LOCK,DECLARE,REVOKE,MERGE,CALL,PREPARE,CREATE TEMP,CREATE TEMPORARY".split(","),
+  ..."LISTEN,NOTIFY,LOCK,DECLARE,REVOKE,MERGE,CALL,PREPARE,CREATE TEMP,CREATE TEMPORARY,SET CONSTRAINTS".split(","),
   ..."VIEW,FUNCTION,PROCEDURE,AGGREGATE,DOMAIN,DATABASE".split(",").map((kind) => `ALTER ${kind}`),
   "DROP DATABASE",
   ...["RECURSIVE VIEW", "AGGREGATE", "RULE", "FUNCTION", "PROCEDURE", "TRIGGER", "POLICY", "ROLE", "DATABASE"].flatMap(

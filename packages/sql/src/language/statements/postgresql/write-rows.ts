@@ -2,7 +2,8 @@
  * Changes rows in the dialect `postgresql`:
  *
  *     INSERT INTO name [(column, …)] VALUES (value | DEFAULT, …), … | DEFAULT VALUES | query
- *       [ON CONFLICT [(column, …)] DO NOTHING | DO UPDATE SET column = value, … [WHERE condition]]
+ *       [ON CONFLICT [(value, …) [WHERE condition] | ON CONSTRAINT name]
+ *         DO NOTHING | DO UPDATE SET column = value, … [WHERE condition]]
  *     UPDATE name SET column = value, … [FROM tables] [WHERE condition]
  *     DELETE FROM name [USING tables] [WHERE condition]
  *     TRUNCATE [TABLE] name, … [RESTART | CONTINUE IDENTITY] [CASCADE | RESTRICT]
@@ -20,8 +21,8 @@ import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { standardGrammar } from "../../postgresql/parser/expressions.ts";
 import { readColumnNames, readFrom } from "../../postgresql/parser/from.ts";
 import { isAtSubquery, readCommonTables, readItem, readQuery } from "../../postgresql/parser/query.ts";
-import { refuseUnsupported } from "../../postgresql/parser/words.ts";
 import { type InsertSelect, readInsert } from "../insert.ts";
+import { readConstraintName } from "./constraints.ts";
 import { isAtStatementEnd, readCatalogueName } from "./parts.ts";
 
 export interface WriteRows extends SyntaxNode {
@@ -43,7 +44,14 @@ export interface InsertAction {
   /** They take the place of `rows` if a program or another dialect has given them, by the names of the columns. */
   readonly values?: readonly ReadonlyMap<string, SqlValue>[];
   /** DO NOTHING has no `update`. */
-  readonly onConflict?: { readonly columns: readonly Identifier[]; readonly update?: UpdateAction };
+  readonly onConflict?: ConflictTarget & { readonly update?: UpdateAction };
+}
+
+/** With neither items nor a constraint, all unique constraints count. */
+export interface ConflictTarget {
+  readonly items: readonly Expression[];
+  readonly condition?: Expression | undefined;
+  readonly constraint?: string | undefined;
 }
 
 export interface UpdateAction {
@@ -153,12 +161,18 @@ function readInsertAction(reader: TokenReader): InsertAction {
   const columns = isAtSubquery(reader) ? [] : readColumnNames(reader);
   const rows = readInsertedRows(reader);
   if (!reader.takeWord("ON", "CONFLICT")) return { command: "INSERT", columns, rows };
-  const key = readColumnNames(reader);
-  refuseUnsupported(reader, ["ON CONSTRAINT", "WHERE"], " before DO");
+  const target = readConflictTarget(reader);
   reader.expectWord("DO");
   const update = reader.takeWord("UPDATE") ? readUpdate(reader) : undefined;
   if (update === undefined) reader.expectWord("NOTHING");
-  return { command: "INSERT", columns, rows, onConflict: { columns: key, ...(update && { update }) } };
+  return { command: "INSERT", columns, rows, onConflict: { ...target, ...(update && { update }) } };
+}
+
+function readConflictTarget(reader: TokenReader): ConflictTarget {
+  if (reader.takePhrase("ON CONSTRAINT")) return { items: [], constraint: readConstraintName(reader) };
+  if (!reader.isSymbol("(")) return { items: [] };
+  const items = reader.inParentheses(() => reader.list(() => readExpression(reader)));
+  return { items, condition: reader.takeWord("WHERE") ? readExpression(reader) : undefined };
 }
 
 function readUpdate(reader: TokenReader): UpdateAction {

@@ -49,6 +49,7 @@ export function readDeclarations(
         ? statement.changes.every(isRenameOrDrop) &&
           (statement.changes.length === 0 || isDeclared(statement.name)) &&
           !statement.properties &&
+          !statement.constraints &&
           !statement.isRefresh
         : statement.type === "without effect";
     if (isCreate(own) || isIdle || statement.type === "import schema" || statement.type === "create index") return own;

@@ -46,13 +46,12 @@ test("expressions are valid as PostgreSQL prints them in a view", async () => {
     assert.deepEqual((await queryFinalRows(service, `SELECT ${condition};`)).rows, [[true]], condition);
 });
 
-test("a domain is another name for its type, and names the constraints that are not enforced", async () => {
+test("a domain has the values of its type that fulfil its constraints", async () => {
   const text = "CREATE DOMAIN public.year AS integer CONSTRAINT recent CHECK (VALUE > 1900); CREATE DOMAIN n bigint;";
-  const notices = parseStatements(text, { dialect: "postgresql" }).map((each) => "notices" in each && each.notices);
-  assert.deepEqual(notices, [["Not enforced: year CONSTRAINT recent CHECK (VALUE > 1900)."], []]);
   const service = openTestService();
   runStatements(service, `SET 'samsa.sql.dialect' = 'postgresql'; ${text} ALTER DOMAIN n OWNER TO postgres;`);
   assert.deepEqual((await queryFinalRows(service, "SELECT '2006'::public.year + 1;")).rows, [[2007]]);
+  assert.throws(() => runStatements(service, "CREATE TABLE t (y year); INSERT INTO t VALUES (1066)"), /"recent"/);
 });
 
 test("the restart of a sequence is logged in a form that 0.10 can replay", () => {

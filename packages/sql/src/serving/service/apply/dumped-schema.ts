@@ -12,19 +12,27 @@ export function withoutPsqlLines(text: string): string {
   );
 }
 
-/** Moves keys, defaults and identities that are added later into the CREATE TABLE before them. */
+/** Moves keys, constraints, defaults and identities that are added later into the CREATE TABLE before them. */
 export function withMergedAlterations(statements: readonly Statement[]): Statement[] {
   const merged: Statement[] = [];
   const positions = new Map<string, number>();
   for (const statement of statements) {
     if (statement.type === "create source") positions.set(statement.name.name, merged.length);
     const position = statement.type === "alter table" ? positions.get(statement.name.name) : undefined;
-    if (statement.type !== "alter table" || position === undefined || !statement.changes.every(completesCreate))
+    const changes = statement.type === "alter table" ? (statement.constraints ?? []) : [];
+    const added = changes.flatMap((each) => (each.type === "add" ? each.constraint : []));
+    if (
+      statement.type !== "alter table" ||
+      position === undefined ||
+      !statement.changes.every(completesCreate) ||
+      added.length < changes.length
+    )
       merged.push(statement);
     else {
       const create = merged[position] as CreateSource;
-      merged[position] = { ...create, columns: applyChanges(create, statement.changes) };
-      merged.push({ ...statement, changes: [] });
+      const constraints = added.length > 0 ? [...(create.constraints ?? []), ...added] : create.constraints;
+      merged[position] = { ...create, columns: applyChanges(create, statement.changes), constraints };
+      merged.push({ ...statement, changes: [], constraints: undefined });
     }
   }
   return merged;

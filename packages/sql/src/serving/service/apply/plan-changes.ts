@@ -12,19 +12,19 @@ import { StatementError } from "../../../common/statement-error.ts";
 import { applyStatement } from "../../../engine/catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../../../engine/catalogue/catalogue.ts";
 import type { ApplyStatementOptions, CatalogueStatement } from "../../../engine/catalogue/catalogue-statement.ts";
-import { dropIndex } from "../../../engine/catalogue/indexes.ts";
+import { dropAnyIndex } from "../../../engine/catalogue/constraints/unique-indexes.ts";
 import { plainViewsTextOf } from "../../../engine/catalogue/plain-views.ts";
 import { formerCopiesOf } from "../../../engine/catalogue/view-sharing.ts";
 import { withDefaultTasks } from "../../../engine/catalogue/view-tasks.ts";
 import { versionsOfView, withCompletedReplacements } from "../../../engine/catalogue/view-versions.ts";
 import { dialectNameOf, dialectSetting } from "../../../language/settings/settings.ts";
-import { indexesOf } from "../../../language/sources/source.ts";
 import type { AlterTable } from "../../../language/statements/postgresql/alter-table.ts";
 import type { CreateIndex } from "../../../language/statements/postgresql/indexes.ts";
 import { parseStatements } from "../../../language/statements/read-statements.ts";
 import { type CreateView, printCreateView } from "../../../language/statements/views.ts";
 import type { AppliedChange } from "./changes.ts";
 import { type Create, changeOf, type InSession, inDependencyOrder, isCreate, keyOf, withType } from "./declarations.ts";
+import { createdIndexesOf, haveSameConstraints, withoutForeignKeys } from "./declared-constraints.ts";
 import { typeAlterationOf } from "./declared-migrations.ts";
 import { alterationsOfType, isSourceUnchanged } from "./declared-sources.ts";
 import { hasDefinition, haveSameColumns, narrowedQuery, widenedQuery } from "./declared-views.ts";
@@ -86,6 +86,16 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
       ...outdated.map((step) => () => plan.add(step)),
       ...indexes.map((each) => () => declareIndex(each, plan)),
       ...drops.map((step) => () => addDrop(step, plan)),
+      // Tables can refer to each other, or to their own unique index. Their goals then add the foreign keys.
+      ...withType("create source", creates).flatMap(({ statement, properties }) => {
+        const first = withoutForeignKeys(statement);
+        return first
+          ? () =>
+              plan.catalogue.sources.has(first.name.name)
+                ? undefined
+                : declare({ statement: first, properties }, plan, declared)
+          : [];
+      }),
     ];
     // A plain view that waits for its inputs can keep them from changing. Its goal creates it again.
     const removals = withType("create plain view", creates).map(({ statement }) => () => {
@@ -186,14 +196,14 @@ function withoutDeclared(
   const names = views.map(({ statement }) => statement.name.name).filter((name) => catalogue.sources.get(name)?.view);
   const sources = new Map([...catalogue.sources].filter(([name]) => !names.includes(name)));
   const queries = new Map([...catalogue.queries].filter(([, { into }]) => !names.includes(into)));
-  const ofTables = creates.flatMap(({ statement }) => sources.get(statement.name.name)?.stored?.indexes ?? []);
+  const ofTables = creates.flatMap(({ statement }) => createdIndexesOf(sources.get(statement.name.name)));
   const named = [
     ...indexes.flatMap(({ statement }) => statement.name ?? []),
     ...ofTables.map(({ name }) => ({ name, at: nowhere })),
   ];
   const plainViews = new Map(catalogue.plainViews);
   for (const { statement } of withType("create plain view", creates)) plainViews.delete(statement.name.name);
-  return dropIndex(
+  return dropAnyIndex(
     { type: "drop index", names: named, text: "", at: nowhere },
     { ...catalogue, sources, queries, plainViews },
   ).catalogue;
@@ -207,12 +217,19 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
   if (statement.type === "create type") {
     for (const each of exists ? alterationsOfType(statement, catalogue) : [statement])
       plan.add({ change, properties, statement: each });
+    if (exists && statement.domain) plan.add({ change, properties, statement: { ...statement, isReplacing: true } });
   } else if (statement.type === "create source") {
     const retyping = old && typeAlterationOf(statement, old, catalogue);
     if (retyping) plan.add({ change, properties, statement: retyping });
     const retyped = plan.catalogue.sources.get(statement.name.name);
-    if (retyped === undefined || !isSourceUnchanged(statement, retyped, plan.catalogue))
-      plan.add({ change, properties, statement: { ...statement, isReplacing: exists, isIfNotExists: false } });
+    const step = { change, properties, statement: { ...statement, isReplacing: exists, isIfNotExists: false } };
+    const replaced = () => plan.after(step).sources.get(statement.name.name);
+    if (
+      retyped === undefined ||
+      !isSourceUnchanged(statement, retyped, plan.catalogue) ||
+      !haveSameConstraints(statement, retyped, replaced)
+    )
+      plan.add(step);
   } else if (statement.type === "create plain view") {
     const { name } = statement.name;
     const isReplacing = catalogue.plainViews?.has(name) === true;
@@ -295,15 +312,17 @@ function addInterimVersion(
 function declareIndex({ statement: given, properties }: InSession<CreateIndex>, plan: Plan): void {
   const own = { statement: { ...given, ifNotExists: true }, properties };
   const after = plan.after(own);
-  const name = defaultSpelling(indexesOf(findSource(given.on, after)).at(-1)?.name ?? "");
+  const known = createdIndexesOf(findSource(given.on, plan.catalogue));
+  const added = createdIndexesOf(findSource(given.on, after)).find(
+    (index) => !known.some((each) => each.name === index.name),
+  );
+  const name = defaultSpelling(added?.name ?? given.name?.name ?? "");
   plan.add({ ...own, change: { action: "create", kind: "index", name } }, after);
 }
 
 function findOutdatedIndexes({ catalogue, drop }: PlanOptions, target: Catalogue): Step[] {
   const allIndexesOf = ({ sources }: Catalogue) =>
-    [...sources].flatMap(([on, source]) =>
-      indexesOf(source).map(({ name, columns, search }) => ({ name, on, columns, search })),
-    );
+    [...sources].flatMap(([on, source]) => createdIndexesOf(source).map((index) => ({ ...index, on })));
   const declared = new Map(allIndexesOf(target).map((index) => [index.name, index]));
   return allIndexesOf(catalogue)
     .filter((index) => (declared.has(index.name) ? !isSameSyntax(declared.get(index.name), index) : drop))

@@ -11,6 +11,7 @@ import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts
 import { hasIrreproducibleKeyBytes } from "../../../engine/records/source-keys.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
+import { isGuarded } from "../../../language/sources/constraints.ts";
 import { enforcesKey } from "../../../language/sources/source.ts";
 import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
 import type { CopyLoad, CopyStatement } from "../../../language/statements/postgresql/copy.ts";
@@ -31,13 +32,15 @@ import type { KeptPartitions, PendingWrites } from "../../writes/pending-writes.
 import { reserveNumbers } from "../../writes/serial-numbers.ts";
 import { highestNumber, serialColumnsOf } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
+import { checkLoads, lockTables, parentsOf } from "../constraints/whole-tables.ts";
 import type { PreparedStatement, StatementRun } from "../engine.ts";
 import { executeWrite } from "../sessions/execute-write.ts";
 import { plannedCatalogueOf, requireUsableSources } from "../sessions/planned-catalogue.ts";
 import { requireUsableSession, requireWritableSession, stateOfSession } from "../sessions/session-state.ts";
-import { leaseWaitOf, type WriteContext } from "../sessions/write-owner.ts";
+import { withTransaction } from "../sessions/whole-transactions.ts";
+import { leaseWaitOf, type WriteContext, withOwner } from "../sessions/write-owner.ts";
 import { stateVisibleToUser } from "../visible-state.ts";
-import { type TableAccess, withCurrentRows, withLockedTable, withWholeTable } from "./whole-table.ts";
+import { requireUnchanged, type TableAccess, withCurrentRows, withLockedTable, withWholeTable } from "./whole-table.ts";
 
 interface Load extends TableAccess {
   readonly plan: LoadPlan;
@@ -46,6 +49,8 @@ interface Load extends TableAccess {
 
 /** Up to this size of its input, a load locks only its rows. */
 const smallLoadBytesMax = 128 * 1024;
+/** A large load reads the whole table to check its unique constraints, and its parents. */
+const smallGuardedLoadBytesMax = 4 * 1024 * 1024;
 const noticesMax = 10;
 
 export async function prepareLoad(
@@ -92,9 +97,11 @@ async function loadRows(input: AsyncIterable<Uint8Array>, load: Load): Promise<n
   const { transaction } = stateOfSession(session);
   await using data = new Spool(world, state.stateDirectory);
   for await (const bytes of input) await data.append(bytes);
+  const bytesMax = isGuarded(source) ? smallGuardedLoadBytesMax : smallLoadBytesMax;
   // Keys with a schema can only be compared as values.
-  if (data.sizeBytes <= smallLoadBytesMax || (enforcesKey(source) && hasIrreproducibleKeyBytes(source)))
+  if (data.sizeBytes <= bytesMax || (enforcesKey(source) && hasIrreproducibleKeyBytes(source)))
     return await insert(data, load);
+  if (isGuarded(source)) return await withTransaction(load, (pending) => addGuardedLoad(data, pending, load));
   return await (transaction === undefined ? loadWholeTable(data, load) : addLoad(data, transaction.pending, load));
 }
 
@@ -121,14 +128,26 @@ async function insert(data: Spool, load: Load): Promise<number> {
   return rows.length;
 }
 
+async function addGuardedLoad(data: Spool, pending: PendingWrites, load: Load): Promise<number> {
+  const { source } = load;
+  const count = await addLoad(data, pending, load);
+  await withOwner(pending, true, load, async (lease) => {
+    const enforcement = { ...load, pending, lease };
+    await lockTables([source, ...parentsOf(source, load)], enforcement);
+    await checkLoads(source, ({ timing }) => timing !== "deferred", enforcement);
+  });
+  return count;
+}
+
 function addLoad(data: Spool, pending: PendingWrites, load: Load): Promise<number> {
   const { source, plan, world } = load;
   return withLockedTable(load, pending, async (lease, ends) => {
+    requireUnchanged(load);
     await using stack = new AsyncDisposableStack();
     const highest = new Map(pending.loadsOf(source.topic).at(-1)?.highest ?? serialColumnsOf(source));
     const spool = stack.use(await encodeAll(data, load, lease, highest));
     const keptPartitions = await requireUniqueKeys(spool, load);
-    const hasRead = enforcesKey(source) || numberedColumnsOf(plan).length > 0;
+    const hasRead = enforcesKey(source) || isGuarded(source) || numberedColumnsOf(plan).length > 0;
     stack.move();
     const timestamp = Math.floor(world.clock.nowMs());
     pending.addLoad({ source, spool, ends: hasRead ? ends : undefined, highest, keptPartitions, timestamp });

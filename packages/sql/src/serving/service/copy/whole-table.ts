@@ -4,10 +4,12 @@
  * The lock of the whole table at the owner makes other writers wait. This server then takes an exclusive fence, so
  * the records need not pass through the owner, and the fence keeps them correct if the lock is lost.
  */
+
 import { Deadline } from "@samsa/client/internals";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";
+import { hasSameConstraints } from "../../../language/sources/constraints.ts";
 import { checksWrites, type DataSource } from "../../../language/sources/source.ts";
 import type { RecordSpool } from "../../copy/record-spool.ts";
 import type { CurrentRowsOptions } from "../../writes/current-copy.ts";
@@ -17,6 +19,7 @@ import { rowNameOf, tableLockOf } from "../../writes/row-locks.ts";
 import { needsOwner } from "../../writes/table-fences.ts";
 import { fetchStableEnds, keyIdentifier, type TableRecord } from "../../writes/table-records.ts";
 import type { LocalLease, WriteLease } from "../../writes/write-lease.ts";
+import { committedSourceOf } from "../sessions/planned-catalogue.ts";
 import { stateOfSession } from "../sessions/session-state.ts";
 import { leaseWaitOf, lockWaitOf, type WriteContext, withOwner, withOwnLease } from "../sessions/write-owner.ts";
 
@@ -60,14 +63,15 @@ export async function withWholeTable<Result>(
   access: TableAccess,
   work: (table: FencedTable) => Promise<Result>,
 ): Promise<Result> {
-  const pending = new PendingWrites(access.memory.openAccount());
+  // Another lease would wait for the locks that the open transaction has for constraints.
+  const pending = stateOfSession(access.session).transaction?.pending ?? new PendingWrites(access.memory.openAccount());
   try {
     return await withOwnLease(access, async (lease) => {
       await withOwner(pending, needsOwner(access.source), access, (atOwner) => lockTable(atOwner, access));
       return work(await fenceTable(lease, access));
     });
   } finally {
-    pending.truncate();
+    if (stateOfSession(access.session).transaction?.pending !== pending) pending.truncate();
   }
 }
 
@@ -130,10 +134,11 @@ async function fenceTable(lease: LocalLease, access: TableAccess): Promise<Fence
   };
 }
 
-function requireUnchanged({ source, state }: TableAccess): void {
-  const now = state.catalogue.sources.get(source.name);
+export function requireUnchanged(access: TableAccess): void {
+  const source = committedSourceOf(access.source);
+  const now = access.state.catalogue.sources.get(source.name);
   const layoutOf = ({ topic, columns }: DataSource): string =>
     JSON.stringify([topic, columns.map(({ name, role, type }) => [name, role, type])]);
-  if (now !== source && (now === undefined || layoutOf(now) !== layoutOf(source)))
+  if (now !== source && (now === undefined || layoutOf(now) !== layoutOf(source) || !hasSameConstraints(now, source)))
     throw conditionError("serialization_failure", `${defaultSpelling(source.name)} was dropped or changed meanwhile.`);
 }

@@ -7,7 +7,7 @@
 import { KafkaError } from "@samsa/client";
 import { Deadline, type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf, type Random } from "@samsa/env";
-import type { ForeignKey } from "../../../engine/catalogue/catalogue.ts";
+import type { LoggedForeignKey } from "../../../engine/catalogue/catalogue-statement.ts";
 import type { HistoryStart } from "../../../engine/catalogue/persistent-query.ts";
 import type { ViewTransition } from "../../../engine/catalogue/view-versions.ts";
 import {
@@ -49,8 +49,8 @@ export interface StatementToLog {
   readonly missingFields?: Readonly<Record<string, string>>;
   /** For new columns of a stored table: by partition, the offsets before which no record has their fields. */
   readonly endOffsets?: readonly number[] | undefined;
-  /** For a table whose foreign keys change: all that it then has. */
-  readonly foreignKeys?: readonly ForeignKey[] | undefined;
+  /** Only 0.12 has written it, for a table whose foreign keys changed. */
+  readonly foreignKeys?: readonly LoggedForeignKey[];
   /** For a new view, or its next version. */
   readonly historyStart?: HistoryStart | undefined;
   /** For a stream or table with the columns of a database's table: its connector. */

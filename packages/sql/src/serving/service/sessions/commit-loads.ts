@@ -4,6 +4,7 @@
  * Their records do not pass through another owner, or a shared fence. This server fences the tables instead, while the transaction keeps
  * its locks there. The fences then say nothing about the time before, so the log is searched for conflicts.
  */
+
 import { Deadline } from "@samsa/client/internals";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { type PendingWrites, pendingBytesOf } from "../../writes/pending-writes.ts";
@@ -12,6 +13,7 @@ import { needsOwner } from "../../writes/table-fences.ts";
 import { keyIdentifier, type TableRecord } from "../../writes/table-records.ts";
 import { requireNoConflict, requireNoWriteSince } from "../../writes/write-conflicts.ts";
 import { LocalLease, type WriteLease } from "../../writes/write-lease.ts";
+import { checkAgain, checkDeferred } from "../constraints/commit-checks.ts";
 import { leaseWaitOf, type WriteContext, withOwnLease } from "./write-owner.ts";
 
 /** The tombstones of a small table pass through the owner like any records, so that it keeps its fence. */
@@ -70,6 +72,9 @@ export async function commitLoads(
     const checked = records.filter(({ basis }) => basis !== "serial");
     await requireNoConflict(checked, readOptions());
     await requireNoWriteSince(loads, readOptions());
+    const enforcement = { ...context, pending, lease: own, signal };
+    await checkAgain(enforcement, "has locks");
+    await checkDeferred(enforcement);
     await commit(own);
   });
 }

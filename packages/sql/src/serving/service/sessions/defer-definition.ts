@@ -2,7 +2,7 @@
  * Decides which definitions of a transaction wait for its COMMIT. The log of statements has no rollback, so these are:
  *
  * - those that destroy something, unless the transaction has created it;
- * - those that need the transaction's rows in the topic;
+ * - those that need the transaction's rows in the topic, also a constraint that only these fulfil;
  * - those that depend on one that waits.
  */
 
@@ -19,6 +19,7 @@ import { splitDrop } from "../../../engine/catalogue/split-drop.ts";
 import { withCompletedReplacements } from "../../../engine/catalogue/view-versions.ts";
 import { hasRecords } from "../../../engine/topics/topic-records.ts";
 import { isDestructive } from "../../../language/statements/postgresql/session-control.ts";
+import { lockAndCheck, planAddition, restsOnOwnRows } from "../constraints/add-constraints.ts";
 import type { CatalogueAndQueries } from "../visible-state.ts";
 import { applyDeferred } from "./planned-catalogue.ts";
 import { type DeferredDefinition, type SessionTransaction, stateOfSession } from "./session-state.ts";
@@ -45,9 +46,10 @@ const queries: readonly CatalogueStatement["type"][] = [
 export async function deferDefinition(
   statement: CatalogueStatement,
   state: CatalogueAndQueries,
-  { session, kafka }: WriteContext,
+  context: WriteContext,
   run: DeferredDefinition["run"],
 ): Promise<string | undefined> {
+  const { session, kafka } = context;
   const { transaction } = stateOfSession(session);
   if (transaction === undefined) return undefined;
   const { deferred = [], pending, created } = transaction;
@@ -65,7 +67,12 @@ export async function deferDefinition(
     withCompletedReplacements(outcomeOf(catalogue, keeping !== undefined), catalogue);
   const changed = changedNames(before, outcome.catalogue);
   const { migratedTopic, emptyTopic, rekeyedTable, addedColumns } = outcome;
-  const filled = addedColumns?.filledColumns.length ? before.sources.get(changed[0] ?? "")?.topic : undefined;
+  // A foreign key also changes the table that it refers to, but not its definition.
+  const redefined = changed.filter((name) => {
+    const [old, next] = [before.sources.get(name), outcome.catalogue.sources.get(name)];
+    return old?.declaration === undefined || old.columns !== next?.columns;
+  });
+  const filled = addedColumns?.filledColumns.length ? before.sources.get(redefined[0] ?? "")?.topic : undefined;
   const isWritten = (topic: string | undefined): boolean => topic !== undefined && pending.sources.has(topic);
   const dropped = changed.flatMap((name) =>
     outcome.catalogue.sources.has(name) ? [] : (before.sources.get(name)?.topic ?? []),
@@ -75,14 +82,19 @@ export async function deferDefinition(
     deferred.length > 0 && !isIndependent(statement, changed, { committed, before, deferred }, apply);
   // A change that needs an empty table destroys no rows.
   const destroys = isDestructive(statement) && emptyTopic === undefined && changed.some((name) => !created.has(name));
-  if (!dependsOnDeferred && !destroys && ![...dropped, migratedTopic, filled].some(isWritten)) {
+  const addition = planAddition(statement, before, outcome, { ...context, signal: new AbortController().signal });
+  const needsRows =
+    [...dropped, migratedTopic, filled].some(isWritten) || (addition && (await restsOnOwnRows(addition)));
+  if (!dependsOnDeferred && !destroys && !needsRows) {
     noteCreated(changed, before, transaction);
     return undefined;
   }
   const isNew = deferred.some(({ unusable }) => unusable.some((name) => changed.includes(name)));
   if (emptyTopic !== undefined && !isNew && (await hasRecords(kafka, emptyTopic))) throw usedTableError();
   const isUsable = alterations.includes(statement.type) && (emptyTopic ?? rekeyedTable ?? filled) === undefined;
-  transaction.deferred = [...deferred, { apply, run, unusable: isUsable ? [] : changed }];
+  // At COMMIT, a violation would come after the rows and the earlier definitions.
+  if (addition !== undefined) await lockAndCheck(addition);
+  transaction.deferred = [...deferred, { apply, run, unusable: isUsable ? [] : redefined }];
   return outcome.message;
 }
 

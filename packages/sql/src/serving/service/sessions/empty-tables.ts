@@ -4,8 +4,10 @@
  */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
+import { requireAllChildren } from "../../../engine/catalogue/constraints/referencing-tables.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { ViewTaskMoved } from "../../../engine/views/task/result-snapshot.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
 import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
 import type { DeleteAction, WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
 import { RecordSpool } from "../../copy/record-spool.ts";
@@ -17,13 +19,14 @@ import type { PlannedWrite } from "../../writes/plan-write.ts";
 import { ReadOutdated } from "../../writes/retry-write.ts";
 import { reserveNumbers, retireNumbers } from "../../writes/serial-numbers.ts";
 import { serialColumnsOf } from "../../writes/table-records.ts";
+import { lockTables } from "../constraints/whole-tables.ts";
 import { type TableAccess, withCurrentRows, withLockedTable } from "../copy/whole-table.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
 import { executeWrite, type WriteOptions, type WriteResult } from "./execute-write.ts";
-import { requireUsableSources } from "./planned-catalogue.ts";
+import { plannedCatalogueOf, requireUsableSources } from "./planned-catalogue.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
 import { withTransaction } from "./whole-transactions.ts";
-import { leaseWaitOf, type WriteContext } from "./write-owner.ts";
+import { leaseWaitOf, type WriteContext, withOwner } from "./write-owner.ts";
 
 /** Up to this number, the rows are locked one by one and wait in memory. */
 const lockedRowsMax = 10_000;
@@ -39,6 +42,8 @@ export async function executeWriteStatement(
   requireUsableSources([plan, ...(plan.others ?? [])].map(({ source }) => source));
   if ((action.command !== "DELETE" && action.command !== "TRUNCATE") || (action.where ?? action.from ?? returning))
     return executeWrite(statement, plan, context, options);
+  // Each row needs the actions of its foreign keys.
+  if (action.command === "DELETE" && isReferenced(plan.source)) return executeWrite(statement, plan, context, options);
   const { session, user } = context;
   const { signal, onNotice } = options;
   requireWritableSession(session);
@@ -49,22 +54,33 @@ export async function executeWriteStatement(
   if (user !== undefined) await requirePermissions(user, { reads: topics, writes: topics });
   const cascaded = plan.others?.slice(action.others?.length).map(({ source }) => defaultSpelling(source.name)) ?? [];
   if (cascaded.length > 0) onNotice?.(`CASCADE also empties ${cascaded.join(", ")}.`);
+  const tables = plans.map(([, { source }]) => source);
+  const hasForeignKeys = tables.some(isReferenced);
   const whole = new Set<PlannedWrite>();
   for (const [, each] of plans)
-    if (await needsTableLock(action, { ...context, signal, source: each.source })) whole.add(each);
+    if (hasForeignKeys || (await needsTableLock(action, { ...context, signal, source: each.source }))) whole.add(each);
   if (plans.length === 1 && whole.size === 0) return executeWrite(statement, plan, context, options);
   const isInTransaction = stateOfSession(session).transaction !== undefined;
   return withTransaction(context, async (pending) => {
+    if (hasForeignKeys)
+      await withOwner(pending, true, context, (lease) => lockTables(tables, { ...context, pending, lease, signal }));
     let count = 0;
     for (const [, each] of plans)
       if (whole.has(each)) count += await addTombstones(action, pending, { ...context, signal, source: each.source });
       else await executeWrite(statement, each, context, { signal, onNotice });
+    // Only the locks keep a new foreign key out.
+    requireAllChildren(
+      [...whole].map(({ source }) => source.name),
+      plannedCatalogueOf(context.state.catalogue, session),
+    );
     // The commit restarts them too, but later statements of the transaction come before it.
     if (action.restartsIdentity && isInTransaction)
       for (const { source } of whole) await restartSequencesOf(source, context);
     return { rows: [], tag: action.command === "TRUNCATE" ? "TRUNCATE TABLE" : `DELETE ${count}` };
   });
 }
+
+const isReferenced = ({ constraints }: DataSource): boolean => Boolean(constraints?.references.length);
 
 async function needsTableLock({ restartsIdentity }: DeleteAction, access: TableAccess): Promise<boolean> {
   const { source, session, kafka } = access;

@@ -10,6 +10,7 @@ import { isWiderKey } from "../../../engine/catalogue/wider-types.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { fieldsOfRow } from "../../../language/postgresql/binding/row-expressions.ts";
 import { isFreshRead } from "../../../language/settings/settings.ts";
+import { hasSameConstraints, isGuarded } from "../../../language/sources/constraints.ts";
 import { fieldNamesOf, sameColumnIn } from "../../../language/sources/record-fields.ts";
 import { columnsWithRole, type DataSource, type SourceColumn } from "../../../language/sources/source.ts";
 import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
@@ -21,6 +22,7 @@ import { withScanReader } from "../../reads/select/scan-rows.ts";
 import { waitDeadlineOf } from "../../reads/views/common-epoch.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import { hasCaselessKey, lockNamerOf } from "../../writes/caseless-keys.ts";
+import { findMatches } from "../../writes/constraints/find-matches.ts";
 import { withAllSpellings } from "../../writes/current-copy.ts";
 import { readCurrentRows } from "../../writes/current-rows.ts";
 import type { RecordToInsert } from "../../writes/insert-values.ts";
@@ -36,6 +38,8 @@ import { needsOwner } from "../../writes/table-fences.ts";
 import { keyIdentifier } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
 import type { WriteRequest, WrittenRow } from "../../writes/write-target.ts";
+import { checkAgain, checkDeferred } from "../constraints/commit-checks.ts";
+import { addEnforcing, type Enforcement, type ValueLocker } from "../constraints/enforce-constraints.ts";
 import type { StatementRunOptions } from "../engine.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
@@ -49,9 +53,10 @@ import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withOwne
 export interface WriteOptions {
   readonly signal: AbortSignal;
   readonly onNotice?: StatementRunOptions["onNotice"];
-  /** With the newest catalogue. A statement that changes no existing row needs none. */
+  /** With the newest catalogue. Without it, a new constraint fails the statement. */
   readonly planAgain?: () => Promise<PlannedWrite>;
   readonly candidates?: Candidates | undefined;
+  readonly lockValues?: ValueLocker | undefined;
 }
 
 /** As in PostgreSQL, a statement that runs again changes only the rows that its first run has found. */
@@ -62,6 +67,7 @@ interface Candidates {
 /** What one run of a statement has read of its table. */
 interface TargetReads {
   readonly lease: WriteLease;
+  readonly pending: PendingWrites;
   readonly tables: TableReader;
   /** The end offsets at the first read. */
   ends: readonly number[] | undefined;
@@ -78,13 +84,13 @@ export interface WriteResult {
 }
 
 export async function executeWrite(
-  { action }: WriteRows,
+  statement: WriteRows,
   given: PlannedWrite,
   context: WriteContext,
   options: WriteOptions,
 ): Promise<WriteResult> {
   const { session, user, memory } = context;
-  const { command } = action;
+  const { command } = statement.action;
   let plan = given;
   requireWritableSession(session);
   const state = stateOfSession(session);
@@ -98,9 +104,18 @@ export async function executeWrite(
     const written = await withOwner(pending, needsOwner(plan.source), context, async (lease) => {
       // A statement that is its own transaction simply runs again at a new owner.
       if (isImplicit) pending.dropRecords(0);
-      const rows = await addRecords(plan, pending, lease, context, { ...options, candidates });
+      const add = (each: PlannedWrite, lockValues?: ValueLocker) =>
+        addRecords(each, pending, lease, context, {
+          ...options,
+          lockValues,
+          candidates: each === plan ? candidates : undefined,
+        });
+      const rows = await (isGuarded(plan.source) && !plan.isLock
+        ? addEnforcing(statement, plan, add, { ...context, pending, lease, signal: options.signal })
+        : add(plan));
       if (rows === undefined) {
-        plan = (await options.planAgain?.()) ?? plan;
+        if (options.planAgain === undefined) throw tableChangedError(plan.source.name);
+        plan = await options.planAgain();
         throw new ReadOutdated();
       }
       options.signal.throwIfAborted();
@@ -132,7 +147,12 @@ async function commitWith(lease: WriteLease, pending: PendingWrites, context: Wr
   const { written, freshSources } = stateOfSession(session);
   for (const topic of sources.keys()) written.add(topic);
   freshSources.clear();
-  if (pending.hasChangedOwner) await resumeTransaction(pending, lease, context);
+  const enforcement = (): Enforcement => ({ ...context, pending, lease, signal: new AbortController().signal });
+  if (pending.hasChangedOwner) {
+    await resumeTransaction(pending, lease, context);
+    await checkAgain(enforcement(), "needs locks");
+  }
+  if ([...sources.values()].some(isGuarded)) await checkDeferred(enforcement());
   if (loads.length === 0) await lease.commit(records);
   else await commitLoads(pending, lease, context, () => requireKeptColumns(pending, context));
 }
@@ -165,7 +185,7 @@ async function addRecords(
   const nameOf = ({ key }: RecordToInsert): string | undefined =>
     source.kind === "TABLE" && key !== null ? rowNameOf(source, idOf(key)) : undefined;
   if (needsOwner(source)) await lease.begin(source, leaseWaitOf(session, options.signal), plan.isLock);
-  const reads = trackReads(source, lease, context);
+  const reads = trackReads(source, lease, pending, context);
   const { candidates } = options;
   const reading = { kafka: context.kafka, signal: options.signal, pending };
   const computed = await withOtherFields(await computeRows(plan, reads, context, options), source, reading);
@@ -178,7 +198,7 @@ async function addRecords(
   const lockOf = lockNamerOf(source);
   const locks = hasCaselessKey(source) ? written.map(({ record: { key } }) => lockOf(key as Uint8Array)) : names;
   const sorting = sortIncrementally(
-    locks.filter((name) => name !== undefined),
+    locks.filter((name) => name !== undefined).concat(options.lockValues ? await options.lockValues(written) : []),
     (key) => ({ key }),
   );
   const rows = (await runInSlices(sorting, world.clock)).map(({ key }) => key);
@@ -186,6 +206,7 @@ async function addRecords(
   // A row that it has waited for can have a field that the plan would not write back.
   const committed = committedSourceOf(source);
   const now = context.state.catalogue.sources.get(source.name) ?? committed;
+  if (now !== committed && now.topic === source.topic && !hasSameConstraints(now, committed)) return undefined;
   if (
     options.planAgain &&
     now !== committed &&
@@ -217,7 +238,12 @@ async function addRecords(
   return written;
 }
 
-function trackReads(target: DataSource, lease: WriteLease, { writer }: WriteContext): TargetReads {
+function trackReads(
+  target: DataSource,
+  lease: WriteLease,
+  pending: PendingWrites,
+  { writer }: WriteContext,
+): TargetReads {
   const current: TableReader["current"] = async (source, options) => {
     const table = await writer.tables.current(source, options);
     if (source !== target) return table;
@@ -233,7 +259,7 @@ function trackReads(target: DataSource, lease: WriteLease, { writer }: WriteCont
   const spellings: TableReader["spellings"] = (source, folded, options) =>
     writer.tables.spellings(source, folded, options);
   const tables = { current, tail, spellings };
-  const reads: TargetReads = { lease, tables, ends: undefined, storedPartitions: new Map(), reserved: [] };
+  const reads: TargetReads = { lease, pending, tables, ends: undefined, storedPartitions: new Map(), reserved: [] };
   return reads;
 }
 
@@ -308,7 +334,7 @@ async function computeRows(
 async function* rowsFor(
   request: WriteRequest,
   target: DataSource,
-  { lease, tables, storedPartitions, reserved }: TargetReads,
+  { lease, pending, tables, storedPartitions, reserved }: TargetReads,
   context: WriteContext,
   options: SelectOptions,
 ): AsyncGenerator<Row> {
@@ -329,6 +355,7 @@ async function* rowsFor(
     yield [first];
   } else if (request.type === "retire")
     await retireNumbers(target, request, { lease, wait: leaseWaitOf(session, options.signal) });
+  else if (request.type === "matches") yield* findMatches(request, { ...reading, pending });
   else if (request.type === "keys")
     for await (const rows of readCurrentRows(target, await withAllSpellings(target, request.keys, reading), reading))
       yield* rows;

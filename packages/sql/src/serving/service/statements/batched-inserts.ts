@@ -8,8 +8,8 @@ import { isSameType } from "../../../common/values/sql-type.ts";
 import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
 import type { DataSource, SourceColumn } from "../../../language/sources/source.ts";
-import { insertOfValues } from "../../../language/statements/postgresql/write-rows.ts";
-import { planWrite } from "../../writes/plan-write.ts";
+import { insertOfValues, type WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
+import { type PlannedWrite, planWrite } from "../../writes/plan-write.ts";
 import { tableChangedError } from "../../writes/served-leases.ts";
 import type { ColumnValues } from "../../writes/write-target.ts";
 import type { SqlServiceDependencies } from "../dependencies.ts";
@@ -61,6 +61,14 @@ export class BatchedInserts {
   }
 
   async #write(rows: readonly ColumnValues[]): Promise<void> {
+    const { name } = this.#source;
+    const statement = insertOfValues({ name, token: name, at: { start: 0, end: 0 } }, rows);
+    const planAgain = (): Promise<PlannedWrite> => this.#plan(statement);
+    const options = { signal: new AbortController().signal, onNotice: this.#report, planAgain };
+    await executeWrite(statement, await planAgain(), this.#context, options);
+  }
+
+  async #plan(statement: WriteRows): Promise<PlannedWrite> {
     const { state, functions, session, world } = this.#context;
     const { catalogue } = state;
     const { name, topic, columns } = this.#source;
@@ -68,10 +76,10 @@ export class BatchedInserts {
     const isKept = (old: SourceColumn): boolean =>
       now?.columns.some((each) => each.name === old.name && isSameType(each.type, old.type)) === true;
     if (now?.topic !== topic || !columns.every(isKept)) throw tableChangedError(name);
-    const statement = insertOfValues({ name, token: name, at: { start: 0, end: 0 } }, rows);
     const plan = createPlanContext(catalogue, functions, postgresqlVersion);
-    const planning = planWrite(statement, { text: "", properties: session.properties, catalogue, plan });
-    const options = { signal: new AbortController().signal, onNotice: this.#report };
-    await executeWrite(statement, await runInSlices(planning, world.clock), this.#context, options);
+    return runInSlices(
+      planWrite(statement, { text: "", properties: session.properties, catalogue, plan }),
+      world.clock,
+    );
   }
 }

@@ -45,6 +45,7 @@ import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
 import type { SelectContext } from "../../reads/select/plan-select.ts";
 import { evaluateInsertedValues, insertStatementToRecord } from "../../writes/insert-values.ts";
 import { type PlannedWrite, planWrite, resolveInsert } from "../../writes/plan-write.ts";
+import { logWithConstraints } from "../constraints/add-constraints.ts";
 import { addPrimaryKey } from "../copy/add-primary-key.ts";
 import { fillColumns } from "../copy/fill-columns.ts";
 import type { Session, StatementChangeListener } from "../engine.ts";
@@ -315,7 +316,9 @@ async function changeCatalogue(
   statement: CatalogueStatement,
   { state, session: { properties }, signal, writing }: StatementContext,
 ): Promise<ExecutedStatement> {
-  const log = (): Promise<ExecutedStatement> => state.change(statement, properties);
+  const checking = { ...writing, signal: signal ?? new AbortController().signal };
+  const log = (): Promise<ExecutedStatement> =>
+    logWithConstraints(statement, checking, () => state.change(statement, properties));
   const isOfTable = statement.type === "alter table" || (statement.type === "create source" && statement.isReplacing);
   const source = isOfTable ? state.catalogue.sources.get(statement.name.name) : undefined;
   if (isOfTable && source?.ownsTopic) {
@@ -324,7 +327,7 @@ async function changeCatalogue(
     const first = apply(false);
     const isMigrated = first.emptyTopic !== undefined && (await hasRecords(writing.kafka, first.emptyTopic));
     const { catalogue, rekeyedTable, addedColumns } = isMigrated ? apply(true) : first;
-    const access = { ...writing, source, signal: signal ?? new AbortController().signal };
+    const access = { ...checking, source };
     if (rekeyedTable !== undefined)
       return addPrimaryKey(statement, findSource(statement.name, catalogue), { ...access, source: rekeyedTable }, log);
     if (addedColumns?.filledColumns.length)

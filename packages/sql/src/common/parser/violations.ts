@@ -1,0 +1,32 @@
+/** Errors for broken constraints. Drivers get their parts as fields, by which programs tell the constraints apart. */
+
+import { type SqlCondition, withCondition } from "./sql-state.ts";
+
+export interface Violation {
+  /** Without the detail. */
+  readonly message?: string;
+  readonly detail?: string | undefined;
+  readonly table?: string;
+  readonly column?: string;
+  readonly dataType?: string;
+  readonly constraint?: string;
+}
+
+/** No property, because programs compare and print errors. */
+const violations = new WeakMap<Error, Violation>();
+
+export function withViolation<Thrown extends Error>(violation: Violation | undefined, error: Thrown): Thrown {
+  if (violation !== undefined) violations.set(error, violation);
+  return error;
+}
+
+/** Some tools match the message and the detail, so these have PostgreSQL's form. */
+export function violationError(condition: SqlCondition, violation: Violation & { readonly message: string }): Error {
+  const { message, detail } = violation;
+  return withViolation(violation, withCondition(condition, new Error(detail ? `${message}: ${detail}` : message)));
+}
+
+/** That of the error, or else of its cause. */
+export function violationOf(error: unknown): Violation | undefined {
+  return Error.isError(error) ? (violations.get(error) ?? violationOf(error.cause)) : undefined;
+}

@@ -1,0 +1,106 @@
+/** The constraints of tables and domains. Columns and tables have their names in the catalogue, and expressions are texts. */
+
+import type { SyntaxNode } from "../../common/parser/tree.ts";
+
+interface CommonParts extends SyntaxNode {
+  /** As PostgreSQL spells it. The parser leaves it empty if the statement has none. */
+  readonly name: string;
+  /** With `not valid`, rows from before it may break it. */
+  readonly state: "valid" | "not valid" | "not enforced";
+  /** A `deferred` one is checked at COMMIT. */
+  readonly timing: "immediate" | "deferrable" | "deferred";
+  /** That of the session which has declared it, unless it was UTC. */
+  readonly timeZone?: string | undefined;
+}
+
+export interface CheckConstraint extends CommonParts {
+  readonly kind: "check";
+  readonly condition: string;
+}
+
+export type UniqueItem = { readonly column: string } | { readonly expression: string };
+
+export interface UniqueConstraint extends CommonParts {
+  readonly kind: "unique";
+  readonly items: readonly UniqueItem[];
+  readonly areNullsEqual: boolean;
+  /** It comes from CREATE UNIQUE INDEX. Only such a one can have expressions or a condition. */
+  readonly isIndex: boolean;
+  readonly condition?: string | undefined;
+}
+
+export type ReferentialAction = "NO ACTION" | "RESTRICT" | "CASCADE" | "SET NULL" | "SET DEFAULT";
+
+export interface ForeignKey extends CommonParts {
+  readonly kind: "foreign key";
+  readonly columns: readonly string[];
+  readonly parent: string;
+  /** The parser leaves it empty for the PRIMARY KEY. */
+  readonly parentColumns: readonly string[];
+  readonly isMatchFull: boolean;
+  readonly onDelete: ReferentialAction;
+  /** Those that ON DELETE sets. It is empty for all. */
+  readonly setColumns: readonly string[];
+  readonly onUpdate: ReferentialAction;
+}
+
+/** The columns say which are the key, so this has only its name. */
+interface KeyName extends CommonParts {
+  readonly kind: "primary key";
+}
+
+export type Constraint = CheckConstraint | UniqueConstraint | ForeignKey | KeyName;
+
+export interface Domain {
+  readonly name: string;
+  readonly isNotNull: boolean;
+  /** Their conditions call the value VALUE. */
+  readonly checks: readonly CheckConstraint[];
+}
+
+/** What one row must fulfil by itself. A foreign key is one if it has MATCH FULL. */
+export type RowRule =
+  | CheckConstraint
+  | ForeignKey
+  | { readonly kind: "not null"; readonly column: string }
+  | { readonly kind: "domain"; readonly column: string; readonly domain: Domain };
+
+/** What writes enforce, besides the PRIMARY KEY and the NOT NULL of stored columns. */
+export interface EnforcedConstraints {
+  readonly rowRules: readonly RowRule[];
+  readonly uniques: readonly UniqueConstraint[];
+  readonly foreignKeys: readonly ForeignKey[];
+  /** The foreign keys that refer to the table, with the names of their tables. */
+  readonly references: readonly { readonly child: string; readonly key: ForeignKey }[];
+}
+
+/** Whether a write to the table depends on other rows than those with its keys. */
+export function isGuarded({ constraints }: ConstrainedTable): boolean {
+  if (constraints === undefined) return false;
+  return constraints.uniques.length + constraints.foreignKeys.length + constraints.references.length > 0;
+}
+
+interface ConstrainedTable {
+  readonly constraints?: EnforcedConstraints | undefined;
+  readonly columns: readonly { readonly name: string; readonly isNotNull?: boolean }[];
+}
+
+/** Whether rows that were checked for the old version of a table need no further check. */
+export function hasSameConstraints(now: ConstrainedTable, old: ConstrainedTable): boolean {
+  const wasNullable = (name: string): boolean => old.columns.some((each) => each.name === name && !each.isNotNull);
+  return (
+    now.constraints === old.constraints && !now.columns.some(({ name, isNotNull }) => isNotNull && wasNullable(name))
+  );
+}
+
+export const isUniqueIndex = (constraint: Constraint): constraint is UniqueConstraint =>
+  constraint.kind === "unique" && constraint.isIndex;
+
+/** Undefined if it has an expression or a condition. */
+export function plainColumnsOf({ items, condition }: UniqueConstraint): string[] | undefined {
+  const columns = items.flatMap((item) => ("column" in item ? item.column : []));
+  return condition === undefined && columns.length === items.length ? columns : undefined;
+}
+
+export const haveSameNames = (one: readonly string[], other: readonly string[]): boolean =>
+  one.length === other.length && one.every((name) => other.includes(name));

@@ -1,0 +1,161 @@
+/**
+ * Keeps unique constraints and foreign keys true while a statement writes.
+ *
+ * Its records first join the transaction, with the locks of the values that they take or give up. Then the actions of
+ * foreign keys add the records of other tables, and then the claims of all are verified.
+ *
+ * Within one owner, the locks keep a claim true. Between two owners the fences do: a writer holds those of both tables
+ * of a foreign key, so a writer of the other side must take the fence of the table that this one writes.
+ */
+
+import { runInSlices } from "../../../common/parser/incremental-work.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
+import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
+import { requirePermissions } from "../../../engine/users/require-permissions.ts";
+import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
+import type { WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
+import { type SelectContext, sessionPlanContext } from "../../reads/select/plan-select.ts";
+import { claimsOf, locksOf } from "../../writes/constraints/changed-values.ts";
+import { type Claim, isDeferred, verifyClaim } from "../../writes/constraints/claims.ts";
+import { findMatches } from "../../writes/constraints/find-matches.ts";
+import { hasAction, planAction } from "../../writes/constraints/referential-actions.ts";
+import type { PendingWrites } from "../../writes/pending-writes.ts";
+import type { PlannedWrite } from "../../writes/plan-write.ts";
+import type { WriteLease } from "../../writes/write-lease.ts";
+import type { WrittenRow } from "../../writes/write-target.ts";
+import { withCurrentRows } from "../copy/whole-table.ts";
+import { committedSourceOf, plannedCatalogueOf, requireUsableSources } from "../sessions/planned-catalogue.ts";
+import { leaseWaitOf, lockWaitOf, type WriteContext } from "../sessions/write-owner.ts";
+
+export interface Enforcement extends WriteContext {
+  readonly pending: PendingWrites;
+  readonly lease: WriteLease;
+  readonly signal: AbortSignal;
+}
+
+/** Returns the further locks of the rows. */
+export type ValueLocker = (written: readonly WrittenRow[]) => Promise<readonly string[]>;
+
+/** Adds the plan's records to the transaction. Returns undefined if the statement must be planned again. */
+type AddRecords = (plan: PlannedWrite, lockValues: ValueLocker) => Promise<readonly WrittenRow[] | undefined>;
+
+/** Its catalogue has all tables, because a constraint also holds for those that the user may not see. */
+export function contextOfConstraints({ state, functions, session }: WriteContext): SelectContext {
+  const [catalogue, { properties }] = [plannedCatalogueOf(state.catalogue, session), session];
+  return {
+    text: "",
+    properties,
+    catalogue,
+    plan: sessionPlanContext(catalogue, functions, properties, postgresqlVersion),
+  };
+}
+
+/** Like `add`. After an error, the transaction has none of the statement's records. */
+export async function addEnforcing(
+  statement: WriteRows,
+  first: PlannedWrite,
+  add: AddRecords,
+  enforcement: Enforcement,
+): ReturnType<AddRecords> {
+  const { pending } = enforcement;
+  const { records, loads } = pending.mark;
+  let written: readonly WrittenRow[] | undefined;
+  try {
+    written = await addWithActions(statement, first, add, enforcement);
+    return written;
+  } finally {
+    if (written === undefined) pending.dropRecords(Math.min(records, pending.records.length), loads);
+  }
+}
+
+async function addWithActions(
+  statement: WriteRows,
+  first: PlannedWrite,
+  add: AddRecords,
+  enforcement: Enforcement,
+): ReturnType<AddRecords> {
+  const { pending, lease, session, signal, user, world, state } = enforcement;
+  const selectContext = contextOfConstraints(enforcement);
+  const { name, constraints } = committedSourceOf(first.source);
+  if (state.catalogue.sources.get(name)?.constraints !== constraints) return undefined;
+  const all: Claim[] = [];
+  const addClaiming = async (plan: PlannedWrite): ReturnType<AddRecords> => {
+    let claims: Claim[] = [];
+    const written = await add(plan, async (rows) => {
+      claims = await runInSlices(
+        claimsOf(
+          plan.source,
+          rows.map(({ record }) => record),
+          selectContext,
+        ),
+        world.clock,
+      );
+      requireUsableSources(claims.flatMap(otherTableOf));
+      return claims.filter(({ kind }) => kind !== "parent").flatMap(locksOf);
+    });
+    if (written !== undefined && claims.length > 0) pending.addClaims(claims);
+    all.push(...claims);
+    return written;
+  };
+  const written = await addClaiming(first);
+  if (written === undefined) return undefined;
+  // The iteration also reaches the claims of the actions.
+  for (const claim of all) {
+    if (!hasAction(claim)) continue;
+    const { source } = claim.child;
+    if (user !== undefined) await requirePermissions(user, { writes: [source.topic] });
+    await lease.guard(source, leaseWaitOf(session, signal));
+    if ((await addClaiming(planAction(claim, { statement, selectContext }))) === undefined) return undefined;
+  }
+  // A default can be the very value that the parent has given up.
+  const open = all.filter((claim) => !hasAction(claim) || claim.action === "SET DEFAULT");
+  await guardTables(open.flatMap(otherTableOf), enforcement);
+  await lockClaims(
+    open.filter(({ kind }) => kind === "parent"),
+    enforcement,
+  );
+  await verifyClaims(
+    open.filter((claim) => !isDeferred(claim)),
+    enforcement,
+  );
+  return written;
+}
+
+export const otherTableOf = (claim: Claim): DataSource[] =>
+  claim.kind === "unique" ? [] : [claim.kind === "parent" ? claim.parent.source : claim.child.source];
+
+/** The tables that the transaction writes must be fenced before. */
+export async function guardTables(
+  tables: readonly DataSource[],
+  { lease, session, signal }: Enforcement,
+): Promise<void> {
+  for (const table of new Map(tables.map((each) => [each.topic, each])).values())
+    await lease.guard(table, leaseWaitOf(session, signal));
+}
+
+/** The rows are read afterwards, so it does not matter who had the locks before. */
+export async function lockClaims(claims: readonly Claim[], { lease, session, signal }: Enforcement): Promise<void> {
+  if (claims.length > 0) await lease.lock([...new Set(claims.flatMap(locksOf))].sort(), lockWaitOf(session, signal));
+}
+
+/** Rejects with the violation of the first that is false. */
+export async function verifyClaims(claims: readonly Claim[], enforcement: Enforcement): Promise<void> {
+  const { user, pending } = enforcement;
+  for (const claim of claims) {
+    const work = verifyClaim(claim);
+    for (let next = work.next(); !next.done; ) {
+      const request = next.value;
+      const { source } = request.key;
+      if (user !== undefined) await requirePermissions(user, { reads: [source.topic] });
+      const rows: Row[] = [];
+      await withCurrentRows({ ...enforcement, source }, async (options) => {
+        for await (const row of findMatches(request, { ...options, pending })) {
+          options.memory.add(entryBytes + estimateBytes(row));
+          rows.push(row);
+        }
+      });
+      next = work.next(rows);
+    }
+  }
+}

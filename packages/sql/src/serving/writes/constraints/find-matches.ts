@@ -1,0 +1,136 @@
+/** Finds the rows of a table that have given values, as a transaction sees them: by its key, by an index, or else by a scan. */
+
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
+import { indexPrefix, rowsPrefix } from "../../../engine/views/task/result-indexes.ts";
+import { ViewTaskMoved } from "../../../engine/views/task/result-snapshot.ts";
+import { type RowKey, termOfText } from "../../../language/postgresql/constraints/row-keys.ts";
+import { isCitext } from "../../../language/postgresql/expressions/types.ts";
+import { columnsWithRole, type IndexColumn, sortedKeyOf } from "../../../language/sources/source.ts";
+import { type KeyRange, mergeRanges } from "../../../storage/stores/key-ranges.ts";
+import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
+import { afterAllKeys, ascending, orderedKey } from "../../../storage/stores/sort-keys.ts";
+import type { StoreReader } from "../../reads/access/store-reader.ts";
+import { withEventLoopYields } from "../../reads/pull/time-slices.ts";
+import { hasCaselessKey, idOfKey } from "../caseless-keys.ts";
+import { type CurrentRowsOptions, hasCurrentCopy, withAllSpellings } from "../current-copy.ts";
+import { readCurrentRows } from "../current-rows.ts";
+import { ReadOutdated } from "../retry-write.ts";
+import { rowNameOf } from "../row-locks.ts";
+import { keyPickerOf, openCurrentStore } from "../stored-rows.ts";
+import { type KeyValues, type MatchesRequest, textOfRow } from "./claims.ts";
+import { findPendingMatches } from "./pending-matches.ts";
+
+const rangesPerRead = 2000;
+
+export async function* findMatches({ key, values }: MatchesRequest, options: CurrentRowsOptions): AsyncGenerator<Row> {
+  try {
+    for await (const rows of values.size > 0 ? readCandidates(key, values, options) : [])
+      for (const row of rows) if (values.has(textOfRow(key, row) ?? "")) yield row;
+  } catch (error) {
+    throw error instanceof ViewTaskMoved ? new ReadOutdated() : error;
+  }
+  // An aborted read ends early, without an error.
+  options.signal.throwIfAborted();
+}
+
+async function* readCandidates(
+  key: RowKey,
+  values: KeyValues,
+  options: CurrentRowsOptions,
+): AsyncGenerator<readonly Row[]> {
+  const { source } = key;
+  const { pending } = options;
+  const keys = primaryKeysOf(key, values);
+  if (keys !== undefined) return yield* readCurrentRows(source, await withAllSpellings(source, keys, options), options);
+  // Merging the transaction's rows into the store would cost each statement as much as all before it.
+  const hasStore = hasCurrentCopy(source) && !pending?.loadsOf(source.topic).length;
+  const store = hasStore ? await openCurrentStore(source, { ...options, pending: undefined }) : undefined;
+  if (store === undefined) return yield* readCurrentRows(source, undefined, options);
+  const own = pending?.sources.has(source.topic) ? pending : undefined;
+  const pickKey = keyPickerOf(source);
+  const isCurrent = (row: Row): boolean => !own?.latest.has(rowNameOf(source, idOfKey(pickKey(row), source)));
+  try {
+    const chosen = (await findByTerms(key, values, store, options)) ?? chooseRanges(key, values, store);
+    for await (const entries of readRanges(chosen, store, options))
+      yield entries
+        .map((entry) => store.rowOf(entry))
+        .filter((row) => values.has(textOfRow(key, row) ?? "") && isCurrent(row));
+  } finally {
+    store.close();
+  }
+  if (own !== undefined) yield await findPendingMatches(key, values, own, options);
+}
+
+interface IndexRanges {
+  /** Undefined for the table's key. */
+  readonly index: number | undefined;
+  readonly ranges: readonly KeyRange[];
+}
+
+function rangesOf(index: number | undefined, starts: Iterable<string>): IndexRanges {
+  const prefix = index === undefined ? rowsPrefix : indexPrefix(index);
+  return {
+    index,
+    ranges: mergeRanges(Array.from(new Set(starts), (start) => [prefix + start, prefix + start + afterAllKeys])),
+  };
+}
+
+async function* readRanges(
+  { index, ranges }: IndexRanges,
+  store: StoreReader,
+  { kafka, signal }: CurrentRowsOptions,
+): AsyncGenerator<readonly StoreEntry[]> {
+  for (let first = 0; first < ranges.length; first += rangesPerRead) {
+    const request = { index, ranges: ranges.slice(first, first + rangesPerRead), isBackward: false, count: undefined };
+    for await (const entries of withEventLoopYields(store.read(request), kafka.cluster.world.clock)) {
+      signal.throwIfAborted();
+      yield entries;
+    }
+  }
+}
+
+/** Returns the keys of the candidates, or undefined unless the store has the terms of this key. */
+async function findByTerms(
+  key: RowKey,
+  values: KeyValues,
+  store: StoreReader,
+  options: CurrentRowsOptions,
+): Promise<IndexRanges | undefined> {
+  const index = store.indexes.find(({ term }) => term?.keyId === key.id);
+  if (index === undefined) return undefined;
+  const rowKeys = [...(store.unindexedKeys?.() ?? [])];
+  const start = indexPrefix(index.id).length;
+  // A term ends with its only zero.
+  for await (const entries of readRanges(rangesOf(index.id, Array.from(values.keys(), termOfText)), store, options))
+    for (const [entryKey] of entries) rowKeys.push(entryKey.slice(entryKey.indexOf("\0", start) + 1));
+  return rangesOf(undefined, rowKeys);
+}
+
+/** Undefined unless the values give the whole PRIMARY KEY. */
+function primaryKeysOf({ source, parts }: RowKey, values: KeyValues): Row[] | undefined {
+  const columns = columnsWithRole(source, "key");
+  const isFound = ({ isExact, type }: RowKey["parts"][number]): boolean =>
+    isExact || (hasCaselessKey(source) && isCitext(type));
+  const positions = columns.map((column) => parts.findIndex((part) => part.column === column && isFound(part)));
+  if (positions.includes(-1)) return undefined;
+  // The other side of a foreign key can have a wider integer.
+  const fit = (value: SqlValue, at: number): SqlValue =>
+    typeof value === "bigint" && columns[at]?.type.kind === "INT" ? Number(value) : value;
+  return Array.from(values.values(), (each) => positions.map((position, at) => fit(each[position] ?? null, at)));
+}
+
+/** Takes the order that begins with the most of the key's columns. With none, it reads all rows. */
+function chooseRanges({ source, parts }: RowKey, values: KeyValues, { indexes }: StoreReader): IndexRanges {
+  const positionOf = ({ name }: IndexColumn): number =>
+    parts.findIndex((part) => part.isExact && part.column?.name === name);
+  const ofKey = { id: undefined, columns: sortedKeyOf(source).map((name) => ({ name, ...ascending })) };
+  const { id, columns } = [ofKey, ...indexes.filter(({ search }) => !search)]
+    .map((each) => {
+      const end = each.columns.findIndex((column) => positionOf(column) < 0);
+      return { id: each.id, columns: end < 0 ? each.columns : each.columns.slice(0, end) };
+    })
+    .reduce((best, each) => (each.columns.length > best.columns.length ? each : best));
+  const startOf = (each: Row): string =>
+    columns.map((column) => orderedKey(each[positionOf(column)] ?? null, column)).join("");
+  return rangesOf(id, Array.from(values.values(), startOf));
+}
