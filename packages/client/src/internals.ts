@@ -145,6 +145,7 @@ export {
 export {
   decodeViewProgress,
   encodeViewProgress,
+  type FailedRows,
   progressKeys,
   progressTopicSuffix,
   topicEndsOf,

@@ -5,6 +5,17 @@
 import { murmur2 } from "@samsa/protocol";
 import type { TopicEnds } from "./followed-source.ts";
 
+/** The rows for which one expression or source fails. The view has NULL for them, or lacks them. */
+export interface FailedRows {
+  /** What was attempted. */
+  readonly doing: string;
+  /** That of the last error, with the name of its SQLSTATE. */
+  readonly reason: string;
+  readonly condition: string;
+  /** When the last of them failed. An acknowledgement covers the rows up to this time. */
+  readonly raisedMs: number;
+}
+
 export interface ViewProgress {
   /** It counts from 1. */
   readonly step: number;
@@ -25,6 +36,9 @@ export interface ViewProgress {
   readonly clock?: readonly [fromMs: number, untilMs: number] | undefined;
   /** Set if the rows are computed from a paused view that lacks the epoch. `sources` leaves out those of that view. */
   readonly hasPausedInput?: true | undefined;
+  readonly failedRows?: readonly FailedRows[] | undefined;
+  /** Those of the views that the rows are computed from. */
+  readonly failedInputs?: readonly (FailedRows & { readonly queryId: string })[] | undefined;
 }
 
 export const progressKeys = { step: "step", pending: "pending" } as const;
@@ -72,6 +86,8 @@ export function decodeViewProgress(value: Buffer | string | null): ViewProgress 
       clock,
       ...(connectors && { connectors: new Map(Object.entries(connectors)) }),
       ...(json.hasPausedInput === true && { hasPausedInput: true }),
+      ...(Array.isArray(json.failedRows) && { failedRows: json.failedRows }),
+      ...(Array.isArray(json.failedInputs) && { failedInputs: json.failedInputs }),
     };
   } catch {
     return undefined;

@@ -10,6 +10,7 @@ export const problemEnds = {
   snapshot: "with a snapshot of the table, or when acknowledged",
   truncation: "with a snapshot that begins with a truncate record, or when acknowledged",
   settings: "with other settings, or when acknowledged",
+  rows: "when those rows change, or when acknowledged",
   user: "when acknowledged",
 } as const;
 
@@ -265,19 +266,26 @@ export const problemKinds = {
   "view-stopped": {
     severity: "critical",
     ends: "cause",
-    text: "A view keeps its last good state, because a column or a table that it reads has changed or is no longer read.",
+    text: "Reads of a view fail, because a column or a table that it reads has changed or is no longer read.",
     remedy: "Restore the table. Or declare or import it again, and then replace or refresh the view.",
+  },
+  "rows-failed": {
+    severity: "warning",
+    ends: "rows",
+    text: "Reads of a view or a stored table fail, because some of its rows cannot be computed or read.",
+    remedy:
+      "Change or delete those rows, or replace the view. Acknowledge it to read the result with NULL for them, or without them.",
   },
   "view-in-doubt": {
     severity: "warning",
     ends: "user",
-    text: "A view may differ from its query's result.",
+    text: "Reads of a view fail, because it may differ from its query's result.",
     remedy: "REFRESH MATERIALIZED VIEW or a replacement computes it again, and ends this.",
   },
   "source-differs": {
     severity: "notice",
     ends: "cause",
-    text: "A view may be wrong, because the topic of a table that it reads may differ from the database.",
+    text: "The topic of a table that a view reads may differ from the database. Reads of the view fail, unless it only has the history of a stream that has ended.",
     remedy: "Repair the connector's problem. The view then follows by itself.",
   },
   "column-unreadable": {

@@ -9,7 +9,7 @@ export interface ReadOptions {
   readonly fresh?: boolean | undefined;
   /** Aborts the read. There is none by default. */
   readonly signal?: AbortSignal | undefined;
-  /** Is called if the rows come from a view that is stopped, may be wrong or is not current. By default nothing is called. */
+  /** Is called if the rows come from a view that is not current. By default nothing is called. */
   readonly onWarning?: ((warning: ViewWarning) => void) | undefined;
 }
 

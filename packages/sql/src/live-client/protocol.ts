@@ -34,8 +34,8 @@ export type ValueForm = "plain" | "float" | "instant" | "local" | "bytes" | "exa
 
 export type ResultColumn = readonly [name: string, form: ValueForm];
 
-/** The view, or one that it reads, is stopped at its last good state, may be wrong, or is not current. DESCRIBE has the reason. */
-export type ViewWarning = "view-stopped" | "view-in-doubt" | "view-stale";
+/** The view, or one that it reads, is not current. DESCRIBE has the reason. */
+export type ViewWarning = "view-stale";
 
 export interface ResultRows {
   readonly columns: readonly ResultColumn[];
@@ -169,7 +169,7 @@ export const failureStatus = { invalid: 400, denied: 403, unavailable: 503 } as 
 /** Why a live query or a read has failed. */
 export class LiveError extends Error {
   override readonly name = "LiveError";
-  /** `invalid`: the query is wrong. `denied`: the login or a permission is missing. `unavailable`: it may pass. */
+  /** `invalid`: the query or its result is wrong. `denied`: the login or a permission is missing. `unavailable`: it may pass. */
   readonly code: "invalid" | "denied" | "unavailable";
 
   constructor(code: "invalid" | "denied" | "unavailable", message: string) {

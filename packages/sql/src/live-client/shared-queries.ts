@@ -27,7 +27,7 @@ export interface LiveSnapshot<Row> {
   readonly status: "loading" | "live" | "reconnecting" | "failed";
   /** Why it is not live. */
   readonly error: LiveError | undefined;
-  /** Set while the rows come from a view that is stopped, may be wrong or is not current. */
+  /** Set while the rows come from a view that is not current. */
   readonly warning: ViewWarning | undefined;
 }
 

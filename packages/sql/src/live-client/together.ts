@@ -48,8 +48,8 @@ export class Together {
 
   /** Returns the listener of the query's updates. All queries must be added at once. */
   add({ digest, notice }: AddedQuery, listener: (update: Update) => void): (update: Update) => void {
-    const isLate = notice === "view-stale" || notice === "view-stopped";
-    const isLiveOnPage = digest !== undefined && (notice === undefined || notice === "view-in-doubt");
+    const isLate = notice === "view-stale";
+    const isLiveOnPage = digest !== undefined && notice === undefined;
     const state = isLate ? "late" : isLiveOnPage ? "awaited" : "loading";
     const member: Member = { listener, state, history: [] };
     this.#members.push(member);
@@ -59,7 +59,7 @@ export class Together {
       else {
         remember(member);
         member.newest = update;
-        if (update.epochs === undefined || update.warning === "view-stopped") member.state = "late";
+        if (update.epochs === undefined) member.state = "late";
         else if (member.state !== "late") member.state = "joined";
       }
       this.#requestAlignment();
@@ -133,7 +133,7 @@ export class Together {
         const past = member.history.findLast(({ epochs }) => epochs[0] <= epoch && epoch <= epochs[1]);
         if (past === undefined) continue;
         const { result } = past;
-        if (member.state === "late" && (result !== member.newest || result.warning === "view-stopped")) continue;
+        if (member.state === "late" && result !== member.newest) continue;
         if (member.state === "late" || result !== member.published)
           member.listener({ ...result, epochs: [epoch, epoch] });
         member.state = "joined";

@@ -14,11 +14,13 @@ export class ErrorCounts {
   readonly #errors = new Map<string, RowErrors>();
 
   readonly report: ChangeContext["report"] = (doing, reason, weight, cause) => {
-    const errors = this.#errors.get(doing) ?? { doing, reason, rows: 0 };
+    // A value that is only changed must not count as a failed row.
+    const key = cause === undefined ? `changing ${doing}` : doing;
+    const errors = this.#errors.get(key) ?? { doing, reason, rows: 0 };
     errors.rows += weight;
     if (weight > 0) errors.reason = reason;
-    if (cause !== undefined) errors.cause = cause;
-    this.#errors.set(doing, errors);
+    if (cause !== undefined && (weight > 0 || errors.cause === undefined)) errors.cause = cause;
+    this.#errors.set(key, errors);
   };
 
   /** Returns the errors since the last call, one for each expression. */

@@ -63,7 +63,7 @@ export interface ResultCompleteness {
 
 /** The checks that can keep a view from an epoch. */
 export interface ViewChecks {
-  readonly status: { readonly problems: readonly Problem[] };
+  readonly status: { readonly problems: readonly Problem[]; readonly rowProblems: readonly Problem[] };
   readonly input: { stored(): Promise<void>; compareIds(topics: readonly TopicInfo[]): Promise<void> };
   readonly migrations: MigrationGuard & {
     noteBoundaries(boundaries: ReadonlyMap<string, SourceBoundary>): void;

@@ -166,6 +166,10 @@ export class TrackedView implements BarrierSource {
     epochs.request(epochIntervalMs);
   }
 
+  get queryId(): string {
+    return this.running.query.id;
+  }
+
   /** The topics that it reads directly, without those of consistent views. */
   get sourceTopics(): string[] {
     return this.graph.view.plan.sources.filter((source) => !this.#isConsistent(source)).map(({ topic }) => topic);

@@ -55,8 +55,10 @@ export interface ProcessingError {
   readonly reason: string;
   /** One by default. Negative if a view has retracted rows with that error. */
   readonly rows?: number;
-  /** What an expression in standard SQL has thrown. */
+  /** What an expression in standard SQL has thrown, or why a record cannot be read. A strict read fails with it. */
   readonly cause?: unknown;
+  /** Set for the error of a record. */
+  readonly topic?: string;
 }
 
 export function processorNameGenerator(): TopologyContext["nameOf"] {

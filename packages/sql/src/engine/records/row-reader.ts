@@ -1,4 +1,5 @@
 /** Decodes a record into a row, laid out as in `ReadNode`. */
+
 import type { RecordOrigin } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import { readSchemaPrefix } from "@samsa/registry/values";
@@ -41,6 +42,7 @@ import {
   type RowFormat,
 } from "../../storage/formats/row-format.ts";
 import type { SerializedKey } from "./flow.ts";
+import { createKeyQuoter } from "./plain-keys.ts";
 
 export interface RecordHeader {
   readonly key: string;
@@ -298,8 +300,10 @@ function withFormerFields(
 
 const shownKeyBytesMax = 60;
 
-/** Most producers write a text key without JSON's quotes. The parser's error names neither the key nor its format. */
+/** The older dialects refuse a text key without JSON's quotes. The parser's error names neither the key nor its format. */
 function namingTextKeys({ decode }: RowFormat, source: DataSource): RowFormat["decode"] {
+  const quoted = createKeyQuoter(source);
+  if (quoted !== undefined) return (bytes, row, from, origin) => decode(quoted(bytes), row, from, origin);
   const [key, ...others] = columnsWithRole(source, "key");
   if (source.keyFormat.name !== "JSON" || key?.type.kind !== "VARCHAR" || others.length > 0) return decode;
   return (bytes, row, from, origin) => {

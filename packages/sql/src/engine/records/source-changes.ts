@@ -5,6 +5,7 @@
 
 import { messageOf } from "@samsa/env";
 import { nullKeyHeaderName, supersededHeaderName } from "@samsa/values";
+import { conditionError } from "../../common/parser/sql-state.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { takeValueLosses } from "../../common/values/value-losses.ts";
 import type { ReadNode } from "../../language/planning/plan-nodes.ts";
@@ -78,7 +79,21 @@ function missingValueReason(headers: readonly RecordHeader[]): string {
 /** What an error has done to its record. */
 type Outcome = "skipped" | "changed";
 
-interface DecodedSource extends Pick<ReadNode, "source" | "time"> {
+type RecordOrigin = Pick<RecordPosition, "partition" | "offset">;
+
+/** The error of a record that is left out, or lacks a value that is needed. */
+export function unreadableRecordError(
+  topic: string,
+  reason: string,
+  origin: RecordOrigin | undefined,
+): ProcessingError {
+  const place =
+    origin === undefined ? "A record" : `The record at offset ${origin.offset} in partition ${origin.partition}`;
+  const cause = conditionError("data_exception", `${place} of ${topic} cannot be read: ${reason}`);
+  return { code: "records-skipped", doing: `reading a record of ${topic}`, reason, cause, topic };
+}
+
+interface DecodedSource extends Pick<ReadNode, "source" | "time" | "needed"> {
   /** The positions of the columns that are read; all by default. */
   readonly used?: readonly number[];
   readonly isWatched?: boolean;
@@ -97,6 +112,7 @@ export class SourceChangeDecoder {
   lastRow: Row = [];
   readonly #source: DataSource;
   readonly #time: ReadNode["time"];
+  readonly #needed: readonly number[];
   readonly #log: ProcessingLog;
   readonly #reader: RowReader;
   /** Times are read ahead of the rows. With one reader, losses that are reported only once would be lost. */
@@ -114,7 +130,7 @@ export class SourceChangeDecoder {
 
   /** With `hasRawKeys`, keys are not normalized. */
   constructor(
-    { source, time, used, isWatched, ignoresKeyBytes = false }: DecodedSource,
+    { source, time, used, needed = used, isWatched, ignoresKeyBytes = false }: DecodedSource,
     log: ProcessingLog,
     hasRawKeys = false,
   ) {
@@ -122,6 +138,7 @@ export class SourceChangeDecoder {
     this.#hasRawKeys = hasRawKeys;
     this.#source = source;
     this.#time = time;
+    this.#needed = needed ?? [];
     this.#ignoresKeyBytes = ignoresKeyBytes;
     this.#log = log;
     this.#ofOtherKeys = isWatched && source.envelope ? { skipped: 0, changed: 0 } : undefined;
@@ -179,35 +196,40 @@ export class SourceChangeDecoder {
    */
   changeOf(
     record: SourceRecord,
-    origin: Pick<RecordPosition, "partition" | "offset"> | undefined,
+    origin: RecordOrigin | undefined,
     previous?: (key: SerializedKey) => Row | undefined,
   ): RowChange | undefined {
     const { key, value, headers } = record;
+    let change: RowChange | undefined;
     try {
       const row = this.#reader.read(key, value ?? undefined, headers);
       this.lastRow = row;
       this.complete(row, record, origin);
-      if (this.#source.envelope !== undefined) return this.#ofDatabase(record, row, previous);
-      const ownKey = key && (this.#normalizeKey?.(key, headers, this.#addLoss) ?? this.#keyOf(key, row));
-      this.#reportLosses();
-      const { isTombstone } = this.#reader.notes;
-      if (ownKey === null && !isTombstone && this.#source.kind === "TABLE") this.#report(keylessRowWarning);
-      return { key: ownKey, row: isTombstone ? null : row };
+      if (this.#source.envelope !== undefined) change = this.#ofDatabase(record, row, previous);
+      else change = this.#ofProducer(record, row);
     } catch (error) {
       if (this.#isBlankLine(key, value) || this.#isFormerKey(key)) return undefined;
       this.#reportLosses();
-      this.#report(messageOf(error), "skipped");
+      this.#reportUnreadable(messageOf(error), "skipped", origin);
       return undefined;
     }
+    if (typeof change !== "object" || change.row === null) return change;
+    if (change.key === null && this.#source.kind === "TABLE")
+      this.#reportUnreadable(keylessRowWarning, "changed", origin);
+    else if (this.#lacksNeededValue)
+      this.#reportUnreadable([...this.#reader.notes.losses].join(" "), "changed", origin);
+    return change;
   }
 
   /** Sets the columns for the timestamp, headers, partition and offset. */
-  complete(
-    row: SqlValue[],
-    { timestamp, headers }: SourceRecord,
-    origin: Pick<RecordPosition, "partition" | "offset"> | undefined,
-  ): void {
+  complete(row: SqlValue[], { timestamp, headers }: SourceRecord, origin: RecordOrigin | undefined): void {
     this.#reader.complete(row, { timestamp, headers, partition: origin?.partition, offset: origin?.offset });
+  }
+
+  #ofProducer({ key, headers }: SourceRecord, row: Row): RowChange {
+    const ownKey = key && (this.#normalizeKey?.(key, headers, this.#addLoss) ?? this.#keyOf(key, row));
+    this.#reportLosses();
+    return { key: ownKey, row: this.#reader.notes.isTombstone ? null : row };
   }
 
   #ofDatabase(
@@ -241,8 +263,15 @@ export class SourceChangeDecoder {
       row[index] = before?.[index] ?? null;
       if (row[index] === null) this.#report(`${this.#columns[index]?.name} is NULL: ${missingValueReason(headers)}`);
     }
-    this.#reportLosses();
+    if (!this.#lacksNeededValue) this.#reportLosses();
     return { key, row };
+  }
+
+  /** The guard of a view decides about a value of another type, which a later record can replace. */
+  get #lacksNeededValue(): boolean {
+    const { failed, fits } = this.#reader.notes;
+    if (failed.length === 0 || fits?.some(({ state }) => state === "unfit")) return false;
+    return failed.some((index) => this.#needed.includes(index));
   }
 
   #hasNullInKey(row: Row): boolean {
@@ -276,6 +305,13 @@ export class SourceChangeDecoder {
   #reportLosses(): void {
     const { losses } = this.#reader.notes;
     if (losses.size > 0) for (const loss of losses) this.#report(loss);
+  }
+
+  /** The rows of a former key fail no read, because the connector replaces them. */
+  #reportUnreadable(reason: string, outcome: Outcome, origin: RecordOrigin | undefined): void {
+    const error = unreadableRecordError(this.#source.topic, reason, origin);
+    if (this.hasOtherKey) this.#report(reason, outcome);
+    else this.#log(outcome === "skipped" ? error : { ...error, code: "row-errors" });
   }
 
   #report(reason: string, outcome: Outcome = "changed"): void {

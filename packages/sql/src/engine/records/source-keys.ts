@@ -5,11 +5,13 @@
  * The bytes of keys with a schema, and of a connector's keys, cannot be reproduced. They become JSON when they are
  * read, and are repartitioned before a join or a store.
  */
+
 import { toBufferView } from "@samsa/values";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { formatHasSchema } from "../../storage/formats/create-format.ts";
 import type { KeyFormatAndColumns, SerializedKey } from "./flow.ts";
 import { createKeyReader, createKeyWriter } from "./key-writer.ts";
+import { createKeyQuoter } from "./plain-keys.ts";
 import { declaredKeyType, keyWithoutWindow, memoizeByTypesHeader, type RecordHeader } from "./row-reader.ts";
 
 /**
@@ -44,6 +46,7 @@ export function createKeyNormalizer(source: DataSource): KeyNormalizer | undefin
   const columns = columnsWithRole(source, "key");
   if (columns.length === 0 || format.name === "KAFKA" || hasIrreproducibleKeyBytes(source)) return undefined;
   const write = createKeyWriter({ format, columns });
+  const quoted = createKeyQuoter(source);
   const losses = new Set<string>();
   const check = { part: source.kind === "TABLE" ? "primaryKey" : "key" } as const;
   const readersFor = memoizeByTypesHeader(source, (types) => {
@@ -57,10 +60,11 @@ export function createKeyNormalizer(source: DataSource): KeyNormalizer | undefin
     try {
       const { read, readChecked } = readersFor(headers);
       const given = keyWithoutWindow(key);
-      const normalized = write(read(given));
+      const json = quoted?.(toBufferView(given)) ?? given;
+      const normalized = write(read(json));
       if (normalized === null || toBufferView(given).equals(normalized)) return key;
       losses.clear();
-      readChecked(given);
+      readChecked(json);
       for (const loss of losses) report(loss);
       return "startMs" in key ? { ...key, key: normalized } : normalized;
     } catch {

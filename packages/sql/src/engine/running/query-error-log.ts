@@ -16,6 +16,8 @@ export interface RecordedQueryError extends ProcessingError {
 export interface ErrorLogEnvironment {
   readonly clock: Pick<Clock, "nowMs" | "monotonicMs">;
   readonly logger: Pick<Logger, "warn">;
+  /** Whether the view counts its failed rows itself. Their errors are then only logged, and kept for EXPLAIN. */
+  readonly isStrict?: boolean;
 }
 
 /** Distinct problems that are kept for each query. */
@@ -108,13 +110,13 @@ export class QueryErrorLog {
     this.#listener?.(`${doing}: ${reason}`);
   }
 
-  readonly note: ProcessingLog = ({ code = "row-errors", doing, reason: whole, rows = 1 }) => {
+  readonly note: ProcessingLog = ({ code = "row-errors", doing, reason: whole, rows = 1, cause }) => {
     const key = problemKey({ code, subject: doing });
     if (rows < 0) return this.#withdraw(key, doing, -rows);
     const reason = escapeControlCharacters(shortened(whole, reasonLengthMax));
     this.#count += rows;
     this.#rows.set(key, (this.#rows.get(key) ?? 0) + rows);
-    if (!this.#problems.has(key)) {
+    if (!this.#problems.has(key) && !(cause !== undefined && this.#environment.isStrict)) {
       this.#problems.set(key, createProblem(code, doing, `While ${doing}: ${reason}`));
       this.#store?.(this.unacknowledged);
     }

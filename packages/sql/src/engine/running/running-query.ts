@@ -17,7 +17,7 @@ import {
   type StateStorage,
 } from "@samsa/streams/internals";
 import { hasAmbiguousJsonForm } from "../../common/values/sql-type.ts";
-import { versionOf } from "../../language/settings/statement-version.ts";
+import { dialectOf, versionOf } from "../../language/settings/statement-version.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { fetchWriterSchemas } from "../../language/sources/writer-schemas.ts";
 import { LostStateError } from "../../storage/stores/lsm/lsm-rows.ts";
@@ -138,7 +138,12 @@ export class RunningQuery implements TrackedQuery {
     this.target = target;
     this.#environment = environment;
     this.diskFailure = tableSet?.diskFailure ?? new DiskFailure(environment.world, environment.stateDirectory);
-    this.problems = new QueryErrorLog(query.id, { clock: environment.world.clock, logger: environment.logger });
+    const isStrict = "relation" in query.plan && dialectOf(query).hasStrictReads;
+    this.problems = new QueryErrorLog(query.id, {
+      clock: environment.world.clock,
+      logger: environment.logger,
+      isStrict,
+    });
     this.watch = watchView(this, environment, this.#closing.signal);
     this.view =
       target.view?.hasEpochs || tableSet
@@ -154,7 +159,7 @@ export class RunningQuery implements TrackedQuery {
           guard: this.watch?.migrations,
           onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
         },
-        { closing: this.closing },
+        { closing: this.closing, failuresOf: isStrict ? this.watch?.status.failuresOf : undefined },
       );
     this.completeness = new QueryCompleteness(this, environment.epochs, this.#closing.signal);
     const directory = `${environment.stateDirectory}/${this.applicationId}`;
@@ -232,6 +237,7 @@ export class RunningQuery implements TrackedQuery {
       ...problemIfAny("query-failed", "", [this.failure?.reason]),
       ...problemIfAny("query-stalled", "", this.#progress.reasonsAt(this.#environment.world.clock.monotonicMs())),
       ...this.viewProblems,
+      ...(this.watch?.status.rowProblems ?? []),
       ...(this.watch?.sources.columnProblems ?? []),
       ...this.problems.unacknowledged,
     ]);

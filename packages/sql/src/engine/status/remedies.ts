@@ -1,5 +1,6 @@
 /** Builds the parts of messages that tell a user which statements repair a stopped view, or one in doubt. */
 
+import type { FailedRows } from "@samsa/client/internals";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { formatPostgresqlType } from "../../common/values/postgresql-types.ts";
 import type { DataSource } from "../../language/sources/source.ts";
@@ -30,4 +31,8 @@ export function widerValueReasonOf(source: DataSource, { column, type }: Retyped
   const cause = `is ${formatPostgresqlType(column.type)} in the view, but ${formatPostgresqlType(type)} in the table, and a value does not fit`;
   const remedy = source.envelope ? migrationRemedyOf(source, view) : `Run ${refreshStatementOf(view)}`;
   return `The column ${columnNameOf({ source, name: column.name })} ${cause}. ${remedy}`;
+}
+
+export function failedRowsReasonOf({ doing, reason }: FailedRows, queryId: string): string {
+  return `The last error occurred while ${doing}: ${reason.replace(/\.?$/, ".")} Reads work again when those rows have changed. To accept the result as it is, run samsa health acknowledge query ${queryId}`;
 }

@@ -1,5 +1,5 @@
 /** Builds the warnings of a SELECT whose rows are not known to be current, with their causes. */
-import type { SourceFault } from "@samsa/client/internals";
+import { isUnread, type SourceFault } from "@samsa/client/internals";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { formatTimestamp } from "../../common/values/time-text.ts";
 import { type DataSource, kindInWords } from "../../language/sources/source.ts";
@@ -19,10 +19,9 @@ export function findStaleness(sources: readonly DataSource[], epochs: ServiceEpo
   return warnings;
 }
 
-/** For a fresh read: the faults that its wait has found, unless the `known` warnings name them. */
-export function warningsOfFaults(faults: readonly SourceFault[], known: readonly ProcessingError[]): ProcessingError[] {
-  const reasons = new Set(faults.map(({ reason }) => reason));
-  const missing = [...reasons].filter((each) => !known.some(({ reason }) => reason.includes(each)));
+/** For a fresh read: the faults that its wait has found. */
+export function warningsOfFaults(faults: readonly SourceFault[]): ProcessingError[] {
+  const missing = [...new Set(faults.map(({ reason }) => reason))];
   if (missing.length === 0) return [];
   return [{ doing: "waiting for earlier commits", reason: `The rows may not be current. ${missing.join(" ")}` }];
 }
@@ -31,12 +30,11 @@ export function warningsOfFaults(faults: readonly SourceFault[], known: readonly
 function causesOfStaleness({ completeness, query, target, failure }: TrackedQuery, epochs: ServiceEpochs): string[] {
   const { boundaries, problem } = epochs;
   const topics = completeness.upstreamTopics;
-  const faults = topics.flatMap((topic) => boundaries.faultOf(topic) ?? []);
-  const unknown = new Set(faults.flatMap(({ kind, reason }) => (kind === "unknown" ? reason : [])));
+  const faults = new Set(topics.flatMap((topic) => boundaries.faultOf(topic)?.reason ?? []));
   if (query.isPaused) return ["It is paused."];
   if (target.stored && failure !== undefined) return [failure.reason];
   if (problem !== undefined) return [`This server cannot read its sources: ${problem}`];
-  if (unknown.size > 0) return [...unknown];
+  if (faults.size > 0) return [...faults];
   return [
     ...boundaries.silentConnectorsOf(topics).map((name) => `It waits for the connector ${name}.`),
     ...topics
@@ -58,10 +56,10 @@ function viewStalenessOf(running: TrackedQuery, epochs: ServiceEpochs): string |
   return [fact, ...causesOfStaleness(running, epochs)].join(" ");
 }
 
-/** A server without views of the table looks for its connector only in a fresh read. */
+/** Other faults fail the read. A server without views of the table looks for its connector only in a fresh read. */
 function tableFaultOf(topic: string, { boundaries }: ServiceEpochs): string | undefined {
   const fault = boundaries.faultOf(topic);
-  return fault && fault.kind !== "unknown" ? `It may differ from its database. ${fault.reason}` : undefined;
+  return fault && isUnread(fault) ? `It gets no more changes. ${fault.reason}` : undefined;
 }
 
 function writerOf(topic: string, { views, queries }: ServiceEpochs): TrackedQuery | undefined {

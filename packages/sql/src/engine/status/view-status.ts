@@ -1,9 +1,13 @@
 /**
- * One view's entries in the status topic: why it is in doubt or stopped. All servers share that, and it ends with the
+ * One view's entries in the status topic: why it is in doubt or stopped, and which failed rows are acknowledged. All servers share that, and it ends with the
  * view's query.
  */
+import type { FailedRows } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { canAcknowledge, createProblem, type Problem, type ProblemFilter } from "@samsa/health/problems";
+import type { Row } from "../../common/values/sql-value.ts";
+import { type FailureStore, failuresName, parseFailures } from "../records/row-failures.ts";
+import { failedRowsReasonOf } from "./remedies.ts";
 import type { StatusTopic } from "./status-topic.ts";
 
 /** By topic. */
@@ -16,18 +20,30 @@ interface Entries {
   checkpoint: { readonly completeMs?: number; readonly topicIds?: OfTopics<string> };
   stop: string;
   [ofSubject: `doubt:${string}`]: string;
+  /** The `raisedMs` of the failed rows. */
+  [ofAttempt: `acknowledged:${string}`]: number;
+  /** The failed rows of a view in stages, which has no steps for them. */
+  [ofTask: `failed:${string}`]: Row;
   /** The timestamp of a record that had the column. */
   [ofColumn: `seen:${string}`]: number;
 }
 
 const doubtPrefix = "doubt:";
+const failedPrefix = "failed:";
 
 export class ViewStatus {
   readonly topic: StatusTopic;
   readonly #queryId: string;
   readonly #logger: Logger;
+  readonly #failedInLastStep: () => readonly FailedRows[] | undefined;
 
-  constructor(topic: StatusTopic, queryId: string, logger: Logger) {
+  constructor(
+    topic: StatusTopic,
+    queryId: string,
+    logger: Logger,
+    failedInLastStep: () => readonly FailedRows[] | undefined,
+  ) {
+    this.#failedInLastStep = failedInLastStep;
     this.topic = topic;
     this.#queryId = queryId;
     this.#logger = logger;
@@ -42,6 +58,38 @@ export class ViewStatus {
         problems.push(createProblem("view-in-doubt", name.slice(doubtPrefix.length), String(reason)));
     return problems;
   }
+
+  /** Those that are not acknowledged. */
+  get failedRows(): FailedRows[] {
+    const all = [...(this.#failedInLastStep() ?? [])];
+    for (const [name, entry] of this.topic.entriesOf(this.#queryId))
+      if (name.startsWith(failedPrefix)) all.push(...parseFailures(entry as Row));
+    return all.filter((failed) => !this.isAcknowledged(failed));
+  }
+
+  /** Their details can quote a record. */
+  get rowProblems(): Problem[] {
+    return this.failedRows.map((failed) =>
+      createProblem("rows-failed", failed.doing, failedRowsReasonOf(failed, this.#queryId)),
+    );
+  }
+
+  isAcknowledged({ doing, raisedMs }: FailedRows): boolean {
+    return raisedMs <= (this.get(`acknowledged:${doing}`) ?? -1);
+  }
+
+  /** For a task of a view in stages. Its failed keys stay in memory, because they can be many. */
+  readonly failuresOf = (task: string): FailureStore => {
+    const keys = new Map<string, Row>();
+    return {
+      get: (name) => (name === failuresName ? this.get(`${failedPrefix}${task}`) : keys.get(name)),
+      set: (name, row) => {
+        if (name === failuresName) this.set(`${failedPrefix}${task}`, row);
+        else if (row === undefined) keys.delete(name);
+        else keys.set(name, row);
+      },
+    };
+  };
 
   get<Name extends keyof Entries>(name: Name, queryId: string = this.#queryId): Entries[Name] | undefined {
     return this.topic.entriesOf(queryId).get(name) as Entries[Name] | undefined;
@@ -59,8 +107,13 @@ export class ViewStatus {
   }
 
   async acknowledge(filter: ProblemFilter): Promise<Problem[]> {
-    const ended = this.problems.filter((problem) => canAcknowledge(problem, filter));
-    for (const { subject } of ended) this.set(`${doubtPrefix}${subject}`, undefined);
+    const ended = [...this.problems, ...this.rowProblems].filter((problem) => canAcknowledge(problem, filter));
+    for (const { code, subject } of ended)
+      if (code !== "rows-failed") this.set(`${doubtPrefix}${subject}`, undefined);
+      else
+        for (const failed of this.failedRows)
+          if (failed.doing === subject && !this.isAcknowledged(failed))
+            this.set(`acknowledged:${subject}`, failed.raisedMs);
     if (ended.length > 0) await this.topic.stored();
     return ended;
   }

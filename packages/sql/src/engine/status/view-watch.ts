@@ -32,7 +32,7 @@ export function watchView(
 ): ViewWatch | undefined {
   const { plan, id } = running.query;
   if (!("relation" in plan)) return undefined;
-  const status = new ViewStatus(statusTopic, id, logger);
+  const status = new ViewStatus(statusTopic, id, logger, () => running.view?.steps.at(-1)?.failedRows);
   const options = { running, sources: plan.sources, status, kafka, logger, signal };
   return {
     status,

@@ -10,10 +10,16 @@ import type { Circuit } from "../dataflow/circuit.ts";
 import type { ScanNode } from "../dataflow/nodes.ts";
 import type { TableRecord } from "../dataflow/operators/latest-rows.ts";
 import { type Emit, pickColumns, type RowOrigin } from "../dataflow/operators/operator.ts";
-import type { ProcessingLog } from "../records/graph-context.ts";
+import type { ProcessingError, ProcessingLog } from "../records/graph-context.ts";
 import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../records/retyped-columns.ts";
+import type { RowFailures } from "../records/row-failures.ts";
 import { serializedKeyType } from "../records/row-reader.ts";
-import { SourceChangeDecoder, type SourceRecord, timeColumnsOf } from "../records/source-changes.ts";
+import {
+  SourceChangeDecoder,
+  type SourceRecord,
+  timeColumnsOf,
+  unreadableRecordError,
+} from "../records/source-changes.ts";
 
 export interface DecoderRecord extends Omit<SourceRecord, "key"> {
   readonly key: Buffer | null;
@@ -32,6 +38,8 @@ interface DecodedRecord {
   readonly source: DataSource;
   readonly row: SqlValue[] | null;
   readonly fits: readonly ColumnFit[] | undefined;
+  /** Why it cannot be read. That counts only at its turn. */
+  readonly error: ProcessingError | undefined;
   /** The record's own, which the time of its row replaces. */
   readonly timestamp: number;
 }
@@ -83,7 +91,11 @@ export function createTimeExtractor(
   time: PlannedExpression,
   log: ProcessingLog,
 ): (record: ExtractedRecord, partitionTimeMs: number) => number {
-  const decoder = decoderOf(source, scans, log);
+  let error: ProcessingError | undefined;
+  const decoder = decoderOf(source, scans, (each) => {
+    if (each.cause === undefined) log(each);
+    else error = each;
+  });
   const timeOf = (row: Row): number => {
     try {
       return Number(time.evaluate(row));
@@ -93,9 +105,10 @@ export function createTimeExtractor(
     }
   };
   return (record, partitionTimeMs) => {
+    error = undefined;
     const change = decoder.changeOf(record as SourceRecord, undefined);
     const row = typeof change === "object" ? (change.row as SqlValue[] | null) : null;
-    record.decoded = { source, row, fits: decoder.fits, timestamp: record.timestamp } satisfies DecodedRecord;
+    record.decoded = { source, row, fits: decoder.fits, error, timestamp: record.timestamp } satisfies DecodedRecord;
     const timeMs = row === null ? -1 : timeOf(row);
     return Number.isSafeInteger(timeMs) && timeMs >= 0 ? timeMs : Math.max(partitionTimeMs, 0);
   };
@@ -122,7 +135,7 @@ export function createSourceDecoder(
     try {
       if (windowedKeys !== undefined && given.key !== null) record = { ...given, key: windowedKeys.decode(given.key) };
     } catch (error) {
-      log({ code: "records-skipped", doing: `reading a record of ${source.topic}`, reason: messageOf(error) });
+      log(unreadableRecordError(source.topic, messageOf(error), origin));
       return;
     }
     const widening = wideningNow();
@@ -148,7 +161,8 @@ export function createSourceDecoder(
   return (record, origin) => {
     if (guard?.isStopped) return;
     if (origin.decoded?.source !== source) return decodeAndEmit(record, origin);
-    const { row, fits, timestamp } = origin.decoded;
+    const { row, fits, error, timestamp } = origin.decoded;
+    if (error !== undefined) log(error);
     if (stopsAt(fits, origin, timestamp) || row === null) return;
     planned.complete(row, record, origin);
     for (const scan of scans) emitAt(scan, pickColumns(row, scan.node.columns), record.timestamp);
@@ -198,4 +212,17 @@ function emitAt({ emit, origin }: ScanInlet, row: Row, timestamp: number): void 
   origin.timestamp = timestamp;
   emit(row, 1);
   origin.timestamp = -1;
+}
+
+/** Tells `failures` which record the errors of the decoder belong to. */
+export function withFailures(
+  source: DataSource,
+  decode: SourceDecoder,
+  failures: RowFailures | undefined,
+): SourceDecoder {
+  if (failures === undefined) return decode;
+  return (record, origin) => {
+    failures.nextRecord(source, record);
+    decode(record, origin);
+  };
 }

@@ -29,6 +29,8 @@ export interface ReadNode {
   readonly source: DataSource;
   /** The timestamp of a row; by default that of the record. */
   readonly time?: PlannedExpression;
+  /** The positions of the columns in which a value that cannot be read fails its record. */
+  readonly needed?: readonly number[];
 }
 
 /** The columns of a row: those of the left side, those of the right side, and the key if `hasKeyColumn`. */

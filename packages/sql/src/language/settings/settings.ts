@@ -31,6 +31,7 @@ const milliseconds = { allowed: "a number of milliseconds", isValid: (value: str
 const formats = ["kafka", "json", "delimited", "none", "avro", "json_sr", "protobuf", "protobuf_nosr"];
 
 export const dialectSetting = "samsa.sql.dialect";
+export const badRecordsSetting = "samsa.bad.records";
 const typesHeader = "samsa.types.header";
 const tableScans = "ksql.query.pull.table.scan.enabled";
 export const variableSubstitutionSetting = "ksql.variable.substitution.enable";
@@ -52,6 +53,7 @@ export const sessionSettings: ReadonlyMap<string, Setting> = new Map<string, Set
   [dialectSetting, { default: "ksqldb", ...oneOf(...dialectNames) }],
   ["samsa.fresh", { default: "off", ...oneOf("on", "off", "true", "false") }],
   ["samsa.wait.commits", { default: "on", ...oneOf("on", "off", "true", "false") }],
+  [badRecordsSetting, { default: "fail", ...oneOf("fail", "skip") }],
   ["samsa.wait.timeout.ms", { default: undefined, ...milliseconds }],
   ["samsa.watermarks", { default: "true", ...oneOf("true", "false") }],
   ["samsa.watermarks.idle.ms", { default: "5000", ...milliseconds }],
@@ -189,6 +191,11 @@ export function dialectNameOf(properties: ReadonlyMap<string, string>): string |
 
 export function isFreshRead(properties: ReadonlyMap<string, string>): boolean {
   return ["on", "true"].includes(settingValueOf(properties, "samsa.fresh") ?? "");
+}
+
+/** Whether a SELECT leaves out the records of a topic that it cannot read. */
+export function skipsBadRecords(properties: ReadonlyMap<string, string>): boolean {
+  return settingValueOf(properties, badRecordsSetting) === "skip";
 }
 
 /** Whether a read of a stored table has the commits of other connections. */

@@ -3,6 +3,7 @@
 import { StatementError } from "../../common/statement-error.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { evaluator } from "../../engine/dataflow/flow.ts";
+import type { ChangeContext } from "../../engine/dataflow/operators/operator.ts";
 import type { ProcessingLog } from "../../engine/records/graph-context.ts";
 import { plannedRowCount } from "../../language/postgresql/binding/row-counts.ts";
 import { planStandardQuery, type ResultField, type StandardPlan } from "../../language/postgresql/plan-query.ts";
@@ -119,8 +120,8 @@ function compileNodes(
   );
 }
 
-function reporterOf(log: ProcessingLog): (doing: string, reason: string) => void {
-  return (doing, reason) => log({ doing, reason });
+function reporterOf(log: ProcessingLog): ChangeContext["report"] {
+  return (doing, reason, _, cause) => log({ doing, reason, cause });
 }
 
 /** An expression without an index is a condition. A closure would keep the whole plan of each subscriber. */

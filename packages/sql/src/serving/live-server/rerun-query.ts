@@ -159,7 +159,6 @@ export class RerunQuery implements GroupMember, PacedRun<ReadPoint> {
       signal: running.signal,
       onWork: (steps: number) => meter.add("operatorStep", steps),
       skipsCommitWait: true,
-      needsCommonEpoch: true,
       preferredSteps: (own: readonly TrackedView[]) => preferred && own.map((view) => preferred?.[views.indexOf(view)]),
       onPinned: (steps: readonly (ViewProgress | undefined)[], own: readonly TrackedView[]): void => {
         this.#group.requireCurrent();

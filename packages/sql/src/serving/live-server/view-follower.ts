@@ -153,7 +153,7 @@ export class ViewFollower {
       await sleep(this.#clock, progressIntervalMs, { signal });
       if (signal.aborted || this.#subscribers.size === 0) return this.#close();
       this.requireCurrent();
-      if (this.step === undefined && (running.failure || running.query.isPaused || tail.problem))
+      if (this.step === undefined && (running.failure || running.stopReason || running.query.isPaused || tail.problem))
         throw new Error(explainWait([this.#view], this.#epochs, ({ steps }) => steps.length === 0));
       this.requestPublish(this.#subscribers);
     }

@@ -34,6 +34,7 @@ import {
   isFreshRead,
   isVariableSubstitutionEnabled,
   sessionDialectOf,
+  skipsBadRecords,
 } from "../../language/settings/settings.ts";
 import { dialectOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
@@ -70,6 +71,7 @@ import type {
 import type { Entity } from "./entities.ts";
 import type { ServiceHost } from "./problems/problem-reports.ts";
 import { createQueryProblemSource, findReadWarnings, findViewDoubts } from "./problems/query-problems.ts";
+import { createResultCheck } from "./problems/wrong-results.ts";
 import { declareConnectorTables } from "./schemas/connector-tables.ts";
 import { inferSourceColumns } from "./schemas/infer-source.ts";
 import { LiveQueries } from "./selects/live-queries.ts";
@@ -264,7 +266,7 @@ export class SqlService implements SqlEngine {
         },
       };
       if (user !== undefined && statement.type === "select")
-        await requirePermissions(user, { reads: topicsOf(statement, catalogue) });
+        await requirePermissions(user, { reads: sourcesOf(statement, catalogue).map(({ topic }) => topic) });
       const select = withSqlErrors(text, () => chooseDialect(statement, context));
       if (user !== undefined && "root" in select)
         await requirePermissions(user, { reads: select.sources.map(({ topic }) => topic) });
@@ -475,7 +477,10 @@ export class SqlService implements SqlEngine {
       isForwarded,
       clock: world.clock,
       signal: AbortSignal.any([signal, query.ending.signal]),
-      log: isStrict && kind === "pull" ? failingAtErrors(problems.note) : problems.note,
+      log: isStrict ? failingAtErrors(problems.note, () => skipsBadRecords(properties)) : problems.note,
+      checkResult: isForwarded
+        ? undefined
+        : createResultCheck("root" in select ? select.sources : sourcesOf(select, state.catalogue), this.#parts),
       onFresh: warn,
       queries: state.queries,
       epochs: this.#parts.state.epochs,
@@ -485,7 +490,7 @@ export class SqlService implements SqlEngine {
     };
     const { rows, ...result } =
       "root" in select
-        ? startStandardSelect(select, options, this.live.changesOf(select, text, state, options))
+        ? startStandardSelect(select, options, (own) => this.live.changesOf(select, text, state, own))
         : startSelect(select, createPlanContext(state.catalogue, functions), options);
     return {
       type: "rows",
@@ -529,8 +534,8 @@ interface Selecting {
   readonly signal: AbortSignal;
 }
 
-function topicsOf({ from, joins }: SelectStatement, { sources }: Catalogue): string[] {
-  return [from, ...joins.map(({ source }) => source)].flatMap(({ name }) => sources.get(name.name)?.topic ?? []);
+function sourcesOf({ from, joins }: SelectStatement, { sources }: Catalogue): DataSource[] {
+  return [from, ...joins.map(({ source }) => source)].flatMap(({ name }) => sources.get(name.name) ?? []);
 }
 
 /** Statements, and the text that they were parsed from. */

@@ -59,7 +59,10 @@ async function readableTopics(
   user: AuthenticatedUser,
 ): Promise<ReadonlySet<string>> {
   const topics = [...queries.values(), ...tables.copies.values()]
-    .filter(({ problems, viewProblems }) => problems.count + viewProblems.length > 0)
+    .filter(
+      ({ problems, viewProblems, watch }) =>
+        problems.count + viewProblems.length > 0 || watch?.status.failedRows.length,
+    )
     .flatMap(({ query }) => query.reads.flatMap((name) => catalogue.sources.get(name)?.topic ?? []));
   return permittedTopics(user.kafka, topics, "READ");
 }

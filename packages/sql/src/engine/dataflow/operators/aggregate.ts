@@ -43,6 +43,8 @@ export interface AggregateOptions {
 type StoredGroup = readonly [count: number, states: Row, result: Row, failed: readonly number[]];
 
 const member: Row = [];
+/** A group keeps only which calls have failed. */
+const formerError = new Error("An aggregate has failed.");
 /** Reading a value of a list costs much less than passing on a result. */
 const resultsPerListedValue = 1 / 16;
 
@@ -121,7 +123,7 @@ export class AggregateOperator implements ChangeOperator {
       return this.#updateValues(`${prefix}${index}:`, accumulator, state, parts as (readonly CountedValue[])[]);
     });
     const keys = (old?.[2] ?? partials[0]?.row ?? []).slice(0, keyCount);
-    for (const index of old?.[3] ?? []) this.#context.report(`evaluating ${calls[index]?.text}`, "", -1);
+    for (const index of old?.[3] ?? []) this.#context.report(`evaluating ${calls[index]?.text}`, "", -1, formerError);
     const failed: number[] = [];
     const result = count === 0 && keyCount > 0 ? undefined : concatRows(keys, this.#resultsOf(prefix, states, failed));
     if (!isFinal) store.put(prefix, result && [count, states, result, failed]);

@@ -4,6 +4,7 @@
  */
 
 import type { ValueAndTimestamp } from "@samsa/streams";
+import { conditionError } from "../../../common/parser/sql-state.ts";
 import { newRow } from "../../../common/values/new-row.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { type Change, ChangeSet, consolidate } from "../../../storage/stores/change-set.ts";
@@ -73,7 +74,13 @@ export function resultRowsOperator(
         const rows = consolidate(entry === undefined ? changes : rowsOf(entry).concat(changes));
         for (const { weight } of rows) requireWeight(weight);
         const duplicates = reportsDuplicates ? Number(rows.length > 1) - Number(rowsOf(entry ?? []).length > 1) : 0;
-        if (duplicates !== 0) context.report("storing a row", duplicateKeyReason, duplicates);
+        if (duplicates !== 0)
+          context.report(
+            "storing a row",
+            duplicateKeyReason,
+            duplicates,
+            conditionError("unique_violation", duplicateKeyReason),
+          );
         const old = entry && currentResult(entry).value;
         const row = rows.at(-1)?.row;
         origin.timestamp = timestamps.get(row) ?? -1;

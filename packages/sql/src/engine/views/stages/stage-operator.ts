@@ -2,12 +2,14 @@
  * One task of a view's stage. Its operators buffer the changes of all records, and process them before the commit. So a
  * busy key is read and written once in each commit, and a failure of a store ends the transaction.
  */
+
 import type { Operator, OperatorContext, StreamRecord } from "@samsa/streams/internals";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { Circuit } from "../../dataflow/circuit.ts";
 import type { DataflowNode } from "../../dataflow/nodes.ts";
 import { type Emit, timestampOfRow, type Work } from "../../dataflow/operators/operator.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
+import { type FailureStore, RowFailures } from "../../records/row-failures.ts";
 import { CommitWork } from "../commit-work.ts";
 import {
   createSourceDecoder,
@@ -15,6 +17,7 @@ import {
   type MigrationGuard,
   type SourceDecoder,
   scansBySource,
+  withFailures,
 } from "../source-decoder.ts";
 import { encodeViewRecord, type ViewRecordFormat } from "../view-records.ts";
 import { batchingOperator, receiveBatch } from "./change-batches.ts";
@@ -27,6 +30,8 @@ export interface ViewHost {
   readonly closing?: AbortSignal;
   /** Only a test runs a view with `now()` in stages. */
   readonly nowMs?: () => number;
+  /** Set if a row with an error fails the view's reads. */
+  readonly failuresOf?: ((task: string) => FailureStore) | undefined;
 }
 
 export interface ViewParts extends ViewHost {
@@ -50,6 +55,8 @@ export class StageOperator implements Operator {
   readonly #context: OperatorContext;
   readonly #circuit: Circuit;
   readonly #stage: Stage;
+  readonly #failures: RowFailures | undefined;
+  readonly #log: ProcessingLog;
   #decoders: readonly SourceDecoder[] = [];
   #inlets: readonly Emit[] = [];
   /** A new task flushes without input too, because an aggregate without GROUP BY has a row then. */
@@ -63,6 +70,9 @@ export class StageOperator implements Operator {
     this.#stage = stage;
     this.#parts = parts;
     this.#context = context;
+    const store = parts.failuresOf?.(`${stage.name}-${context.partition}`);
+    this.#failures = store && new RowFailures(parts.log, () => context.nowMs, store);
+    this.#log = this.#failures?.note ?? parts.log;
     this.#circuit = new Circuit({
       isWhole: false,
       bufferBytesMax: () => bufferBytesMax,
@@ -92,7 +102,7 @@ export class StageOperator implements Operator {
       }
     }
     this.#decoders = Array.from(scansBySource(circuit), ([source, scans]) =>
-      createSourceDecoder(source, scans, this.#parts.log, this.#parts.guard),
+      withFailures(source, createSourceDecoder(source, scans, this.#log, this.#parts.guard), this.#failures),
     );
     this.#inlets = inletsOf(stage).map((node) => circuit.inlets.get(node) as Emit);
   }
@@ -143,7 +153,8 @@ export class StageOperator implements Operator {
       this.#needsFlush = false;
       yield* this.#circuit.flush(this.#watermarkMs);
     }
-    for (const errors of this.#circuit.takeErrors()) this.#parts.log(errors);
+    for (const errors of this.#circuit.takeErrors()) this.#log(errors);
+    this.#failures?.save();
   }
 
   /** That of the newest input. Brokers refuse one that is far ahead of their clock. */

@@ -10,6 +10,7 @@
 import assert from "node:assert";
 import { areSameEnds } from "@samsa/client/internals";
 import { defaultSpelling } from "../../../common/parser/names.ts";
+import { conditionError } from "../../../common/parser/sql-state.ts";
 import { newRow } from "../../../common/values/new-row.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { DataSource, StoredTable } from "../../../language/sources/source.ts";
@@ -29,7 +30,7 @@ import {
   type TimedChange,
 } from "../../dataflow/operators/lookup-joins.ts";
 import type { Emit, Work } from "../../dataflow/operators/operator.ts";
-import type { ProcessingLog } from "../../records/graph-context.ts";
+import type { RowFailures } from "../../records/row-failures.ts";
 import type { BadValues, Barrier } from "../task/barriers.ts";
 import { indexPrefix, rowsPrefix } from "../task/result-indexes.ts";
 import type { StoredPositions } from "../task/stored-positions.ts";
@@ -90,7 +91,7 @@ export class TableReader {
   readonly #circuit: Circuit;
   readonly #shared: SharingView;
   readonly #positions: StoredPositions;
-  readonly #log: ProcessingLog;
+  readonly #failures: RowFailures;
   readonly #joins: LookupJoins;
   readonly #tables: StoredTable[] = [];
   readonly #uses = new Map<TableUse, Use>();
@@ -101,11 +102,11 @@ export class TableReader {
   #histories: readonly TableHistory[] = [];
   #running: Work | undefined;
 
-  constructor(circuit: Circuit, shared: SharingView, positions: StoredPositions, log: ProcessingLog) {
+  constructor(circuit: Circuit, shared: SharingView, positions: StoredPositions, failures: RowFailures) {
     this.#circuit = circuit;
     this.#shared = shared;
     this.#positions = positions;
-    this.#log = log;
+    this.#failures = failures;
     const isLoading = (): boolean => this.#passage?.from === null;
     this.#joins = new LookupJoins({ open: this.#open, report: circuit.report, isLoading });
     for (const [node, emit] of circuit.inlets) if (node.type === "lookup") this.#addTree(node, emit);
@@ -234,12 +235,13 @@ export class TableReader {
     return badColumnsReadBy(scans, table, badValues);
   }
 
-  #reportBadRow({ name }: DataSource): void {
-    this.#log({
-      code: "records-skipped",
-      doing: `reading ${defaultSpelling(name)}`,
-      reason: "A row is left out, because a value does not fit its column. Write that row again.",
-    });
+  /** The view lacks the rows with a bad value in a column that it reads. */
+  #countBadRows(table: StoredTable, { badValues }: TableStep): void {
+    const bad = this.#badColumnsOf(table, badValues);
+    const rows = (badValues ?? []).reduce((sum, [name, count]) => sum + (bad.includes(name) ? count : 0), 0);
+    const name = defaultSpelling(table.name);
+    const reason = `A value does not fit the column ${name}.${defaultSpelling(bad[0] ?? "")}. A SELECT of that column names its row.`;
+    this.#failures.setRows({ doing: `reading ${name}`, cause: rows && conditionError("data_exception", reason) }, rows);
   }
 
   /** Returns false if there is nothing to read. */
@@ -247,9 +249,8 @@ export class TableReader {
     const steps = this.#stepsAt(barrier);
     const from = this.#passage?.to.map(([step]) => step) ?? null;
     if (steps === undefined || steps.every(({ step }, at) => step === from?.[at])) return false;
-    // A load scans only the leftmost tables.
-    for (const [at, table] of from === null ? this.#tables.entries() : [])
-      if (this.#badColumnsOf(table, steps[at]?.badValues).length > 0) this.#reportBadRow(table);
+    for (const [at, step] of steps.entries())
+      if (step.step !== from?.[at]) this.#countBadRows(this.#tables[at] as StoredTable, step);
     const to = steps.map(({ step, ends }) => [step, ends] as const);
     const timeMs = Math.max(this.timeMs, ...steps.map((step) => step.timeMs));
     this.#passage = { from, to, timeMs, use: 0, cursor: "", chunkEnd: null, emitted: 0, readRows: 0 };
@@ -303,9 +304,8 @@ export class TableReader {
     return changes;
   }
 
-  #addChange({ node, rowOf }: Use, before: Row | undefined, after: Row | undefined, changes: TimedChange[]): void {
+  #addChange({ rowOf }: Use, before: Row | undefined, after: Row | undefined, changes: TimedChange[]): void {
     const [old, row] = [before && rowOf(before), after && rowOf(after)];
-    if (after !== undefined && row === undefined && this.#passage?.from !== null) this.#reportBadRow(node.scan.source);
     if (old !== undefined && row !== undefined && isIdentical(old, row)) return;
     if (old !== undefined) changes.push({ row: old, weight: -1, timestamp: -1 });
     if (row !== undefined) changes.push({ row, weight: 1, timestamp: (after as TableEntry)[0] });

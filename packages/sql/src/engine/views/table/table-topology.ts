@@ -55,6 +55,6 @@ export function buildTableTopology(
   const key = sortedKeyOf(target).map((name) => target.columns.findIndex((column) => column.name === name));
   const root = { type: "repartition", text: "", inputs: [table], partitions: 1, groupOf: () => undefined } as const;
   const dataflow = { root, key, storedBy: { partitionBy: [], others: key } };
-  const view = { plan: query.plan as PlannedView, dataflow, target, format: undefined, log };
+  const view = { plan: query.plan as PlannedView, dataflow, target, format: undefined, log, isStrict: true };
   return { ...viewTopologyOf(buildTableSetTopology(progressTopic)), view };
 }

@@ -46,11 +46,15 @@ export interface StepProgress extends ViewProgress {
 
 export interface PublishedView {
   readonly topic: string;
+  readonly queryId: string;
   /** The oldest comes first. */
   readonly steps: readonly ViewProgress[];
 }
 
-export type Barrier = Pick<ViewProgress, "epoch" | "completeMs" | "sources" | "views" | "clock" | "hasPausedInput">;
+export type Barrier = Pick<
+  ViewProgress,
+  "epoch" | "completeMs" | "sources" | "views" | "clock" | "hasPausedInput" | "failedInputs"
+>;
 
 /** The clocks of servers may differ by this much. `now()` stands still instead of going back so little. */
 export const clockSkewMsMax = 60_000;
@@ -67,7 +71,11 @@ export function barrierAt(
   if (steps === undefined) return undefined;
   const all = [...topics, ...steps.flatMap(({ sources }) => [...sources.keys()])];
   const untilMs = Math.min(Number.MAX_SAFE_INTEGER, ...steps.flatMap(({ clock }) => clock?.[1] ?? []));
+  const failed = steps.flatMap((step, index) => failuresAt(step, (views[index] as PublishedView).queryId));
+  // Two inputs can read the same view.
+  const failedInputs = [...new Map(failed.map((each) => [JSON.stringify(each), each])).values()];
   return {
+    ...(failedInputs.length > 0 && { failedInputs }),
     epoch: epoch.number,
     clock: followsClock || steps.some(({ clock }) => clock) ? [epoch.clockMs, untilMs] : undefined,
     completeMs: Math.min(
@@ -80,12 +88,21 @@ export function barrierAt(
   };
 }
 
+/** The failed rows of the query's step, and those of its inputs. */
+export function failuresAt(
+  { failedRows = [], failedInputs = [] }: ViewProgress,
+  queryId: string,
+): NonNullable<Barrier["failedInputs"]> {
+  return [...failedInputs, ...failedRows.map((failed) => ({ ...failed, queryId }))];
+}
+
 /** Returns a paused view with a last step that fits the epoch, so that its reader goes on with those rows. */
 export function pausedViewAt(epoch: Epoch, view: PublishedView): PublishedView {
   const last = view.steps.at(-1);
   if (last === undefined || last.epoch > epoch.number || fitsEpoch(last, epoch)) return view;
   return {
     topic: view.topic,
+    queryId: view.queryId,
     steps: [{ ...last, sources: new Map(), views: new Map(), clock: undefined, hasPausedInput: true }],
   };
 }
@@ -126,6 +143,11 @@ export function fitsEpoch(step: Barrier, { ends, clockMs }: EpochEnds): boolean 
 
 export function isSameBarrier(one: Barrier, other: Barrier): boolean {
   if (one.hasPausedInput !== other.hasPausedInput) return false;
+  if (
+    one.failedInputs !== other.failedInputs &&
+    JSON.stringify(one.failedInputs) !== JSON.stringify(other.failedInputs)
+  )
+    return false;
   // A replaced view can have fewer sources.
   if (one.sources.size !== other.sources.size || one.views.size !== other.views.size) return false;
   // It can also follow the clock in another way.

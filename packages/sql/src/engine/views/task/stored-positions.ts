@@ -20,11 +20,16 @@ export class StoredPositions {
     return stored && decodeRowBytes(stored.value);
   }
 
+  /** For entries that come and go, so none is kept in memory. Undefined deletes it. */
+  write(name: string, row: Row | undefined, timestamp: number): void {
+    const [key, value] = [keyBytes(name), row === undefined ? null : (encodeRowBytes(row) as Buffer)];
+    this.#storage.writeChange(key, value, timestamp);
+    this.#storage.rows.set(key, value && { value, timestamp });
+  }
+
   set(name: string, row: Row, timestamp: number): void {
     if (isIdentical(this.#rows.get(name) ?? null, row)) return;
-    const [key, value] = [keyBytes(name), encodeRowBytes(row) as Buffer];
-    this.#storage.writeChange(key, value, timestamp);
-    this.#storage.rows.set(key, { value, timestamp });
+    this.write(name, row, timestamp);
     this.#rows.set(name, row);
   }
 }

@@ -490,7 +490,7 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   async #endStep(barrier: Barrier): Promise<void> {
-    const { epoch, completeMs, sources, views, hasPausedInput } = barrier;
+    const { epoch, completeMs, sources, views, hasPausedInput, failedInputs } = barrier;
     const clock = this.circuit.validityAt(barrier);
     const { writtenBytes } = this.circuit;
     this.#step = (this.#handover?.end() ?? this.#step) + 1;
@@ -512,6 +512,8 @@ export class ViewTask implements WholeTaskProcessor {
       connectors,
       clock,
       hasPausedInput,
+      failedInputs,
+      failedRows: this.circuit.failures?.current,
       badValues: this.circuit.badValues,
     };
     this.history?.stepEnded({ ...progress, timeMs: this.#context.inputs.streamTimeMs });

@@ -19,7 +19,9 @@ import { storeNames } from "../../dataflow/nodes.ts";
 import { type Emit, timestampOfRow, type Work } from "../../dataflow/operators/operator.ts";
 import { currentResult } from "../../dataflow/operators/result-rows.ts";
 import type { ProcessingError, ProcessingLog } from "../../records/graph-context.ts";
+import { RowFailures } from "../../records/row-failures.ts";
 import { loadRecordSchemas } from "../../records/row-reader.ts";
+import { unreadableRecordError } from "../../records/source-changes.ts";
 import { CommitWork } from "../commit-work.ts";
 import {
   createSourceDecoder,
@@ -28,7 +30,9 @@ import {
   type DecoderRecord,
   type MigrationGuard,
   type ScanInlet,
+  type SourceDecoder,
   scansBySource,
+  withFailures,
 } from "../source-decoder.ts";
 import type { ViewHost } from "../stages/stage-operator.ts";
 import { GroupLoad, onlyAggregateOf } from "../table/group-load.ts";
@@ -51,6 +55,8 @@ export interface ViewDefinition extends Pick<ViewHost, "closing"> {
   /** Undefined for a stored table, which writes no topic. */
   readonly format: ViewRecordFormat | undefined;
   readonly log: ProcessingLog;
+  /** Whether a row with an error fails its reads. */
+  readonly isStrict: boolean;
   readonly guard?: MigrationGuard | undefined;
   /** For a copy: its table as the catalogue has it now. */
   readonly currentTable?: () => DataSource | undefined;
@@ -91,6 +97,8 @@ export class WholeCircuit {
   readonly load: TableLoad | undefined;
   /** Set if a view that shares its task is in its first step, and can sort its groups. */
   readonly groupLoad: GroupLoad | undefined;
+  /** Set if they fail its reads. */
+  readonly failures: RowFailures | undefined;
   /** What one transaction publishes. */
   readonly publishing: typeof publishing;
   readonly stores: Map<string, OperatorStore> = new Map();
@@ -159,7 +167,12 @@ export class WholeCircuit {
       else this.divert(row, weight, timestamp);
     });
     const positions = new StoredPositions(openSection(shared, sections.positions));
-    if (view.shared) this.tables = new TableReader(this.#circuit, view.shared, positions, view.log);
+    const failures = new RowFailures(view.log, () => context.kafka.cluster.world.clock.nowMs(), {
+      get: (name) => positions.get(name),
+      set: (name, row) => positions.write(name, row, this.timestamp),
+    });
+    if (view.isStrict) this.failures = failures;
+    if (view.shared) this.tables = new TableReader(this.#circuit, view.shared, positions, failures);
     if ((this.tables?.hasBegun && !this.tables.isInPassage) || this.#circuit.canDefer) groupLoad?.end();
     if (view.target.stored) this.#seenColumns = new SeenColumns(positions);
     if (view.target.stored && this.result)
@@ -258,7 +271,8 @@ export class WholeCircuit {
     }
     tables?.storePassage(this.timestamp);
     if (!this.hasBacklog) this.watermarkMs = watermarkMs;
-    for (const errors of this.#circuit.takeErrors()) this.#view.log(errors);
+    for (const errors of this.#circuit.takeErrors()) this.#log(errors);
+    if (!this.isLoading) this.failures?.save();
   }
 
   /** Sends changed rows. Returns the key after which the next transaction continues; undefined if all are sent. */
@@ -331,14 +345,18 @@ export class WholeCircuit {
     this.#deferredErrors.clear();
   }
 
+  get #log(): ProcessingLog {
+    return this.failures?.note ?? this.#view.log;
+  }
+
   get #rowWatermarkMs(): number {
     const timeMs = Math.max(this.watermarkMs, this.#context.inputs.recordWatermarkMs);
     return timeMs < 0 ? Number.NEGATIVE_INFINITY : timeMs;
   }
 
   #createSource(topic: string, sources: readonly (readonly [DataSource, ScanInlet[]])[]): WholeSource {
-    const { plan, log, currentTable } = this.#view;
-    const decoders = sources.map(([source, scans]) =>
+    const [{ plan, currentTable }, log] = [this.#view, this.#log];
+    const decoderOf = (source: DataSource, scans: ScanInlet[]): SourceDecoder =>
       this.#seenColumns
         ? createTableDecoder(
             { ...(scans[0] as ScanInlet), emit: this.addRecord },
@@ -347,8 +365,8 @@ export class WholeCircuit {
             this.#seenColumns,
             currentTable,
           )
-        : createSourceDecoder(source, scans, log, this.#view.guard),
-    );
+        : createSourceDecoder(source, scans, log, this.#view.guard);
+    const decoders = sources.map(([source, scans]) => withFailures(source, decoderOf(source, scans), this.failures));
     const [timed, scans = []] = sources.find(([, all]) => all.some(({ node }) => node.isTimed)) ?? [];
     const time = timed && plan.eventTimes.get(timed);
     const withSchemas = sources.flatMap(([source]) =>
@@ -372,7 +390,7 @@ export class WholeCircuit {
           for (const decode of decoders) decode(record as DecoderRecord, record as DecoderOrigin);
         } catch (error) {
           if (error instanceof LostStateError) throw error;
-          log({ code: "records-skipped", doing: "processing a record", reason: messageOf(error) });
+          log(unreadableRecordError(topic, messageOf(error), record as DecoderOrigin));
         }
       },
     };

@@ -2,9 +2,11 @@
  * Builds the streams topology that a consistent view declares to its group. Its records pass no node of this topology:
  * see `WholeTask`.
  */
+
 import { Builder, bytes } from "@samsa/streams";
 import { addLateRecordListener, type Operator } from "@samsa/streams/internals";
 import { isTypesHeaderEnabled, lateRowsTopicOf } from "../../../language/settings/settings.ts";
+import { dialectOf } from "../../../language/settings/statement-version.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
 import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
@@ -44,5 +46,8 @@ export function buildWholeTopology(
   topology.addSink("view", "operators", target.topic, types);
   if (scans.length > 0) topology.addSource("sources", [...new Set(scans.map(({ source }) => source.topic))], types);
   const rows = dataflow.storedBy && materializedRows(target, dataflow.storedBy, sharedStoreName, format);
-  return { ...viewTopologyOf(builder, rows), view: { plan, dataflow, target, format, log } };
+  return {
+    ...viewTopologyOf(builder, rows),
+    view: { plan, dataflow, target, format, log, isStrict: dialectOf(query).hasStrictReads },
+  };
 }

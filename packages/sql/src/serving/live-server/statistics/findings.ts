@@ -42,6 +42,7 @@ function ofSources({ sources, state, recent: { sourceDelayMs } }: MeasuredStatem
 
 function problemOfSource({ name, behindMs, warning }: MeasuredSource): string | undefined {
   if (warning === "view-stopped") return `Its source ${name} is stopped.`;
+  if (warning !== null && warning !== "view-stale") return `Its source ${name} is known to be wrong.`;
   if (behindMs === null) return `Its source ${name} has not finished its first read.`;
   if (behindMs >= notable.behindMs) return `Its source ${name} is ${time(behindMs)} behind.`;
   return warning === "view-stale" ? `Its source ${name} is not current.` : undefined;

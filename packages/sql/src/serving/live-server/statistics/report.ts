@@ -1,5 +1,5 @@
 /** What `GET /samsa/live/queries` and `GET /samsa/live/statements` return. Nothing in it has a query's values. */
-import type { ViewWarning } from "../../../live-client/protocol.ts";
+import type { ProblemCode } from "@samsa/health/problems";
 
 /** The live queries of one server that differ only in their values. */
 export interface LiveStatement {
@@ -73,7 +73,7 @@ export interface SourceState {
   readonly isImported: boolean;
   /** How long ago it was complete; null during its first read. */
   readonly behindMs: number | null;
-  readonly warning: ViewWarning | null;
+  readonly warning: ProblemCode | null;
 }
 
 export interface MeasuredSource extends SourceState {

@@ -231,7 +231,6 @@ export class TemporaryView implements GroupMember {
       memory,
       signal: this.#ending.signal,
       skipsCommitWait: true,
-      needsCommonEpoch: true,
       preferredSteps: (own: readonly TrackedView[]) => preferred && own.map((view) => preferred?.[views.indexOf(view)]),
       onPinned: (pinned: readonly (ViewProgress | undefined)[], own: readonly TrackedView[]): void => {
         this.#group.requireCurrent();

@@ -108,7 +108,7 @@ export class ViewCircuit {
     const { circuit } = this.#local;
     yield* circuit.flush();
     for (const errors of circuit.takeErrors())
-      if (errors.cause === undefined && !this.#errors.has(errors.doing)) this.#context.log(errors);
+      if (errors.cause === undefined) this.#context.log(errors);
       else {
         const known = this.#errors.get(errors.doing);
         this.#errors.set(errors.doing, { ...known, ...errors, rows: errors.rows + (known?.rows ?? 0) });

@@ -1,4 +1,5 @@
 /** Decodes the records of a topic into the current rows of its stream or table, for a SELECT without a store. */
+
 import { messageOf } from "@samsa/env";
 import { toBufferView } from "@samsa/values";
 import { isSameValue } from "../../../common/values/comparing.ts";
@@ -7,6 +8,7 @@ import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts
 import type { SerializedKey } from "../../../engine/records/flow.ts";
 import type { ProcessingLog } from "../../../engine/records/graph-context.ts";
 import { createKeyReader } from "../../../engine/records/key-writer.ts";
+import { RowFailures } from "../../../engine/records/row-failures.ts";
 import { keyWithoutWindow, loadRecordSchemas, serializedKeyType } from "../../../engine/records/row-reader.ts";
 import {
   isRowDeletedByTruncate,
@@ -14,6 +16,7 @@ import {
   type PartitionAndTimestamp,
   type RowChange,
   SourceChangeDecoder,
+  unreadableRecordError,
 } from "../../../engine/records/source-changes.ts";
 import {
   createKeyNormalizer,
@@ -72,6 +75,7 @@ function changeReader(
   node: ReadNode,
   log: ProcessingLog,
   previous?: (key: SerializedKey) => Row | undefined,
+  failures?: RowFailures,
 ): (
   batch: readonly StoredRecord[],
   apply: (change: RowChange, position: PartitionAndTimestamp) => void,
@@ -85,11 +89,12 @@ function changeReader(
       const headers = stored.headers?.headers ?? [];
       const preparing = loadRecordSchemas(node.source, { key: stored.key, value, headers });
       if (preparing !== undefined) await preparing;
+      failures?.nextRecord(node.source, { key: stored.key, value, headers });
       let key: SerializedKey | null;
       try {
         key = stored.key === null ? null : keys.decode(stored.key);
       } catch (error) {
-        log({ doing: `reading a record of ${node.source.topic}`, reason: messageOf(error) });
+        log(unreadableRecordError(node.source.topic, messageOf(error), stored));
         continue;
       }
       const timeMs = changes.timeOf({ key, value, timestamp, headers });
@@ -118,11 +123,13 @@ async function latestRows(
   const keys = serializedKeyType(node.source.window);
   const textOf = (key: SerializedKey): string => latin1(keys.encode(key));
   let usesPreviousRow = false;
-  const changesOf = changeReader(node, log, (key) => {
+  const previousRowOf = (key: SerializedKey): Row | undefined => {
     const previous = latest.items.get(textOf(key))?.row;
     usesPreviousRow ||= previous !== undefined;
     return previous;
-  });
+  };
+  const failures = new RowFailures(log);
+  const changesOf = changeReader(node, failures.note, previousRowOf, failures);
   const truncate = (position: PartitionAndTimestamp): void => {
     for (const [key, each] of latest.items) if (isRowDeletedByTruncate(each, position)) latest.set(key, null);
     if (latest.items.size === 0) return;
@@ -135,6 +142,7 @@ async function latestRows(
       else if (change.key !== null && isNeeded(change.key))
         latest.set(textOf(change.key), change.row && { row: change.row, partition, timestamp });
     });
+  failures.report();
   if (usesPreviousRow) await checkCompaction?.(node.source.topic);
   return latest.take();
 }
@@ -157,7 +165,7 @@ export async function collectLatestRecords(
   for await (const batch of records)
     for (const record of batch)
       if (record.key !== null) update(record, record.key);
-      else if (record.value !== null) report(keylessRowWarning);
+      else if (record.value !== null) log(unreadableRecordError(source.topic, keylessRowWarning, record));
   return latest;
 }
 

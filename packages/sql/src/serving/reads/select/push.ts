@@ -1,22 +1,26 @@
 /** Runs a push query in standard SQL: the current rows of its result first, and then their changes. */
 
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
+import { RowFailures } from "../../../engine/records/row-failures.ts";
 import { loadRecordSchemas } from "../../../engine/records/row-reader.ts";
 import { readTopicRecords } from "../../../engine/topics/topic-records.ts";
-import { createSourceDecoder, scansBySource } from "../../../engine/views/source-decoder.ts";
+import { createSourceDecoder, scansBySource, withFailures } from "../../../engine/views/source-decoder.ts";
 import type { Change } from "../../../storage/stores/change-set.ts";
 import { keyOfColumns } from "../../../storage/stores/sort-keys.ts";
 import type { PushQueryOptions } from "../push-query.ts";
 import type { ResultRow } from "../result-row.ts";
+import type { EpochReadOptions } from "../views/common-epoch.ts";
 import { LocalCircuit } from "./local-circuit.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
 
 /** The changes from the feed of a view. It returns false, without any, if the query must read the topic itself. */
 export type SharedChanges = AsyncGenerator<readonly Change[], boolean, undefined>;
 
+type PushOptions = Omit<PushQueryOptions, "limit"> & Pick<EpochReadOptions, "checkResult">;
+
 export async function* runStandardPush(
   plan: PlannedStandardSelect,
-  options: Omit<PushQueryOptions, "limit">,
+  options: PushOptions,
   shared?: SharedChanges,
 ): AsyncGenerator<ResultRow, void, undefined> {
   let left = plan.limit ?? Number.POSITIVE_INFINITY;
@@ -24,6 +28,7 @@ export async function* runStandardPush(
   const slice = new TimeSlice(options.kafka.cluster.world.clock, foregroundSliceMs);
   const key = [...plan.fields.keys()].filter((index) => plan.fields[index]?.isKey);
   for await (const changes of changesOf(plan, options, shared)) {
+    if (changes.length > 0) await options.checkResult?.();
     const insertions = changes.filter(({ weight }) => weight > 0);
     // A new row replaces the one with its key. Without a key, the old row is deleted with all its columns.
     const replaced = new Set(
@@ -50,16 +55,23 @@ export async function* runStandardPush(
 
 async function* changesOf(
   { root, isAppendOnly, sources }: PlannedStandardSelect,
-  options: Omit<PushQueryOptions, "limit">,
+  options: PushOptions,
   shared?: SharedChanges,
 ): AsyncGenerator<readonly Change[], void, undefined> {
   if (shared !== undefined && (yield* shared)) return;
-  const { kafka, from, log, signal } = options;
-  const local = new LocalCircuit(root, isAppendOnly, { ...options, clock: kafka.cluster.world.clock });
+  const { kafka, from, signal } = options;
+  // A later record can replace a row that has failed.
+  const failures = new RowFailures(options.log);
+  const log = failures.note;
+  const local = new LocalCircuit(root, isAppendOnly, { ...options, log, clock: kafka.cluster.world.clock });
   const decoders = Array.from(scansBySource(local.circuit), ([source, scans]) => ({
     source,
-    feed: createSourceDecoder(source, scans, log),
+    feed: withFailures(source, createSourceDecoder(source, scans, log), failures),
   }));
+  const takeResults = (): readonly Change[] => {
+    failures.report();
+    return local.takeResults();
+  };
   const hasTable = (topic: string): boolean => sources.some((each) => each.topic === topic && each.kind === "TABLE");
   const starts = new Map(sources.map(({ topic }) => [topic, hasTable(topic) ? "earliest" : from] as const));
   let isCaughtUp = false;
@@ -75,7 +87,7 @@ async function* changesOf(
       }
     }
     const emits = isCaughtUp || isAppendOnly;
-    if (emits || local.circuit.isFull) for await (const _ of local.flush()) if (isAppendOnly) yield local.takeResults();
-    if (emits && !signal.aborted) yield local.takeResults();
+    if (emits || local.circuit.isFull) for await (const _ of local.flush()) if (isAppendOnly) yield takeResults();
+    if (emits && !signal.aborted) yield takeResults();
   }
 }

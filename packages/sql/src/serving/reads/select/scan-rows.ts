@@ -48,6 +48,8 @@ export async function* withScanReader<Item, Options extends EpochReadOptions>(
       if (committing !== undefined) await committing;
       const pinning = views.size > 0 ? pinCommonEpoch([...views.values()], options) : undefined;
       if (pinning !== undefined) await pinning;
+      const failing = options.checkResult?.(views.values());
+      if (failing !== undefined) await failing;
       const ownReads = current.length === 0 ? [] : all.filter(([source]) => current.includes(source));
       const ownEnds = ownReads.length === 0 ? undefined : await ownTables?.fetchEnds(ownReads, options);
       for (const [source, { keys }] of ownReads)
@@ -106,6 +108,7 @@ function createScanReader(
     const node: ReadNode = {
       type: "read",
       source: isLogOfRows(source) ? { ...source, kind: "STREAM" } : source,
+      needed: scans.flatMap(({ columns }) => columns),
     };
     const rows =
       views.get(source)?.rows() ??

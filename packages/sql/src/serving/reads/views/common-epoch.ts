@@ -44,10 +44,13 @@ export interface EpochReadOptions extends SourceRowsOptions {
   readonly onPinned?: ((steps: Steps, views: readonly TrackedView[]) => void) | undefined;
   /** Returns steps of one epoch, which are read instead of the newest ones if the views still have them. */
   readonly preferredSteps?: ((views: readonly TrackedView[]) => Steps | undefined) | undefined;
-  /** Waits for a common epoch also if a view is stopped. */
-  readonly needsCommonEpoch?: true;
+  /** A live query checks each result instead. */
+  readonly checkResult?: ResultCheck | undefined;
   readonly properties: ReadonlyMap<string, string>;
 }
+
+/** Returns a promise, which rejects, only if the sources or these steps of them are known to be wrong. */
+export type ResultCheck = (reads?: Iterable<Pick<ViewRead, "view" | "step">>) => Promise<never> | undefined;
 
 export interface OwnTables {
   /** Those of a statement's sources that it does not read at an epoch. */
@@ -156,7 +159,7 @@ async function tryPin(reads: readonly ViewRead[], steps: Steps): Promise<boolean
 async function chooserOf(
   views: readonly TrackedView[],
   otherEpochs: readonly EpochEnds[],
-  { epochs, properties, log, needsCommonEpoch }: EpochReadOptions,
+  { epochs, properties, log, checkResult }: EpochReadOptions,
   within: (timeoutMs: number) => Deadline,
 ): Promise<() => Steps | undefined> {
   const common = (): Steps | undefined => epochs.commonSteps(views, otherEpochs);
@@ -165,13 +168,9 @@ async function chooserOf(
     const deadline = within(waitTimeoutOf(properties, firstReadTimeoutMs));
     await epochs.until(() => arePublished() || views.some(({ isStopped }) => isStopped) || undefined, deadline, views);
     if (deadline.hasEnded && !arePublished()) throw timeoutError(deadline, explainLag(views, epochs));
-    const stopped = views.map(({ stoppedViews }) => stoppedViews);
-    if (!arePublished() || stopped.flat().length === 0 || needsCommonEpoch) return common;
-    // The readers of one stopped view all reach its last step.
-    const haveOneCause = stopped.every(({ length }) => length > 0) && new Set(stopped.flat()).size === 1;
-    if (views.length > 1)
-      log({ doing: "reading a view", reason: "A stopped view can be at another epoch than the others." });
-    return () => (haveOneCause ? common() : undefined) ?? views.map(({ steps }) => steps.at(-1));
+    // A stopped view would never reach the epoch of the others.
+    if (views.some(({ stoppedViews }) => stoppedViews.length > 0)) await checkResult?.();
+    return common;
   }
   if (arePublished() && (await epochs.until(common, within(briefMs)))) return common;
   const effect = arePublished()

@@ -54,6 +54,10 @@ export class ViewRead {
     this.#reader = rowOf ? { rowOf, decoderOf: () => wholeDecoder(rowOf) } : needs.table?.readerOf(view.running.target);
   }
 
+  get step(): ViewProgress | undefined {
+    return this.#step;
+  }
+
   /** False if records of a later step were read already. */
   fits(step: ViewProgress | undefined): boolean {
     return coversEnds(step?.ends, this.#records?.takenBefore);

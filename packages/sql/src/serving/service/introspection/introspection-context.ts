@@ -40,7 +40,7 @@ export interface IntrospectionContext {
 
 export interface QueryStatus
   extends Pick<RunningQuery, "state" | "failure" | "tasks">,
-    Partial<Pick<RunningQuery, "describeView" | "completeness" | "query" | "viewProblems" | "view">> {
+    Partial<Pick<RunningQuery, "describeView" | "completeness" | "query" | "viewProblems" | "view" | "watch">> {
   readonly problems: Pick<RunningQuery["problems"], "count" | "last" | "summary">;
 }
 

@@ -16,8 +16,6 @@ import type { TrackedQuery } from "../../../engine/epochs/tracked-query.ts";
 import type { ProcessingError } from "../../../engine/records/graph-context.ts";
 import type { RunningQuery } from "../../../engine/running/running-query.ts";
 import type { StoredTables } from "../../../engine/running/stored-tables.ts";
-import { changedDescendantsReasonOf } from "../../../engine/status/changed-descendants.ts";
-import { changedKeyReasonOf } from "../../../engine/status/changed-key.ts";
 import { findStaleness, warningsOfFaults } from "../../../engine/status/staleness.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import type { AuthenticatedUser } from "../../../engine/users/user.ts";
@@ -32,7 +30,8 @@ import type { CatalogueAndQueries } from "../visible-state.ts";
 /** It has no time, because a server outside the nodes writes its problems whenever they change. */
 const staleViewProblem = createProblem("view-stale", "", "The view's rows can be old.");
 
-const isOfRows = ({ code }: Problem): boolean => ["view-stopped", "view-in-doubt", "source-differs"].includes(code);
+const isOfRows = ({ code }: Problem): boolean =>
+  ["view-stopped", "view-in-doubt", "source-differs", "rows-failed"].includes(code);
 
 export function createQueryProblemSource(
   visibleState: () => Promise<CatalogueAndQueries>,
@@ -100,7 +99,7 @@ type QueryBehind<Running = QueryStatus> = (Running & { readonly query: Persisten
  * The queries of these views and stored tables, and of the views that they are computed from. The user's catalogue can
  * lack some of them.
  */
-function queriesBehind<Running extends QueryStatus>(
+export function queriesBehind<Running extends QueryStatus>(
   sources: readonly DataSource[],
   { queries, tables }: { readonly queries: ReadonlyMap<string, Running>; readonly tables?: StoredTables | undefined },
 ): QueryBehind<Running>[] {
@@ -121,37 +120,49 @@ function queriesBehind<Running extends QueryStatus>(
   return found;
 }
 
-/** Why these views, or those that they are computed from, may be wrong or are stopped. */
-export function findViewDoubts(sources: readonly DataSource[], state: IntrospectionContext["state"]): string[] {
-  return doubtsOf(queriesBehind(sources, state), state);
+const effects: Partial<Record<Problem["code"], string>> = {
+  "view-stopped": "is stopped",
+  "rows-failed": "has rows with errors",
+};
+
+/** Says what is wrong with the query's result, as far as the user may know. */
+export function describeDoubt(
+  query: Pick<PersistentQuery, "id" | "into">,
+  { code, details }: Pick<Problem, "code" | "details">,
+  state: Pick<IntrospectionContext["state"], "catalogue" | "mayReadInputOf">,
+): string {
+  const source = state.catalogue.sources.get(query.into);
+  const subject = source ? `The ${kindInWords(source)} ${defaultSpelling(query.into)}` : "An input";
+  const reason = state.mayReadInputOf?.(query.id) === false ? hiddenDoubt : details.join(" ");
+  return `${subject} ${effects[code] ?? "may be wrong"}. ${reason}`;
 }
 
-function doubtsOf(behind: readonly QueryBehind[], state: IntrospectionContext["state"]): string[] {
-  const doubts: string[] = [];
-  for (const { query, viewProblems = [] } of behind)
-    for (const { code, details } of viewProblems) {
-      const source = state.catalogue.sources.get(query.into);
-      const subject = source ? `The ${kindInWords(source)} ${defaultSpelling(query.into)}` : "An input";
-      const effect = code === "view-stopped" ? "is stopped at its last good state" : "may be wrong";
-      const reason = state.mayReadInputOf?.(query.id) === false ? hiddenDoubt : details.join(" ");
-      doubts.push(`${subject} ${effect}. ${reason}`);
-    }
+const hiddenDoubt = "Users who may read its input see the reason and the remedy.";
+
+/** Why reads of these views fail, or of those that they are computed from, and which of their inputs are paused. */
+export function findViewDoubts(sources: readonly DataSource[], state: IntrospectionContext["state"]): string[] {
+  const behind = queriesBehind(sources, state);
+  const doubts = behind.flatMap(({ query, viewProblems = [], watch }) =>
+    [...viewProblems, ...(watch?.status.rowProblems ?? [])].map((problem) => describeDoubt(query, problem, state)),
+  );
+  return [...doubts, ...pausedInputsOf(behind, state)];
+}
+
+function pausedInputsOf(behind: readonly QueryBehind[], state: IntrospectionContext["state"]): string[] {
   // Only an input that is a view can be paused.
   const readers: PersistentQuery[] = [];
   for (const { query } of behind)
     if ("relation" in query.plan && query.plan.sources.some(({ view }) => view)) readers.push(query);
-  return readers.length === 0 ? doubts : [...doubts, ...describePausedInputs(readers, state)];
+  return readers.length === 0 ? [] : describePausedInputs(readers, state);
 }
 
 /** It has no names and no reason, so a page may see it. `faults`: those that a fresh read has found. */
 export function findViewWarning(
   sources: readonly DataSource[],
-  state: IntrospectionContext["state"] & { readonly epochs: ServiceEpochs },
+  epochs: ServiceEpochs,
   faults?: readonly SourceFault[],
 ): ViewWarning | undefined {
-  const codes = queriesBehind(sources, state).flatMap(({ viewProblems = [] }) => viewProblems.map(({ code }) => code));
-  if (codes.length > 0) return codes.includes("view-stopped") ? "view-stopped" : "view-in-doubt";
-  return (faults ?? findStaleness(sources, state.epochs)).length > 0 ? "view-stale" : undefined;
+  return (faults ?? findStaleness(sources, epochs)).length > 0 ? "view-stale" : undefined;
 }
 
 /** All warnings of a SELECT about its sources. `faults`: those that a fresh read has found. */
@@ -163,27 +174,20 @@ export function findReadWarnings(
   options?: { readonly withRows: boolean },
 ): ProcessingError[] {
   const errors = findViewErrors(sources, state, options);
-  // The copy of a stored table has a problem of its own.
-  for (const source of sources) {
-    if (source.stored) continue;
-    const reason =
-      changedKeyReasonOf(source, epochs.boundaries) ?? changedDescendantsReasonOf(source, epochs.boundaries);
-    if (reason !== undefined)
-      errors.push({ doing: `reading ${defaultSpelling(source.name)}`, reason: `Its rows may be wrong. ${reason}` });
-  }
-  return [...errors, ...(faults === undefined ? findStaleness(sources, epochs) : warningsOfFaults(faults, errors))];
+  return [...errors, ...(faults === undefined ? findStaleness(sources, epochs) : warningsOfFaults(faults))];
 }
 
-const hiddenDoubt = "Users who may read its input see the reason and the remedy.";
-
-/** The doubts and the errors in rows of these views, and of those that they read, until they end or are acknowledged. */
+/** The paused inputs of these views, and the rows that they have changed or left out by the rules of their dialect. */
 export function findViewErrors(
   sources: readonly DataSource[],
   state: CatalogueAndQueries,
   { withRows = true } = {},
 ): ProcessingError[] {
   const behind = queriesBehind(sources, state);
-  const errors: ProcessingError[] = doubtsOf(behind, state).map((reason) => ({ doing: "reading a view", reason }));
+  const errors: ProcessingError[] = pausedInputsOf(behind, state).map((reason) => ({
+    doing: "reading a view",
+    reason,
+  }));
   if (!withRows) return errors;
   // A view that shares their task has the rows of these copies.
   const all = new Set<Pick<TrackedQuery, "query" | "problems">>(behind);

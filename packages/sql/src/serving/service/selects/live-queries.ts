@@ -7,7 +7,7 @@ import { SqlError } from "../../../common/parser/sql-error.ts";
 import { sqlStateOf } from "../../../common/parser/sql-state.ts";
 import { withSqlErrors } from "../../../common/statement-error.ts";
 import { entryBytes } from "../../../common/values/value-bytes.ts";
-import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import { type Catalogue, emptyCatalogue } from "../../../engine/catalogue/catalogue.ts";
 import { QueryErrorLog } from "../../../engine/running/query-error-log.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { dialectSetting } from "../../../language/settings/settings.ts";
@@ -47,6 +47,13 @@ import { sessionPlanContext } from "../../reads/select/plan-select.ts";
 import type { SharedChanges } from "../../reads/select/push.ts";
 import type { SqlServiceDependencies } from "../dependencies.ts";
 import { findViewWarning } from "../problems/query-problems.ts";
+import {
+  findFailureSince,
+  findWrongResult,
+  type WrongResult,
+  WrongResultError,
+  wrongResultError,
+} from "../problems/wrong-results.ts";
 import { failingAtErrors } from "../sessions/row-error-log.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
 import { awaitFreshEpoch } from "./fresh-epochs.ts";
@@ -62,7 +69,7 @@ interface PlannedQuery {
 }
 
 const queriesMax = 50_000;
-const retryMs = { first: 100, max: 5000, refused: 30_000, costly: 5000 };
+const retryMs = { first: 100, max: 5000, refused: 30_000, wrong: 2000, costly: 5000 };
 /** Thousands of queries start together after a restart, and share their checks of permissions and views for this time. */
 const checkValidMs = 1000;
 const properties: ReadonlyMap<string, string> = new Map([[dialectSetting, "postgresql"]]);
@@ -77,8 +84,8 @@ const temporaryViews = new WeakMap<SqlServiceDependencies["state"], TemporaryVie
 export class LiveQueries implements LiveSource {
   readonly reports: LiveReports;
   readonly #parts: SqlServiceDependencies;
+  /** An expression that fails ends a live query, as it ends a SELECT. */
   readonly #options: Omit<FollowOptions, "signal">;
-  /** An expression that fails ends a run, as it ends a SELECT. */
   readonly #rerunOptions: Omit<FollowOptions, "signal">;
   readonly #closing = new AbortController();
   readonly #running = new Set<AbortController>();
@@ -118,10 +125,10 @@ export class LiveQueries implements LiveSource {
       queries: state.queries,
       epochs: state.epochs,
       queryMemory: parts.memory,
-      log: new QueryErrorLog("A live query", { clock, logger }).note,
+      log: failingAtErrors(new QueryErrorLog("A live query", { clock, logger }).note),
       authorize: user && ((topic) => this.#check(`read ${topic}`, () => requirePermissions(user, { reads: [topic] }))),
     };
-    this.#rerunOptions = { ...this.#options, properties: rerunProperties, log: failingAtErrors(this.#options.log) };
+    this.#rerunOptions = { ...this.#options, properties: rerunProperties };
   }
 
   /** It aborts when the service closes, or the user's login ends. */
@@ -166,7 +173,7 @@ export class LiveQueries implements LiveSource {
           memory.add(entryBytes + 2 * row.length);
           rows.push(row);
         }
-      return { columns, rows, warning: findViewWarning(select.sources, this.#parts.state, faults) };
+      return { columns, rows, warning: findViewWarning(select.sources, this.#parts.state.epochs, faults) };
     } catch (thrown) {
       signal.throwIfAborted();
       const { error, message } = this.#classify(thrown);
@@ -206,7 +213,7 @@ export class LiveQueries implements LiveSource {
     given: SelectOptions,
   ): SharedChanges | undefined {
     if (select.kind !== "push" || select.isAppendOnly || !isLivePlan(select)) return undefined;
-    const options = { ...this.#options, ...given, properties: new Map(given.properties) };
+    const options = { ...this.#options, ...given, checkResult: undefined, properties: new Map(given.properties) };
     return followChanges(() => this.#plan({ statement: select.statement, text }, state, options), options);
   }
 
@@ -236,30 +243,47 @@ export class LiveQueries implements LiveSource {
       listener(update);
     };
     const warn = (): void => last && send({ ...last, warning: last.warning ?? "view-stale" });
-    for (let failures = 1; !signal.aborted; failures++)
+    for (let failures = 1; !signal.aborted; failures++) {
+      const refusal = new AbortController();
       try {
         const planned = await this.#planInTurn(query, options).catch((error: unknown) => {
           if (!signal.aborted) use.moveTo(this.#costs.of(this.reports.unplanned(query)));
           throw error;
         });
         use.moveTo(planned.cost);
-        const warningKey = `warning ${planned.sources.map(({ name }) => name)}`;
-        const findWarning = () => findViewWarning(planned.sources, this.#parts.state);
-        const ends = planned.plan.plainViews.map((view) => this.#parts.state.endOf(view));
-        using watched = this.#parts.state.inheritance.watch(planned.sources);
+        const [{ sources }, { state }] = [planned, this.#parts];
+        const names = sources.map(({ name }) => name);
+        const [warningKey, wrongKey] = [`warning ${names}`, `wrong ${names}`];
+        const findWarning = () => findViewWarning(sources, state.epochs);
+        const findWrong = () => findWrongResult(sources, state);
+        const atStart = findWrong();
+        if (atStart !== undefined) refusal.abort(atStart);
+        const ends = [signal, refusal.signal, ...planned.plan.plainViews.map((view) => state.endOf(view))];
+        using watched = state.inheritance.watch(sources);
         if (watched !== undefined) ends.push(watched.ended);
-        const own = ends.length === 0 ? options : { ...options, signal: AbortSignal.any([signal, ...ends]) };
-        await this.#follow(query, planned, own, {
-          publish: (result) => {
-            failures = 0;
-            use.noteResult();
-            send({ ...result, warning: this.#check(warningKey, findWarning) ?? result.warning });
+        await this.#follow(
+          query,
+          planned,
+          { ...options, signal: AbortSignal.any(ends) },
+          {
+            publish: (result) => {
+              // Only the verdict that they are right is shared, so that a repaired view is served at once.
+              const wrong =
+                (this.#check(wrongKey, findWrong) && findWrong()) ??
+                findFailureSince(result.epochs?.[0] ?? Number.POSITIVE_INFINITY, sources, state);
+              if (wrong !== undefined) return refusal.abort(wrong);
+              failures = 0;
+              use.noteResult();
+              send({ ...result, warning: this.#check(warningKey, findWarning) ?? result.warning });
+            },
+            leaveFrontier: () => {
+              if (last?.frontier !== undefined && !signal.aborted) send(withoutFrontier(last));
+            },
           },
-          leaveFrontier: () => {
-            if (last?.frontier !== undefined && !signal.aborted) send(withoutFrontier(last));
-          },
-        });
-      } catch (error) {
+        );
+      } catch (thrown) {
+        const isWrong = refusal.signal.aborted;
+        const error = isWrong ? await this.#errorOf(refusal.signal.reason) : thrown;
         const failure = this.#classify(error);
         const isPassing = failure.error === "unavailable";
         // The first retry is not worth a message: it usually finds a replaced view.
@@ -272,12 +296,23 @@ export class LiveQueries implements LiveSource {
         const isCostly = error instanceof CostlyQueryError;
         const delayMs = Math.min(
           (isCostly ? retryMs.costly : 0) + retryMs.first * 2 ** failures,
-          isPassing && !isCostly ? retryMs.max : retryMs.refused,
+          isWrong ? retryMs.wrong : isPassing && !isCostly ? retryMs.max : retryMs.refused,
         );
         await sleep(clock, delayMs, { signal });
       }
+    }
     staleTimer?.cancel();
     use.moveTo(undefined);
+  }
+
+  /** Never rejects. */
+  async #errorOf(wrong: WrongResult): Promise<unknown> {
+    const { state, user } = this.#parts;
+    const visible = this.#check("reasons", () => stateVisibleToUser(state, user));
+    return wrongResultError(
+      wrong,
+      await visible.catch(() => ({ catalogue: emptyCatalogue, mayReadInputOf: () => false })),
+    );
   }
 
   async #follow(
@@ -422,6 +457,9 @@ function classify(error: unknown): Failure {
   if (state === "42501") return { error: "denied", message };
   // These classes are errors of values.
   const isInvalid =
-    error instanceof SqlError || /^2[12]/.test(state) || (KafkaError.is(error) && error.code === "BAD_OPTION");
+    error instanceof SqlError ||
+    error instanceof WrongResultError ||
+    /^2[12]/.test(state) ||
+    (KafkaError.is(error) && error.code === "BAD_OPTION");
   return { error: isInvalid ? "invalid" : "unavailable", message };
 }

@@ -2,6 +2,7 @@
  * Reports the live queries of all servers to one user. Another server is asked by a SELECT with a property, so the
  * request has the user's login. Each row of its response is one JSON text.
  */
+
 import { Deadline, permittedTopics } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import { describeStreamsGroup } from "@samsa/streams/internals";
@@ -25,6 +26,7 @@ import { forwardedBody, isRowLine } from "../../reads/pull/forward-query.ts";
 import type { SqlServiceDependencies } from "../dependencies.ts";
 import type { QueryResult } from "../engine.ts";
 import { findViewWarning } from "../problems/query-problems.ts";
+import { findWrongResult } from "../problems/wrong-results.ts";
 import { stateVisibleToUser } from "../visible-state.ts";
 
 export const liveReportProperty = "request.samsa.live.report";
@@ -128,7 +130,7 @@ export class LiveReports {
       name: defaultSpelling(source.name),
       isImported: source.envelope !== undefined,
       behindMs: completeMs ? Math.max(0, Math.round(world.clock.nowMs() - completeMs)) : null,
-      warning: findViewWarning([source], state) ?? null,
+      warning: findWrongResult([source], state)?.code ?? findViewWarning([source], state.epochs) ?? null,
       indexes: indexesOf(source).map(({ id }) => id),
     };
   }

@@ -8,7 +8,7 @@ import type { Row } from "../../../common/values/sql-value.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { QueryParameters } from "../../../language/expressions/parameters.ts";
-import { isFreshRead } from "../../../language/settings/settings.ts";
+import { isFreshRead, skipsBadRecords } from "../../../language/settings/settings.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
 import { timeZoneOf } from "../../../language/settings/time-zone.ts";
 import type { SequenceRestart } from "../../../language/statements/postgresql/sequences.ts";
@@ -22,6 +22,7 @@ import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import { pendingColumnsOf } from "../../reads/views/table-columns.ts";
 import type { PreparedStatement, QueryResultColumn, StatementRun, StatementRunOptions } from "../engine.ts";
 import { findReadWarnings } from "../problems/query-problems.ts";
+import { createResultCheck } from "../problems/wrong-results.ts";
 import { ChangedColumnsError, isSameForDrivers } from "../sessions/changed-columns.ts";
 import { commitTransaction } from "../sessions/commit-transaction.ts";
 import { awaitOwnWrites, findViewOfOpenWrites, ownRowsOptions } from "../sessions/own-writes.ts";
@@ -144,7 +145,7 @@ export class PreparedSelect implements PreparedStatement {
     delay.ms = 0;
     if (restarts.size > 0) restarts.clear();
     const memory = this.#context.memory.openAccount();
-    const log = createRowErrorLog(onNotice);
+    const log = createRowErrorLog(onNotice, () => skipsBadRecords(properties));
     const { ownTables, readOwnRows } = ownRowsOptions(this.#context);
     const options: SelectOptions = {
       kafka,
@@ -156,6 +157,7 @@ export class PreparedSelect implements PreparedStatement {
       forwardQuery,
       isForwarded: false,
       skipsCommitWait: true,
+      checkResult: createResultCheck(select.sources, this.#context),
       passBytesMax: this.#context.readsTablesInPasses ? this.#context.memory.passBytesMax : undefined,
       ownTables,
       readOwnRows,

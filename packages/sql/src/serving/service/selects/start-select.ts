@@ -34,6 +34,7 @@ import { waitDeadlineOf } from "../../reads/views/common-epoch.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import { isRangeRequest, serveRanges } from "../../reads/views/remote-view.ts";
 import type { QueryResult } from "../engine.ts";
+import { checked, whileRight } from "./checked-rows.ts";
 
 export interface SelectOptions extends EpochReadOptions {
   readonly clock: Clock;
@@ -51,7 +52,10 @@ export function startSelect(select: SelectStatement, context: PlanContext, optio
     return {
       ...shapeOf(plan),
       limit,
-      rows: runPushQuery(plan, { ...options, limit, from: autoOffsetResetSetting(properties) }),
+      rows: whileRight(
+        (own) => runPushQuery(plan, { ...own, limit, from: autoOffsetResetSetting(properties) }),
+        options,
+      ),
     };
   }
   const plan = planPullQuery(select, context);
@@ -61,14 +65,18 @@ export function startSelect(select: SelectStatement, context: PlanContext, optio
   return {
     ...shapeOf(plan),
     limit,
-    rows: pullResults(runPullQuery(plan, { ...options, read }), sourcesReadByNode(plan.node), options),
+    rows: pullResults(
+      checked(runPullQuery(plan, { ...options, read }), options),
+      sourcesReadByNode(plan.node),
+      options,
+    ),
   };
 }
 
 export function startStandardSelect(
   plan: PlannedStandardSelect,
   options: SelectOptions,
-  shared?: SharedChanges,
+  shared?: (options: SelectOptions) => SharedChanges | undefined,
 ): Started {
   const { kind, fields, limit, isAppendOnly } = plan;
   if (isRangeRequest(options.properties))
@@ -89,7 +97,10 @@ export function startStandardSelect(
   const rows =
     kind === "pull"
       ? pullResults(withScanReader(plan, options, runStandardPull), plan.sources, options)
-      : runStandardPush(plan, { ...options, from: autoOffsetResetSetting(options.properties) }, shared);
+      : whileRight(
+          (own) => runStandardPush(plan, { ...own, from: autoOffsetResetSetting(own.properties) }, shared?.(own)),
+          options,
+        );
   const isTyped = sessionDialectOf(options.properties).hasPostgresqlTypeNames;
   return {
     columns,

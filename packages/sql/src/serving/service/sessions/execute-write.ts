@@ -9,7 +9,7 @@ import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts
 import { isWiderKey } from "../../../engine/catalogue/wider-types.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { fieldsOfRow } from "../../../language/postgresql/binding/row-expressions.ts";
-import { isFreshRead } from "../../../language/settings/settings.ts";
+import { isFreshRead, skipsBadRecords } from "../../../language/settings/settings.ts";
 import { hasSameConstraints, isGuarded } from "../../../language/sources/constraints.ts";
 import { fieldNamesOf, sameColumnIn } from "../../../language/sources/record-fields.ts";
 import { columnsWithRole, type DataSource, type SourceColumn } from "../../../language/sources/source.ts";
@@ -40,7 +40,8 @@ import type { WriteLease } from "../../writes/write-lease.ts";
 import type { WriteRequest, WrittenRow } from "../../writes/write-target.ts";
 import { checkAgain, checkDeferred } from "../constraints/commit-checks.ts";
 import { addEnforcing, type Enforcement, type ValueLocker } from "../constraints/enforce-constraints.ts";
-import type { StatementRunOptions } from "../engine.ts";
+import type { Session, StatementRunOptions } from "../engine.ts";
+import { createResultCheck } from "../problems/wrong-results.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
 import { commitLoads } from "./commit-loads.ts";
@@ -309,7 +310,7 @@ async function computeRows(
     memory,
     signal,
     isForwarded: false,
-    log: createRowErrorLog(onNotice),
+    log: createRowErrorLog(onNotice, (topic) => topic === source.topic || skipsBadRecords(properties)),
     ...ownRowsOptions({ ...context, writer: reads }, source),
   };
   const work = run();
@@ -365,6 +366,11 @@ async function* rowsFor(
     const others = sources.filter((source) => source !== target && !current?.includes(source));
     await awaitOwnWrites(others, context, options);
     if (isFreshRead(session.properties)) await awaitFresh(others, reading);
-    yield* withScanReader(select, options, runStandardPull);
+    // A write must be able to repair its own table.
+    const checkResult = createResultCheck(
+      sources.filter(({ name }) => name !== target.name),
+      context,
+    );
+    yield* withScanReader(select, { ...options, checkResult }, runStandardPull);
   }
 }

@@ -1,17 +1,28 @@
 /** Decides whether an error in a row fails a one-off statement, or only gives its client a notice. */
 
-import { conditionOf, withCondition } from "../../../common/parser/sql-state.ts";
+import { messageOf } from "@samsa/env";
+import { conditionError, conditionOf, withCondition } from "../../../common/parser/sql-state.ts";
 import type { ProcessingLog } from "../../../engine/records/graph-context.ts";
+import { badRecordsSetting } from "../../../language/settings/settings.ts";
 import type { StatementRunOptions } from "../engine.ts";
 
-/** An expression that fails ends the statement, as in PostgreSQL. `log` gets the other problems. */
-export function failingAtErrors(log: ProcessingLog): ProcessingLog {
+/** Whether the statement leaves out the records of this topic that it cannot read. */
+type SkipsRecords = (topic: string) => boolean;
+
+/** An expression that fails ends the statement, as in PostgreSQL, and so does a record. `log` gets the other problems. */
+export function failingAtErrors(log: ProcessingLog, skips: SkipsRecords = () => false): ProcessingLog {
   const failing = (problem: Parameters<ProcessingLog>[0]): void => {
-    if (problem.cause !== undefined && (problem.rows ?? 1) > 0) throw asDataError(problem.cause);
-    log(problem);
+    const { cause, topic, rows = 1 } = problem;
+    if (cause === undefined || rows <= 0 || (topic !== undefined && skips(topic))) log(problem);
+    else throw topic === undefined ? asDataError(cause) : withRemedy(cause);
   };
   failing.failsAtErrors = true as const;
   return failing;
+}
+
+function withRemedy(ofRecord: unknown): Error {
+  const remedy = `Correct the record or the declaration, or SET ${badRecordsSetting} = skip to accept the result as it is.`;
+  return conditionError("data_exception", `${messageOf(ofRecord).replace(/\.?$/, ".")} ${remedy}`);
 }
 
 /** The functions of ksqlDB's dialect and of users know no SQLSTATE. */
@@ -20,11 +31,11 @@ function asDataError(cause: unknown): unknown {
 }
 
 /** Problems that do not end the statement give one notice for each operation. */
-export function createRowErrorLog(onNotice: StatementRunOptions["onNotice"]): ProcessingLog {
+export function createRowErrorLog(onNotice: StatementRunOptions["onNotice"], skips?: SkipsRecords): ProcessingLog {
   const noticed: string[] = [];
   return failingAtErrors(({ doing, reason, rows = 1 }) => {
     if (rows < 0 || noticed.includes(doing)) return;
     noticed.push(doing);
     onNotice?.(`${doing}: ${reason}`);
-  });
+  }, skips);
 }

@@ -1,0 +1,139 @@
+/**
+ * Counts the rows that have failed, for as long as they exist. The retraction of a row withdraws the error of its
+ * expression, and the next record of a table's key withdraws that of its record. A stream's errors never end.
+ */
+
+import { hash } from "node:crypto";
+import type { FailedRows } from "@samsa/client/internals";
+import { messageOf } from "@samsa/env";
+import { conditionError, conditionNamed, conditionOf } from "../../common/parser/sql-state.ts";
+import { escapeControlCharacters, shortened } from "../../common/values/readable-text.ts";
+import type { Row } from "../../common/values/sql-value.ts";
+import type { DataSource } from "../../language/sources/source.ts";
+import type { ProcessingError, ProcessingLog } from "./graph-context.ts";
+import { keyWithoutWindow, type RecordHeader } from "./row-reader.ts";
+import { createKeyNormalizer, type KeyNormalizer } from "./source-keys.ts";
+
+interface Failure extends FailedRows {
+  readonly rows: number;
+  readonly topic?: string | undefined;
+}
+
+export interface FailureStore {
+  get(name: string): Row | undefined;
+  /** Undefined deletes the entry. */
+  set(name: string, row: Row | undefined): void;
+}
+
+interface KeyedRecord {
+  readonly key: Uint8Array | null;
+  readonly value: Uint8Array | null;
+  readonly headers: readonly RecordHeader[];
+}
+
+/** The entry with the counts. Each failed key has another one. */
+export const failuresName = "failed rows";
+const reasonLengthMax = 500;
+
+export class RowFailures {
+  readonly #log: ProcessingLog;
+  readonly #nowMs: () => number;
+  readonly #store: FailureStore | undefined;
+  /** By what was attempted. */
+  readonly #failures: Map<string, Failure>;
+  /** The entries of keys that the store lacks so far. */
+  readonly #keys = new Map<string, Row | undefined>();
+  readonly #normalizers = new Map<DataSource, KeyNormalizer | undefined>();
+  #source: DataSource | undefined;
+  #record: KeyedRecord | undefined;
+  #isSaved = true;
+
+  /** `log` gets all errors too. If it fails at them, it gets only those that remain at a `report`. */
+  constructor(log: ProcessingLog, nowMs: () => number = () => 0, store?: FailureStore) {
+    this.#log = log;
+    this.#nowMs = nowMs;
+    this.#store = store;
+    this.#failures = new Map(parseFailures(store?.get(failuresName)).map((each) => [each.doing, each]));
+  }
+
+  /** Undefined if there are none. */
+  get current(): FailedRows[] | undefined {
+    if (this.#failures.size === 0) return undefined;
+    return Array.from(this.#failures.values(), ({ rows: _, topic: __, ...failed }) => failed);
+  }
+
+  readonly note: ProcessingLog = (error) => {
+    const { doing, cause, topic, rows = 1 } = error;
+    if (cause === undefined || !this.#log.failsAtErrors) this.#log(error);
+    if (cause !== undefined && (topic === undefined || this.#markRecord(doing)))
+      this.setRows(error, (this.#failures.get(doing)?.rows ?? 0) + rows);
+  };
+
+  /** Must be called before each record is decoded. */
+  nextRecord(source: DataSource, record: KeyedRecord): void {
+    this.#source = source;
+    this.#record = record;
+    if (this.#failures.size === 0 || source.kind !== "TABLE") return;
+    const name = this.#nameOfKey();
+    const [doing] = (name && this.#entryOf(name)) || [];
+    if (name === undefined || typeof doing !== "string") return;
+    this.#keys.set(name, undefined);
+    this.setRows({ doing }, (this.#failures.get(doing)?.rows ?? 0) - 1);
+  }
+
+  /** A row that failed in an earlier release was not counted, so `rows` can be negative. */
+  setRows({ doing, cause, topic }: Omit<ProcessingError, "reason">, rows: number): void {
+    const before = this.#failures.get(doing);
+    if (Math.max(rows, 0) === (before?.rows ?? 0)) return;
+    this.#isSaved = false;
+    if (rows <= 0) this.#failures.delete(doing);
+    else if (before !== undefined && rows < before.rows) this.#failures.set(doing, { ...before, rows });
+    else {
+      const reason = escapeControlCharacters(shortened(messageOf(cause), reasonLengthMax));
+      const raisedMs = Math.max(Math.floor(this.#nowMs()), (before?.raisedMs ?? 0) + 1);
+      const condition = conditionOf(cause) ?? "data_exception";
+      this.#failures.set(doing, { doing, reason, condition, raisedMs, rows, topic });
+    }
+  }
+
+  report(): void {
+    if (!this.#log.failsAtErrors) return;
+    for (const { doing, reason, condition, topic } of this.#failures.values())
+      this.#log({ doing, reason, cause: conditionError(conditionNamed(condition), reason), ...(topic && { topic }) });
+  }
+
+  save(): void {
+    if (this.#isSaved || this.#store === undefined) return;
+    for (const [name, entry] of this.#keys) this.#store.set(name, entry);
+    this.#keys.clear();
+    const failures = [...this.#failures.values()];
+    this.#store.set(failuresName, failures.length === 0 ? undefined : [JSON.stringify(failures)]);
+    this.#isSaved = true;
+  }
+
+  /** Returns whether the error is that of another row. A deletion with an unreadable key has no row to delete. */
+  #markRecord(doing: string): boolean {
+    const name = this.#source?.kind === "TABLE" ? this.#nameOfKey() : undefined;
+    if (name === undefined) return true;
+    if (this.#record?.value === null || this.#entryOf(name) !== undefined) return false;
+    this.#keys.set(name, [doing]);
+    return true;
+  }
+
+  #entryOf(name: string): Row | undefined {
+    return this.#keys.has(name) ? this.#keys.get(name) : this.#store?.get(name);
+  }
+
+  /** A hash, because the keys of a store are short. */
+  #nameOfKey(): string | undefined {
+    const [source, record] = [this.#source, this.#record];
+    if (source === undefined || !record?.key) return undefined;
+    if (!this.#normalizers.has(source)) this.#normalizers.set(source, createKeyNormalizer(source));
+    const key = this.#normalizers.get(source)?.(record.key, record.headers, () => {}) ?? record.key;
+    return `failed ${hash("sha256", Buffer.concat([Buffer.from(`${source.name}\0`), keyWithoutWindow(key)]), "base64url")}`;
+  }
+}
+
+export function parseFailures(entry: Row | undefined): Failure[] {
+  return entry === undefined ? [] : JSON.parse(entry[0] as string);
+}
