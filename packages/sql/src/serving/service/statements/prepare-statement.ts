@@ -18,6 +18,7 @@ import type { AclLoader, AuthenticatedUser, TopicAccess } from "../../../engine/
 import type { DataSource, StatementAuthor } from "../../../language/sources/source.ts";
 import type { StatementToLog } from "../log/statement-log.ts";
 import { registerSchemas } from "../schemas/register-schemas.ts";
+import { requireLastingTopics } from "../topics/lasting-topics.ts";
 import { checkQueryTopics, ensureTopic, fetchQueryStartOffsets, fetchTopicIds } from "../topics/source-topics.ts";
 import { fetchHistoryStart, requireHistory, requireTableHistory } from "../views/view-history.ts";
 import { planViewTopic, requireOwnableTopic } from "../views/view-topic.ts";
@@ -75,6 +76,7 @@ export async function prepareStatement(
   const isView = target?.view !== undefined;
   const topic = givenTopic && isView ? await planViewTopic(kafka, givenTopic) : givenTopic;
   if (topic !== undefined) await ensureTopic(kafka, topic).catch((error: unknown) => refuse(error, topic.name, user));
+  await requireLastingTopics(kafka, before, catalogue);
   const tableStart = stored.length > 0 && (await requireTableHistory(own, stored, before, allowsRowLoss));
   if (user && query && target) await ensureLateRowsTopic(user, query, target);
   for (const source of catalogue.sources.values()) {

@@ -1,9 +1,8 @@
 /** Finds the tables whose topic deletes the rows that do not change. */
 import { type Kafka, KafkaError } from "@samsa/client";
-import { readableDuration } from "@samsa/env";
 import { createProblem, type OwnedProblem, ownedBy } from "@samsa/health/problems";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
-import { fetchRetentions } from "./topic-retention.ts";
+import { canLoseRows, describeExpiry, fetchRetentions } from "./topic-retention.ts";
 
 export class ExpiringTables {
   readonly #kafka: Kafka;
@@ -16,9 +15,7 @@ export class ExpiringTables {
 
   /** Leaves out the topics whose settings cannot be read. */
   async list({ sources }: Catalogue): Promise<OwnedProblem[]> {
-    const tables = [...sources.values()].filter(
-      ({ kind, view, window, hasStatedCleanup }) => kind === "TABLE" && !view && !window && !hasStatedCleanup,
-    );
+    const tables = [...sources.values()].filter(canLoseRows);
     const byTopic = Map.groupBy(tables, ({ topic }) => topic);
     const topics = [...byTopic.keys()].filter((topic) => !this.#deniedTopics.has(topic));
     const retentions = await fetchRetentions(this.#kafka, topics).catch((error: unknown) => {
@@ -27,10 +24,8 @@ export class ExpiringTables {
     });
     return retentions.flatMap((topic) => {
       if (topic.error?.code === "TOPIC_AUTHORIZATION_FAILED") this.#deniedTopics.add(topic.name);
-      if (topic.error !== undefined || !Number.isFinite(Math.min(topic.ms, topic.bytes))) return [];
-      const lost = Number.isFinite(topic.ms)
-        ? `each row that has not changed for ${readableDuration(topic.ms)}`
-        : "its oldest rows above retention.bytes";
+      const lost = topic.error === undefined ? describeExpiry(topic) : undefined;
+      if (lost === undefined) return [];
       const details = (byTopic.get(topic.name) ?? []).map(({ name }) => `The table ${name} loses ${lost}.`);
       return ownedBy({ kind: "topic", name: topic.name }, [createProblem("rows-expiring", "", ...details)]);
     });
