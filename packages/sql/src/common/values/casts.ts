@@ -4,6 +4,7 @@ import { type Decimal, normalizeInteger } from "@samsa/values";
 import { conditionError } from "../parser/sql-state.ts";
 import { type BigintValue, toBigintReportingOverflow, toIntReportingOverflow } from "./bigints.ts";
 import { decimalOfDouble, doubleOfDecimal, parseDecimal, rescaleDecimal, toDecimalType } from "./decimals.ts";
+import { requireFinite } from "./infinite-times.ts";
 import { createSqlMap } from "./maps.ts";
 import type { SqlType, StructSqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
@@ -85,11 +86,11 @@ export function findScalarCast(from: SqlType, to: SqlType): ValueConversion | un
   }
   if (from.kind === "VARCHAR") return castOfText(to);
   if (from.isExact && !to.isExact && from.kind === to.kind && to.kind.startsWith("TIME"))
-    return Math.floor as ValueConversion;
+    return (ms) => Math.floor(requireFinite(ms as number));
   if (from.kind === to.kind && from.kind !== "DECIMAL") return identityConversion;
   if (from.kind === "TIMESTAMP" && to.kind === "DATE") return (value) => Math.floor((value as number) / dayMs);
   if (from.kind === "TIMESTAMP" && to.kind === "TIME") {
-    return (value) => (((value as number) % dayMs) + dayMs) % dayMs;
+    return (value) => ((requireFinite(value as number) % dayMs) + dayMs) % dayMs;
   }
   if (from.kind === "DATE" && to.kind === "TIMESTAMP") return (value) => (value as number) * dayMs;
   return castOfNumber(from, to);

@@ -1,5 +1,7 @@
 /** Values as text for CAST AS VARCHAR, in Java's format as in ksqlDB. */
+
 import { formatDecimal, formatIsoDate } from "@samsa/values";
+import { canBeInfinite, infinityText, isInfinite } from "./infinite-times.ts";
 import type { SqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
 import { formatTime, formatTimestamp } from "./time-text.ts";
@@ -7,6 +9,7 @@ import { variantText } from "./variant-values.ts";
 
 export function formatSqlValue(value: SqlValue, type: SqlType): string {
   if (value === null) return "null";
+  if (isInfinite(value) && canBeInfinite(type)) return infinityText(value as number);
   const text = variantText(value, type);
   if (text !== undefined) return text;
   switch (type.kind) {

@@ -3,6 +3,7 @@
 import { floorDivide, formatDecimal, parseIsoTime, parseIsoTimestamp, shortestFloat32 } from "@samsa/values";
 import { conditionError } from "../parser/sql-state.ts";
 import { parseDecimal, toDecimalType } from "./decimals.ts";
+import { infinityOfText } from "./infinite-times.ts";
 import { parseIntervalText } from "./interval-text.ts";
 import { intervalOf, intervalText } from "./intervals.ts";
 import { checkedJson, jsonbOf } from "./jsonb.ts";
@@ -51,7 +52,10 @@ function momentOf(text: string, { kind }: SqlType): number {
   const parse = kind === "TIME" ? parseIsoTime : parseIsoTimestamp;
   const ms = /^-?\d+$/.test(text) ? Number(text) + 0 : msOfMicros(parse(text, 6));
   const isValid = kind === "TIME" ? isTimeOfDay(ms) : Number.isSafeInteger(Math.floor(ms));
-  return isValid ? ms : invalidText(text, `a ${kind.toLowerCase()} in ISO 8601`);
+  if (isValid) return ms;
+  return (
+    (kind === "TIME" ? undefined : infinityOfText(text)) ?? invalidText(text, `a ${kind.toLowerCase()} in ISO 8601`)
+  );
 }
 
 const parsers: Partial<Record<Variant, (text: string, type: SqlType) => SqlValue>> = {

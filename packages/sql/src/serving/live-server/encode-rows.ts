@@ -1,5 +1,6 @@
 /** Rows in JSON, from which a client makes the exact values of a template or of a builder's driver. */
 
+import { isInfinite } from "../../common/values/infinite-times.ts";
 import { partsOf } from "../../common/values/intervals.ts";
 import { isoTimestampText } from "../../common/values/microseconds.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
@@ -36,7 +37,9 @@ const exactFloat = (value: number): unknown =>
   Number.isFinite(value) && !Object.is(value, -0) ? value : `${exactTag}f${value === 0 ? "-0" : value}`;
 
 /** Without `Z`, its reader takes it as a local time. */
-function exactDate(ms: number, zone: "Z" | ""): string {
+function exactDate(ms: number, zone: "Z" | ""): unknown {
+  // As with `pg`, it is the number.
+  if (isInfinite(ms)) return exactFloat(ms);
   // JavaScript reads a year with a sign only with six digits.
   const text = isoTimestampText(ms).replace(/(?<=^[+-])\d+/, (year) => year.padStart(6, "0"));
   return `${exactTag}D${text}${zone}`;

@@ -1,6 +1,8 @@
 /** The binary format of values in PostgreSQL's protocol. All numbers are big-endian. */
+
 import { floorDivide } from "@samsa/values";
 import { wrapToInt64 } from "../../common/values/bigints.ts";
+import { isInfinite } from "../../common/values/infinite-times.ts";
 import { intervalOf, partsOf } from "../../common/values/intervals.ts";
 import { arrayItemsMax, decimalPrecisionMax } from "../../common/values/limits.ts";
 import { microsOf, withMicros } from "../../common/values/microseconds.ts";
@@ -13,7 +15,7 @@ import { textFormatOf, type ValueFormat } from "./text-format.ts";
 const dayMs = 86_400_000;
 /** Dates and timestamps count from 2000-01-01. */
 const epochDays = 10_957;
-/** The range of a JavaScript `Date`. PostgreSQL's `infinity` is beyond it. */
+/** The range of a JavaScript `Date`. */
 const daysMax = 100_000_000;
 
 export function binaryFormatOf(type: SqlType): ValueFormat {
@@ -60,10 +62,20 @@ function readMicros(bytes: Buffer, zeroMs = 0): number {
   return withMicros(Number(ms) + zeroMs, micros);
 }
 
+/** The infinities are the greatest and the least integer of the size. */
+function writeInfinity(bytes: Buffer, time: number): void {
+  bytes.fill(time > 0 ? 0xff : 0)[0] = time > 0 ? 0x7f : 0x80;
+}
+
+function readInfinity(bytes: Buffer): number | undefined {
+  if (bytes.every((byte, at) => byte === (at === 0 ? 0x7f : 0xff))) return Number.POSITIVE_INFINITY;
+  return bytes.every((byte, at) => byte === (at === 0 ? 0x80 : 0)) ? Number.NEGATIVE_INFINITY : undefined;
+}
+
 const timestampFormat = fixedFormat(
   8,
-  (bytes, ms) => writeMicros(bytes, ms, epochDays * dayMs),
-  (bytes) => within(readMicros(bytes, epochDays * dayMs), -daysMax * dayMs, daysMax * dayMs),
+  (bytes, ms) => (isInfinite(ms) ? writeInfinity(bytes, ms) : writeMicros(bytes, ms, epochDays * dayMs)),
+  (bytes) => readInfinity(bytes) ?? within(readMicros(bytes, epochDays * dayMs), -daysMax * dayMs, daysMax * dayMs),
 );
 
 const scalarFormats: Partial<Record<DriverType["name"], ValueFormat>> = {
@@ -100,8 +112,8 @@ const scalarFormats: Partial<Record<DriverType["name"], ValueFormat>> = {
   ),
   date: fixedFormat(
     4,
-    (bytes, days) => bytes.writeInt32BE(days - epochDays),
-    (bytes) => within(bytes.readInt32BE() + epochDays, -daysMax, daysMax),
+    (bytes, days) => (isInfinite(days) ? writeInfinity(bytes, days) : bytes.writeInt32BE(days - epochDays)),
+    (bytes) => readInfinity(bytes) ?? within(bytes.readInt32BE() + epochDays, -daysMax, daysMax),
   ),
   time: fixedFormat(8, writeMicros, (bytes) => within(readMicros(bytes), 0, dayMs - 0.001)),
   timestamp: timestampFormat,

@@ -17,7 +17,7 @@ export interface ColumnFit {
   readonly state: "declared" | "converted" | "unfit" | "missing";
   /** Names both types. */
   readonly change?: string;
-  /** The value is NULL, as it would be with the database's own type: `infinity`, for example. It shows no migration. */
+  /** The database's own type would refuse the value too, as the numeric NaN. It shows no migration. */
   readonly isUnsupported?: true;
   /** The database's type if it is `converted`, or `none` for JSON without types. */
   readonly ownType?: SqlType | "none";

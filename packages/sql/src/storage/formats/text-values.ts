@@ -1,7 +1,9 @@
 /** Single values as text, for JSON and DELIMITED: dates and times are written as numbers, and BYTES are Base64. */
+
 import { decodeTextToBytes, parseIsoDate, parseIsoTime, parseIsoTimestamp } from "@samsa/values";
 import { findCast } from "../../common/values/casts.ts";
 import { parseDecimal, rescaleDecimal, toDecimalType } from "../../common/values/decimals.ts";
+import { canBeInfinite, infinityOfText } from "../../common/values/infinite-times.ts";
 import { type DecimalSqlType, isMoment, type SqlType, varcharType } from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
 import { isTimeOfDay } from "../../common/values/time-text.ts";
@@ -14,7 +16,7 @@ export function textValueParser(type: SqlType): (text: string) => SqlValue {
   if (parseVariant !== undefined) return parseVariant;
   if (type.kind === "BYTES") return readBase64;
   if (type.kind === "BOOLEAN") return readBoolean;
-  if (isMoment(type)) return (text) => readMoment(text, type.kind);
+  if (isMoment(type)) return (text) => readMoment(text, type);
   if (type.kind === "DECIMAL") return (text) => exactDecimal(text, type);
   const cast = findCast(varcharType, type);
   if (cast === undefined) throw new Error(`${type.kind} cannot be represented as text.`);
@@ -41,10 +43,13 @@ function exactDecimal(text: string, type: DecimalSqlType): bigint {
 }
 
 /** A number of days or milliseconds, or ISO 8601. Digits beyond milliseconds are cut. */
-function readMoment(text: string, kind: SqlType["kind"]): number {
+function readMoment(text: string, type: SqlType): number {
+  const { kind } = type;
   const parse = kind === "DATE" ? parseIsoDate : kind === "TIME" ? parseIsoTime : parseIsoTimestamp;
   const moment = /^-?\d+$/.test(text) ? Number(text) + 0 : parse(text, 3);
   if (Number.isSafeInteger(moment) && (kind !== "TIME" || isTimeOfDay(moment as number))) return moment as number;
+  const infinity = canBeInfinite(type) ? infinityOfText(text) : undefined;
+  if (infinity !== undefined) return infinity;
   throw new Error(`'${text}' is neither a number of days or milliseconds nor ISO 8601.`);
 }
 

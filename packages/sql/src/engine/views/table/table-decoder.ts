@@ -1,6 +1,6 @@
 /**
  * Decodes the records of a stored table. A value that does not fit or is lost is NULL, and its row remembers the column.
- * One that no type of SQL has, such as the time `infinity`, is only NULL with a warning, since no statement repairs it.
+ * So does the row of a value that no type here has, such as the numeric NaN.
  */
 
 import { BoundedMap } from "@samsa/env";
@@ -30,8 +30,6 @@ interface DecodedRecord {
   readonly bad: readonly string[];
   /** Set if the row of a database lacks the field of a column. */
   readonly lacksColumn?: boolean | undefined;
-  /** Set if a value is NULL because SQL lacks it. */
-  readonly hasUnsupported?: boolean;
 }
 
 const none: readonly never[] = [];
@@ -59,8 +57,7 @@ export function createTableDecoder(
     const isOutdated = decoded?.lacksColumn === true && errors.length + decoded.bad.length > 0;
     // A bad value is reported by the reads of its column, and only while its row exists.
     if (errors.length > 0)
-      for (const error of errors.splice(0))
-        if (!decoded?.bad.length || decoded.hasUnsupported) (isOutdated ? defer : log)(error);
+      for (const error of errors.splice(0)) if (!decoded?.bad.length) (isOutdated ? defer : log)(error);
     if (decoded === undefined) return;
     const { change, bad } = decoded;
     const [{ partition }, { timestamp }] = [origin, record];
@@ -116,9 +113,8 @@ function createDecoder(
     if (failedColumns.length === 0 && !fits?.some(({ state }) => state === "unfit"))
       return { change, row, bad: lost, lacksColumn: fits?.some(({ state, isKey }) => state === "missing" && !isKey) };
     const unfit = fits?.flatMap(({ name, isKey, state }) => (state === "unfit" && !isKey ? name : [])) ?? [];
-    const unsupported = fits?.flatMap(({ name, isUnsupported }) => (isUnsupported ? name : [])) ?? [];
-    const failed = failedColumns.map((index) => names[index] as string).filter((name) => !unsupported.includes(name));
-    return { change, row, bad: [...lost, ...unfit, ...failed], hasUnsupported: unsupported.length > 0 };
+    const failed = failedColumns.map((index) => names[index] as string);
+    return { change, row, bad: [...lost, ...unfit, ...failed] };
   };
   return (record, origin) => {
     if (decoders.table?.columns !== currentTable()?.columns) decoders = decodersOf(currentTable());

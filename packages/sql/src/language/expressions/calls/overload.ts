@@ -18,4 +18,5 @@ export interface Overload {
   readonly isExtended?: true;
   /** Set if 0.10 lacked it. */
   readonly isAdded?: true;
+  readonly takesInfinity?: true;
 }

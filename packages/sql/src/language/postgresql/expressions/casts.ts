@@ -11,6 +11,7 @@ import {
   type ValueConversion,
 } from "../../../common/values/casts.ts";
 import { rescaleDecimal, toDecimalType } from "../../../common/values/decimals.ts";
+import { canBeInfinite, isInfinite, requireFinite } from "../../../common/values/infinite-times.ts";
 import { parseIntervalText } from "../../../common/values/interval-text.ts";
 import { type Interval, intervalOf, partsOf } from "../../../common/values/intervals.ts";
 import { checkedJson, jsonbOf } from "../../../common/values/jsonb.ts";
@@ -66,7 +67,9 @@ function leavingVariant(from: SqlType, to: SqlType): Step | undefined {
   if (from.variant === "float4" && to.kind === "DECIMAL")
     return (real: number) => Number(Math.fround(real).toPrecision(6));
   if (from.variant === "float4" && to.kind !== "VARCHAR") return Math.fround;
-  return from.isExact && !to.isExact && from.kind.startsWith("TIME") && to.kind !== "VARCHAR" ? Math.floor : undefined;
+  if (to.isExact || to.kind === "VARCHAR") return undefined;
+  if (canBeInfinite(from)) return (time: number) => Math.floor(requireFinite(time));
+  return from.isExact && from.kind === "TIME" ? Math.floor : undefined;
 }
 
 /** PostgreSQL counts timestamps from here, and rounds away from it. */
@@ -81,6 +84,7 @@ function enteringVariant(from: SqlType, { variant, modifier }: SqlType): Step | 
   if (variant === "char") return (text: string) => withPadding(cut(text), modifier);
   const step = 10 ** (6 - modifier);
   const round = (ms: number, zeroMs = 0): number => {
+    if (isInfinite(ms)) return ms;
     const secondMs = floorTo(ms, 1000);
     const steps = Math.round((ms - secondMs) * 1000) / step;
     return withMicros(secondMs, (ms < zeroMs ? -Math.round(-steps) : Math.round(steps)) * step);
@@ -94,7 +98,7 @@ function castOfPlain(from: SqlType, to: SqlType): ValueConversion | undefined {
   if (from.isExact && from.kind !== "DECIMAL" && from.variant === to.variant && from.name === to.name)
     return identityConversion;
   if (isInterval(from) && isInterval(to)) return identityConversion;
-  if (from.kind === "TIMESTAMP" && to.kind === "TIME") return (ms) => modulo(ms as number, dayMs);
+  if (from.kind === "TIMESTAMP" && to.kind === "TIME") return (ms) => modulo(requireFinite(ms as number), dayMs);
   if (from.kind === "VARCHAR")
     return typeName(from) === "json" && variantOf(from) === variantOf(to)
       ? identityConversion

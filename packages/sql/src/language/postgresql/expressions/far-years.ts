@@ -1,7 +1,9 @@
 /**
  * The years before 1 and after 9999 in results, literals and parameters: `0044-03-15 BC` and `20240-01-01`. Casts of
- * other values keep ISO's `-0043` and `+20240`, because a stored view retracts a row by computing it again.
+ * other values keep ISO's `-0043` and `+20240`, because a stored view retracts a row by computing it again. For the
+ * same reason, only literals and parameters can be `infinity`.
  */
+import { canBeInfinite, infinityOfText } from "../../../common/values/infinite-times.ts";
 import { padded } from "../../../common/values/microseconds.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
@@ -30,6 +32,8 @@ export function resultTextOf(value: SqlValue, type: SqlType): string {
 
 /** `parse` gets the same day of a year with four digits. */
 export function parseWithFarYears(text: string, type: SqlType, parse: (text: string) => SqlValue): SqlValue {
+  const infinity = canBeInfinite(type) ? infinityOfText(text) : undefined;
+  if (infinity !== undefined) return infinity;
   const [, written = "", rest, era] = (isTime(type) && writtenYear.exec(text.trim())) || [];
   if (rest === undefined || (era === undefined ? written.length === 4 : !/^\d*[1-9]/.test(written))) return parse(text);
   const year = era === undefined ? Number(written) : 1 - Number(written);

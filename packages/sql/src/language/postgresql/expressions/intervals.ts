@@ -1,5 +1,6 @@
 /** The arithmetic of intervals. */
 
+import { isInfinite } from "../../../common/values/infinite-times.ts";
 import { wholeParts } from "../../../common/values/interval-text.ts";
 import { type Interval, intervalOf, partsOf } from "../../../common/values/intervals.ts";
 import { addMs, microsOf, roundHalfEven, type SecondDigits, withMicros } from "../../../common/values/microseconds.ts";
@@ -35,6 +36,7 @@ function scaleInterval(interval: SqlValue, digits: SecondDigits, scale: (units: 
 }
 
 export function shiftTimestamp(ms: number, interval: Interval, sign: 1 | -1, zone?: Zone): number {
+  if (isInfinite(ms)) return ms;
   if (zone !== undefined) return shiftInZone(ms, interval, sign, zone);
   const months = interval[1];
   return checkedTimestamp(

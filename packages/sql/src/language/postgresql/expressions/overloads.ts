@@ -3,6 +3,7 @@
  * where they would change the calls of ksqlDB's dialect and the users' functions of the same names.
  */
 
+import { canBeInfinite, isInfinite, requireFinite } from "../../../common/values/infinite-times.ts";
 import { checkValueSize } from "../../../common/values/limits.ts";
 import {
   exactType,
@@ -29,6 +30,11 @@ export function added(overloads: readonly Overload[]): Overload[] {
 /** They replace later overloads with the same parameters. */
 export function onlyPostgresql(overloads: readonly Overload[]): Overload[] {
   return overloads.map((overload) => ({ ...overload, isExtended: true }));
+}
+
+/** These get the times `infinity` and `-infinity`, which are an error of all others. */
+export function takingInfinity(...overloads: readonly Overload[]): Overload[] {
+  return overloads.map((overload) => ({ ...overload, takesInfinity: true }));
 }
 
 /** Commas separate the names, and spaces the parameters. */
@@ -119,7 +125,9 @@ export function applyOverloads(
   const time = zone && timeTypeOf(values, zone);
   const converted = values.map((value, at) => {
     const parameter = parameterAt(best, at);
-    return time && parameter === "timestamp" ? (cast(value, time) as Argument) : asArgument(value, parameter, isExact);
+    const argument =
+      time && parameter === "timestamp" ? (cast(value, time) as Argument) : asArgument(value, parameter, isExact);
+    return parameter === "any" || best.takesInfinity ? argument : asFinite(argument);
   });
   const result = withSizeLimit(
     zone && best.compileInZone ? best.compileInZone(zone, ...converted) : best.compile(...converted),
@@ -127,6 +135,13 @@ export function applyOverloads(
   return isExact && result.type !== null
     ? { ...result, type: withCollationOf(values, exactType(result.type)) }
     : result;
+}
+
+/** Calendar arithmetic would turn an infinite time into any value. */
+function asFinite(argument: Argument): Argument {
+  const { type, evaluate, isLiteral } = argument;
+  if (!canBeInfinite(type) || (isLiteral && !isInfinite(evaluate([])))) return argument;
+  return { type, evaluate: (row) => requireFinite(evaluate(row)) };
 }
 
 /** Outside UTC the times of one call must all be local, or all be instants. */

@@ -1,5 +1,7 @@
 /** Values as PostgreSQL writes them, as text and as JSON. */
+
 import { conditionError } from "../../../common/parser/sql-state.ts";
+import { infinityText, isInfinite } from "../../../common/values/infinite-times.ts";
 import { intervalText } from "../../../common/values/intervals.ts";
 import { formatMapKey } from "../../../common/values/json-text.ts";
 import { objectText } from "../../../common/values/jsonb.ts";
@@ -26,6 +28,7 @@ export function textOf(value: SqlValue, type: SqlType): string {
     case "TIME":
       return clockText(value as number);
     case "TIMESTAMP":
+      if (isInfinite(value)) return infinityText(value as number);
       return variantOf(type) === "timestamptz"
         ? instantText(value as number, type.zone)
         : timestampText(value as number);

@@ -3,6 +3,7 @@
 import { ZoneId } from "@js-joda/core";
 import { type CalendarDate, dateOfEpochDay, epochDayOf, formatIsoDate } from "@samsa/values";
 import { conditionError } from "../../../common/parser/sql-state.ts";
+import { isInfinite } from "../../../common/values/infinite-times.ts";
 import { addMs, clockText, roundToMicros, type SecondDigits } from "../../../common/values/microseconds.ts";
 import type { Zone } from "../../../common/values/sql-type.ts";
 import { utcOffsetSecondsAt } from "../../../common/values/time-patterns/time-zones.ts";
@@ -161,7 +162,7 @@ export function zoneOfSession({ timeZone }: { readonly timeZone?: string | undef
   return timeZone === undefined ? undefined : findZone(timeZone);
 }
 
-export const localTimeOf = (ms: number, zone: Zone): number => addMs(ms, zone(ms));
+export const localTimeOf = (ms: number, zone: Zone): number => (isInfinite(ms) ? ms : addMs(ms, zone(ms)));
 
 /** Keeps the offset of the days around the last time, unless the clocks change in them. */
 function regionZone(id: ZoneId): Zone {
@@ -179,6 +180,7 @@ function regionZone(id: ZoneId): Zone {
 
 /** A local time that occurs twice is the later one, and one that is skipped has the offset before the change. */
 export function instantOf(localMs: number, zone: Zone): number {
+  if (isInfinite(localMs)) return localMs;
   const after = zone(localMs + dayMs);
   return addMs(localMs, -(zone(localMs - after) === after ? after : zone(localMs - dayMs)));
 }

@@ -149,7 +149,9 @@ function badValueError(source: DataSource, index: number, row: Row): Error {
   const key = source.columns.flatMap((each, at) =>
     each.role === "key" ? `${defaultSpelling(each.name)} = ${formatSqlValue(row[at] ?? null, each.type)}` : [],
   );
-  const remedy = source.envelope ? "If its type has changed, import the table again." : "Write that row again.";
+  const remedy = source.envelope
+    ? "Change that value in the database. If the column's type has changed, import the table again."
+    : "Write that row again.";
   return conditionError(
     "data_exception",
     `The column ${columnNameOf({ source, name })} has a value that is no ${formatPostgresqlType(type)}, in the row with ${key.join(", ")}. ${remedy}`,

@@ -14,6 +14,7 @@ import {
   UnconvertibleValue,
 } from "@samsa/values";
 import { findCast, findScalarCast, identityConversion, type ValueConversion } from "../../../common/values/casts.ts";
+import { canBeInfinite, infinityOfText } from "../../../common/values/infinite-times.ts";
 import { formatSqlType, type SqlType, type StructField, varcharType } from "../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { alignTypeToColumn, mapScalarColumns, matchFieldsToColumns } from "./aligned-types.ts";
@@ -31,6 +32,21 @@ export type ColumnReaderWrapper = (read: PlainValueReader, index: number) => Pla
 
 /** `path` names the value in errors. */
 export function typedValueReader(written: AnnotatedType, column: SqlType, path: string): PlainValueReader {
+  const read = finiteValueReader(written, column, path);
+  if (!canBeInfinite(column)) return read;
+  return (plain) => {
+    try {
+      return read(plain);
+    } catch (error) {
+      // A decoder names Debezium's numbers for the infinities by these words.
+      const infinity = error instanceof ConversionError ? infinityOfText(error.misfit.original) : undefined;
+      if (infinity === undefined) throw error;
+      return infinity;
+    }
+  };
+}
+
+function finiteValueReader(written: AnnotatedType, column: SqlType, path: string): PlainValueReader {
   const texts = withVariantsAsText(column);
   if (texts !== column) {
     const [read, parse] = [typedValueReader(written, texts, path), variantsFromText(column)];

@@ -1,6 +1,7 @@
 /** The operators and functions of dates, times and intervals. */
 
 import { conditionError } from "../../../../common/parser/sql-state.ts";
+import { isInfinite } from "../../../../common/values/infinite-times.ts";
 import { findTimeUnit } from "../../../../common/values/interval-text.ts";
 import { type Interval, intervalOf, partsOf } from "../../../../common/values/intervals.ts";
 import { addMs, type SecondDigits, withMicros } from "../../../../common/values/microseconds.ts";
@@ -11,13 +12,14 @@ import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { asInstant, asLocalTime, cast } from "../conversions.ts";
 import { constantOf, strict } from "../evaluation.ts";
 import { addIntervals, divideInterval, multiplyInterval, negateInterval, shiftTimestamp } from "../intervals.ts";
-import { added, onlyPostgresql, prepared, simple } from "../overloads.ts";
+import { added, onlyPostgresql, prepared, simple, takingInfinity } from "../overloads.ts";
 import {
   checkedTimestamp,
   dayMs,
   findZone,
   floorTo,
   instantOf,
+  localTimeOf,
   makeDate,
   makeTime,
   modulo,
@@ -55,13 +57,12 @@ function shifts(name: string, sign: 1 | -1): Overload[] {
       return strict(time.type, [time, interval], (ms: number, by: Interval) => shiftTimestamp(ms, by, sign, zone));
     }),
     simple(name, "date interval", "local", (days: number, by: Interval) => shiftTimestamp(days * dayMs, by, sign)),
-    simple(
-      name,
-      "date integer",
-      "date",
-      (days: number, by: number) => checkedTimestamp((days + sign * by) * dayMs) / dayMs,
+    simple(name, "date integer", "date", (days: number, by: number) =>
+      isInfinite(days) ? days : checkedTimestamp((days + sign * by) * dayMs) / dayMs,
     ),
-    simple(name, "date time", "local", (days: number, ms: number) => addMs(days * dayMs, sign * ms)),
+    simple(name, "date time", "local", (days: number, ms: number) =>
+      isInfinite(days) ? days : addMs(days * dayMs, sign * ms),
+    ),
     simple(name, "time interval", "time", (ms: number, by: Interval) => modulo(ms + sign * by[0], dayMs)),
     simple(name, "interval interval", "interval", (one: Interval, other: Interval) => addIntervals(one, other, sign)),
   ];
@@ -87,7 +88,7 @@ function atTimeZone(zone: Argument, time: Argument): CompiledExpression {
   if (variant === "local")
     return strict(types.timestamptz, [time, zone], (ms: number, id: string) => instantOf(ms, zoneOf(id)));
   if (variant === undefined && typeof name === "string" && zoneOf(name) === utc) return time;
-  return strict(types.local, [time, zone], (ms: number, id: string) => addMs(ms, zoneOf(id)(ms)));
+  return strict(types.local, [time, zone], (ms: number, id: string) => localTimeOf(ms, zoneOf(id)));
 }
 
 function dateTrunc(unit: Argument, time: Argument, zone?: Argument): CompiledExpression {
@@ -97,6 +98,7 @@ function dateTrunc(unit: Argument, time: Argument, zone?: Argument): CompiledExp
   }));
   const truncateIn = (own: Zone, ms: number, text: string): number => {
     const { truncate, keepsOffset } = unitOf(text);
+    if (isInfinite(ms)) return ms;
     const offset = own(ms);
     return keepsOffset ? addMs(truncate(ms + offset), -offset) : instantOf(truncate(ms + offset), own);
   };
@@ -108,7 +110,7 @@ function dateTrunc(unit: Argument, time: Argument, zone?: Argument): CompiledExp
   }
   const own = time.type.zone;
   return strict(time.type, [time, unit], (ms: number, text: string) =>
-    own === undefined ? unitOf(text).truncate(ms) : truncateIn(own, ms, text),
+    own === undefined && !isInfinite(ms) ? unitOf(text).truncate(ms) : truncateIn(own ?? utc, ms, text),
   );
 }
 
@@ -202,13 +204,19 @@ export const timeFunctions: readonly Overload[] = [
       compileInZone: makeTimestamptz,
     },
   ]),
-  ...shifts("+", 1).flatMap(commutative),
-  ...shifts("-", -1),
+  ...takingInfinity(...shifts("+", 1).flatMap(commutative), ...shifts("-", -1)),
+  ...added(
+    takingInfinity(
+      ...["timestamp", "date", "interval"].map((type) =>
+        simple("isfinite", type, "boolean", (time) => !isInfinite(time)),
+      ),
+    ),
+  ),
   simple("-", "timestamp timestamp", "interval", (one: number, other: number) => inDays(addMs(one, -other))),
   simple("-", "date date", "integer", (one: number, other: number) => one - other),
   simple("-", "time time", "interval", (one: number, other: number) => intervalOf({ ms: one - other })),
   simple("-", "interval", "interval", negateInterval),
-  simple("::", "timestamp integer", 0, roundSeconds),
+  ...takingInfinity(simple("::", "timestamp integer", 0, roundSeconds)),
   simple("::", "time integer", 0, (ms: number, places: number) => roundSeconds(ms, places) % dayMs),
   {
     ...prepared("age", "timestamp timestamp", (...times) => strict(types.interval, times.map(asLocalTime), age)),
@@ -217,12 +225,11 @@ export const timeFunctions: readonly Overload[] = [
   simple("justify_hours", "interval", "interval", ([totalMs, months]: Interval) =>
     inDays(totalMs - months * 30 * dayMs, months),
   ),
-  prepared("timezone", "text timestamp", atTimeZone),
-  {
+  ...takingInfinity(prepared("timezone", "text timestamp", atTimeZone), {
     ...prepared("date_trunc", "text timestamp text?", dateTrunc),
     compileInZone: (own, unit, time, zone?: Argument) =>
       dateTrunc(unit, zone === undefined ? time : asInstant(time, own), zone),
-  },
+  }),
   simple("date_trunc", "text interval", "interval", truncateInterval),
   simple("date_bin", "interval timestamp timestamp", 1, dateBin),
   ...typesWithFields.flatMap(extracting),
