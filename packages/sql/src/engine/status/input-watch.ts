@@ -64,7 +64,14 @@ export class InputWatch {
       await this.#checkpoint().catch((error: unknown) => this.#warn(error));
   }
 
+  /** For a state that may not follow from its sources, although these have all their records. */
   doubt(subject: string, cause: string): void {
+    const { status } = this.#options;
+    if (status.get(`doubt:${subject}`) === undefined) status.set(`rebuild:${subject}`, true);
+    this.#raise(subject, cause);
+  }
+
+  #raise(subject: string, cause: string): void {
     const { status, running } = this.#options;
     status.raise(`doubt:${subject}`, `${cause} To compute it again, run ${refreshStatementOf(running.target)}`);
   }
@@ -72,6 +79,7 @@ export class InputWatch {
   /** For a source that lacks records, after which a plain REFRESH is refused. */
   lostRecords(topic: string, cause: string): void {
     const { status, running } = this.#options;
+    if (status.get(`rebuild:${topic}`)) status.set(`rebuild:${topic}`, undefined);
     const refresh = refreshStatementOf(running.target, { allowsHistoryLoss: true });
     status.raise(`doubt:${topic}`, `${cause} To compute it from only what the topic has now, run ${refresh}`);
   }
@@ -146,7 +154,8 @@ export class InputWatch {
     const before = new Map(last === undefined ? running.query.topicIds : Object.entries(last.topicIds ?? {}));
     const replaced = ids.flatMap(([name, id]) => ((before.get(name) ?? id) === id ? [] : [name]));
     if (await this.#wasPromotedByForce(replaced))
-      this.doubt(
+      // The sources can lack the last records of the former primary.
+      this.#raise(
         "",
         "A standby was promoted with --force, so the view's state and its sources can be from different moments.",
       );

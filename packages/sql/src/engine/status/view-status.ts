@@ -20,6 +20,8 @@ interface Entries {
   checkpoint: { readonly completeMs?: number; readonly topicIds?: OfTopics<string> };
   stop: string;
   [ofSubject: `doubt:${string}`]: string;
+  /** Set beside a doubt that is only about the view's own state, so that a rebuild ends it without a loss. */
+  [ofSubject: `rebuild:${string}`]: true;
   /** The `raisedMs` of the failed rows. */
   [ofAttempt: `acknowledged:${string}`]: number;
   /** The failed rows of a view in stages, which has no steps for them. */
@@ -57,6 +59,15 @@ export class ViewStatus {
       else if (name.startsWith(doubtPrefix))
         problems.push(createProblem("view-in-doubt", name.slice(doubtPrefix.length), String(reason)));
     return problems;
+  }
+
+  /** Whether it is in doubt, and each of its doubts allows a rebuild. */
+  get needsRebuild(): boolean {
+    const { problems } = this;
+    return (
+      problems.length > 0 &&
+      problems.every(({ code, subject }) => code === "view-in-doubt" && this.get(`rebuild:${subject}`))
+    );
   }
 
   /** Those that are not acknowledged. */

@@ -61,6 +61,7 @@ import { stopCompactionForStreams } from "./topics/streamed-tables.ts";
 import { terminatedViewTopics } from "./views/paused-inputs.ts";
 import { requireOwnAccess } from "./views/view-access.ts";
 import { requireTableHistory } from "./views/view-history.ts";
+import { authorOfRebuild, type Rebuild, rebuildViews } from "./views/view-rebuilds.ts";
 import { requireAdvancingSources, ViewReplacements, withoutNeedlessReplacement } from "./views/view-replacements.ts";
 
 export interface SqlServiceStateOptions {
@@ -178,6 +179,13 @@ export class SqlServiceState {
     const { kafka, logger, environment } = this.#options;
     const hasEndpoint = environment.viewEndpoint !== undefined;
     void balanceViews({ kafka, logger, hasEndpoint, queries: this.#running, signal: this.#closing.signal });
+    void rebuildViews({
+      state: this,
+      refresh: (statement, properties, rebuild) => this.change(statement, properties, undefined, rebuild),
+      clock: environment.world.clock,
+      logger,
+      signal: this.#closing.signal,
+    });
     this.#ended.removeLeftovers(this.#endedBefore).catch((error: unknown) => {
       if (this.#closing.signal.aborted) return;
       logger.warn("Could not search for leftover groups and topics of terminated queries", { error });
@@ -231,6 +239,7 @@ export class SqlServiceState {
     given: CatalogueStatement,
     ofSession: ReadonlyMap<string, string>,
     user?: AuthenticatedUser,
+    rebuild?: Rebuild,
   ): Promise<ExecutedStatement> {
     requireQualifiedTables(given, ofSession, this.#catalogue);
     const properties = withStoredTimeZone(ofSession);
@@ -239,6 +248,7 @@ export class SqlServiceState {
     let checked: StatementOutcome = { catalogue: this.#catalogue, message: "" };
     const done = await this.#log.write(async () => {
       before = this.#catalogue;
+      if (rebuild?.isDue() === false) return undefined;
       const apply = (own: CatalogueStatement, hasRecords = false) =>
         functions.recordOverloads(() => applyStatement(own, before, { ...this.applyOptions(properties), hasRecords }));
       const statement = given.type === "create view" ? withDefaultTasks(given) : given;
@@ -283,6 +293,7 @@ export class SqlServiceState {
         },
         ...(overloads.length > 0 && { overloads }),
         ...prepared,
+        ...(rebuild && { author: authorOfRebuild(rebuild, before, checked.catalogue) }),
         ...(hasRecords && { hasRecords }),
         ...(Object.keys(missingFields).length > 0 && { missingFields }),
         endOffsets: await fetchExtensionOffsets(kafka, statement, checked, before),
