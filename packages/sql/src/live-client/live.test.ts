@@ -148,15 +148,15 @@ function openPage(t: TestContext, source: LiveSource, login: { user: string }) {
 test("a view's warning reaches a page and its reads, and ends, while the rows stay the same", async (t) => {
   const { source, listeners, send } = createSource();
   const result = resultOf(1, [1]);
-  const read = async (): Promise<LiveResult> => ({ ...result, warning: "view-in-doubt" });
+  const read = async (): Promise<LiveResult> => ({ ...result, warning: "view-stale" });
   const { page, seen, shows } = openPage(t, { ...source, read }, { user: "ann" });
   await t.waitFor(() => assert.equal(listeners.length, 1), { interval: 1, timeout: 30_000 });
-  for (const warning of [undefined, "view-stopped", undefined] as const) {
+  for (const warning of [undefined, "view-stale", undefined] as const) {
     send({ ...result, warning });
     await shows(`${warning ?? "live"} 1`);
   }
   assert.deepEqual(await page.query("ids").read({ onWarning: (warning) => seen.push(warning) }), [{ id: 1 }]);
-  assert.equal(seen.at(-1), "view-in-doubt");
+  assert.equal(seen.at(-1), "view-stale");
 });
 
 test("a reset takes a user's rows from the subscribers at once, and loads those of the next user", async (t) => {

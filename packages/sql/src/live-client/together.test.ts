@@ -56,15 +56,14 @@ test("a change waits until the other queries hold at its epoch, and an idle page
   assert.deepEqual([lists.listeners.size, details.listeners.size, timeouts.size], [0, 0, 0]);
 });
 
-test("a query that fails, is stopped or is late holds up no other, and joins again", async () => {
+test("a query that fails or is late holds up no other, and joins again", async () => {
   const { add, shows, expire } = openPage();
   const [one, other, frontier] = [add(), add(), new Frontier()];
   one(resultOf("a", 1, frontier));
   other({ error: "unavailable", message: "" });
   await shows("a", "unavailable");
-  other({ ...resultOf("x", 1), warning: "view-stopped" });
   one(resultOf("b", 2, frontier));
-  await shows("b", "x view-stopped");
+  await shows("b", "unavailable");
   other(resultOf("y", 2));
   await shows("b", "y");
   one(resultOf("c", 3, frontier));

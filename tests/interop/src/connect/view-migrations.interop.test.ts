@@ -63,10 +63,10 @@ test("a view follows a new label, a wider type and the changes of other columns"
   assert.match(await run("DESCRIBE totals;"), /"warnings":\[\]/);
 });
 
-test("after a rename, a view and its sink keep their rows until the replacement", async () => {
+test("after a rename, reads of a view fail and its sink keeps its rows until the replacement", async () => {
   await migrate("ALTER TABLE orders RENAME cents TO amount; UPDATE orders SET amount = 2 WHERE id = 1");
   await isStopped(/orders.cents was renamed or dropped/);
-  assert.equal(await total(), "111");
+  await assert.rejects(select("SELECT total::text FROM totals;", {}), /totals is stopped/);
   await eventually(async () => assert.deepEqual(await inPostgres("copy", "SELECT sum(total) FROM totals"), ["111"]));
   await assert.rejects(samsa("health"), /exit 1.*CRITICAL view-stopped.*orders.cents/s);
   await deploy("amount");
@@ -76,7 +76,7 @@ test("after a rename, a view and its sink keep their rows until the replacement"
 test("a value that the earlier type cannot hold stops a view, and the named remedy continues it", async () => {
   await migrate("ALTER TABLE orders ALTER amount TYPE numeric(12,1); UPDATE orders SET amount = 2.5 WHERE id = 1");
   await isStopped(/orders.amount is bigint in the view, but numeric/);
-  assert.equal(await total(), "112");
+  await assert.rejects(select("SELECT total::text FROM totals;", {}), /totals is stopped/);
   await run((await run("DESCRIBE totals;")).match(/(CREATE OR REPLACE TABLE|REFRESH)[^;]*;/g)?.join(" ") ?? "");
   assert.equal(await total(), "112.5");
 });
@@ -242,7 +242,7 @@ test("an import and an apply change the other tables, and then fail if a view wo
 
 const findings = (): Promise<string> => samsa("health").then(({ stdout }) => stdout.toString(), String);
 
-test("values that SQL lacks are NULL with a warning in a stored table and its view, also with an index", async () => {
+test("infinite times are values, and those that SQL lacks fail only the reads of their columns", async () => {
   const values = Object.entries({
     timestamptz: "infinity",
     timestamp: "294276-12-31",
@@ -259,26 +259,28 @@ test("values that SQL lacks are NULL with a warning in a stored table and its vi
   await run(`IMPORT FOREIGN SCHEMA public LIMIT TO (edges) FROM SERVER shop INTO public OPTIONS (stored 'true');
     CREATE MATERIALIZED VIEW all_edges AS SELECT * FROM edges;`);
   await migrate(`INSERT INTO edges VALUES (1, ${values.map(([, value]) => `'${value}'`)})`);
-  const areNull = columns.map((name) => `${name} IS NULL`).join(" AND ");
-  for (const name of ["edges", "all_edges"])
-    assert.equal(await select(`SELECT count(*)::text FROM ${name} WHERE ${areNull};`), "1");
-  assert.match(await findings(), /TABLE_EDGES.*\n.*The column is NULL/);
+  const [infinite, lacking] = [["c0", "c2"], columns.filter((name) => name !== "c0" && name !== "c2")];
+  assert.equal(await select(`SELECT concat(${infinite}) FROM edges WHERE c0 > now();`), "infinity-infinity");
+  for (const name of lacking) await assert.rejects(select(`SELECT ${name}::text FROM edges;`), /Change that value/);
+  await assert.rejects(select("SELECT count(*)::text FROM all_edges;"), /do not fit/);
+  await migrate(`UPDATE edges SET ${lacking.map((name) => `${name} = NULL`)}`);
+  await eventually(async () => assert.equal(await select("SELECT c0::text FROM all_edges;"), "infinity"));
 });
 
-test("another key stops a stored table and its view at their rows, and an import continues both", async () => {
+test("another key stops a stored table and its view, and an import continues both", async () => {
   await migrate(`CREATE TABLE members (person text, team int, PRIMARY KEY (person, team));
     INSERT INTO members VALUES ('ann', 1), ('ann', 2), ('bo', 1)`);
   const importing =
     "IMPORT FOREIGN SCHEMA public LIMIT TO (members) FROM SERVER shop INTO public OPTIONS (stored 'true');";
   await run(`${importing} CREATE MATERIALIZED VIEW staffed AS SELECT DISTINCT team FROM members;`);
   const counts = ["members", "staffed"].map((name) => `SELECT count(*)::text FROM ${name};`);
-  const read = (properties?: object) => Promise.all(counts.map((sql) => select(sql, properties)));
+  const read = () => Promise.all(counts.map((sql) => select(sql)));
   await migrate("ALTER TABLE members DROP CONSTRAINT members_pkey, ADD PRIMARY KEY (team, person)");
   assert.deepEqual(await read(), ["3", "2"]);
   await migrate(`ALTER TABLE members DROP CONSTRAINT members_pkey, ADD id serial PRIMARY KEY;
     INSERT INTO members VALUES ('cy', 3)`);
   for (const sql of counts) await assert.rejects(select(sql), /key of members has changed to \(id\)/);
-  assert.deepEqual(await read({}), ["3", "2"]);
+  for (const sql of counts) await assert.rejects(select(sql, {}), /is stopped/);
   assert.doesNotMatch(await run(importing), /of the newest/);
   assert.deepEqual(await read(), ["4", "3"]);
   assert.doesNotMatch(await findings(), /MEMBERS|STAFFED/);
@@ -290,13 +292,13 @@ test("a uuid instead of a serial key stops a stored table and its view, and an i
     "IMPORT FOREIGN SCHEMA public LIMIT TO (guests) FROM SERVER shop INTO public OPTIONS (stored 'true');";
   await run(`${importing} CREATE MATERIALIZED VIEW booked AS SELECT sum(beds) AS beds FROM guests;`);
   const sums = ["guests", "booked"].map((name) => `SELECT sum(beds)::text FROM ${name};`);
-  const read = (properties?: object) => Promise.all(sums.map((sql) => select(sql, properties)));
+  const read = () => Promise.all(sums.map((sql) => select(sql)));
   await migrate("ALTER TABLE guests ALTER id TYPE bigint; INSERT INTO guests (beds) VALUES (4)");
   assert.deepEqual(await read(), ["7", "7"]);
   await migrate(`ALTER TABLE guests ALTER id DROP DEFAULT, ALTER id TYPE uuid USING gen_random_uuid();
     INSERT INTO guests VALUES (gen_random_uuid(), 8)`);
   for (const sql of sums) await assert.rejects(select(sql), /key of guests has changed to \(id uuid\)/);
-  assert.deepEqual(await read({}), ["7", "7"]);
+  for (const sql of sums) await assert.rejects(select(sql, {}), /is stopped/);
   await run(importing);
   assert.deepEqual(await read(), ["15", "15"]);
   assert.doesNotMatch(await post("query-stream", { sql: sums[1] }), /rows with errors|stopped/);

@@ -123,10 +123,12 @@ class SqlPowerScenario {
   async #read(): Promise<void> {
     const result = results[this.#random.integer(results.length)] as Result;
     const settings = { "samsa.fresh": this.#random.integer(2) === 0 ? "on" : "off" };
-    const rows = await this.#sql.read(`SELECT id FROM ${result}`, settings, this.#anyHost);
+    const rows = await this.#sql.read(`SELECT id FROM ${result}`, settings, this.#anyHost).catch((error: Error) => {
+      if (error.message.includes("may be wrong")) this.#wrong.push(error.message);
+      throw error;
+    });
     // During the outage, a warning says that the rows are not current.
-    const [ids = "", warning = ""] = rows.split(/\d+ problems? may/);
-    if (warning.includes("may be wrong")) this.#wrong.push(warning);
+    const [ids = ""] = rows.split(/\d+ problems? may/);
     this.#promise(result, ids.match(/\d+/g)?.map(Number) ?? [], "SELECT");
   }
 

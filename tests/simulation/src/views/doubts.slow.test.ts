@@ -1,6 +1,7 @@
-/** A view is right, or DESCRIBE, SELECT and health say that it may not be. */
+/** A view is right, or its reads fail, and DESCRIBE and health say why. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { messageOf } from "@samsa/env";
 import { acknowledgeInSqlServices, checkHealth, readClusterState } from "@samsa/health";
 import { StreamsNode } from "../streams/streams-node.ts";
 import { SqlServers } from "./sql-servers.ts";
@@ -40,25 +41,35 @@ function driverOf(node: StreamsNode, dialect: string) {
     change: (after: { id: number } & Record<string, unknown>) =>
       put({ id: after.id }, { before: null, after, source: {}, op: "u" }, after.id % 2),
     fresh: (view: string) => servers.select(host, `SELECT * FROM ${view}`, "on"),
-    /** Returns the rows and the warnings, once the views had time to catch up. */
+    /** Returns the rows and the warnings, or the error, once the views had time to catch up. */
     async select(view: string): Promise<string> {
       await node.sleep(6000);
       const result = await servers.on(host).query(`SELECT * FROM ${view};`, session(), new AbortController());
       assert(result.type === "rows");
       const rows: string[] = [];
-      for await (const { columns } of result.rows) rows.push(columns.join());
+      try {
+        for await (const { columns } of result.rows) rows.push(columns.join());
+      } catch (error) {
+        return `failed: ${messageOf(error)}`;
+      }
       return [...rows, result.problems?.summary ?? []].flat().join(" ");
     },
-    /** Returns the warnings of a live query and of a read of `samsa/live`. */
+    /** Returns the warnings or the error codes of a live query and of a read of `samsa/live`. */
     async liveWarnings(view: string): Promise<unknown[]> {
       const [{ live }, query] = [servers.on(host), { sql: [`SELECT * FROM ${view}`], values: [] }];
       let last: unknown = "no rows";
       const stop = live.follow(query, (update) => {
-        last = "error" in update ? update.message : update.warning;
+        last = "error" in update ? update.error : update.warning;
       });
       await node.sleep(3000);
       stop();
-      return [last, (await live.read(query, false)).warning];
+      return [
+        last,
+        await live.read(query, false).then(
+          ({ warning }) => warning,
+          ({ code }) => code,
+        ),
+      ];
     },
     async health(): Promise<string> {
       const findings = checkHealth(await readClusterState(node.kafka)).filter(({ cause }) => cause.includes("SQL"));
@@ -84,6 +95,30 @@ function scenario(
 const plain = "WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', PARTITIONS = 2)";
 const ofDatabase = "WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', ENVELOPE = 'DEBEZIUM', PARTITIONS = 2)";
 
+for (const isLost of [false, true])
+  scenario(
+    `a stored table and its view ${isLost ? "stay in doubt over a topic that has lost records" : "rebuild themselves after missed deletions"}`,
+    async (sql) => {
+      const configs = { ...compacted, "cleanup.policy": "compact,delete", "retention.ms": "-1" };
+      await sql.node.createTopic("t", 0, { partitions: 2, configs });
+      await sql.put(1000, { n: 1000 }, 1);
+      await sql.put(10, { n: 10 });
+      await sql.run(`CREATE TABLE t (id int PRIMARY KEY, n int) ${plain.replace(")", ", STORED = true)")};
+      CREATE MATERIALIZED VIEW v AS SELECT sum(n) FROM t; CREATE MATERIALIZED VIEW w WITH (SHARED = false) AS SELECT sum(n) FROM t;`);
+      assert.equal(await sql.select("v, w"), "1010,1010");
+      await sql.stop();
+      const admin = sql.node.kafka.admin();
+      if (isLost) await admin.records.delete([{ topic: "t", partition: 1, offset: 1 }]);
+      await admin.configs.alter([{ type: "topic", name: "t", set: { "cleanup.policy": "compact" } }]);
+      await sql.put(10, null);
+      for (let count = 0; count < 30; count++) await Promise.all([sql.put(1, { n: 1 }), sql.node.sleep(1000)]);
+      await sql.start();
+      await sql.node.sleep(15_000);
+      for (const name of ["(SELECT sum(n) FROM t) s", "v", "w"])
+        assert.match(await sql.select(name), isLost ? /^failed: .* may be wrong.*delete.retention.ms/ : /^1001$/, name);
+    },
+  );
+
 for (const tasks of [1, 2]) {
   const total = `CREATE MATERIALIZED VIEW v WITH (TASKS = ${tasks}) AS SELECT sum(n) AS total FROM t;`;
   const above = "CREATE MATERIALIZED VIEW above AS SELECT total + 1 AS more FROM v;";
@@ -104,13 +139,18 @@ for (const tasks of [1, 2]) {
     assert.deepEqual([await sql.select("v"), await sql.health()], ["101", ""]);
     await deleteDuringStop(100, 30);
     const doubt = /delete.retention.ms of t.*REFRESH MATERIALIZED VIEW v;/;
+    if (tasks === 1) {
+      await sql.node.sleep(10_000);
+      assert.deepEqual([await sql.select("above"), await sql.health()], ["2", ""], "it has rebuilt itself");
+      return;
+    }
     assert.match(await sql.select("v"), doubt);
     await sql.stop();
     await sql.start();
     for (const text of [await sql.run("DESCRIBE v;"), await sql.select("above"), await sql.health()])
       assert.match(text, doubt);
     assert.match(await sql.health(), /also affects above/);
-    assert.deepEqual(await sql.liveWarnings("above"), ["view-in-doubt", "view-in-doubt"]);
+    assert.deepEqual(await sql.liveWarnings("above"), ["invalid", "invalid"]);
     await sql.run("REFRESH MATERIALIZED VIEW v;");
     assert.deepEqual([await sql.select("above"), await sql.health()], ["2", ""]);
     assert.deepEqual(await sql.liveWarnings("above"), [undefined, undefined]);
@@ -129,14 +169,14 @@ for (const tasks of [1, 2]) {
     await sql.change({ id: 2, m: 6 });
     await sql.change({ id: 3, m: 1 });
     await sql.start();
-    assert.match(await sql.select("v"), /^5 .*last good state. The column t.n was renamed or dropped/s);
+    assert.match(await sql.select("v"), /^failed: The view v is stopped. The column t.n was renamed or dropped/s);
     await assert.rejects(sql.fresh("above"), /V cannot advance: The column t.n/);
     await sql.stop();
     await sql.start();
-    assert.match(await sql.select("above, other"), /^6,\d .*last good state/s);
+    assert.match(await sql.select("above, other"), /^failed: The view v is stopped/);
     assert.match(await sql.health(), /^critical view-stopped .*t.n/s);
     assert.equal(await sql.select("other"), "3");
-    assert.deepEqual(await sql.liveWarnings("above"), ["view-stopped", "view-stopped"]);
+    assert.deepEqual(await sql.liveWarnings("above"), ["invalid", "invalid"]);
     await assert.rejects(sql.run("REFRESH MATERIALIZED VIEW v;"), /The column t.n/);
     await sql.run(`ALTER TABLE t RENAME COLUMN n TO m;
       CREATE OR REPLACE MATERIALIZED VIEW v AS SELECT sum(m) AS total FROM t;`);
@@ -145,14 +185,14 @@ for (const tasks of [1, 2]) {
 }
 
 scenario(
-  "a view of an older dialect continues without a dropped column, which health names",
+  "a view of an older dialect is in doubt without a dropped column, which health names",
   async (sql) => {
     await sql.run(`CREATE TABLE t (id INT PRIMARY KEY, n INT, m INT) ${ofDatabase};
     CREATE MATERIALIZED VIEW v AS SELECT count(n) AS n FROM t;`);
     await sql.change({ id: 1, n: 1, m: 2 });
     assert.equal(await sql.select("v"), "1");
     await sql.change({ id: 1, m: 2 });
-    assert.match(await sql.select("v"), /^0 .*may be wrong/s);
+    assert.match(await sql.select("v"), /^failed: .*may be wrong/);
     assert.match(await sql.health(), /^warning view-in-doubt .*t.n was renamed or dropped.*CREATE OR REPLACE TABLE t/s);
     await sql.run(`CREATE OR REPLACE TABLE t (id INT PRIMARY KEY, m INT) ${ofDatabase};`);
   },
@@ -224,12 +264,12 @@ scenario("a file takes views on a stopped view through a dropped and a renamed c
   await sql.apply(file("n", "x"));
   await sql.change({ id: 1, n: 1, x: 1 });
   assert.equal(await sql.select("b"), "2");
-  for (const [column, value, before] of [
-    ["n", 3, 2],
-    ["m", 4, 3],
+  for (const [column, value] of [
+    ["n", 3],
+    ["m", 4],
   ] as const) {
     await sql.change({ id: 1, [column]: value });
-    assert.match(await sql.select("b, c"), new RegExp(`^${before},1 .*last good state`, "s"));
+    assert.match(await sql.select("b, c"), /^failed: The view a is stopped/);
     await assert.rejects(sql.run("REFRESH MATERIALIZED VIEW b;"), /depends on A, which is stopped/);
     await sql.run(
       column === "m"
@@ -241,7 +281,7 @@ scenario("a file takes views on a stopped view through a dropped and a renamed c
   }
 });
 
-scenario("a stopped view and its lagging reader are joined at one epoch", async (sql) => {
+scenario("a stopped view and its lagging reader fail a join at once", async (sql) => {
   await sql.run(`CREATE TABLE t (id int PRIMARY KEY, n int) ${ofDatabase};
     CREATE MATERIALIZED VIEW a AS SELECT sum(n) AS n FROM t; CREATE MATERIALIZED VIEW b AS SELECT n AS m FROM a;`);
   await sql.change({ id: 1, n: 1 });
@@ -250,7 +290,7 @@ scenario("a stopped view and its lagging reader are joined at one epoch", async 
   await sql.change({ id: 1, n: 2 });
   assert.equal(await sql.select("a"), "2");
   await sql.change({ id: 1 });
-  assert.match(await sql.select("a, b"), /^1,1 .*last good state/s);
+  assert.match(await sql.select("a, b"), /^failed: The view a is stopped/);
 });
 
 scenario("a file with a new label of an enum replaces the views with that type once", async (sql) => {

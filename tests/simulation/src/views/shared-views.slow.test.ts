@@ -257,22 +257,22 @@ tableScenario("a view stops while a database's records lack a column that it rea
   assert.equal(await sql.fresh("SELECT * FROM w"), "10");
   for (const query of ["SELECT * FROM v", "SELECT sum(n) FROM t"])
     await assert.rejects(sql.fresh(query), /t\.n was renamed or dropped in the database/);
-  assert.match(await sql.read("SELECT * FROM v"), /^2 .*is stopped at its last good state/);
+  await assert.rejects(sql.read("SELECT * FROM v"), /The view v is stopped/);
   await change(sql, 4, { m: 4, n: 4 });
   await sql.node.until("it continues", () => runningOf(sql, "V").stopReason === undefined);
   assert.equal(await sql.fresh("SELECT * FROM v"), "6");
 });
 
 tableScenario(
-  "a view warns of the records that its table has skipped, and of bad values that it loads",
+  "a view fails for the records that its table cannot read, and for bad values that it loads",
   async (sql) => {
     await declare(sql, 20);
     await sql.put("u", 0, { n: "bad" });
     await sql.run(`CREATE MATERIALIZED VIEW v AS ${join}; CREATE MATERIALIZED VIEW w AS SELECT count(*) FROM t`);
-    assert.match(await sql.fresh("SELECT count(*) FROM v"), /^18 .*A row is left out/);
+    await assert.rejects(sql.fresh("SELECT count(*) FROM v"), /A value does not fit the column u.n/);
     assert.equal(await sql.fresh("SELECT * FROM w"), "20");
     await sql.put("t", "no number", { n: 1 });
-    assert.match(await sql.fresh("SELECT * FROM w"), /^20 .*reading the table t: It has rows with errors/);
+    await assert.rejects(sql.fresh("SELECT * FROM w"), /The table t has rows with errors/);
   },
 );
 
@@ -301,12 +301,12 @@ tableScenario("a view over a doubtful copy stays in doubt after REFRESH TABLE, u
   await sql.node.createTopic("t", 0, { partitions: 1 });
   await sql.put("t", 0, { n: 0 });
   await sql.node.until("the view is in doubt", () => runningOf(sql, "V").viewProblems.length > 0);
-  const [ofTable = "", ofView = ""] = (await sql.fresh("SELECT * FROM v")).match(/REFRESH [^;]*;/g) ?? [];
+  const [ofTable = "", ofView = ""] = (await sql.fresh("SELECT * FROM v").catch(String)).match(/REFRESH [^;]*;/g) ?? [];
   await sql.run(ofTable);
   await sql.stop("one");
   await sql.start("one");
   assert.equal(await sql.fresh("SELECT count(*) FROM t"), "1");
-  assert.match(await sql.fresh("SELECT * FROM v"), /may be wrong.*REFRESH MATERIALIZED VIEW v .*the query TABLE_T_/);
+  await assert.rejects(sql.fresh("SELECT * FROM v"), /may be wrong.*REFRESH MATERIALIZED VIEW v .*the query TABLE_T_/);
   await sql.run(ofView);
   assert.equal(await sql.fresh("SELECT * FROM v"), "1");
 });

@@ -161,8 +161,8 @@ scenario("a view stops before later changes while a table is not read, and conti
   await sql.publish(removed);
   await sql.put("u", 1, 20);
   await sql.node.sleep(4000);
-  assert.match(await sql.select("one", "whole"), /^11 .*is stopped.*It is gone/s);
-  assert.match(await sql.select("one", "staged"), /^21 .*may be wrong.*It is gone/s);
+  await assert.rejects(sql.select("one", "whole"), /is stopped.*It is gone/s);
+  await assert.rejects(sql.select("one", "staged"), /may be wrong.*It is gone/s);
   assert.equal(await sql.select("one", "other"), "20");
   // A worker of 0.10 leaves the record with the fault in the topic.
   await sql.publish(removed, { reportsFaults: false });
@@ -171,8 +171,8 @@ scenario("a view stops before later changes while a table is not read, and conti
   await sql.publish({ kind: "differs", reason: "It lacks rows." });
   await sql.put("u", 1, 30);
   await sql.node.sleep(4000);
-  assert.match(await sql.select("one", "whole"), /^31 .*may be wrong.*It lacks rows/s);
-  assert.deepEqual(warnings, ["none", "view-stopped", "none", "view-in-doubt"]);
+  await assert.rejects(sql.select("one", "whole"), /may be wrong.*It lacks rows/s);
+  assert.deepEqual(warnings, ["none", "invalid", "none", "invalid"]);
 });
 
 scenario("a server that is cut off from the brokers warns about its rows", async (sql) => {
@@ -280,7 +280,7 @@ for (const count of [1, 3, 5])
         await Promise.all(
           views.map(async (view) => {
             while (!(await isCurrent(view))) await node.sleep(5);
-            assert.match(await sql.select("one", view), /may be wrong. The topic t was deleted/, view);
+            await assert.rejects(sql.select("one", view), /may be wrong. The topic t was deleted/, view);
           }),
         );
       },

@@ -205,10 +205,7 @@ scenario("a deleted topic stops only its table, and REFRESH TABLE must then allo
   await sql.node.createTopic("a", 0, { partitions: 2 });
   await sql.put("a", 2, { n: 2 });
   await sql.node.sleep(65_000);
-  assert.match(
-    await sql.fresh("SELECT n FROM a"),
-    /^1 2 .*The table a may be wrong.*was deleted.*REFRESH TABLE a WITH/,
-  );
+  await assert.rejects(sql.fresh("SELECT n FROM a"), /The table a may be wrong.*was deleted.*REFRESH TABLE a WITH/);
   assert.equal(await sql.fresh("SELECT n FROM b"), "3");
   for (const text of ["REFRESH TABLE a", "ALTER TABLE a ADD note text"])
     await assert.rejects(sql.run(text), /a would lose rows: the topic a was deleted and created again/);

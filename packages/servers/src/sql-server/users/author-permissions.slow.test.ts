@@ -376,15 +376,14 @@ test("a user with READ only on a view is warned of an input's row with an error,
     strict,
   );
   await allow("User:dora", "READ", "shares");
-  async function warningsOf(user: SqlService): Promise<string> {
+  async function errorOf(user: SqlService): Promise<string> {
     const result = await user.query("SELECT x FROM shares;", strict, t);
     assert(result.type === "rows");
-    for await (const { columns } of result.rows) assert.equal(columns.length, 1);
-    return result.problems?.summary ?? "";
+    return Array.fromAsync(result.rows).then(() => "", String);
   }
-  await t.waitFor(async () => assert.match(await warningsOf(dora), /It has rows with errors/), { timeout: 60_000 });
-  assert.doesNotMatch(await warningsOf(dora), /zero|ratios|divisors/i);
-  assert.match(await warningsOf(server), /view ratios.*zero/);
+  await t.waitFor(async () => assert.match(await errorOf(dora), /An input has rows with errors/), { timeout: 60_000 });
+  assert.doesNotMatch(await errorOf(dora), /zero|ratios|divisors/i);
+  assert.match(await errorOf(server), /view ratios.*zero/);
 });
 
 test("a stored table needs READ on its own topic, to be stored and to be read, and on no other of its set", async (t) => {

@@ -60,7 +60,7 @@ import { fetchExtensionOffsets } from "./topics/extended-tables.ts";
 import { stopCompactionForStreams } from "./topics/streamed-tables.ts";
 import { terminatedViewTopics } from "./views/paused-inputs.ts";
 import { requireOwnAccess } from "./views/view-access.ts";
-import { requireTableHistory } from "./views/view-history.ts";
+import { requireAllRecords, requireTableHistory } from "./views/view-history.ts";
 import { authorOfRebuild, type Rebuild, rebuildViews } from "./views/view-rebuilds.ts";
 import { requireAdvancingSources, ViewReplacements, withoutNeedlessReplacement } from "./views/view-replacements.ts";
 
@@ -249,6 +249,7 @@ export class SqlServiceState {
     const done = await this.#log.write(async () => {
       before = this.#catalogue;
       if (rebuild?.isDue() === false) return undefined;
+      if (rebuild && !rebuild.running.target.stored) await requireAllRecords(kafka, rebuild.running.query);
       const apply = (own: CatalogueStatement, hasRecords = false) =>
         functions.recordOverloads(() => applyStatement(own, before, { ...this.applyOptions(properties), hasRecords }));
       const statement = given.type === "create view" ? withDefaultTasks(given) : given;

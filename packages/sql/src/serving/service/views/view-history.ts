@@ -73,6 +73,20 @@ async function findLoss(
   return mayBeCompacted ? "is compacted, so it may have only the last event of each key" : undefined;
 }
 
+/**
+ * For a rebuild that no user has asked for. Unlike a REFRESH, it does not trust a compacted topic, which can have had a
+ * retention before.
+ */
+export async function requireAllRecords(kafka: Kafka, query: PersistentQuery): Promise<void> {
+  const topics = sourcesReadByPlan(query.plan).map(({ topic }) => topic);
+  const now = await fetchHistoryStart(kafka, topics);
+  for (const topic of topics) {
+    const copy = sharedTablesOf(query).find((table) => table.topic === topic)?.stored;
+    const loss = describeDeletedOffsets(copy?.startOffsets ?? query.historyStart?.offsets[topic], now.offsets[topic]);
+    if (loss !== undefined) throw new Error(`The topic ${topic} ${loss}.`);
+  }
+}
+
 /** Returns where the topics of the new copies begin. Rejects if a former copy has rows that its topic has lost. */
 export async function requireTableHistory(
   kafka: Kafka,
