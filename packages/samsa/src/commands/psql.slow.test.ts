@@ -75,7 +75,7 @@ test("a SELECT fails as long as its view has a row with an error", async (t) => 
     "CREATE TABLE n (n int PRIMARY KEY); INSERT INTO n VALUES (0), (1); CREATE MATERIALIZED VIEW v AS SELECT 1 / n AS x FROM n",
   );
   const becomes = (output: RegExp) =>
-    t.waitFor(async () => assert.match(await psql("-c", "SELECT * FROM v"), output), { timeout: 60_000 });
+    t.waitFor(async () => assert.match(await psql("-c", "SELECT * FROM v").catch(String), output), { timeout: 60_000 });
   await becomes(/view v has rows with errors.*zero/);
   await psql("-c", "DELETE FROM n WHERE n = 0");
   await becomes(/^x\n1\n$/);

@@ -116,7 +116,7 @@ test("a column that a quiet table loses stops only its views, until it returns",
   await assert.rejects(select("SELECT line FROM owners;"), /rooms.owner_id was renamed or dropped/);
   await migrate("INSERT INTO visits DEFAULT VALUES");
   assert.equal(await select("SELECT line FROM floors;"), "2:1");
-  assert.equal(await select("SELECT line FROM owners;", {}), "7:0");
+  await assert.rejects(select("SELECT line FROM owners;", {}), /owners is stopped/);
   // A reset replays the migrations, and these can write rows before a column is back.
   await migrate("DROP TABLE rooms; CREATE TABLE rooms (id int PRIMARY KEY); INSERT INTO rooms VALUES (1)");
   await assert.rejects(select("SELECT line FROM floors;"), /floorNo` was renamed or dropped/);
