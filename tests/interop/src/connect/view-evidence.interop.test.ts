@@ -238,7 +238,9 @@ test("a deploy refuses a view of a renamed table and repairs it with the new nam
   await change("ALTER TABLE members RENAME TO memberships; DELETE FROM memberships WHERE id = 1");
   await change("UPDATE notes SET body = 'new'");
   await assert.rejects(apply("members"), /no longer reads the table public.members/);
-  await assert.rejects(read(view, false), /visible is stopped.*public.members/);
+  const stopped = await read(view, false);
+  assert.equal(stopped.rows, undefined);
+  assert.match(stopped.doubts.join(), /visible is stopped.*public.members/);
   await apply("memberships");
   const rows = new Map([[2, "new"]]);
   await eventually(async () => assert.deepEqual(await read(view, true), { rows, doubts: [] }));

@@ -282,7 +282,7 @@ export class LiveQueries implements LiveSource {
           },
         );
       } catch (thrown) {
-        const isWrong = refusal.signal.aborted;
+        const isWrong = refusal.signal.aborted && thrown === refusal.signal.reason;
         const error = isWrong ? await this.#errorOf(refusal.signal.reason) : thrown;
         const failure = this.#classify(error);
         const isPassing = failure.error === "unavailable";
