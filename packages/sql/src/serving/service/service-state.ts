@@ -270,6 +270,7 @@ export class SqlServiceState {
         if (copied.length > 0) await requireTableHistory(kafka, copied, before, false);
       }
       if (statement.type === "create index") requireOneTask(statement, before);
+      const author = rebuild && authorOfRebuild(rebuild, before, checked.catalogue);
       const prepared = await prepareStatement(checked, {
         kafka,
         readRules: environment.readRules,
@@ -294,7 +295,7 @@ export class SqlServiceState {
         },
         ...(overloads.length > 0 && { overloads }),
         ...prepared,
-        ...(rebuild && { author: authorOfRebuild(rebuild, before, checked.catalogue) }),
+        ...(author && { author }),
         ...(hasRecords && { hasRecords }),
         ...(Object.keys(missingFields).length > 0 && { missingFields }),
         endOffsets: await fetchExtensionOffsets(kafka, statement, checked, before),

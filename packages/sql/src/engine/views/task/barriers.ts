@@ -46,9 +46,12 @@ export interface StepProgress extends ViewProgress {
 
 export interface PublishedView {
   readonly topic: string;
-  readonly queryId: string;
   /** The oldest comes first. */
   readonly steps: readonly ViewProgress[];
+}
+
+interface InputView extends PublishedView {
+  readonly queryId: string;
 }
 
 export type Barrier = Pick<
@@ -64,14 +67,14 @@ const rankMax = 2 ** 14;
 export function barrierAt(
   epoch: Epoch,
   topics: readonly string[],
-  views: readonly PublishedView[],
+  views: readonly InputView[],
   followsClock: boolean,
 ): Barrier | undefined {
   const steps = topics.every((topic) => epoch.ends.has(topic)) ? stepsAt(epoch, views) : undefined;
   if (steps === undefined) return undefined;
   const all = [...topics, ...steps.flatMap(({ sources }) => [...sources.keys()])];
   const untilMs = Math.min(Number.MAX_SAFE_INTEGER, ...steps.flatMap(({ clock }) => clock?.[1] ?? []));
-  const failed = steps.flatMap((step, index) => failuresAt(step, (views[index] as PublishedView).queryId));
+  const failed = steps.flatMap((step, index) => failuresAt(step, (views[index] as InputView).queryId));
   // Two inputs can read the same view.
   const failedInputs = [...new Map(failed.map((each) => [JSON.stringify(each), each])).values()];
   return {
@@ -97,7 +100,7 @@ export function failuresAt(
 }
 
 /** Returns a paused view with a last step that fits the epoch, so that its reader goes on with those rows. */
-export function pausedViewAt(epoch: Epoch, view: PublishedView): PublishedView {
+export function pausedViewAt(epoch: Epoch, view: InputView): InputView {
   const last = view.steps.at(-1);
   if (last === undefined || last.epoch > epoch.number || fitsEpoch(last, epoch)) return view;
   return {
