@@ -69,10 +69,7 @@ test("a write waits for the open transaction that has its value, and then has th
         "COMMIT",
         "23514 teams_size_check",
       ],
-      [
-        "ALTER TABLE teams ADD CHECK (size < 9)",
-        "INSERT INTO teams VALUES (2, 'b', 8)", "COMMIT", "ok",
-      ],
+      ["ALTER TABLE teams ADD CHECK (size < 9)", "INSERT INTO teams VALUES (2, 'b', 8)", "COMMIT", "ok"],
     ] as const) {
       await runAll(one, "BEGIN", first);
       const waiting = outcomeOf(two(second));

@@ -379,7 +379,9 @@ test("a user with READ only on a view is warned of an input's row with an error,
   async function errorOf(user: SqlService): Promise<string> {
     const result = await user.query("SELECT x FROM shares;", strict, t);
     assert(result.type === "rows");
-    return result.rows[Symbol.asyncIterator]().next().then(() => "", String);
+    return result.rows[Symbol.asyncIterator]()
+      .next()
+      .then(() => "", String);
   }
   await t.waitFor(async () => assert.match(await errorOf(dora), /An input has rows with errors/), { timeout: 60_000 });
   assert.doesNotMatch(await errorOf(dora), /zero|ratios|divisors/i);

@@ -3,7 +3,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createRealWorld, FileSystemError, silentLogger, type World } from "@samsa/env";
 import { stalledMsMin } from "@samsa/health/problems";
-import { fromBeginningSession, querySortedJsonRows, startTestNodeFixture, waitUntil } from "../../../tools/node-fixture.ts";
+import {
+  fromBeginningSession,
+  querySortedJsonRows,
+  startTestNodeFixture,
+  waitUntil,
+} from "../../../tools/node-fixture.ts";
 import { openSqlService } from "../../serving/service/open-service.ts";
 import type { SqlService } from "../../serving/service/sql-service.ts";
 import { diskFailureMs } from "./disk-failure.ts";

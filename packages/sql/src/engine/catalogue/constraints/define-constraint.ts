@@ -111,8 +111,16 @@ function withColumns(declared: Constraint, table: DataSource, { sources }: Catal
     throw new StatementError(own, `The table ${defaultSpelling(own.parent)} does not exist.`, "undefined_table");
   requireOwnTopic(parent, own, "Add NOT ENFORCED to the foreign key");
   // Only a table that was declared as stored keeps the order of its key.
-  if (own.parentColumns.length === 0 && visibleKeyOf(parent).length > 1 && !orderedKeyOf(parent.declaration?.columns ?? []))
-    throw new StatementError(own, `List the columns of ${defaultSpelling(parent.name)} that it references.`, "feature_not_supported");
+  if (
+    own.parentColumns.length === 0 &&
+    visibleKeyOf(parent).length > 1 &&
+    !orderedKeyOf(parent.declaration?.columns ?? [])
+  )
+    throw new StatementError(
+      own,
+      `List the columns of ${defaultSpelling(parent.name)} that it references.`,
+      "feature_not_supported",
+    );
   const parentColumns =
     own.parentColumns.length > 0 ? findColumns(own.parentColumns, parent, own) : visibleKeyOf(parent);
   const problem = findLinkProblem({ ...own, parentColumns }, table, parent);

@@ -30,7 +30,10 @@ test("the rows are PostgreSQL's, with and without an index", async () => {
 test("the subquery runs once, and needs one row of the same width", async () => {
   const select = async (condition: string) => stores.select(`SELECT id FROM notes WHERE ${condition}`);
   for (let run = 0; run < 10; run++)
-    assert.equal((await select("(at, id) = (SELECT at, id FROM notes WHERE id < 5 ORDER BY random() LIMIT 1)")).rows.length, 1);
+    assert.equal(
+      (await select("(at, id) = (SELECT at, id FROM notes WHERE id < 5 ORDER BY random() LIMIT 1)")).rows.length,
+      1,
+    );
   await assert.rejects(select("(at, id) < (SELECT at, id FROM notes)"), /more than one row/);
   await assert.rejects(select("(at, id) < (SELECT at FROM notes)"), /must return 2 columns, not 1/);
 });

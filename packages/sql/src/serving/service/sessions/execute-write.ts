@@ -40,7 +40,7 @@ import type { WriteLease } from "../../writes/write-lease.ts";
 import type { WriteRequest, WrittenRow } from "../../writes/write-target.ts";
 import { checkAgain, checkDeferred } from "../constraints/commit-checks.ts";
 import { addEnforcing, type Enforcement, type ValueLocker } from "../constraints/enforce-constraints.ts";
-import type { Session, StatementRunOptions } from "../engine.ts";
+import type { StatementRunOptions } from "../engine.ts";
 import { createResultCheck } from "../problems/wrong-results.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
