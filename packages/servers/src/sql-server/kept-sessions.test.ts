@@ -1,3 +1,4 @@
+/** The order of the requests of a kept session, its expiry, and the limit of sessions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { KeptSessions } from "./kept-sessions.ts";

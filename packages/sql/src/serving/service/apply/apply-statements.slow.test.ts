@@ -89,7 +89,7 @@ const club = `CREATE TYPE tier AS ENUM ('basic', 'plus');
   CREATE MATERIALIZED VIEW named AS SELECT name AS who, id, count(*)::int AS n FROM members GROUP BY id, name;
   CREATE MATERIALIZED VIEW top AS SELECT who, id FROM named;`;
 const withStudents = club.replace("'basic'", "'student', 'basic'");
-const fresh = db.with({ properties: { ...properties, "samsa.fresh": "true" } });
+const fresh = db.with({ properties: { "samsa.fresh": "true" } });
 
 test("a new type replaces the views that read its column, also if their results keep their types", async () => {
   await apply(club);
