@@ -53,6 +53,8 @@ for (const release of releasesSince("0.3"))
       await assert.rejects(rowsOf(db, "SELECT * FROM dropped"), /does not exist/);
     });
 
+const script = readFileSync(join(import.meta.dirname, "testdata/defaults/tables.sql"), "utf8");
+const declarations = script.replaceAll(/^INSERT [^;]*;/gm, "");
 const byWords = "SELECT id FROM posts WHERE to_tsvector('english', body) @@ to_tsquery('english', 'swim') ORDER BY id";
 const byLetters = "SELECT id FROM posts WHERE title ILIKE '%WALRUS%' ORDER BY id";
 const byName = "SELECT id FROM people WHERE name = 'Émile' ORDER BY id";
@@ -117,13 +119,24 @@ for (const release of releasesSince("0.12")) {
     await using stored = await openStoredNode(`defaults/${release}`);
     await assert.rejects(openService(stored, "samsa-sql"), /needs the option dialect, because CLICKS was created in/);
     await using db = await openService(stored, "samsa-sql", { dialect: "postgresql" });
-    const file = readFileSync(join(import.meta.dirname, "testdata/defaults/tables.sql"), "utf8");
-    assert.deepEqual(await db.apply(file.replaceAll(/^INSERT [^;]*;/gm, "")), []);
+    assert.deepEqual(await db.apply(declarations), []);
     const repeated =
       await db.run`CREATE OR REPLACE TABLE cities (name text PRIMARY KEY, country text NOT NULL, parts int);
       CREATE OR REPLACE MATERIALIZED VIEW shares AS SELECT country, sum(100 / parts) AS share FROM cities GROUP BY country`;
     assert.match(JSON.stringify(repeated), /shares has this definition already/);
     await assert.rejects(db.run`REFRESH TABLE cities`, /is not stored/);
+  });
+
+  test(`the tables of ${release} get the constraints of their file with its next change`, async () => {
+    await using stored = await openStoredNode(`defaults/${release}`);
+    await using db = await openService(stored, "samsa-sql", { dialect: "postgresql" });
+    const changed = `${declarations} CREATE INDEX by_title ON posts (title);`;
+    await assert.rejects(db.apply(changed), /people_mail_key/);
+    await db.run`DELETE FROM people WHERE name = 'Max'`;
+    await db.apply(changed);
+    await assert.rejects(db.run`INSERT INTO people (name, mail) VALUES ('Max', 'a@shop')`, /people_mail_key/);
+    await assert.rejects(db.run`DELETE FROM cities WHERE name = 'Oslo'`, /people_city_fkey/);
+    assert.deepEqual(await db.apply(changed), []);
   });
 
   test(`a table of a killed server of ${release} has the rows that it showed after its checkpoint`, async () => {
