@@ -144,7 +144,7 @@ export function withNewConstraint(
       `A table can have at most ${uniquesMax} unique constraints.`,
       "program_limit_exceeded",
     );
-  return withConstraintsOf(table, [...all.filter(({ name }) => name !== added.name), added]);
+  return withConstraintsOf(table, inDefinitionOrder([...all.filter(({ name }) => name !== added.name), added]));
 }
 
 /** Returns undefined if the whole statement is skipped. */
