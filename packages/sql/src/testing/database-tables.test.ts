@@ -384,31 +384,36 @@ test("SQL infers only basic JSON types for a schemaless topic, and refuses to in
   assert.match(service.problems[0]?.reason ?? "", /`N` is BIGINT, so 2\.5 has lost its fraction/);
 });
 
-test("window aggregates and stream joins report a row that arrives after their GRACE PERIOD", async (context) => {
-  const service = open(context);
-  change(service, "c", 1, order(1, "9.00"));
-  await executeStatements(
-    service,
-    `CREATE STREAM changes WITH (KAFKA_TOPIC = 'orders');
-    CREATE STREAM pays (id BIGINT KEY, n INT) WITH (KAFKA_TOPIC = 'pays', FORMAT = 'JSON', PARTITIONS = 1);
-    CREATE TABLE a AS SELECT id, COUNT(*) FROM pays WINDOW TUMBLING (SIZE 1 SECOND, GRACE PERIOD 1 SECOND) GROUP BY id;
-    CREATE TABLE b AS SELECT id, COUNT(*) FROM pays WINDOW SESSION (1 SECOND, GRACE PERIOD 1 SECOND) GROUP BY id;
-    CREATE STREAM c AS SELECT * FROM changes JOIN pays WITHIN 1 SECOND GRACE PERIOD 1 SECOND ON changes.id = pays.id;
-    INSERT INTO pays (ROWTIME, id, n) VALUES (9000, 1, 1);
-    INSERT INTO pays (ROWTIME, id, n) VALUES (8500, 1, 1);`,
-  );
-  assert.equal(service.problems.length, 0);
-  await executeStatements(service, "INSERT INTO pays (ROWTIME, id, n) VALUES (1, 1, 1);");
-  change(service, "c", 1, order(1, "9.00"));
-  assert.deepEqual(
-    service.problems.map(({ reason }) => reason.split(". ")[0]),
-    [
-      "its window has closed, so it is not counted there",
-      "its session has closed, so it is not counted",
-      "the join no longer has all rows that it could match",
-    ],
-  );
-});
+for (const [watermarks, ofSession, ofJoin] of [
+  [
+    "true",
+    "it is older than the grace period, so it is not counted",
+    "it is older than the grace period, so it is not joined",
+  ],
+  ["false", "its session has closed, so it is not counted", "the join no longer has all rows that it could match"],
+])
+  test(`window aggregates and stream joins report a row that arrives after their GRACE PERIOD, with watermarks ${watermarks}`, async (context) => {
+    const service = open(context);
+    change(service, "c", 1, order(1, "9.00"));
+    await executeStatements(
+      service,
+      `SET 'samsa.watermarks' = '${watermarks}';
+      CREATE STREAM changes WITH (KAFKA_TOPIC = 'orders');
+      CREATE STREAM pays (id BIGINT KEY, n INT) WITH (KAFKA_TOPIC = 'pays', FORMAT = 'JSON', PARTITIONS = 1);
+      CREATE TABLE a AS SELECT id, COUNT(*) FROM pays WINDOW TUMBLING (SIZE 1 SECOND, GRACE PERIOD 1 SECOND) GROUP BY id;
+      CREATE TABLE b AS SELECT id, COUNT(*) FROM pays WINDOW SESSION (1 SECOND, GRACE PERIOD 1 SECOND) GROUP BY id;
+      CREATE STREAM c AS SELECT * FROM changes JOIN pays WITHIN 1 SECOND GRACE PERIOD 1 SECOND ON changes.id = pays.id;
+      INSERT INTO pays (ROWTIME, id, n) VALUES (9000, 1, 1);
+      INSERT INTO pays (ROWTIME, id, n) VALUES (8500, 1, 1);`,
+    );
+    assert.equal(service.problems.length, 0);
+    await executeStatements(service, "INSERT INTO pays (ROWTIME, id, n) VALUES (1, 1, 1);");
+    change(service, "c", 1, order(1, "9.00"));
+    assert.deepEqual(
+      service.problems.map(({ reason }) => reason.split(". ")[0]),
+      ["its window has closed, so it is not counted there", ofSession, ofJoin],
+    );
+  });
 
 test("a SQL table keeps its rows and reports it if one of several tables in its topic is truncated", async (context) => {
   const service = open(context);

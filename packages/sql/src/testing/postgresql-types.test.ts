@@ -116,9 +116,12 @@ test("a value that its type cannot have is refused", async () => {
 test("the older dialects see these types as their own, and CREATE STREAM AS passes them on", async () => {
   const { service, run, select, values } = await open(`${table}
     CREATE STREAM s (${columns}) WITH (KAFKA_TOPIC = 's');
+    CREATE STREAM ordered WITH (KAFKA_TOPIC = 'ordered') AS SELECT rank FROM s WHERE rank < 'high';
+    ${dialect("ksqldb")}
     CREATE STREAM passed WITH (KAFKA_TOPIC = 'passed') AS SELECT doc, took, UNIX_TIMESTAMP("sentAt") AS ms FROM s WHERE rank > 'high';
-    ${dialect("auto")} CREATE TABLE latest WITH (KAFKA_TOPIC = 'latest') AS SELECT ref, MAX("sentAt") AS at, LATEST_BY_OFFSET(doc) AS doc FROM s GROUP BY ref;
+    CREATE TABLE latest WITH (KAFKA_TOPIC = 'latest') AS SELECT ref, MAX("sentAt") AS at, LATEST_BY_OFFSET(doc) AS doc FROM s GROUP BY ref;
     ${dialect("postgresql")} INSERT INTO s VALUES (${inserted});`);
+  assert.equal(values("ordered"), '{"RANK":"low"}');
   assert.match(values("passed"), /^{"doc":{"a".*,"took":"1 day 00:00:00.000003","ms":1769860800000}$/i);
   assert.match(JSON.stringify(service.problems), /level is compared as text/);
   assert.match(values("latest"), /^{"at":1769860800000,"doc":{"a"/i);

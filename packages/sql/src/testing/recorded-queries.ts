@@ -59,7 +59,9 @@ export function referenceCaseToSql(query: KafkaStreamsReferenceCase["query"]): s
     `CREATE ${kind} ${name} (k BIGINT ${kind === "TABLE" ? "PRIMARY " : ""}KEY, v BIGINT) WITH (KAFKA_TOPIC='${name}', FORMAT='KAFKA');`;
   const kind = "join" in query ? leftKind : "TABLE";
   const result = `CREATE ${kind} result WITH (KAFKA_TOPIC='out', FORMAT='KAFKA') AS ${selectOf(query)};`;
-  return [create("a", leftKind), right === undefined ? "" : create("b", right), result].join("\n");
+  // Kafka Streams has no watermarks, and joins a row that is older than the grace period.
+  const settings = "SET 'samsa.watermarks' = 'false';";
+  return [settings, create("a", leftKind), right === undefined ? "" : create("b", right), result].join("\n");
 }
 
 const spanOf = (ms: number): string => `${ms} MILLISECONDS`;

@@ -91,7 +91,7 @@ test("only a stored table keeps the order of its PRIMARY KEY, and another order 
   run(`CREATE OR REPLACE TABLE plain ${columns}; CREATE TABLE kept ${columns}`);
   assert.equal(
     printSourceDefinition(source("PLAIN")),
-    "CREATE TABLE plain (a integer PRIMARY KEY, b integer PRIMARY KEY)",
+    "CREATE OR REPLACE TABLE plain (a integer PRIMARY KEY, b integer PRIMARY KEY)",
   );
   run("ALTER TABLE kept RENAME b TO c");
   assert.match(printSourceDefinition(source("KEPT")), /\(a integer, c integer, PRIMARY KEY \(c, a\)\)/);

@@ -24,7 +24,10 @@ test("a slow run is reported only if its rows do not explain it", () => {
 });
 
 test("an index is no longer called missing once it is built, although the query has not run since", () => {
-  const withIndex = (hasNewIndex: boolean) => ({ advice: ["index"], sources: [{ behindMs: 0, hasNewIndex }] });
+  const withIndex = (hasNewIndex: boolean) => ({
+    advice: ["index"],
+    sources: [{ behindMs: 0, warning: null, hasNewIndex }],
+  });
   assert.deepEqual(codesOf({ rowsRead: 1000 }, withIndex(false)), ["missing-index"]);
   assert.deepEqual(codesOf({ rowsRead: 1000 }, withIndex(true)), ["new-index"]);
 });

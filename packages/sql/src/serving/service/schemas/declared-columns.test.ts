@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SourceChangeDecoder } from "../../../engine/records/source-changes.ts";
+import { defaultSqlSemanticsVersion } from "../../../language/settings/statement-version.ts";
 import { openImportService as open, recordOf } from "../../../testing/open-import-service.ts";
 import { findRecordWarnings } from "./record-warnings.ts";
 
@@ -19,6 +20,7 @@ test("an import with stored takes the plain indexes, and leaves out secrets also
   await assert.rejects(run(`${importAll} OPTIONS (omit_columns 'users.pasword')`), /reads no column users.pasword/);
   await assert.rejects(run(`${importAll} OPTIONS (omit_columns 'users.id')`), /OMIT_COLUMNS has id, which is a key/);
   await assert.rejects(run(`${importAll} OPTIONS (stored 'yes')`), /STORED must be true or false/);
+  await run(`${importAll} OPTIONS (stored 'false')`);
   await run(importAll);
   assert.equal(indexes(), undefined);
   assert.match(
@@ -257,17 +259,28 @@ test("the check of records names each column that does not fit, and nothing else
   );
 });
 
-test("a table names a key in plain text that it skips, and reads it with the advised KEY_FORMAT", async () => {
+test("a table reads a key in plain text, and writes one only with KEY_FORMAT", async () => {
   const { service, run, select } = open();
   await run(`CREATE TABLE quoted (id text PRIMARY KEY, team text);
     CREATE TABLE plain (id text PRIMARY KEY, team text) WITH (KEY_FORMAT = 'KAFKA');
     INSERT INTO quoted VALUES ('bo', 'blue'); INSERT INTO plain VALUES ('bo', 'blue')`);
   for (const topic of ["quoted", "plain"])
     service.write(topic, { ...recordOf('{"team":"red"}'), key: Buffer.from("ann") });
-  assert.equal(await select("SELECT * FROM quoted"), '["bo","blue"]');
-  assert.match(service.problems[0]?.reason ?? "", /The key ann is not JSON.*KEY_FORMAT = 'KAFKA'/);
-  assert.equal(await select("SELECT * FROM plain ORDER BY id"), '["ann","red"] ["bo","blue"]');
+  for (const table of ["quoted", "plain"])
+    assert.equal(await select(`SELECT * FROM ${table} ORDER BY id`), '["ann","red"] ["bo","blue"]');
+  assert.deepEqual(service.problems, []);
   const keysOf = (topic: string): string[] =>
     service.records(topic).map(({ key }) => Buffer.from(key ?? []).toString());
   assert.deepEqual([keysOf("quoted")[0], keysOf("plain")[0]], ['"bo"', "bo"]);
+});
+
+test("a table of ksqlDB's dialect names a key in plain text that it skips", async () => {
+  const { service, run, select } = open();
+  service.version = defaultSqlSemanticsVersion;
+  await run(
+    "CREATE TABLE quoted (id VARCHAR PRIMARY KEY, team VARCHAR) WITH (KAFKA_TOPIC = 'quoted', FORMAT = 'JSON');",
+  );
+  service.write("quoted", { ...recordOf('{"team":"red"}'), key: Buffer.from("ann") });
+  assert.equal(await select("SELECT * FROM quoted;"), "");
+  assert.match(service.problems[0]?.reason ?? "", /The key ann is not JSON.*KEY_FORMAT = 'KAFKA'/);
 });
