@@ -66,7 +66,7 @@ after(() => browser.close());
 /** Each user's query has one row with their name and the version. One with the input `clientX` never loads. */
 async function openSite(t: TestContext, server: Server = createServer(), scheme = "http") {
   const feeds = new Set<() => void>();
-  const site = { version: 1, isOld: false, streams: new Set<string>(), shortPolls: 0 };
+  const site = { version: 1, streams: new Set<string>(), shortPolls: 0 };
   const source: LiveSource = {
     follow(query, listener) {
       const { name, input } = "sql" in query ? { name: query.sql[0], input: 0 } : query;
@@ -95,11 +95,7 @@ async function openSite(t: TestContext, server: Server = createServer(), scheme 
     if (body.short) site.shortPolls++;
     else site.streams.add(user);
     if (!body.short) response.once("close", () => site.streams.delete(user));
-    if (request.url === "/live")
-      return handler.node(
-        Object.assign(request, { body: site.isOld ? { ...body, short: undefined } : body }),
-        response,
-      );
+    if (request.url === "/live") return handler.node(Object.assign(request, { body }), response);
     const ending = new AbortController();
     response.once("close", () => ending.abort()).writeHead(200, eventStreamHeaders);
     const stream = new OpenStreams(source, realTimers, new RetainedRows()).open("stream", body, ending.signal);
@@ -142,7 +138,7 @@ test("eight tabs of different users stay current on HTTP/1.1, and leave connecti
   for (const user of "efgh") tabs.set(user, await openTab(user));
   await streamsAre("efgh");
   const [first, last] = [tabs.get("a") as Page, tabs.get("h") as Page];
-  for (site.isOld of [false, true]) {
+  while (site.version < 3) {
     commit();
     await first.evaluate("app.caughtUp()");
     assert.equal(await first.innerText("p"), `live a ${site.version}`);
