@@ -104,3 +104,17 @@ test("the consumer's fetch session epoch wraps around after its maximum", () => 
   const next = session.request([state]);
   assert.deepEqual([next.sessionId, next.sessionEpoch, next.positions], [7, 1, []]);
 });
+
+test("a partition that is assigned again begins a new session, so that the broker tells its end", () => {
+  const [session, broker] = [new FetchSession(), new ModelBroker()];
+  const assign = (): ConsumedPartitionState => {
+    const state = new ConsumedPartitionState({ topic: "orders", partition: 0 });
+    state.seek(0);
+    return state;
+  };
+  const first = assign();
+  session.handleResponse(broker.respond(session.request([first])));
+  first.transition("unassigned");
+  const { sessionEpoch, positions } = session.request([assign()]);
+  assert.deepEqual([sessionEpoch, positions.length], [0, 1]);
+});

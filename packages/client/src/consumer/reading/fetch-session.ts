@@ -119,14 +119,15 @@ export class FetchSession {
   }
 
   /**
-   * Returns undefined if this session cannot have the partition, because all its requests must identify topics in the
-   * same way.
+   * Returns undefined if this session cannot have the partition. All its requests must identify topics in the same
+   * way. And the broker would not tell a new reader the end of a quiet partition, if it has told the previous reader.
    */
   #send(state: ConsumedPartitionState): FetchSessionPartition | undefined {
     const { topic, topicId, partition, fetchOffset: offset = 0, seeks } = state;
     let ofTopic = this.#byName.get(topic);
     // The name may belong to a new topic.
     if (ofTopic === undefined ? this.#hasIds && !hasId(state) : ofTopic.topicId !== topicId) return undefined;
+    if (ofTopic?.partitions.get(partition)?.state.isUnassigned) return undefined;
     if (ofTopic === undefined) {
       ofTopic = { topicId, partitions: new Map() };
       this.#byName.set(topic, ofTopic);
