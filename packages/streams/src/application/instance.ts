@@ -303,6 +303,7 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
   }
 
   async #work(): Promise<void> {
+    if (!this.#hasBegun && this.tasks.some(({ hasNewInput }) => hasNewInput)) await this.#reopenTasks();
     // A due commit comes first, because a slice can take long.
     const isBusy = !this.#isPaused && this.#commitInMs > 0 && (await this.#workSlice());
     for (const task of this.tasks)
@@ -511,6 +512,10 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
     await output.abort();
     if (refused?.isSeeking === true) output.sendAlone?.(true);
     this.#hasBegun = false;
+    await this.#reopenTasks();
+  }
+
+  async #reopenTasks(): Promise<void> {
     for (const { assigned, task } of [...this.#slots.values()]) {
       if (task !== undefined) this.#open(assigned, await task.stop());
     }

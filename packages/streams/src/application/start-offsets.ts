@@ -8,6 +8,7 @@ import {
   listOffsetsForTimestamp,
   listOffsetsTimestamps,
   type OffsetWithTopicId,
+  type TopicInfo,
 } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import type { Topology } from "../graph/topology.ts";
@@ -84,14 +85,18 @@ export class StartOffsets {
     for (const topic of topics) this.#firstTopicIds.delete(topic);
   }
 
+  /** Leaves out the topics that lack the partition, because merged topics can have different numbers of partitions. */
   async of(topics: readonly string[], partition: number, signal: AbortSignal): Promise<StartOffset[]> {
     const { cluster } = this.#kafka;
     const deadline = new Deadline(cluster.world.clock, taskOpenTimeoutMs, signal);
     // The request names no member, because the last owner has given up the task or was removed from the group.
     const group = { groupId: this.#options.applicationId, memberId: null, generation: -1 } as const;
-    const inputs = await Promise.all(
-      topics.map(async (topic) => ({ topic, partition, topicId: await this.#fetchTopicId(topic, deadline, signal) })),
+    const all = await Promise.all(
+      topics.map(async (topic) => ({ ...(await this.#fetchTopic(topic, deadline, signal)), topic })),
     );
+    const having = all.filter(({ partitions }) => partition < partitions.length);
+    // If no topic has the partition, the metadata is older than the assignment, and the requests wait for it.
+    const inputs = (having.length > 0 ? having : all).map(({ topic, id }) => ({ topic, partition, topicId: id }));
     for (const input of inputs) {
       if (!this.#firstTopicIds.has(input.topic)) this.#firstTopicIds.set(input.topic, input.topicId);
       if (!this.#isFirstTopic(input)) this.#options.onFromObsolete?.(input.topic);
@@ -137,14 +142,14 @@ export class StartOffsets {
   }
 
   /** Also updates the client's metadata, because the reader compares the id with it. */
-  async #fetchTopicId(topic: string, deadline: Deadline, signal: AbortSignal): Promise<string> {
+  async #fetchTopic(topic: string, deadline: Deadline, signal: AbortSignal): Promise<TopicInfo> {
     const { cluster } = this.#kafka;
     for (;;) {
-      const { id } = await cluster.topic(topic, deadline);
+      const known = await cluster.topic(topic, deadline);
       const [found] = await this.#kafka.admin().topics.describe([topic], { timeoutMs: taskOpenTimeoutMs, signal });
-      if (found === undefined || found.error !== undefined) return id;
+      if (found === undefined || found.error !== undefined) return known;
       if (!this.#firstCounts.has(topic)) this.#firstCounts.set(topic, found.partitions.length);
-      if (found.id === id) return id;
+      if (found.id === known.id && found.partitions.length <= known.partitions.length) return known;
       await cluster.refresh(deadline);
     }
   }

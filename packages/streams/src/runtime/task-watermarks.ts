@@ -90,6 +90,11 @@ export class TaskWatermarks {
     return true;
   }
 
+  /** For a topic that lacks the task's partition, and so must hold no step back. */
+  leaveOut(topic: string): void {
+    this.raise(topic, untimedMs);
+  }
+
   /** Computes the watermarks after a restart. The first `advance` passes them to the operators. */
   start(): void {
     this.#readInputs();

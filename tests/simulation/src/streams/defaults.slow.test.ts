@@ -184,3 +184,35 @@ for (const onBadRecord of [{ deadLetterTopic: "dead" }, () => ({ deadLetterTopic
         .configs.describe([{ type: "topic", name: "dead" }], { keys: ["retention.ms"] });
       assert.deepEqual([await node.values("dead"), found?.configs?.[0]?.value], [["{"], "-1"]);
     }));
+
+test("merged topics can have different numbers of partitions, and one that grows is read", () =>
+  StreamsNode.with({ narrow: 1, wide: 3, out: 1 }, async (node) => {
+    const build = (): Builder => {
+      const builder = new Builder(types);
+      builder
+        .stream("narrow")
+        .merge(builder.stream("wide"))
+        .groupBy(() => "all")
+        .window(tumbling({ sizeMs: 1000, graceMs: 0 }), { emit: "close" })
+        .count()
+        .toStream()
+        .map((count, { key }) => [key, String(count)])
+        .to("out", types);
+      return builder;
+    };
+    await node.run("instance", build, { metadataAgeMsMax: 5000 });
+    const send = (topic: string, partition: number) => node.kafka.producer().send(topic, { value: "x", partition });
+    const closeWindow = async (): Promise<void> => {
+      await node.sleep(2000);
+      await send("wide", 2);
+      await node.sleep(20_000);
+    };
+    await Promise.all([send("narrow", 0), send("wide", 1)]);
+    await closeWindow();
+    assert.equal((await node.values("out"))[0], "2");
+    await node.kafka.admin().topics.addPartitions([{ name: "narrow", partitions: 2 }]);
+    await node.sleep(40_000);
+    await Promise.all([send("narrow", 1), send("narrow", 1), send("narrow", 1)]);
+    await closeWindow();
+    assert.deepEqual((await node.values("out")).slice(0, 3), ["2", "1", "3"]);
+  }));

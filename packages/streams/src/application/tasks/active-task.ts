@@ -48,6 +48,8 @@ export interface ActiveTaskDependencies {
   readonly lead?: LeadLimit | undefined;
   /** Whether it is processed in the order of time with other tasks; see `TaskTurn`. */
   readonly sharesTurn?: boolean;
+  /** Whether a topic that lacked the task's partition has gained that partition. The task must then be opened again. */
+  readonly hasNewInput?: () => boolean;
 }
 
 export class ActiveTask {
@@ -72,7 +74,7 @@ export class ActiveTask {
    */
   isAhead: boolean;
 
-  /** `from` has the starting point of each of the task's topics. */
+  /** `from` has the starting point in each topic that has the task's partition. */
   constructor(parts: ActiveTaskDependencies, from: readonly StartOffset[]) {
     this.#parts = parts;
     this.#barrier = parts.barrier && new RepartitionedTableBarrier(parts.barrier, (topic) => this.#processed(topic));
@@ -109,6 +111,10 @@ export class ActiveTask {
 
   get task(): StreamTask {
     return this.#parts.task;
+  }
+
+  get hasNewInput(): boolean {
+    return this.#parts.hasNewInput?.() === true;
   }
 
   /** The number of records that are not processed yet, according to the last responses of the brokers. */

@@ -121,10 +121,16 @@ export class TaskOpener {
       logger.info(`Task ${name} is ready`, { restored: copy.applied });
       if (openWholeTask !== undefined)
         return await WholeTask.open(parts, this.#options, from[0] as StartOffset, signal);
-      const barrier = this.#barrierOf(task.topics, partition);
+      const topics = from.map(({ topic }) => topic);
+      const absent = task.topics.filter((topic) => !topics.includes(topic));
+      for (const topic of absent) task.watermarks?.leaveOut(topic);
+      const { cluster } = this.#options.kafka;
+      const hasNewInput = (): boolean =>
+        absent.some((topic) => partition < (cluster.metadata.topics.get(topic)?.partitions.length ?? 0));
+      const barrier = this.#barrierOf(topics, partition);
       const lead = this.#leadLimitOf(assigned, task);
       const sharesTurn = this.#options.timePlan.readerAfter(Number(assigned.subtopologyId)) !== undefined;
-      return new ActiveTask({ lead, sharesTurn, ...parts, barrier }, from);
+      return new ActiveTask({ lead, sharesTurn, hasNewInput, ...parts, barrier }, from);
     } catch (error) {
       await state.close();
       throw error;
