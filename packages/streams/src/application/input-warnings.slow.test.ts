@@ -59,6 +59,58 @@ for (const [guarantee, kind] of [
     assert.equal((await add("d")).joined, "abcd");
   });
 
+/** Returns a function that runs an application until its joined values end with `last`. */
+function joinerOf(applicationId: string, repartitions: boolean) {
+  return async (inputs: readonly string[], last: string): Promise<string> => {
+    let joined = "";
+    const builder = new Builder(texts);
+    const stream = builder.stream<string, string>(inputs);
+    (repartitions ? stream.repartition({ name: "all", partitions: 1 }) : stream)
+      .groupByKey()
+      .reduce((all, next) => all + next, { store: "words", kind: "memory" })
+      .toStream()
+      .forEach((all) => {
+        joined = String(all);
+      });
+    await using application = await start(builder, [], { applicationId });
+    await application.running();
+    await waitUntil(() => joined.endsWith(last));
+    return joined;
+  };
+}
+
+async function sendWord(topic: string, partition: number, value: string): Promise<void> {
+  await using producer = kafka.producer();
+  await producer.send(topic, { key: "key", value, partition });
+}
+
+test("an application refuses to start without the offset of one partition, and names it", async () => {
+  await createTopics({ halves: 2 });
+  const joinUntil = joinerOf("halves", false);
+  await sendWord("halves", 1, "a");
+  await joinUntil(["halves"], "a");
+  await kafka.admin().groups.deleteOffsets("halves", [{ topic: "halves", partition: 1 }]);
+  await sendWord("halves", 1, "b");
+  await assert.rejects(joinUntil(["halves"], "b"), /count records twice.*reset-offsets halves --topic halves:1 /);
+  await kafka.admin().groups.alterOffsets("halves", [{ topic: "halves", partition: 1, offset: 1 }]);
+  assert.equal(await joinUntil(["halves"], "b"), "ab");
+});
+
+test("before a repartition, an added input or partition is read, but an input without its offsets is refused", async () => {
+  await createTopics({ left: 1, right: 1 });
+  const joinUntil = joinerOf("sides", true);
+  await sendWord("left", 0, "a");
+  await joinUntil(["left"], "a");
+  await sendWord("right", 0, "b");
+  assert.equal(await joinUntil(["left", "right"], "b"), "ab");
+  await kafka.admin().groups.deleteOffsets("sides", [{ topic: "right", partition: 0 }]);
+  await assert.rejects(joinUntil(["left", "right"], "b"), /offsets for right have expired/);
+  await kafka.admin().groups.alterOffsets("sides", [{ topic: "right", partition: 0, offset: 1 }]);
+  await kafka.admin().topics.addPartitions([{ name: "left", partitions: 2 }]);
+  await sendWord("left", 1, "c");
+  assert.equal(await joinUntil(["left", "right"], "c"), "abc");
+});
+
 const createTable = (name: string, partitions: number) =>
   kafka.admin().topics.create([{ name, partitions, configs: { "cleanup.policy": "compact" } }]);
 

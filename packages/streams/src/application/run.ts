@@ -120,7 +120,10 @@ export async function runWithStateStorage(
       await removeDeadInstances(kafka, { applicationId, stateDirectory, isExactlyOnce, logger, deadline });
     const starting = { kafka, topology, applicationId, topics, logger, deadline };
     await checkDeciders(starting);
-    if (settings.checksStart) await checkTableTopics(starting);
+    if (settings.checksStart) {
+      await checkOffsetsOfState(starting);
+      await checkTableTopics(starting);
+    }
     const graph = topologyForHeartbeat(topology, applicationId);
     await updateGroupTopology(kafka, applicationId, graph, {
       topology,
@@ -128,7 +131,6 @@ export async function runWithStateStorage(
       deadline,
       movedStores: settings.movedStores,
     });
-    if (settings.checksStart) await checkOffsetsOfState(starting);
     if (typeof onBadRecord === "object") await prepareDeadLetterTopic(kafka, onBadRecord.deadLetterTopic, logger);
     const hasDirectory = kept === undefined && hasDiskStores(topology);
     const processId = hasDirectory

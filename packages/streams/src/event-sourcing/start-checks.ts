@@ -19,7 +19,7 @@ import { describeStreamsGroup } from "../group/describe-group.ts";
 import { deletedEventsError } from "./event-replay.ts";
 import { deciderStepNames, deciderTopicNames, keepAllEventsConfigs } from "./topics.ts";
 
-export interface StartCheckOptions {
+export interface StartingApplication {
   readonly kafka: Kafka;
   readonly topology: Topology;
   readonly applicationId: string;
@@ -29,12 +29,12 @@ export interface StartCheckOptions {
   readonly deadline: Deadline;
 }
 
-interface Context extends StartCheckOptions {
+interface Context extends StartingApplication {
   /** Whether the store had a changelog at the application's last start. */
   readonly hadChangelog: (store: string) => boolean;
 }
 
-export async function checkDeciders(options: StartCheckOptions): Promise<void> {
+export async function checkDeciders(options: StartingApplication): Promise<void> {
   const { kafka, topology, applicationId, topics, deadline } = options;
   if (topology.deciders.length === 0) return;
   const group = await describeStreamsGroup(kafka, applicationId, deadline);

@@ -3,7 +3,7 @@
  * changelog, so it needs the old records only at its first start.
  */
 import { readRanges, requireLastingTopic } from "@samsa/client/internals";
-import type { StartingApplication } from "./lost-offsets.ts";
+import type { StartingApplication } from "../../event-sourcing/start-checks.ts";
 
 export async function checkTableTopics({
   kafka,
