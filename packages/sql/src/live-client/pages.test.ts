@@ -68,9 +68,7 @@ function openPage(t: TestContext, options: Partial<ConnectLiveOptions> = {}) {
     async fetch(url, init) {
       const request = JSON.parse(init.body as string);
       const handler = handlers[network.requests.push(request) % network.handlers]!;
-      // A handler of 0.10 ignores the members that it does not know.
-      const body = JSON.stringify(request);
-      const response = await network.proxy(await handler.fetch(new Request(url, { ...init, body })));
+      const response = await network.proxy(await handler.fetch(new Request(url, init)));
       init.signal?.throwIfAborted();
       return response;
     },
