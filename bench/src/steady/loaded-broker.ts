@@ -76,10 +76,8 @@ export class LoadedBroker implements AsyncDisposable {
     };
     const setup = { ...(await setUpNode({ formatBy: "samsa", properties })), bootstrap: String(addresses[0]) };
     const broker = new Broker(kind, setup, { entry });
-    await waitForBrokers(
-      broker,
-      settings["samsa.cores"] === "auto" ? availableParallelism() : Number(settings["samsa.cores"] ?? 1),
-    );
+    const cores = (kind === "samsa" && settings["samsa.cores"]) || "1";
+    await waitForBrokers(broker, cores === "auto" ? availableParallelism() : Number(cores));
     const tlsFlags = { bootstrap: String(addresses[1]), authority: certificate.authority };
     return new LoadedBroker(broker, tlsFlags, `http://127.0.0.1:${consolePort}/metrics`);
   }
