@@ -47,7 +47,7 @@ test("a program has PostgreSQL's dialect and stored tables, until its service ge
     await using db = await openSql(own);
     await db.run`CREATE TABLE sums (id int PRIMARY KEY, n int); INSERT INTO sums VALUES (1, 2000000000), (2, 2000000000)`;
     assert.deepEqual(await db.all`SELECT sum(n) FROM sums`, [{ sum: 4_000_000_000 }]);
-    assert.match(JSON.stringify(await db.run`EXPLAIN SELECT n FROM sums WHERE id = 1`), /by its key/);
+    assert.match(JSON.stringify(await db.run`EXPLAIN SELECT n FROM sums WHERE id = 1`), /USING KEY \(id\)/);
     await db.run`SET samsa.sql.dialect = ksqldb; CREATE STREAM old (n INT) WITH (KAFKA_TOPIC = 'sums', FORMAT = 'JSON')`;
   }
   await assert.rejects(openSql(own), { code: "BAD_OPTION", message: /because OLD was created in ksqlDB's dialect/ });

@@ -5,16 +5,15 @@ import { test } from "node:test";
 import { buildViewDataflow } from "../../engine/dataflow/build-dataflow.ts";
 import { fingerprintOf } from "../../engine/dataflow/fingerprint.ts";
 import { printDataflow } from "../../engine/dataflow/nodes.ts";
-import { openTestService, runStatements } from "../open-test-service.ts";
+import { runStatements } from "../open-test-service.ts";
 import { send, viewOf } from "./case-views.ts";
-import { parseStoredPlans, recordPlan, storedPlanSources } from "./stored-plans.ts";
+import { openStoredPlanService, parseStoredPlans, recordPlan } from "./stored-plans.ts";
 import { planOfView, planView } from "./view-plans.ts";
 
-const service = openTestService();
+const service = openStoredPlanService("postgresql");
 runStatements(
   service,
-  `${storedPlanSources("postgresql")}
-  CREATE STREAM timed (a int, ms bigint) WITH (KAFKA_TOPIC = 'timed', FORMAT = 'JSON', TIMESTAMP = 'ms');`,
+  `CREATE STREAM timed (a int, ms bigint) WITH (KAFKA_TOPIC = 'timed', FORMAT = 'JSON', TIMESTAMP = 'ms');`,
 );
 
 /** Fingerprints of 0.10 with texts that the planner makes up, and that no other quick test has. */

@@ -4,6 +4,8 @@
  */
 import { hash } from "node:crypto";
 import { createSimulation } from "@samsa/env/simulated";
+import { openTestService, runStatements } from "../open-test-service.ts";
+import type { TestService } from "../test-service.ts";
 import { type SimulatedInput, SimulatedView } from "./simulated-view.ts";
 import { SimulatedWholeView } from "./simulated-whole-view.ts";
 
@@ -40,8 +42,17 @@ export function parseStoredPlans(text: string): string[][] {
     .map((line) => line.split("\t"));
 }
 
-export function storedPlanSources(dialect: string): string {
-  return `${sources} SET 'samsa.test.now' = '1970-01-01 00:00:14'; SET 'samsa.sql.dialect' = '${dialect}'; ${dialect === "postgresql" ? typedSources : ""}`;
+/** Returns a service with the sources, whose further statements have the version that those releases gave the dialect. */
+export function openStoredPlanService(dialect: string): TestService {
+  const service = openTestService();
+  service.version = 3;
+  runStatements(service, `${sources} SET 'samsa.test.now' = '1970-01-01 00:00:14';`);
+  service.set("samsa.sql.dialect", dialect);
+  if (dialect === "postgresql") {
+    service.version = 4;
+    runStatements(service, typedSources);
+  }
+  return service;
 }
 
 export async function recordPlan(
@@ -49,11 +60,11 @@ export async function recordPlan(
   tasks: number | "consistent",
   query: string,
 ): Promise<[fingerprint: string | undefined, digest: string]> {
-  const create = `${storedPlanSources(dialect)} CREATE MATERIALIZED VIEW v`;
+  const service = openStoredPlanService(dialect);
   const view =
     tasks === "consistent"
-      ? new SimulatedWholeView(`${create} WITH (TASKS = 1) AS ${query};`)
-      : new SimulatedView(`${create} AS ${query};`, random, tasks);
+      ? new SimulatedWholeView(`CREATE MATERIALIZED VIEW v WITH (TASKS = 1) AS ${query};`, service)
+      : new SimulatedView(`CREATE MATERIALIZED VIEW v AS ${query};`, random, tasks, service);
   if (view instanceof SimulatedWholeView) await view.step(inputs, nowMs);
   else {
     for (const input of inputs) view.send(input);
