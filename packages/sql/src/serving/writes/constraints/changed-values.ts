@@ -1,6 +1,7 @@
 /** Finds the claims of written rows, and the locks that keep them true. */
 
 import { type IncrementalWork, mapIncrementally } from "../../../common/parser/incremental-work.ts";
+import { isSameValue } from "../../../common/values/comparing.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { PlanContext } from "../../../language/planning/plan-context.ts";
@@ -35,12 +36,17 @@ interface ChangedValues {
   readonly successors: Map<string, Row>;
 }
 
-function* changedValuesOf(key: RowKey, changes: readonly RowChange[]): IncrementalWork<ChangedValues> {
+/** As in PostgreSQL, a `referenced` value also changes with its spelling, such as the case of a `citext`. */
+function* changedValuesOf(
+  key: RowKey,
+  changes: readonly RowChange[],
+  role?: "referenced",
+): IncrementalWork<ChangedValues> {
   const found: ChangedValues = { gained: new Map(), deleted: new Map(), replaced: new Map(), successors: new Map() };
   yield* mapIncrementally(changes, ({ before, after }) => {
     const [old, next] = [before && key.valuesOf(before), after && key.valuesOf(after)];
     const [oldText, nextText] = [old && key.textOf(old), next && key.textOf(next)];
-    if (oldText === nextText) return;
+    if (oldText === nextText && (role !== "referenced" || isSameValue(old ?? null, next ?? null))) return;
     if (next && nextText) found.gained.set(nextText, next);
     if (!old || !oldText) return;
     (after ? found.replaced : found.deleted).set(oldText, old);
@@ -70,7 +76,7 @@ export function* claimsOf(
   const references = changes.some(({ before }) => before) ? (source.constraints?.references ?? []) : [];
   for (const { child, key: constraint } of references) {
     const link = { kind: "children", ...compileLink(constraint, tableNamed(child) as DataSource, source) } as const;
-    const { deleted, replaced, successors } = yield* changedValuesOf(link.parent, changes);
+    const { deleted, replaced, successors } = yield* changedValuesOf(link.parent, changes, "referenced");
     if (deleted.size > 0) claims.push({ ...link, values: deleted, action: constraint.onDelete, successors: undefined });
     if (replaced.size > 0) claims.push({ ...link, values: replaced, action: constraint.onUpdate, successors });
   }
