@@ -46,6 +46,7 @@ test("what is not enforced is refused by name", () => {
     ["ALTER TABLE t ALTER CONSTRAINT c DEFERRABLE", /ALTER CONSTRAINT is not supported/],
     ["SET CONSTRAINTS ALL DEFERRED", /SET CONSTRAINTS is not supported/],
     ["ALTER TABLE t ADD UNIQUE (doc)", /json cannot be compared/],
+    ["ALTER TABLE t ADD address inet UNIQUE", /inet are passed through/],
     ["ALTER TABLE t ADD CHECK (rowtime > 0)", /rowtime does not exist/],
     ["CREATE UNIQUE INDEX ON t (id) WHERE random() > 0.5", /immutable/],
     ["ALTER TABLE t ADD many plus[]", /domain plus has constraints/],

@@ -13,6 +13,7 @@ import { matchingName } from "../../../language/postgresql/binding/scope.ts";
 import { compileUnique } from "../../../language/postgresql/constraints/row-keys.ts";
 import { compileRowRules } from "../../../language/postgresql/constraints/row-rules.ts";
 import { columnsIn, parseExpression } from "../../../language/postgresql/constraints/stored-expressions.ts";
+import { comparisonKeyOf } from "../../../language/postgresql/expressions/comparison-keys.ts";
 import { refusingAt } from "../../../language/postgresql/expressions/evaluation.ts";
 import { isCitext } from "../../../language/postgresql/expressions/types.ts";
 import { isVolatile } from "../../../language/postgresql/expressions/volatile.ts";
@@ -179,7 +180,8 @@ export function requireCompilable(constraint: Constraint, table: DataSource, con
   const nodes = expressionsOf(constraint).flatMap((text) => allNodes(parseExpression(text)));
   if (nodes.some((node) => node.type === "call" && isVolatile(node)))
     throw new StatementError(constraint, "The functions of an index must be immutable.", "invalid_object_definition");
-  compileUnique(constraint, table, context);
+  // A write can spell an address in several ways, and these are not known to be equal.
+  for (const { type } of compileUnique(constraint, table, context).parts) comparisonKeyOf(type, "equality");
 }
 
 /** The names of the columns of its own table that it uses. */
