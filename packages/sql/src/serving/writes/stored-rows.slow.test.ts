@@ -61,7 +61,7 @@ const producer = kafka.producer({ key: json(), value: json() });
 test("random writes have the same effects with and without a copy, on either server and in transactions", async (t) => {
   const columns = "(id serial PRIMARY KEY, team int, n int)";
   await first.execute(
-    `CREATE TABLE plain ${columns}; CREATE TABLE kept ${columns} WITH (STORED = true, PARTITIONS = 3);
+    `CREATE TABLE plain ${columns} WITH (STORED = false); CREATE TABLE kept ${columns} WITH (PARTITIONS = 3);
     CREATE INDEX ON kept (team, n DESC);`,
     sessionOf({}),
   );
