@@ -462,3 +462,30 @@ test("a view's topic keeps all changes by default, and with COMPACTION_LAG_MS on
     assert.deepEqual(await numbersIn("recent"), [4, 5, 6]);
   });
 });
+
+const [lock, unlock] = ["SELECT pg_advisory_lock(7)", "SELECT pg_advisory_unlock(7)"];
+
+test("an advisory lock outlasts transactions, and keeps out the sessions of all servers until it is released", () =>
+  play(async (servers, one, two) => {
+    for (const sql of [one, two]) await sql("SET lock_timeout = '20s'");
+    for (const text of ["BEGIN", lock, lock, "ROLLBACK", add(1)]) await two(text);
+    assert.deepEqual([await one(unlock), await two(unlock)], [["false"], ["true"]]);
+    assert.equal(await codeOf(one(lock)), "55P03");
+    await one("SELECT pg_advisory_lock(8)");
+    await Promise.all([one(lock), two(unlock)]);
+    assert.equal(await codeOf(two(lock)), "55P03");
+    await Promise.all([two(lock), one("DISCARD ALL")]);
+    two.close();
+    await one(lock);
+    one.close();
+    await servers.connect("two")(lock);
+  }));
+
+test("a session that has lost its advisory lock with the owner cannot commit", () =>
+  play(async (servers, _, two) => {
+    for (const text of [lock, "BEGIN", add(1)]) await two(text);
+    servers.kill("one");
+    await servers.connect("two")(lock);
+    assert.equal(await codeOf(two("COMMIT")), "55000");
+    assert.deepEqual([await two("SELECT sum(n) FROM accounts"), await two(unlock)], [["0"], ["false"]]);
+  }));

@@ -40,6 +40,12 @@ export interface SystemConnection {
   readonly changeSetting: (name: string, value: string | undefined, isLocal: boolean) => void;
   /** Expressions cannot wait, so this delays the next rows of the result. */
   readonly delay: (ms: number) => void;
+  readonly advisoryLocks: {
+    /** The next rows of the result wait for the lock. */
+    lock(key: string): void;
+    unlock(key: string): boolean;
+    unlockAll(): void;
+  };
   /** It takes effect before the next rows of the result. */
   readonly restartSequence?: ((restart: SequenceRestart) => void) | undefined;
 }
@@ -173,6 +179,18 @@ const definitions: readonly Definition[] = [
     connectionOf(session, "pg_sleep").delay(seconds > 0 ? seconds * 1000 : 0);
     return "";
   }),
+  define("pg_advisory_lock", "bigint integer?", "text", (session, ...key: (bigint | number | null)[]) => {
+    if (key.includes(null)) return null;
+    connectionOf(session, "pg_advisory_lock").advisoryLocks.lock(key.join());
+    return "";
+  }),
+  define("pg_advisory_unlock", "bigint integer?", "bool", (session, ...key: (bigint | number | null)[]) =>
+    key.includes(null) ? null : connectionOf(session, "pg_advisory_unlock").advisoryLocks.unlock(key.join()),
+  ),
+  define("pg_advisory_unlock_all", "", "text", ({ connection }) => {
+    connection?.advisoryLocks.unlockAll();
+    return "";
+  }),
   define("array_lower", "array integer", "int4", (_, items: Row, dimension: number) =>
     dimension === 1 && items.length > 0 ? 1 : null,
   ),
@@ -233,7 +251,7 @@ const definitions: readonly Definition[] = [
     ({ objects }, oid: number) => constraintsIn(objects).find((each) => each.oid === oid)?.definition ?? null,
   ),
 
-  // A service has no comments, collations, statistics, publications, partitioned tables or advisory locks.
+  // A service has no comments, collations, statistics, publications or partitioned tables.
   define(
     "obj_description,col_description,shobj_description,pg_get_partkeydef,pg_get_statisticsobjdef_columns",
     "oid any?",
@@ -244,7 +262,6 @@ const definitions: readonly Definition[] = [
   define("pg_collation_is_visible", "oid", "bool", () => null),
   define("pg_relation_is_publishable", "oid", "bool", () => false),
   define("SETOF pg_partition_ancestors", "oid", "oid[]", () => []),
-  define("pg_advisory_unlock_all", "", "text", () => ""),
 ];
 
 export const systemFunctions: ReadonlyMap<string, Definition[1]> = new Map(

@@ -54,10 +54,16 @@ export class RemoteLease implements WriteLease {
   #state: "new" | "open" | "ended" = "new";
   #renewal: Timer | undefined;
   #ownersStatement = 0;
+  #expiresMs = Number.POSITIVE_INFINITY;
 
   constructor(options: RemoteLeaseOptions) {
     this.#options = options;
     this.#id = options.world.random.bytes(16).toString("hex");
+  }
+
+  /** Also true if this server has been too slow to renew it. */
+  get hasEnded(): boolean {
+    return this.#state === "ended" || this.#options.world.clock.monotonicMs() > this.#expiresMs;
   }
 
   async begin({ name }: DataSource, { timeoutMs, signal }: LeaseWait, isLock?: boolean): Promise<void> {
@@ -155,6 +161,7 @@ export class RemoteLease implements WriteLease {
 
   #scheduleRenewal(): void {
     if (this.#state === "ended") return;
+    this.#expiresMs = this.#options.world.clock.monotonicMs() + leaseTimeoutMs;
     const renew = (): void => void this.#request({ type: "renew" }).catch(() => {});
     this.#renewal = this.#options.world.clock.setTimer(leaseTimeoutMs / 4, renew, { background: true });
   }

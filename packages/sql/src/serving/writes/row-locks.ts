@@ -143,5 +143,10 @@ export const tableLockOf = (topic: string): string => `${topic} ∀`;
 /** `value` is in Latin-1, so it can be sorted with rows. A row that happens to have the same name only costs a wait. */
 export const valueLockOf = (topic: string, value: string): string => `${topic} value ${value}`;
 
+/** No topic has this name. */
+export const advisoryTopic = "∀";
+
+export const advisoryLockOf = (key: string): string => `${advisoryTopic} ${key}`;
+
 /** It excludes only the lock itself. */
 export const sharedLockOf = (lock: string): string => lock + sharedMark;

@@ -25,7 +25,7 @@ import {
 } from "./lease-messages.ts";
 import { pendingBytesOf } from "./pending-writes.ts";
 import { OwnerChanged } from "./retry-write.ts";
-import { topicOfRow } from "./row-locks.ts";
+import { advisoryTopic, topicOfRow } from "./row-locks.ts";
 import { needsOwner } from "./table-fences.ts";
 import type { TableRecord } from "./table-records.ts";
 import { LocalLease, type OwnerState } from "./write-lease.ts";
@@ -174,7 +174,8 @@ async function execute(
     }
     case "lock":
       for (const row of request.rows) {
-        if (!guarded.has(topicOfRow(row))) requireBegun(topicOfRow(row), served);
+        const topic = topicOfRow(row);
+        if (topic !== advisoryTopic && !guarded.has(topic)) requireBegun(topic, served);
         memory.add(entryBytes + row.length);
       }
       return lease.lock(request.rows, { ...request, signal }, request.hasMore);

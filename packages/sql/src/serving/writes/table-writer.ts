@@ -66,6 +66,14 @@ export class TableWriter {
     this.served = new ServedLeases(this.#id, this.#state, kafka);
   }
 
+  get hasEndpoint(): boolean {
+    return this.#options.endpoint !== undefined;
+  }
+
+  get ownerId(): string | undefined {
+    return this.#owner?.id;
+  }
+
   /** For records that need no owner. */
   localLease(credentials: WriteCredentials): LocalLease {
     return new LocalLease(this.#state, credentials);

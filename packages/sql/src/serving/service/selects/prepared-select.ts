@@ -31,7 +31,7 @@ import { admitRepeatableRead } from "../sessions/repeatable-read.ts";
 import { createRowErrorLog } from "../sessions/row-error-log.ts";
 import { changeDriverSetting } from "../sessions/session-settings.ts";
 import { requireUsableSession, type SessionTransaction, stateOfSession } from "../sessions/session-state.ts";
-import type { WriteContext } from "../sessions/write-owner.ts";
+import { lockWaitOf, type WriteContext } from "../sessions/write-owner.ts";
 import { restartSequence } from "../statements/restart-sequence.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
 import { type HeldRowsOptions, holdRows } from "./held-rows.ts";
@@ -60,6 +60,8 @@ interface Plan {
   readonly delay: { ms: number };
   /** What `setval` has requested since the last rows, by the names of the sequences. */
   readonly restarts: Map<string, SequenceRestart>;
+  /** What `pg_advisory_lock` has requested since the last rows. */
+  readonly lockKeys: string[];
   /** When the user's permissions were checked, by the monotonic clock. */
   checkedMs: number;
   /** Set if the plan can have the rows of `pg_catalog` that a user may see, which change with the ACLs. */
@@ -139,10 +141,11 @@ export class PreparedSelect implements PreparedStatement {
     if (transaction && this.#context.session.hasOnlyReadsLeft && this.#needsCommit)
       await commitTransaction(transaction, this.#context, onNotice);
     const plan = this.#takeIdlePlan(values) ?? (await this.#planAgain(values));
-    const { select, visible, delay, restarts } = plan;
+    const { select, visible, delay, restarts, lockKeys } = plan;
     if (transaction !== undefined) transaction.hasStarted = true;
     plan.parameters.transactionStartMs = transaction?.startMs;
     delay.ms = 0;
+    lockKeys.length = 0;
     if (restarts.size > 0) restarts.clear();
     const memory = this.#context.memory.openAccount();
     const log = createRowErrorLog(onNotice, () => skipsBadRecords(properties));
@@ -185,7 +188,11 @@ export class PreparedSelect implements PreparedStatement {
       if (faults !== undefined) onFresh?.(faults);
       for (const error of findReadWarnings(select.sources, visible, state.epochs, faults)) log(error);
       let count = 0;
+      const hasRequests = (): boolean => delay.ms > 0 || restarts.size > 0 || lockKeys.length > 0;
       const wait = async (): Promise<void> => {
+        const { session } = this.#context;
+        for (const key of lockKeys.splice(0))
+          await stateOfSession(session).advisoryLocks.lock(key, this.#context, lockWaitOf(session, signal));
         for (const restart of restarts.values()) await restartSequence(restart, { ...this.#context, state: visible });
         restarts.clear();
         await sleep(clock, Math.min(delay.ms, delayMsMax), { signal });
@@ -193,11 +200,11 @@ export class PreparedSelect implements PreparedStatement {
         delay.ms = 0;
       };
       for await (const rows of withScanReader(select, reading, pullBatches)) {
-        if (delay.ms > 0 || restarts.size > 0) await wait();
+        if (hasRequests()) await wait();
         count += rows.length;
         yield rows;
       }
-      if (delay.ms > 0 || restarts.size > 0) await wait();
+      if (hasRequests()) await wait();
       signal.throwIfAborted();
       return `SELECT ${count}`;
     } finally {
@@ -272,6 +279,8 @@ async function createPlan(
   // The rows of `pg_cursors` are part of the plan.
   let hasCursors = false;
   const restarts: Plan["restarts"] = new Map();
+  const lockKeys: string[] = [];
+  const { advisoryLocks } = stateOfSession(session);
   const select = withSqlErrors(text, () => {
     if (statement.emit !== undefined)
       throw new StatementError(
@@ -292,6 +301,15 @@ async function createPlan(
         },
         changeSetting: (name, value, isLocal) => changeDriverSetting(name, value, { session, isLocal }),
         restartSequence: allowsSetval ? (restart) => void restarts.set(restart.sequence, restart) : undefined,
+        advisoryLocks: {
+          lock: (key) => void lockKeys.push(key),
+          unlock: (key) =>
+            lockKeys.includes(key) ? lockKeys.splice(lockKeys.indexOf(key), 1).length > 0 : advisoryLocks.unlock(key),
+          unlockAll() {
+            lockKeys.length = 0;
+            advisoryLocks.unlockAll();
+          },
+        },
         delay(ms) {
           delay.ms += ms;
         },
@@ -309,6 +327,7 @@ async function createPlan(
     expiresMs: isInterim || hasCursors ? Number.NEGATIVE_INFINITY : expiresMs,
     delay,
     restarts,
+    lockKeys,
     select,
     parameters,
     catalogue,

@@ -5,7 +5,7 @@ import { conditionError } from "../../../common/parser/sql-state.ts";
 import type { StatementRunOptions } from "../engine.ts";
 import { commitWrites } from "./execute-write.ts";
 import { applyDeferred } from "./planned-catalogue.ts";
-import type { SessionTransaction } from "./session-state.ts";
+import { type SessionTransaction, stateOfSession } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
 /** The transaction has no changes and no locks afterwards, also after an error. */
@@ -17,6 +17,7 @@ export async function commitTransaction(
   const { pending, deferred = [] } = transaction;
   transaction.deferred = undefined;
   try {
+    stateOfSession(context.session).advisoryLocks.requireHeld();
     requireValidDefinitions(deferred, context);
     await commitWrites(pending, context);
   } finally {

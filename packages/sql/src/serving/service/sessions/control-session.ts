@@ -42,6 +42,7 @@ export async function controlSession(
     changeSetting(`${prefix}transaction_isolation`, isolation, { session, notify });
   if (command === "DISCARD ALL" && state.transaction !== undefined)
     throw conditionError("active_sql_transaction", "DISCARD ALL cannot run in a transaction.");
+  if (command === "DISCARD ALL") state.advisoryLocks.unlockAll();
   if (command === "DISCARD ALL" || command === "RESET ALL")
     for (const name of session.properties.keys())
       if (!isDialectSetting(name) && !name.startsWith("transaction_"))

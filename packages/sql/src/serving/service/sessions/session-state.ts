@@ -7,6 +7,7 @@ import { RepeatedNotices } from "../../../language/statements/postgresql/repeate
 import type { TransactionSnapshot } from "../../reads/views/transaction-snapshot.ts";
 import type { PendingWrites, WriteMark } from "../../writes/pending-writes.ts";
 import type { Session } from "../engine.ts";
+import { AdvisoryLocks } from "./advisory-locks.ts";
 
 export type Isolation = "read committed" | "repeatable read";
 
@@ -58,6 +59,7 @@ interface SessionState {
   /** The lists of sources that are known to include its last commit. */
   readonly freshSources: Set<string>;
   readonly notices: RepeatedNotices;
+  readonly advisoryLocks: AdvisoryLocks;
 }
 
 const states = new WeakMap<Session, SessionState>();
@@ -70,6 +72,7 @@ export function stateOfSession(session: Session): SessionState {
       written: new Set(),
       freshSources: new Set(),
       notices: new RepeatedNotices(),
+      advisoryLocks: new AdvisoryLocks(),
     };
     states.set(session, state);
   }
@@ -90,8 +93,13 @@ export function failTransaction(session: Session): void {
   transaction.pending.truncate(transaction.savepoints.at(-1)?.mark);
 }
 
-/** Rolls an open transaction back, and so releases its locks. */
+/** Rolls an open transaction back, and releases all locks. */
 export function endSession(session: Session): void {
+  discardTransaction(session);
+  stateOfSession(session).advisoryLocks.unlockAll();
+}
+
+export function discardTransaction(session: Session): void {
   const state = stateOfSession(session);
   state.transaction?.pending.truncate();
   state.transaction?.snapshot?.close();
@@ -104,6 +112,7 @@ export function requireUsableSession(session: Session): void {
       "in_failed_sql_transaction",
       "The transaction has failed, so statements are refused until ROLLBACK.",
     );
+  states.get(session)?.advisoryLocks.requireHeld();
 }
 
 export function requireWritableSession(session: Session): void {

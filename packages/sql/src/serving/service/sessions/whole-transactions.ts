@@ -16,7 +16,7 @@ import { WriteConflict } from "../../writes/write-conflicts.ts";
 import { StatementFailed } from "../statement-failed.ts";
 import { beginTransaction } from "./control-session.ts";
 import { commitWrites } from "./execute-write.ts";
-import { endSession, stateOfSession } from "./session-state.ts";
+import { discardTransaction, stateOfSession } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
 const implied = (command: "BEGIN" | "COMMIT"): SessionControl => ({
@@ -100,7 +100,7 @@ export function retryTransaction(
   if (group.length === 1 || stateOfSession(context.session).transaction !== undefined) return execute();
   return retryAfterConflict(context, () => {
     // A conflict before COMMIT has left the transaction open.
-    endSession(context.session);
+    discardTransaction(context.session);
     return execute();
   });
 }
@@ -119,7 +119,7 @@ export function withTransaction<Result>(
       await commitWrites(pending, context);
       return result;
     } finally {
-      endSession(context.session);
+      discardTransaction(context.session);
     }
   });
 }
