@@ -137,7 +137,7 @@ test("an invalid statement is refused with its cause, and writes none of its row
     ["CREATE TABLE t (a int DEFAULT 'x')", /x/],
     ["CREATE TABLE t (a int, PRIMARY KEY (b))", /b of the PRIMARY KEY/],
     ["CREATE TABLE t AS SELECT * FROM stock", /Use CREATE MATERIALIZED VIEW/],
-    ["CREATE TABLE auth.t (a int)", /other than public/],
+    ["CREATE STREAM auth.s (a int)", /other than public/],
     ["CREATE STREAM s (a int, b AS now())", /same value each time/],
     ["CREATE INDEX i ON stock (n) DELETE FROM stock", /expected ';'/],
     ["DO $$ BEGIN DELETE FROM stock; END $$", /DO is not supported/],

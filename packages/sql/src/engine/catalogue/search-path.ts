@@ -40,6 +40,16 @@ export function requireQualifiedTables(
 ): void {
   if (!properties.has("search_path")) return;
   const [path, nodes] = [searchPathOf(properties), allNodes(statement)];
+  for (const { declaration } of catalogue.sources.values()) {
+    const schema = declaration?.connector === undefined ? declaration?.name.schema : undefined;
+    // The table that a statement changes could be one of these.
+    if (schema !== undefined && path.includes(schema))
+      throw new StatementError(
+        statement,
+        `Only a SELECT follows search_path. Remove ${schema} from it, and write that schema before its tables.`,
+        "feature_not_supported",
+      );
+  }
   const commonTables = nodes.flatMap((node) => (node.type === "query" ? node.with : []));
   for (const node of nodes) {
     if (node.type !== "named" || (node.schema ?? node.name.schema) !== undefined) continue;

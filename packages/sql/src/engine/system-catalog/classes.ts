@@ -157,7 +157,7 @@ function indexesOf(table: Class, source: DataSource): Class[] {
 /** An index without a name of its own is named after its table, with the schema. */
 function placeOfIndex(name: string, { schema }: Class): Pick<Class, "schema" | "name"> {
   const isInSchema = schema !== "public" && name.toLowerCase().startsWith(`${schema.toLowerCase()}.`);
-  return isInSchema ? { schema, name: name.slice(schema.length + 1) } : { schema: "public", name };
+  return { schema, name: isInSchema ? name.slice(schema.length + 1) : name };
 }
 
 function orderOf({ isDescending, areNullsFirst }: IndexColumn): string {

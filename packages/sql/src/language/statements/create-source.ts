@@ -22,7 +22,7 @@ import {
   withPrimaryKey,
 } from "./postgresql/columns.ts";
 import { printConstraint } from "./postgresql/constraints.ts";
-import { inOwnDialect, isAtStatementEnd, readNewName } from "./postgresql/parts.ts";
+import { inOwnDialect, isAtStatementEnd, readNewName, readNewTableName } from "./postgresql/parts.ts";
 import { storageReason } from "./postgresql/without-effect.ts";
 import { printWatermark, tryReadWatermark } from "./watermark.ts";
 
@@ -46,8 +46,9 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
   const isUnlogged = reader.dialect.hasStandardDdl && reader.takePhrase("UNLOGGED");
   const kind = readSourceKind(reader);
   const isIfNotExists = reader.takeWord("IF", "NOT", "EXISTS");
-  const name = readNewName(reader);
+  const name = kind === "TABLE" && !isReadOnly ? readNewTableName(reader) : readNewName(reader);
   const hasElements = reader.isSymbol("(");
+  if (name.schema !== undefined && !hasElements) reader.refuse("a table in a schema other than public needs columns");
   const { key = [], ...elements }: ReturnType<typeof readElements> = hasElements
     ? inOwnDialect(reader, (own) => readElements(own, kind))
     : { columns: [] };

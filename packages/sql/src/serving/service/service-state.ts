@@ -416,8 +416,8 @@ export class SqlServiceState {
         return new Error("the statement does not change a stream, a table, a type or a query");
       const { result, overloads: called } = options.functions.recordOverloads(() =>
         applyStatement(
-          statement.type === "create source" && connector
-            ? { ...statement, connector, name: { ...statement.name, ...(schema && { schema }) } }
+          statement.type === "create source" && (connector || schema)
+            ? { ...statement, ...(connector && { connector }), name: { ...statement.name, ...(schema && { schema }) } }
             : statement,
           this.#catalogue,
           options,

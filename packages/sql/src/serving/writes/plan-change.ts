@@ -64,7 +64,9 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
   ].map(itemOfValue);
   const joined = action.from === undefined ? [] : joinedColumns(target);
   const hasAll = action.from !== undefined && statement.returning?.some((item) => item.type === "all" && !item.source);
-  const table: FromItem = { type: "named", name: into, schema: "public", alias: { name: alias, columns: [] }, at };
+  // An alias would hide the name without its schema.
+  const naming = alias.schema === undefined && { alias: { name: alias, columns: [] } };
+  const table: FromItem = { type: "named", name: into, schema: "public", ...naming, at };
   const select = planQueryOfWrite(
     {
       type: "select",

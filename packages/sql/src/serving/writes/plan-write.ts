@@ -1,6 +1,7 @@
 /** INSERT, UPDATE and DELETE: the records that a statement writes, and the rows that it returns. */
 
 import { type IncrementalWork, mapIncrementally, wrapWork } from "../../common/parser/incremental-work.ts";
+import { withoutSchema } from "../../common/parser/qualified-names.ts";
 import type { QueryItem } from "../../common/parser/query-tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { exactType, withZone } from "../../common/values/postgresql-types.ts";
@@ -60,6 +61,7 @@ export function* planWrite(statement: WriteRows, selectContext: SelectContext): 
   const own = fieldsOfRow(source, alias.name).map((field) => ({
     ...field,
     written: spellingOfColumn(source, field.name),
+    unqualifiedTable: alias.schema && withoutSchema(alias).name,
   }));
   const target: WriteTarget = {
     statement,

@@ -20,7 +20,7 @@ import type { CatalogueStatement, LoggedForeignKey, StatementOutcome } from "../
 import { afterColumnChanges } from "./changed-columns.ts";
 import {
   constraintsOf,
-  defaultNameOf,
+  defaultKeyNameOf,
   defineConstraint,
   findLinkProblem,
   isEnforced,
@@ -134,7 +134,7 @@ export function withNewConstraint(
   const all = constraintsOf(table);
   if (added.kind === "primary key") {
     const others = all.filter(({ kind }) => kind !== "primary key");
-    return withConstraintsOf(table, added.name === defaultNameOf(table.name, [], "pkey") ? others : [...others, added]);
+    return withConstraintsOf(table, added.name === defaultKeyNameOf(table) ? others : [...others, added]);
   }
   if (all.some((each) => blocks(each, added)))
     throw new StatementError(added, `${subject} already has the constraint ${added.name}.`, "duplicate_object");

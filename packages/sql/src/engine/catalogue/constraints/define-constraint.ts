@@ -2,6 +2,7 @@
 
 import { orderedKeyOf } from "../../../common/parser/columns.ts";
 import { defaultSpelling } from "../../../common/parser/names.ts";
+import { withoutSchema } from "../../../common/parser/qualified-names.ts";
 import { SqlError } from "../../../common/parser/sql-error.ts";
 import { conditionOf, type SqlCondition } from "../../../common/parser/sql-state.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
@@ -46,7 +47,12 @@ const visibleKeyOf = (table: DataSource): string[] =>
   declaredKeyOf(table).filter((name) => !isGeneratedKey(table, name));
 
 export const keyNameOf = (table: DataSource): string =>
-  constraintsOf(table).find(({ kind }) => kind === "primary key")?.name ?? defaultNameOf(table.name, [], "pkey");
+  constraintsOf(table).find(({ kind }) => kind === "primary key")?.name ?? defaultKeyNameOf(table);
+
+export const defaultKeyNameOf = (table: DataSource): string => defaultNameOf(nameWithoutSchemaOf(table), [], "pkey");
+
+const nameWithoutSchemaOf = ({ name, declaration }: DataSource): string =>
+  declaration?.name.schema === undefined ? name : withoutSchema(declaration.name).name;
 
 /** `table` has the constraints so far. */
 export function defineConstraint(
@@ -203,7 +209,7 @@ function unusedNameOf(constraint: Constraint, table: DataSource): string {
         ? [used.length === 1 ? used : [], "check"]
         : [used, "fkey"];
   const taken = constraintsOf(table).filter((each) => isEnforced(each) || !isEnforced(constraint));
-  return unusedName(table.name, columns, label, taken);
+  return unusedName(nameWithoutSchemaOf(table), columns, label, taken);
 }
 
 function nameOfItem(item: UniqueConstraint["items"][number]): string {

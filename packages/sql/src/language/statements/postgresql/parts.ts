@@ -27,8 +27,13 @@ export function readCatalogueName(reader: TokenReader, what?: string): Identifie
 export function readNewName(reader: TokenReader, what?: string): Identifier {
   takeSchema(reader);
   if (reader.dialect.hasSchemas && reader.symbolAhead(1) === ".")
-    reader.refuse("a schema other than public is not supported here. Only IMPORT FOREIGN SCHEMA creates tables in one");
+    reader.refuse("a schema other than public is not supported here. Only tables and views can be in one");
   return readCatalogueName(reader, what);
+}
+
+export function readNewTableName(reader: TokenReader): Identifier {
+  const isSystem = /^(?:pg_temp|information_schema)$/i.test(reader.next.value);
+  return isSystem ? readNewName(reader) : readCatalogueName(reader);
 }
 
 export function readWrittenExpression(reader: TokenReader, precedenceMin = 0): WrittenExpression {

@@ -14,10 +14,12 @@ export const sequenceReason = "a serial column continues after its highest value
 
 export const isSerialNumber = (number: number): boolean => Number.isSafeInteger(number) && number >= 1;
 
-/** The text is a name as in a statement. Its schema does not count. */
+/** The text is a name as in a statement. As with tables, the result begins with its schema unless that is `public`. */
 export function sequenceNameOf(text: string): string {
-  const [name = ""] = /(?:"[^"]*")+$|[^.]*$/.exec(text.trim()) ?? [];
-  return name.startsWith('"') ? name.slice(1, -1).replaceAll('""', '"') : name.toLowerCase();
+  const parts = Array.from(text.matchAll(/(?:"[^"]*")+|[^.\s]+/g), ([part]) =>
+    part.startsWith('"') ? part.slice(1, -1).replaceAll('""', '"') : part.toLowerCase(),
+  ).slice(-2);
+  return (parts.length > 1 && parts[0] === "public" ? parts.slice(1) : parts).join(".");
 }
 
 export function readSequenceName(reader: TokenReader): string {

@@ -31,7 +31,7 @@ export const storageReason = "the rows are in a topic";
 const reasons = Object.entries({
   "ALTER INDEX": "an index can only be created and dropped",
   "CREATE EXTENSION": "there are no extensions",
-  "CREATE SCHEMA": "a schema exists as soon as an import or a view names it",
+  "CREATE SCHEMA": "a schema exists as soon as a table or a view names it",
   "CREATE SEQUENCE,ALTER SEQUENCE,DROP SEQUENCE": sequenceReason,
   "GRANT,ALTER DEFAULT PRIVILEGES": "the ACLs of the topics give permissions",
   "CREATE PUBLICATION,ALTER PUBLICATION,CREATE STATISTICS": storageReason,

@@ -20,6 +20,7 @@ import { present } from "../../../common/parser/tree.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { standardGrammar } from "../../postgresql/parser/expressions.ts";
 import { readColumnNames, readFrom } from "../../postgresql/parser/from.ts";
+import { resolveColumnsOf } from "../../postgresql/parser/qualified-columns.ts";
 import { isAtSubquery, readCommonTables, readItem, readQuery } from "../../postgresql/parser/query.ts";
 import { type InsertSelect, readInsert } from "../insert.ts";
 import { readConstraintName } from "./constraints.ts";
@@ -133,7 +134,9 @@ function readWriteRows(reader: TokenReader): WriteRows {
     const returning = reader.takeWord("RETURNING") ? reader.list(() => readItem(reader)) : undefined;
     return { with: tables, into, alias, action, returning };
   });
-  return { type: "write rows", ...parts, text, at: reader.since(start) };
+  const write: WriteRows = { type: "write rows", ...parts, text, at: reader.since(start) };
+  if (write.alias.schema !== undefined) resolveColumnsOf([write.alias.name], write);
+  return write;
 }
 
 function readTruncation(reader: TokenReader): Pick<DeleteAction, "others" | "restartsIdentity" | "isCascading"> {

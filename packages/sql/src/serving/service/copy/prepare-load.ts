@@ -8,6 +8,7 @@ import { conditionError } from "../../../common/parser/sql-state.ts";
 import { withSqlErrors } from "../../../common/statement-error.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
+import { requireQualifiedTables } from "../../../engine/catalogue/search-path.ts";
 import { hasIrreproducibleKeyBytes } from "../../../engine/records/source-keys.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
@@ -63,7 +64,10 @@ export async function prepareLoad(
   const createPlan = async (): Promise<LoadPlan> => {
     const catalogue = plannedCatalogueOf((await stateVisibleToUser(state, user)).catalogue, session);
     const plan = sessionPlanContext(catalogue, functions, properties, postgresqlVersion);
-    return withSqlErrors(text, () => planLoad(statement, rows, { text, properties, catalogue, plan }));
+    return withSqlErrors(text, () => {
+      requireQualifiedTables(statement, properties, catalogue);
+      return planLoad(statement, rows, { text, properties, catalogue, plan });
+    });
   };
   const { format, columns } = await createPlan();
   return {

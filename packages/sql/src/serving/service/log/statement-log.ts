@@ -55,7 +55,7 @@ export interface StatementToLog {
   readonly historyStart?: HistoryStart | undefined;
   /** For a stream or table with the columns of a database's table: its connector. */
   readonly connector?: string | undefined;
-  /** For a table that is imported into a schema other than `public`. Its name begins with that. */
+  /** For a table in a schema other than `public`. Its name begins with that. */
   readonly schema?: string | undefined;
   /** Written by a server, not by a user. The statement is only a comment then. */
   readonly transition?: ViewTransition;

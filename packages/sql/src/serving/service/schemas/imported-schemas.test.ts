@@ -92,7 +92,7 @@ test("views, indexes and DROP take a qualified table, and the log has it as one 
   const { catalogue } = service;
   await run(importAll);
   assert.equal(service.catalogue, catalogue);
-  await assert.rejects(run("CREATE TABLE auth.t (id int PRIMARY KEY)"), /other than public/);
+  await assert.rejects(run("CREATE STREAM auth.s (id int)"), /other than public/);
   await run("DROP INDEX auth.users_name_idx; DROP TABLE auth.users CASCADE");
   assert.equal(names(), "POSTS USERS billing.Invoice");
 });

@@ -15,6 +15,7 @@ import type {
   CatalogueStatement,
   StatementOutcome,
 } from "../../../engine/catalogue/catalogue-statement.ts";
+import { requireQualifiedTables } from "../../../engine/catalogue/search-path.ts";
 import { splitDrop } from "../../../engine/catalogue/split-drop.ts";
 import { withCompletedReplacements } from "../../../engine/catalogue/view-versions.ts";
 import { hasRecords } from "../../../engine/topics/topic-records.ts";
@@ -60,6 +61,7 @@ export async function deferDefinition(
   };
   const { catalogue: committed } = state;
   const before = applyDeferred(committed, deferred);
+  requireQualifiedTables(statement, properties, before);
   // The transaction can still write to an empty table, so a change must keep records valid if it can.
   const keeping = tryApply(() => outcomeOf(before, true));
   const outcome = keeping ?? outcomeOf(before, false);
