@@ -117,14 +117,15 @@ scenario("REPEATABLE READ refuses writes, a late change of its level, and source
   assert.equal(await refusalOf("SELECT n FROM total"), "40001");
 });
 
-scenario("a request whose properties name REPEATABLE READ still writes, as in 0.10", async (sql) => {
+scenario("a request whose properties name REPEATABLE READ has that level in its transactions", async (sql) => {
   const properties = new Map([
     ["samsa.sql.dialect", "postgresql"],
     ["default_transaction_isolation", "repeatable read"],
   ]);
-  const text = "CREATE TABLE t (id int PRIMARY KEY); BEGIN; INSERT INTO t VALUES (1); COMMIT";
-  await sql.on("one").execute(text, { properties, variables: new Map() });
-  assert.equal(await sql.fresh("SELECT * FROM t"), "1");
+  const execute = (text: string) => sql.on("one").execute(text, { properties, variables: new Map() });
+  await execute("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1); INSERT INTO t VALUES (2)");
+  await assert.rejects(execute("BEGIN; INSERT INTO t VALUES (3); COMMIT"), /can only read. Use READ COMMITTED/);
+  assert.equal(await sql.fresh("SELECT * FROM t ORDER BY id"), "1 2");
 });
 
 scenario("now() is the start of the transaction at each isolation level", async (sql) => {
