@@ -38,6 +38,14 @@ for (const isStored of [true, false])
     },
   );
 
+scenario("a view stops at a value that a transaction writes after a new type, instead of rounding it", async (sql) => {
+  await sql.run("CREATE TABLE t (id int PRIMARY KEY, old int, price int); INSERT INTO t VALUES (1, 0, 150)");
+  await sql.run("CREATE MATERIALIZED VIEW v AS SELECT id, price FROM t");
+  await sql.run("ALTER TABLE t DROP old, ALTER price TYPE numeric; UPDATE t SET price = price / 100");
+  assert.equal(await sql.fresh("SELECT price::text FROM t"), "1.5");
+  await assert.rejects(sql.fresh("SELECT price FROM v"), /t.price is integer in the view, but numeric in the table/);
+});
+
 for (const [kind, properties, write] of [
   ["its own topic", "", (sql, id) => sql.run(`INSERT INTO t VALUES (${id}, 1)`)],
   [

@@ -6,6 +6,7 @@ import type { StatementRunOptions } from "../engine.ts";
 import { commitWrites } from "./execute-write.ts";
 import { applyDeferred } from "./planned-catalogue.ts";
 import { type SessionTransaction, stateOfSession } from "./session-state.ts";
+import { widenWrittenColumns } from "./widen-columns.ts";
 import type { WriteContext } from "./write-owner.ts";
 
 /** The transaction has no changes and no locks afterwards, also after an error. */
@@ -19,6 +20,8 @@ export async function commitTransaction(
   try {
     stateOfSession(context.session).advisoryLocks.requireHeld();
     requireValidDefinitions(deferred, context);
+    if (deferred.length > 0)
+      for (const warning of await widenWrittenColumns(pending, deferred, context)) notify?.(warning);
     await commitWrites(pending, context);
   } finally {
     pending.truncate();
