@@ -85,13 +85,17 @@ export function evaluateOrLog(expression: PlannedExpression, row: Row, log: Proc
   return value;
 }
 
+/** The query must not continue without the row for which it is thrown. */
+export class FailedExpressionError extends Error {}
+
 export function logOrStop(
   { text, stopsQuery }: Pick<PlannedExpression, "text" | "stopsQuery">,
   cause: unknown,
   log: ProcessingLog,
 ): void {
   const remedy = "Guard it with CASE or WHERE. After CREATE OR REPLACE STREAM, the query continues with this row.";
-  if (stopsQuery) throw new Error(`${text} has failed for a row: ${messageOf(cause)} ${remedy}`, { cause });
+  if (stopsQuery)
+    throw new FailedExpressionError(`${text} has failed for a row: ${messageOf(cause)} ${remedy}`, { cause });
   log({ doing: `evaluating ${text}`, reason: messageOf(cause) });
 }
 

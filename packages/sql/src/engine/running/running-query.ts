@@ -28,7 +28,7 @@ import type { ViewVersionLog } from "../epochs/handover-host.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import type { QueryFailure, QueryState, TrackedQuery } from "../epochs/tracked-query.ts";
 import { TrackedView } from "../epochs/tracked-view.ts";
-import type { ProcessingError } from "../records/graph-context.ts";
+import { FailedExpressionError, type ProcessingError } from "../records/graph-context.ts";
 import { refreshStatementOf } from "../status/remedies.ts";
 import type { StatusTopic } from "../status/status-topic.ts";
 import { type ViewWatch, watchView } from "../status/view-watch.ts";
@@ -559,7 +559,8 @@ export class RunningQuery implements TrackedQuery {
       stateDirectory,
       startTimeoutMs,
       compressionOf: (topic) => this.compressionOf(topic),
-      onBadRecord: ({ message }) => {
+      onBadRecord: ({ message, cause }) => {
+        if (cause instanceof FailedExpressionError) return "stop";
         this.problems.note({ code: "records-skipped", doing: "processing a record", reason: message });
         return "skip";
       },
