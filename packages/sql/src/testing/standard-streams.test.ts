@@ -78,8 +78,8 @@ test("what PostgreSQL's expressions cannot compute in a stream is refused with a
     ["STREAM t AS SELECT a FROM s WHERE a IN (SELECT n FROM spans)", /A subquery .* Join/],
     ["STREAM t AS SELECT DISTINCT a FROM s", /DISTINCT/],
     ["STREAM t AS SELECT span, a FROM s JOIN spans ON city::interval = span", /A join by the type interval/],
-    ["STREAM t AS SELECT one->* FROM nested", /only ksqlDB has.*'ksqldb'/],
-    ["TABLE t AS SELECT city, sum(a) FROM s GROUP BY city EMIT CHANGES", /MATERIALIZED VIEW.*'ksqldb'/],
+    ["STREAM t AS SELECT one->* FROM nested", /only ksqlDB has.*dialect ksqldb/],
+    ["TABLE t AS SELECT city, sum(a) FROM s GROUP BY city EMIT CHANGES", /MATERIALIZED VIEW.*dialect ksqldb/],
   ] as const)
     assert.throws(() => run(`CREATE ${statement}`), message, statement);
 });
@@ -101,7 +101,10 @@ test("a query of 0.12 keeps ksqlDB's expressions, and its statement can be repea
   }
   run(insert);
   assert.deepEqual(valuesOf("t"), [[null, false]]);
-  assert.throws(() => run(`CREATE OR REPLACE ${statements[0]} WHERE a > 0`), /has ksqlDB's expressions.*'ksqldb'/);
+  assert.throws(
+    () => run(`CREATE OR REPLACE ${statements[0]} WHERE a > 0`),
+    /has ksqlDB's expressions.*dialect ksqldb/,
+  );
 });
 
 test("a query with PostgreSQL's expressions is only replaced in that dialect", () => {

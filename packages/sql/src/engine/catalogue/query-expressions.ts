@@ -13,7 +13,8 @@ import type { PersistentQuery } from "./persistent-query.ts";
 
 type CreateAs = CreateSource & { readonly query: SelectStatement };
 
-const inKsqldb = "after SET 'samsa.sql.dialect' = 'ksqldb'";
+/** A driver's session cannot change its dialect. */
+const inKsqldb = "with samsa sql --dialect ksqldb";
 
 /** Returns the statement as the query's release has read it; undefined if that would refuse it. */
 export function asReadFor(query: PersistentQuery, create: CreateAs): CreateAs | undefined {

@@ -71,8 +71,7 @@ export class QueryMemory {
       const message = `The running queries need more memory than ${limit}. Try again later.`;
       return new KafkaError("THROTTLING_QUOTA_EXCEEDED", message, { retriable: true });
     }
-    const advice =
-      "Restrict the key in WHERE, or keep the rows on disk with CREATE MATERIALIZED VIEW, CREATE SOURCE TABLE or CREATE TABLE AS.";
+    const advice = "Restrict the key in WHERE, or keep the rows on disk in a stored table or a materialized view.";
     return new KafkaError("BAD_OPTION", `The query needs more memory than ${limit}. ${advice}`);
   }
 }
