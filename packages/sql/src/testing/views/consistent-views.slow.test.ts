@@ -274,7 +274,9 @@ test("a view counts each record once after its group's offsets were deleted, and
   await kafka.admin().topics.delete(["numbers"]);
   await kafka.admin().topics.create([{ name: "numbers", partitions: 1 }]);
   await kafka.producer().send("numbers", { value: '{"n":1}' });
-  assert.match(await select("SELECT * FROM quiet"), /^5/);
+  await assert.rejects(select("SELECT * FROM quiet"), /quiet may be wrong. The topic numbers was deleted/);
+  await service.problems.acknowledge(runningOf("quiet").query.id, {});
+  assert.equal(await select("SELECT * FROM quiet"), "5");
 });
 
 test("views with long commit intervals have epochs in common under steady input", async (t) => {

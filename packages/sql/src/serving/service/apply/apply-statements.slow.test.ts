@@ -42,7 +42,7 @@ test("a dry run has the changes of each kind of edit", async () => {
     [/, (n \* 2 AS )?twice/g, "", "replace view b, replace view a"],
     ["twice FROM", "twice, 1 AS one FROM", "replace view b"],
     ["n * 2 AS", "n * 2.5 AS", "replace view b, replace view a, replace view b"],
-    ["m mood", "note text, m mood", "replace table t"],
+    ["m mood", "note text, m mood", "replace table t, replace view a"],
     ["1 + 1", "3", "replace table t"],
     ["n DESC", "n", "drop index by_n, create index by_n"],
     ["CREATE STREAM", "CREATE OR REPLACE STREAM", "replace stream s"],
@@ -81,8 +81,9 @@ test("drop removes readers before their sources, and an enum gets its new labels
   assert.equal(await apply(last, { drop: true }), "");
 });
 
+// A stored table would get a new copy, and so replace all of its views.
 const club = `CREATE TYPE tier AS ENUM ('basic', 'plus');
-  CREATE TABLE members (id int PRIMARY KEY, name text, tier tier, fee numeric(4,2));
+  CREATE TABLE members (id int PRIMARY KEY, name text, tier tier, fee numeric(4,2)) WITH (STORED = false);
   CREATE MATERIALIZED VIEW tiers AS SELECT id, tier FROM members;
   CREATE MATERIALIZED VIEW places AS SELECT id, row_number() OVER (ORDER BY tier)::int AS place FROM tiers;
   CREATE MATERIALIZED VIEW fees AS SELECT id, (fee * 100)::int AS cents FROM members;
@@ -147,7 +148,7 @@ test("a kept key follows joins and expressions, and is refused where padding or 
 
 test("a file that stores a table gives it the order of its PRIMARY KEY, and then changes nothing", async () => {
   const file = "CREATE TABLE pairs (a int, b int, PRIMARY KEY (b, a))";
-  assert.equal(await apply(file), "create table pairs");
+  assert.equal(await apply(`${file.replace("b, a", "a, b")} WITH (STORED = false)`), "create table pairs");
   assert.equal(await apply(file.replace("b, a", "a, b")), "");
   assert.equal(await apply(`${file} WITH (STORED = true)`), "replace table pairs");
   assert.equal(await apply(`${file} WITH (STORED = true)`), "");
