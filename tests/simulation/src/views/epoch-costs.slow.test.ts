@@ -10,7 +10,7 @@ import { SqlServers } from "./sql-servers.ts";
 const topics = { s: 1, t: 3, u: 3, [boundariesTopic]: 1 };
 const schema = `SET 'samsa.sql.dialect' = 'postgresql';
   CREATE TABLE s (id int PRIMARY KEY, a int) WITH (KAFKA_TOPIC = 's', FORMAT = 'JSON', STORED = false);
-  CREATE TABLE t (id int PRIMARY KEY, a int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', STORED = true);
+  CREATE TABLE t (id int PRIMARY KEY, a int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', CLEANUP_POLICY = 'delete');
   CREATE MATERIALIZED VIEW of_s AS SELECT count(*) AS n FROM s;
   CREATE MATERIALIZED VIEW of_t AS SELECT count(*) AS n FROM t;`;
 

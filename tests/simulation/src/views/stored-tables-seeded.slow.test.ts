@@ -23,7 +23,7 @@ for (const seed of seedsOf(1))
         ["u", 3],
         [boundariesTopic, 1],
       ] as const)
-        await node.createTopic(name, 0, { partitions });
+        await node.createTopic(name, 0, { partitions, configs: { "retention.ms": "-1" } });
       const writer = new SourceWriter(node.kafka);
       const rows = new Map<number, number>();
       /** By the number of the transaction. */
