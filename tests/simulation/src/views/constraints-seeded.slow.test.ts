@@ -118,7 +118,7 @@ async function causeFaults(servers: WritingServers, seed: number): Promise<void>
   }
 }
 
-async function run(servers: WritingServers, faults: () => Promise<void>): Promise<Run> {
+async function run(servers: WritingServers, faults: (found: Run) => Promise<void>): Promise<Run> {
   const found: Run = { violations: new Set(), outcomes: {} };
   await servers.play(async () => {
     await servers.define(...schema);
@@ -126,7 +126,7 @@ async function run(servers: WritingServers, faults: () => Promise<void>): Promis
     let goesOn = true;
     await Promise.all([
       ...[...sqlHosts, ...sqlHosts, "program"].map((host) => writeRandomly(servers, host, () => goesOn, found)),
-      faults().finally(() => {
+      faults(found).finally(() => {
         goesOn = false;
       }),
     ]);
@@ -162,6 +162,8 @@ for (const seed of seedsOf(1))
 test("the checker finds a planted bug: one server does not ask the owner for the locks of values", async () => {
   const servers = new WritingServers(1);
   servers.rewriteRequest = (request) => request.replaceAll(" value #", " unrelated #");
-  const { violations } = await run(servers, () => sleep(servers.clock, 10_000));
+  const { violations } = await run(servers, async (found) => {
+    for (let seconds = 0; seconds < 120 && found.violations.size === 0; seconds++) await sleep(servers.clock, 1000);
+  });
   assert.match([...violations].join(), /twice|is not in/);
 });
