@@ -115,12 +115,14 @@ async function addWithActions(
     open.filter(({ kind }) => kind === "parent"),
     enforcement,
   );
-  await verifyClaims(
-    open.filter((claim) => !isDeferred(claim)),
-    enforcement,
-  );
+  await verifyClaims(open.filter((claim) => !isDeferred(claim)).sort(restrictionsFirst), enforcement);
   return written;
 }
+
+const isRestriction = (claim: Claim): boolean => claim.kind === "children" && claim.action === "RESTRICT";
+/** A row that may not go is a better reason than what its actions have caused. */
+const restrictionsFirst = (one: Claim, other: Claim): number =>
+  Number(isRestriction(other)) - Number(isRestriction(one));
 
 export const otherTableOf = (claim: Claim): DataSource[] =>
   claim.kind === "unique" ? [] : [claim.kind === "parent" ? claim.parent.source : claim.child.source];
