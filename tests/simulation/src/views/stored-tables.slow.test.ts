@@ -7,6 +7,7 @@ import { tableScenario as scenario, type TableServers } from "./table-servers.ts
 
 const over = (topic: string, more = "STORED = true"): string =>
   `WITH (KAFKA_TOPIC = '${topic}', FORMAT = 'JSON', PARTITIONS = 2, ${more})`;
+const lasting = { "retention.ms": "-1" };
 const topicsOf = async ({ node }: TableServers): Promise<string[]> =>
   (await node.kafka.admin().topics.list()).map(({ name }) => name).sort();
 
@@ -132,13 +133,18 @@ for (const [kind, properties, write] of [
     assert.deepEqual(problemsOn("one"), []);
   });
 
-scenario("a database's value that SQL lacks is NULL with a warning, and stops no view", async (sql) => {
-  await sql.run(`CREATE TABLE t (id int PRIMARY KEY, at timestamptz) ${over("t", "STORED = true, ENVELOPE = 'DEBEZIUM'")};
-    CREATE INDEX ON t (at); CREATE MATERIALIZED VIEW v AS SELECT count(*), count(at) AS known FROM t`);
-  for (const [id, at] of ["infinity", "2030-01-01T00:00:00Z"].entries())
-    await sql.put("t", { id }, { op: "c", source: {}, before: null, after: { id, at } });
-  assert.match(await sql.fresh("SELECT id FROM t WHERE at IS NULL"), /^0 1 problem.*"infinity". The column is NULL/);
-  assert.match(await sql.fresh("SELECT * FROM v"), /^2,1 1 problem/);
+scenario("a database's value that SQL lacks fails the reads of its column until its row changes", async (sql) => {
+  await sql.run(`CREATE TABLE t (id int PRIMARY KEY, at timestamptz, n numeric) ${over("t", "ENVELOPE = 'DEBEZIUM'")};
+    CREATE INDEX ON t (at); CREATE MATERIALIZED VIEW v AS SELECT count(*), count(n) AS known FROM t`);
+  const write = (id: number, at: string, n: string) =>
+    sql.put("t", { id }, { op: "u", source: {}, before: null, after: { id, at, n } });
+  await write(0, "infinity", "NaN");
+  await write(1, "2030-01-01T00:00:00Z", "1");
+  assert.equal(await sql.fresh("SELECT id FROM t WHERE at > '2040-01-01'"), "0");
+  for (const query of ["SELECT n FROM t", "SELECT * FROM v"]) await assert.rejects(sql.fresh(query), /t\.n\b/);
+  await write(0, "infinity", "2");
+  assert.equal(await sql.fresh("SELECT n::text FROM t"), "2 1");
+  assert.equal(await sql.fresh("SELECT * FROM v"), "2,2");
 });
 
 scenario(
@@ -172,7 +178,7 @@ scenario(
   async (sql) => {
     const write = (id: number, row: object) =>
       sql.put("t", { id }, { op: "u", source: {}, before: null, after: { id, ...row } });
-    await sql.node.createTopic("t", 0, { partitions: 2 });
+    await sql.node.createTopic("t", 0, { partitions: 2, configs: lasting });
     for (const id of [1, 2]) await write(id, { name: "old" });
     await write(1, { title: "new" });
     await sql.run(
@@ -240,7 +246,7 @@ scenario(
         `CREATE TABLE ${name} (id int PRIMARY KEY, note text) WITH (KAFKA_TOPIC = '${name}', FORMAT = 'JSON', STORED = true);`,
     );
     for (const name of [...waiting, "small"])
-      await sql.node.createTopic(name, 0, { partitions: name === "small" ? 1 : 4 });
+      await sql.node.createTopic(name, 0, { partitions: name === "small" ? 1 : 4, configs: lasting });
     const ids = Array.from({ length: 68 }, (_, id) => id);
     await Promise.all(waiting.flatMap((name) => ids.map((id) => sql.put(name, id, value, id % 4))));
     await sql.reportSnapshot(waiting, "running");
