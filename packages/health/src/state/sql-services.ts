@@ -20,7 +20,7 @@ export interface SqlServiceState {
   readonly problems: readonly OwnedProblem[] | undefined;
   /** The ids of its queries if no server runs, and otherwise none. */
   readonly stoppedQueries: readonly string[];
-  /** Whether one of those is a view with unread records, and not only programs have run it. */
+  /** Whether one of those has stored tables or is a view with unread records, and not only programs have run it. */
   readonly hasOutdatedView: boolean;
 }
 
@@ -51,8 +51,10 @@ export async function readSqlServices(
     const stoppedQueries = isRunning ? [] : own.map(({ groupId }) => groupId.slice(prefix.length)).sort();
     const views = stoppedQueries.filter((query) => query.startsWith("VIEW_")).slice(0, comparedViewsMax);
     const areBehind = await Promise.all(views.map((view) => hasUnreadInput(kafka, prefix + view, deadline)));
+    // The group of stored tables and of their views has no offsets of their topics, so it may always be behind.
+    const hasTables = stoppedQueries.some((query) => query.startsWith("TABLES_"));
     const servers =
-      hasStatus && areBehind.includes(true)
+      hasStatus && (hasTables || areBehind.includes(true))
         ? await readEntries(kafka, id, sqlStatusNames.server, 0, deadline)
         : undefined;
     return { id, problems, stoppedQueries, hasOutdatedView: servers?.includes(true) === true };

@@ -128,7 +128,8 @@ for (const tasks of [1, 2]) {
       await sql.stop();
       await sql.put(key, null);
       for (let count = 0; count < seconds; count++) await Promise.all([sql.put(1, { n: 1 }), sql.node.sleep(1000)]);
-      assert.match(await sql.health(), /^warning sql-service-stopped .*VIEW_V_1.$/);
+      const stopped = tasks === 1 ? "TABLES_DEFAULT_0" : "VIEW_V_1";
+      assert.match(await sql.health(), new RegExp(`^warning sql-service-stopped .*${stopped}`));
       await sql.start();
     };
     await sql.node.createTopic("t", 0, { partitions: 2, configs: compacted });
@@ -157,7 +158,7 @@ for (const tasks of [1, 2]) {
   });
 
   scenario(`a view with ${tasks} tasks reads a new column, and keeps its state when that is renamed`, async (sql) => {
-    await sql.node.createTopic("t", 0, { partitions: 2 });
+    await sql.node.createTopic("t", 0, { partitions: 2, configs: { "retention.ms": "-1" } });
     for (const id of [1, 2]) await sql.change({ id });
     await sql.run(`CREATE TABLE t (id int PRIMARY KEY, n int) ${ofDatabase}; ${total} ${above}
       CREATE MATERIALIZED VIEW other AS SELECT count(*) FROM t;`);
