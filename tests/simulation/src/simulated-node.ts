@@ -77,6 +77,10 @@ export class SimulatedNode {
     return { host: this.host, port: simulatedClientPort };
   }
 
+  get topicNames(): string[] {
+    return Array.from(this.#life?.node.inspect()?.image.topics.byName.values() ?? [], ({ name }) => name);
+  }
+
   get hasStopped(): boolean {
     return this.#life?.stopped === true;
   }

@@ -72,7 +72,15 @@ async function injectFault(node: StreamsNode, servers: SqlServers, random: Rando
       .execute(host, `${isPaused ? "RESUME" : "PAUSE"} ${id};`)
       .catch((error: unknown) => assert.match(String(error), /does not exist/));
   }
-  if (fault === "broker") return node.node.stop().then(() => node.node.start());
+  if (fault === "broker") {
+    // The servers delete the changelog and the group's settings of a replaced view at any time.
+    const running = Array.from(servers.on(host).runningQueries.values(), ({ applicationId }) => applicationId);
+    const all = node.node.topicNames.flatMap((topic) => /^(.*)-state-changelog$/.exec(topic)?.[1] ?? []);
+    const replaced = all.filter((id) => !running.includes(id));
+    const undecided = new Set(replaced.flatMap((id) => [id, `${id}-state-changelog`]));
+    node.node.knownTopics = { confirmed: new Map(), undecided };
+    return node.node.stop().then(() => node.node.start());
+  }
   if (fault === "kill") servers.kill(host);
   else await servers.stop(host);
   return servers.start(host);
