@@ -143,13 +143,13 @@ scenario(
   },
 );
 
-/** Then no epoch has the table, and only its copy has the row. */
-async function preventReplay(sql: TableServers, counter: Counter): Promise<void> {
+/** Then no epoch has the table, and only its copy has the deleted records. */
+async function preventReplay(sql: TableServers, deletedBefore: number): Promise<void> {
   const { topics, configs, records } = sql.node.kafka.admin();
   const epochs = (await topics.list()).find(({ name }) => name.endsWith("_epochs"))?.name ?? "";
   await sql.reportSnapshot(["t"], "running");
   await configs.alter([{ type: "topic", name: "t", set: { "cleanup.policy": "delete" } }]);
-  for (const [topic, offset] of Object.entries({ t: counter.n, [epochs]: await sql.countOffsets([epochs]) }))
+  for (const [topic, offset] of Object.entries({ t: deletedBefore, [epochs]: await sql.countOffsets([epochs]) }))
     await records.delete([{ topic, partition: 0, offset }]);
 }
 
@@ -159,7 +159,7 @@ scenario(
     const counter = await Counter.create(sql);
     await counter.countBeyondCheckpoint();
     sql.kill("one");
-    await preventReplay(sql, counter);
+    await preventReplay(sql, 0);
     await sql.start("one");
     const results = counter.follow("one");
     for (const waitMsMax of [25_000, 100]) {
@@ -174,11 +174,20 @@ scenario(
   },
 );
 
+scenario("after a crash, a table whose topic has lost records since its checkpoint is not read", async (sql) => {
+  const counter = await Counter.create(sql);
+  await counter.countBeyondCheckpoint();
+  sql.kill("one");
+  await preventReplay(sql, counter.n);
+  await sql.start("one");
+  await assert.rejects(sql.read(query), /The table t may be wrong. t-0 no longer has offset/);
+});
+
 scenario("after a crash, a table whose checkpoint has the last listed step needs no replay", async (sql) => {
   const counter = await Counter.create(sql, ["two"]);
   await sql.node.sleep(2500);
   for (const host of ["one", "two"]) sql.kill(host);
-  await preventReplay(sql, counter);
+  await preventReplay(sql, counter.n);
   await sql.start("one");
   await sql.node.until("one is the owner", () => sql.ownerOf("T") === "one", 60_000);
   const startMs = sql.node.nowMs;
