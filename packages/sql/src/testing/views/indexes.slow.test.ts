@@ -199,7 +199,10 @@ test("random searches have the same rows with and without indexes, on either ser
   const third = await open("third");
   const unindexed = "(SELECT * FROM posts ORDER BY id + 0 LIMIT 1000) posts";
   for (let round = 0; round < 24; round++) {
-    const [on, session] = [round % 2 ? service : third, { ...sessionOf({ "samsa.fresh": "on" }), isKept: true }];
+    const [on, session] = [
+      round % 2 ? service : third,
+      { ...sessionOf({ "samsa.fresh": "on" }), isKept: true as const },
+    ];
     const table = round % 3 === 2 ? "vp" : "posts";
     await on.execute((round % 3 === 0 ? "BEGIN;" : "") + searches.writes("posts", someIds(30)), session);
     for (const text of [searches.select("@"), searches.select("@")]) {

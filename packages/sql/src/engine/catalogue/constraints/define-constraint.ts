@@ -231,7 +231,7 @@ export function unusedName(
 }
 
 /** The longer of the two parts is cut first. */
-export function defaultNameOf(owner: string, columns: readonly string[], label: string): string {
+function defaultNameOf(owner: string, columns: readonly string[], label: string): string {
   let [first, second] = [defaultSpelling(owner), columns.map(defaultSpelling).join("_")];
   const join = (): string => [first, second, label].filter(Boolean).join("_");
   while (join().length > constraintNameLengthMax)
