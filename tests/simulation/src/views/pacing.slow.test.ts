@@ -8,7 +8,7 @@ import { StreamsNode } from "../streams/streams-node.ts";
 import { LiveNetwork } from "./live-network.ts";
 import { SqlServers } from "./sql-servers.ts";
 
-const table = "CREATE TABLE t (id int PRIMARY KEY, a int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', STORED = false);";
+const table = "CREATE TABLE t (id int PRIMARY KEY, a int) WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON');";
 const counting = (name: string): string => `CREATE MATERIALIZED VIEW ${name} AS SELECT count(*) AS n FROM t;`;
 
 /** The server `one` has all tasks. */
