@@ -77,7 +77,7 @@ tableScenario("a stored table adds no sync to the transactions of its topic", as
 });
 
 tableScenario("a stored table that reads up to an open transaction does not sync that", async (sql) => {
-  await sql.node.createTopic("t", 0);
+  await sql.node.createTopic("t", 0, { configs: { "retention.ms": "-1" } });
   await using producer = sql.node.kafka.producer({ transactionalId: "connector" });
   await producer.transaction((transaction) => transaction.send("t", { key: "1", value: "{}" }));
   await producer.transaction(async (transaction) => {

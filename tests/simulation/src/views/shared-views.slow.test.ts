@@ -3,12 +3,14 @@ import assert from "node:assert/strict";
 import { slice } from "../../../../packages/sql/src/engine/views/task/whole-circuit.ts";
 import { type TableServers, tableScenario } from "./table-servers.ts";
 
+const lasting = { "retention.ms": "-1" };
+
 slice.work = 2000;
 
 const join = "SELECT t.id, u.n FROM t JOIN u ON u.id = t.n";
 
 async function declare(sql: TableServers, rows: number, groups = 10): Promise<void> {
-  for (const name of ["t", "u"]) await sql.node.createTopic(name, 0, { partitions: 1 });
+  for (const name of ["t", "u"]) await sql.node.createTopic(name, 0, { partitions: 1, configs: lasting });
   await sql.fill("t", rows, (id) => ({ n: id % groups }), 1);
   await sql.fill("u", groups, undefined, 1);
   for (const name of ["t", "u"])
@@ -244,7 +246,7 @@ const change = (sql: TableServers, id: number, row: object, partition = 0) =>
   sql.put("t", { id }, { op: "u", source: {}, before: null, after: { id, ...row } }, partition);
 
 tableScenario("a view stops while a database's records lack a column that it reads, also after a kill", async (sql) => {
-  await sql.node.createTopic("t", 0, { partitions: 2 });
+  await sql.node.createTopic("t", 0, { partitions: 2, configs: lasting });
   await change(sql, 1, { m: 1 });
   await change(sql, 2, { m: 2, n: 2 });
   await change(sql, 3, { m: 3 }, 1);
