@@ -40,6 +40,7 @@ after(async () => {
 
 const run = (text: string) => engine.execute(text, { properties: new Map(), variables: new Map() });
 await run(`CREATE TABLE items (id int PRIMARY KEY, customer text, cents int);
+  CREATE TABLE unstored (id int PRIMARY KEY) WITH (STORED = false);
   CREATE MATERIALIZED VIEW orders AS SELECT * FROM items;
   INSERT INTO items VALUES (1, 'ann', 10), (2, 'bob', 20), (3, 'ann', 30);`);
 
@@ -82,7 +83,7 @@ test("a query that cannot be live fails with advice, beside one that works", asy
     [db.live`SELECT count(*) FROM orders WHERE id = $1`, /no parameter/],
     [db.live`SELECT count(*) FROM orders WHERE id = ${"one"}`, /'one' is not a whole number/],
     [db.live`SELECT sum(1 / (id - 1)) FROM orders`, /zero/],
-    [db.live`SELECT * FROM items`, /ITEMS is none/],
+    [db.live`SELECT * FROM unstored`, /UNSTORED is none/],
     [db.live`SELECT random() FROM orders`, /random/i],
     [db.live`DELETE FROM items`, /one SELECT/],
   ] as const) {
