@@ -199,16 +199,16 @@ tableScenario(
   },
 );
 
-tableScenario("a view leaves out a row with a bad value only if it reads that column, and warns", async (sql) => {
+tableScenario("a bad value fails the reads of a view only if it reads that column, until its row changes", async (sql) => {
   await declare(sql, 20);
   await sql.run("CREATE MATERIALIZED VIEW v AS SELECT count(*), sum(n) FROM t");
   await sql.put("t", 1, { n: 1, note: "bad" });
   assert.equal(await sql.fresh("SELECT * FROM v"), "20,90");
   await sql.put("t", 2, { n: "bad" });
-  assert.match(await sql.fresh("SELECT * FROM v"), /^19,88/);
-  assert.match(JSON.stringify(runningOf(sql, "V").listProblems()), /A row is left out/);
+  await assert.rejects(sql.fresh("SELECT * FROM v"), /A value does not fit the column t.n/);
+  assert.match(JSON.stringify(runningOf(sql, "V").listProblems()), /rows-failed/);
   await sql.put("t", 2, { n: 2 });
-  assert.match(await sql.fresh("SELECT * FROM v"), /^20,90/);
+  assert.equal(await sql.fresh("SELECT * FROM v"), "20,90");
 });
 
 tableScenario("DROP of a busy view through another server does not restart the task of its set", async (sql) => {
@@ -308,7 +308,8 @@ tableScenario("a view over a doubtful copy stays in doubt after REFRESH TABLE, u
   await sql.stop("one");
   await sql.start("one");
   assert.equal(await sql.fresh("SELECT count(*) FROM t"), "1");
-  await assert.rejects(sql.fresh("SELECT * FROM v"), /may be wrong.*REFRESH MATERIALIZED VIEW v .*the query TABLE_T_/);
+  await assert.rejects(sql.fresh("SELECT * FROM v"), /may be wrong.*REFRESH MATERIALIZED VIEW v /);
+  assert.match(JSON.stringify(runningOf(sql, "V").viewProblems), /REFRESH MATERIALIZED VIEW v .*the query TABLE_T_/);
   await sql.run(ofView);
   assert.equal(await sql.fresh("SELECT * FROM v"), "1");
 });
