@@ -72,7 +72,7 @@ suite("COPY", () => {
   });
 
   test("a table that is too large for a SELECT is exported with each current row once", async () => {
-    await run("CREATE TABLE wide (id int PRIMARY KEY, body text)");
+    await run("CREATE TABLE wide (id int PRIMARY KEY, body text) WITH (STORED = false)");
     for (let start = 0; start < 3000; start += 300)
       await run(`INSERT INTO wide SELECT n, repeat('x', 2000) FROM generate_series(${start}, ${start + 299}) n`);
     await run("DELETE FROM wide WHERE id = 7; UPDATE wide SET body = 'new' WHERE id = 8");
