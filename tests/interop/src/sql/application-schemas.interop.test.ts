@@ -21,7 +21,7 @@ const schema = `CREATE SCHEMA auth; CREATE SCHEMA billing; CREATE SCHEMA drizzle
   INSERT INTO payments VALUES (1, 1); INSERT INTO billing.recent VALUES (1, 10); INSERT INTO events VALUES (1, 1), (1, 11)`;
 const dialect = "SET 'samsa.sql.dialect' = 'postgresql';";
 const importing = `${dialect}
-  IMPORT FOREIGN SCHEMA ALL FROM SERVER bank OPTIONS (stored 'true', keep_schemas 'true');`;
+  IMPORT FOREIGN SCHEMA ALL FROM SERVER bank OPTIONS (keep_schemas 'true');`;
 
 const stack = new AsyncDisposableStack();
 after(() => stack.disposeAsync());
@@ -129,7 +129,7 @@ test("a table whose identity index is replaced gets no records without keys", as
   assert.equal(await warningsOf("SELECT * FROM follows"), "");
 });
 
-test("a parent and its views have a warning from a new child until they have its rows", async () => {
+test("the reads of a parent and its views fail from a new child until they have its rows", async () => {
   await servers.execute(`${dialect} REFRESH MATERIALIZED VIEW total;
     CREATE MATERIALIZED VIEW own AS SELECT sum(cents) FROM ONLY payments;`);
   await retry(async () => assert.equal(await warningsOf("SELECT * FROM total"), ""));
@@ -137,17 +137,17 @@ test("a parent and its views have a warning from a new child until they have its
     "CREATE TABLE later (PRIMARY KEY (id)) INHERITS (payments); INSERT INTO later VALUES (9, 9000)",
   );
   for (const table of ["payments", "total"])
-    assert.match(await warningsOf(`SELECT * FROM ${table}`), /later now inherits from payments .* Import the tables/);
+    await assert.rejects(read(`SELECT * FROM ${table}`), /later now inherits from payments .* Import the tables/);
   assert.equal(await warningsOf("SELECT * FROM own"), "");
   await importAgain();
   await assertSame("SELECT * FROM payments");
   assert.equal(await warningsOf("SELECT * FROM payments"), "");
-  assert.match(await warningsOf("SELECT * FROM total"), /Run REFRESH MATERIALIZED VIEW total/);
+  await assert.rejects(read("SELECT * FROM total"), /Run REFRESH MATERIALIZED VIEW total/);
   await servers.execute(`${dialect} REFRESH MATERIALIZED VIEW total;`);
   await retry(async () => assert.equal(await warningsOf("SELECT * FROM total"), ""));
   await assertSame("SELECT * FROM total", "SELECT sum(cents) FROM payments");
   await database.unsafe("ALTER TABLE later NO INHERIT payments");
-  assert.match(await warningsOf("SELECT * FROM payments"), /later no longer inherits from payments/);
+  await assert.rejects(read("SELECT * FROM payments"), /later no longer inherits from payments/);
 });
 
 test("a view or a write is refused if search_path gives one of its tables another schema", async () => {
