@@ -75,7 +75,7 @@ test("after a rename, reads of a view fail and its sink keeps its rows until the
 
 test("a value that the earlier type cannot hold stops a view, and the named remedy continues it", async () => {
   await migrate("ALTER TABLE orders ALTER amount TYPE numeric(12,1); UPDATE orders SET amount = 2.5 WHERE id = 1");
-  await isStopped(/orders.amount is bigint in the view, but numeric/);
+  await isStopped(/orders.amount .* has values that do not fit its type/);
   await assert.rejects(select("SELECT total::text FROM totals;", {}), /totals is stopped/);
   await run((await run("DESCRIBE totals;")).match(/(CREATE OR REPLACE TABLE|REFRESH)[^;]*;/g)?.join(" ") ?? "");
   assert.equal(await total(), "112.5");
@@ -155,7 +155,11 @@ test("after a temporary column or a lost topic, the connector reads the table ag
   await run("DROP MATERIALIZED VIEW filled;");
   await samsa("topics", "delete", "shop.public.forms");
   await migrate("INSERT INTO forms VALUES (2)");
-  await eventually(async () => assert.equal(await select("SELECT sum(id)::text FROM forms;"), "3"));
+  // The stored rows could be all that is left of the topic, so only the user may give them up.
+  const sum = "SELECT sum(id)::text FROM forms;";
+  await eventually(() => assert.rejects(select(sum), /forms was deleted.*ALLOW_HISTORY_LOSS/));
+  await run("REFRESH TABLE forms WITH (ALLOW_HISTORY_LOSS = true);");
+  await eventually(async () => assert.equal(await select(sum), "3"));
   await eventually(async () => assert.doesNotMatch(await connector("GET", "shop/status"), /rows-outdated/));
 });
 
@@ -189,7 +193,7 @@ test("during the snapshot of a new column, only the views that read it wait", as
     await assert.rejects(select("SELECT fees::text FROM fees;", impatient), /waits for the snapshot/);
     await assert.rejects(
       select("SELECT sum(fee)::text FROM accounts;", { ...impatient, "samsa.fresh": "true" }),
-      /in a snapshot/,
+      /being read again for its new columns/,
     );
     return { creating: select("SELECT fees::text FROM fees;", {}) };
   });
