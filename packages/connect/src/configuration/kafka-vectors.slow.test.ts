@@ -134,6 +134,12 @@ const reasons: Readonly<Record<string, RegExp>> = {
   "bytes and maps in headers are written as in JSON or unchanged": /HeaderConverter","value".*(AP8=|"map")/,
   "a header gets no narrow schema, and stays text unless it prints the same": /HeaderConverter","bytes"/,
   "each byte other than 0 is true": /BooleanConverter","bytes":"Á"/,
+  "a number that is too large for its type is refused": /"spec":"(a:)?(int\d+|float32)"|"replacement":"300"/,
+  "Cast reads booleans as PostgreSQL does": /"spec":"a:boolean"/,
+  "a missing field is not added": /^{"transform":"(Cast|MaskField).*missing|TimestampConverter.*"payload":{"b":1}/,
+  "a date must exist, and must not go on after its format":
+    /"payload":"(2024-02-30|2024-13-00|2024--1-05|2023-400|202403051|2024-03-05T10:00)"/,
+  "YYYY without a week is the year": /"format":"[^"]*YYYY/,
 };
 
 const testdata = (name: string): URL => new URL(`testdata/${name}.tsv`, import.meta.url);

@@ -29,7 +29,6 @@ export function withSamsaDefaults(
   return {
     ...(isOwnName ? samsaConnectorDefaults(plugin, definitions, written.name ?? "") : {}),
     ...copyProfileDefaults(written, plugin, definitions),
-    ...(written["value.converter"] === "json" ? { "value.converter.replace.null.with.default": "false" } : {}),
     ...written,
   };
 }

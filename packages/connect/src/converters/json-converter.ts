@@ -122,10 +122,10 @@ export const jsonConverterPlugin = defineConverterPlugin({
     },
     "replace.null.with.default": {
       type: "boolean",
-      default: true,
+      default: false,
       importance: "low",
       group: "Schemas",
-      doc: "Whether a field that is null gets its default. With false null stays null.",
+      doc: "Whether a field that is null gets its default. Unlike in Kafka, null stays null unless this is set.",
     },
   },
   create: (config) =>

@@ -1,4 +1,4 @@
-/** The conversions of Kafka's `Cast`, which are those of Java's number classes. */
+/** The conversions of `Cast`. Where Java's number classes would wrap or guess, the value is refused. */
 import {
   createDecoder,
   createValuePrinter,
@@ -48,10 +48,25 @@ export function castValue(type: SchemaType, data: Data): unknown {
     const integer = integerOf(operand, bits);
     return Number.isSafeInteger(Number(integer)) ? Number(integer) : integer;
   }
-  if (type === "boolean")
-    return typeof operand === "string" ? operand.toLowerCase() === "true" : integerOf(operand, 64) !== 0n;
+  if (type === "boolean") return booleanOf(operand);
   const number = floatOf(operand);
-  return type === "float" ? shortestFloat32(toFloat32(number)) : number;
+  if (type === "double") return number;
+  const narrow = toFloat32(number);
+  if (Number.isFinite(number) && !Number.isFinite(narrow))
+    throw new Error(`${number} is outside the range of float32.`);
+  return shortestFloat32(narrow);
+}
+
+/** The texts are those that PostgreSQL reads. */
+function booleanOf(operand: Operand): boolean {
+  if (typeof operand !== "string") {
+    const number = floatOf(operand);
+    if (Number.isNaN(number)) throw new Error("NaN is neither true nor false.");
+    return number !== 0;
+  }
+  if (/^\s*(?:true|t|yes|y|on|1)\s*$/i.test(operand)) return true;
+  if (/^\s*(?:false|f|no|n|off|0)\s*$/i.test(operand)) return false;
+  throw new Error(`${operand.slice(0, 100)} is neither true nor false.`);
 }
 
 /** Whether the schema's time type decides how a Date is cast. Otherwise it is a timestamp, as without a schema. */
@@ -97,23 +112,19 @@ export function numberOfObject(value: unknown): unknown {
   return /^-?(?:0|[1-9]\d*)\.\d+$/.test(text) ? toRawJsonNumber(text) : number;
 }
 
-/** Text must fit. Integers and decimals wrap around. Floats first stop at the limits of int32 or int64. */
 function integerOf(operand: Operand, bits: number): bigint {
-  if (typeof operand === "object") return BigInt.asIntN(bits, BigInt(operand.decimal.replace(/\..*/, "")));
-  if (typeof operand === "number") {
-    if (Number.isNaN(operand)) return 0n;
-    const limit = 2n ** BigInt(Math.max(bits, 32) - 1);
-    return BigInt.asIntN(
-      bits,
-      operand >= limit ? limit - 1n : operand <= -limit ? -limit : BigInt(Math.trunc(operand)),
-    );
-  }
-  if (typeof operand !== "string") return BigInt.asIntN(bits, BigInt(operand));
-  const text = operand.trim();
-  if (!/^[+-]?\d+$/.test(text)) throw new Error(`${text.slice(0, 100)} is not a whole number.`);
-  const integer = BigInt(text);
+  const integer = wholePartOf(operand);
   if (BigInt.asIntN(bits, integer) === integer) return integer;
-  throw new Error(`${text.slice(0, 100)} is outside the range of int${bits}.`);
+  throw new Error(`${String(integer).slice(0, 100)} is outside the range of int${bits}.`);
+}
+
+function wholePartOf(operand: Operand): bigint {
+  if (typeof operand === "object") return BigInt(operand.decimal.replace(/\..*/, ""));
+  if (typeof operand === "number" && Number.isFinite(operand)) return BigInt(Math.trunc(operand));
+  if (typeof operand === "bigint" || typeof operand === "boolean") return BigInt(operand);
+  const text = String(operand).trim();
+  if (/^[+-]?\d+$/.test(text)) return BigInt(text);
+  throw new Error(`${text.slice(0, 100)} is not a whole number.`);
 }
 
 function floatOf(operand: Operand): number {

@@ -5,6 +5,7 @@ import {
   convertedSchemaOf,
   createConvertedType,
   getStructFieldData,
+  lacksField,
   type NamedFieldData,
   replaceNullSetting,
   requireChangeableValue,
@@ -95,10 +96,9 @@ export const castTransform: TransformPlugin = defineTransformPlugin({
         ...record[side],
         value: requireChangeableValue(record[side], names, "Cast", replacesNull, report),
       };
-      const changed = casters.flatMap(([name, castField]): NamedFieldData[] => {
-        const field = getStructFieldData(data, name);
-        return data.schema !== undefined && field.schema === undefined ? [] : [{ name, ...castField(field) }];
-      });
+      const changed = casters.flatMap(([name, castField]): NamedFieldData[] =>
+        lacksField(data, name) ? [] : [{ name, ...castField(getStructFieldData(data, name)) }],
+      );
       if (changed.some(({ name, value }) => value === null && isBlankWithDefault(getStructFieldData(data, name))))
         return { ...record, [side]: withFields(data, changed.map(withoutDefault), schemasWithoutDefaults) };
       return { ...record, [side]: withFields(data, changed, schemas) };

@@ -9,6 +9,7 @@ import { isChangeEvent } from "./debezium-unwrap.ts";
 import {
   getStructFieldData,
   hasOwnField,
+  lacksField,
   type NamedFieldData,
   replaceNullSetting,
   reportUnhiddenGetters,
@@ -39,8 +40,8 @@ export const maskFieldTransform: TransformPlugin = defineTransformPlugin({
     const unmasked = `The transform MaskField has not masked ${fields.join(", ")}, because the values are Debezium's envelopes. Put unwrap before it.`;
     const mask = (data: Data, names: readonly string[]): Data => {
       const masked = names.flatMap((name): NamedFieldData[] => {
+        if (lacksField(data, name)) return [];
         const field = getStructFieldData(data, name);
-        if (data.schema !== undefined && field.schema === undefined) return [];
         return [{ name, ...maskedType(field, isJsonMask), value: maskOf(field, replacement) }];
       });
       return withFields(data, masked, schemas);

@@ -104,6 +104,10 @@ export function reportUnhiddenGetters(
 export const sameNamesProblem = (transform: string, hint: string): string =>
   `The transform ${transform} gives two fields the same name, so one of their values is lost. ${hint}`;
 
+/** A transform must not add such a field as null, because a sink would clear its column. */
+export const lacksField = (data: Data, name: string): boolean =>
+  data.schema === undefined ? !(name in (data.value as object)) : schemaOfField(data.schema, name) === undefined;
+
 export const hasOwnField = (value: unknown, name: string): boolean =>
   isPlainObject(value) && Object.hasOwn(value, name);
 

@@ -20,6 +20,7 @@ import {
   createConvertedType,
   getStructFieldData,
   isInterimType,
+  lacksField,
   replaceNullSetting,
   requireChangeableValue,
   TransformedSchemaCache,
@@ -43,6 +44,8 @@ interface TimeForms {
   readonly beginsLikeIso: boolean;
   /** The pattern describes the input and not the result. */
   readonly readsText: boolean;
+  /** The result has no more than the pattern's fields, so the text may go on after them. */
+  readonly ignoresRest: boolean;
   /** The unit of numbers, in nanoseconds. */
   readonly unit: bigint;
   nowMs(): number;
@@ -104,14 +107,15 @@ function timeMsOfFraction(text: string, unit: bigint): number {
 }
 
 /** A declared time is ISO text, which another pattern can misread: `yyyyMMdd` takes `2024-01-02` for 1 December 2023. */
-function timeMsOfText(text: string, type: Type | undefined, { dateFormat, beginsLikeIso, nowMs }: TimeForms): number {
+function timeMsOfText(text: string, type: Type | undefined, forms: TimeForms): number {
+  const { dateFormat, beginsLikeIso, ignoresRest, nowMs } = forms;
   const isTime = type !== undefined && (type.kind === "date" || "digits" in type);
   const declaredMs = isTime ? (type.kind === "time" ? parseIsoTime : parseIsoTimestamp)(text, 3) : undefined;
   if (typeof declaredMs === "number" && !beginsLikeIso) return declaredMs;
   if (dateFormat.pattern === "")
     throw new Error("TimestampConverter needs the setting format to convert from or to a string.");
   try {
-    return dateFormat.parse(text, nowMs());
+    return dateFormat.parse(text, nowMs(), ignoresRest || typeof declaredMs === "number");
   } catch (error) {
     if (typeof declaredMs === "number") return declaredMs;
     throw error;
@@ -155,7 +159,8 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
     // With ss.S or ss.SS, a declared time is read as ISO text, so its offset counts even if the pattern has none.
     const beginsLikeIso = /^(?:[yu]+-MM(?:-dd|$)|HH:mm)/.test(format) && !/s\.SS?(?!S)/.test(format);
     const readsText = format !== "" && target !== "string";
-    const forms = { dateFormat: compileDateFormat(format), beginsLikeIso, readsText, unit, nowMs };
+    const ignoresRest = target === "string" || target === "date";
+    const forms = { dateFormat: compileDateFormat(format), beginsLikeIso, readsText, ignoresRest, unit, nowMs };
     // Also for a required field, since an empty cell becomes null.
     const schema: Schema = { ...targetSchema, optional: true };
     const type = createConvertedType(schema);
@@ -181,8 +186,8 @@ export const timestampConverter: TransformPlugin = defineTransformPlugin({
           report,
         ),
       };
+      if (lacksField(data, field)) return record;
       const found = getStructFieldData(data, field);
-      if (data.schema !== undefined && found.schema === undefined) return record;
       const changed = { name: field, schema, logical: type, value: converted(withoutWrapper(found)) };
       return { ...record, [side]: withFields(data, [changed], schemas) };
     };

@@ -660,7 +660,8 @@ test("Cast omits a default that cannot be cast, and casts the values of that fie
 
 test("Cast gives a Date the same integer as its milliseconds", () => {
   const cast = chainOf({ type: "Cast", spec: "int32" });
-  assert.equal(written(cast(recordOf(new Date(2 ** 40 + 5)))), "5");
+  assert.equal(written(cast(recordOf(new Date(5)))), "5");
+  assert.throws(() => cast(recordOf(new Date(2 ** 40 + 5))), /1099511627781 is outside the range of int32/);
 });
 
 test("TimestampConverter reads nanoseconds that JSON has with an exponent by their digits", () => {

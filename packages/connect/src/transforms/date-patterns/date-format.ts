@@ -8,6 +8,7 @@ import {
   Instant,
   LocalDate,
   LocalTime,
+  ResolverStyle,
   TemporalQueries,
   ZoneOffset,
 } from "@js-joda/core";
@@ -18,8 +19,8 @@ import { parseTime } from "./parse-time.ts";
 export interface DateFormat {
   readonly pattern: string;
   format(timeMs: number): string;
-  /** `nowMs` decides the century of a two-digit year. Throws if the text does not have this format. */
-  parse(text: string, nowMs: number): number;
+  /** See `parseTime`. */
+  parse(text: string, nowMs: number, ignoresRest?: boolean): number;
 }
 
 /** Throws if the pattern is invalid. */
@@ -52,10 +53,10 @@ function simpleDateFormat(pattern: string): DateFormat {
   return {
     pattern,
     format: (timeMs) => formatTime(timeMs, parts),
-    parse(text, nowMs) {
-      if (!hasJavaTimeMeaning) return parseTime(text, parts, nowMs);
+    parse(text, nowMs, ignoresRest) {
+      if (!hasJavaTimeMeaning) return parseTime(text, parts, nowMs, ignoresRest);
       return withFallback(
-        () => parseTime(text, parts, nowMs),
+        () => parseTime(text, parts, nowMs, ignoresRest),
         () => {
           javaTime ??= javaTimeFormat(pattern);
           return javaTime.parse(text, nowMs);
@@ -82,7 +83,7 @@ function javaTimeFormat(pattern: string): DateFormat {
   // The library refuses some letters only when it uses them.
   format(0);
   const parse = (text: string): number => {
-    const found = formatter.parse(text);
+    const found = formatter.withResolverStyle(ResolverStyle.STRICT).parse(text);
     const has = (field: ChronoField): boolean => found.isSupported(field);
     const date = dateFields.some(has) ? LocalDate.from(found) : LocalDate.EPOCH_0;
     const time = timeFields.some(has) ? LocalTime.from(found) : LocalTime.MIDNIGHT;

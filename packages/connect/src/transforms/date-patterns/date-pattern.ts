@@ -22,6 +22,8 @@ const letters = "GyYMLwWDdFEuaHkKhmsSzZX";
 export function parseDatePattern(pattern: string): DatePattern {
   const invalid = (reason: string): Error => new Error(`${pattern} is not a date format: ${reason}.`);
   const parts: (DatePatternField | string)[] = [];
+  // Java's `YYYY-MM-dd` reads no month and day, and prints the next year in the last days of December.
+  const hasWeek = pattern.replaceAll(/'[^']*'/g, "").includes("w");
   for (const match of pattern.matchAll(/([A-Za-z])\1*|''|'((?:[^']|'')*)'|./gs)) {
     const [text, letter, quoted] = match;
     if (text === "'") throw invalid("a quote is not closed");
@@ -34,7 +36,7 @@ export function parseDatePattern(pattern: string): DatePattern {
       const isFraction = letter === "S" && (count > 3 || /s'?[.,]'?$/.test(pattern.slice(0, match.index)));
       // `uu` and `uuuu` are the years of java.time. A single `u` is the day of the week.
       parts.push({
-        letter: letter === "u" && count > 1 ? "y" : letter,
+        letter: (letter === "u" && count > 1) || (letter === "Y" && !hasWeek) ? "y" : letter,
         count,
         isFraction,
         countsFrom2000: text === "uu",

@@ -1,7 +1,4 @@
-/**
- * Reads a time by a date pattern. As in Java, fields outside their range carry over, text after the last field is
- * ignored, and a time without a zone is in UTC.
- */
+/** Reads a time by a date pattern. A time without a zone is in UTC. */
 import { dateOfEpochDay } from "@samsa/values";
 import { dayMs, lenientEpochDayOf, modulo, weekdayOf, weekStartEpochDay } from "./calendar.ts";
 import { type DatePattern, type DatePatternField, isNumeric, monthNames, weekdayNames } from "./date-pattern.ts";
@@ -12,8 +9,23 @@ type Read = readonly [value: number, length: number] | undefined;
 
 const sameField: Readonly<Record<string, string>> = { L: "M", u: "E", k: "H", h: "K", Z: "z", X: "z" };
 
-/** `nowMs` decides the century of a two-digit year. Throws if the text does not have this format. */
-export function parseTime(text: string, pattern: DatePattern, nowMs: number): number {
+/** What may follow the last field without changing the time, such as `.000Z`. */
+const meaninglessRest = /^[\s.:T0+-]*(?:Z|UTC|GMT)?\s*$/;
+/** The largest value of a field, and the fields that it would carry over into. 60 seconds are a leap second. */
+const ranges: readonly (readonly [letter: string, max: number, larger: string])[] = [
+  ["H", 24, "dD"],
+  ["K", 24, "dD"],
+  ["K", 11, "a"],
+  ["m", 59, "HK"],
+  ["s", 60, "m"],
+  ["S", 999, "s"],
+];
+
+/**
+ * `nowMs` decides the century of a two-digit year. Throws if the text does not have this format, if that time does not
+ * exist, or if the text goes on with a time or a zone that would be lost.
+ */
+export function parseTime(text: string, pattern: DatePattern, nowMs: number, ignoresRest = false): number {
   const fields: Fields = new Map();
   let rest = text;
   let shortYearLetter: string | undefined;
@@ -29,6 +41,8 @@ export function parseTime(text: string, pattern: DatePattern, nowMs: number): nu
     if (typeof part !== "string" && isShortYear(part, rest.slice(0, read[1]))) shortYearLetter = part.letter;
     rest = rest.slice(read[1]);
   }
+  if (!ignoresRest && !meaninglessRest.test(rest))
+    throw new Error(`${text.slice(0, 100)} goes on after the date format. Add its other fields to the format.`);
   if (shortYearLetter !== undefined) {
     // The hundred years begin at this moment 80 years ago.
     const { year, month, day } = dateOfEpochDay(Math.floor(nowMs / dayMs));
@@ -37,8 +51,21 @@ export function parseTime(text: string, pattern: DatePattern, nowMs: number): nu
       fields.set(shortYearLetter, year + 20);
   }
   const timeMs = daysOf(fields) * dayMs + timeOfDayMs(fields);
-  if (Number.isSafeInteger(timeMs)) return timeMs;
-  throw new Error(`${text.slice(0, 100)} is too far in the past or future for a timestamp.`);
+  if (!Number.isSafeInteger(timeMs))
+    throw new Error(`${text.slice(0, 100)} is too far in the past or future for a timestamp.`);
+  if (carriesOver(fields)) throw new Error(`${text.slice(0, 100)} is a date or a time that does not exist.`);
+  return timeMs;
+}
+
+/** Java would read 30 February as 1 March. */
+function carriesOver(fields: Fields): boolean {
+  for (const [letter, max, larger] of ranges) {
+    const value = fields.get(letter) ?? 0;
+    if ((value < 0 || value > max) && [...larger].some((each) => fields.has(each))) return true;
+  }
+  const { year, month } = dateOfEpochDay(daysOf(fields));
+  if (fields.has("D") && fields.has("y") && !fields.has("G")) return year !== fields.get("y");
+  return fields.has("M") && !fields.has("w") && !fields.has("W") && month !== fields.get("M");
 }
 
 const isShortYear = ({ letter, count, countsFrom2000 }: DatePatternField, digits: string): boolean =>
