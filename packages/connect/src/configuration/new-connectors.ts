@@ -6,7 +6,7 @@ import { compileRegex } from "../transforms/patterns.ts";
 import type { ConnectorConfiguration, FrameworkSettings } from "./connector-configuration.ts";
 import { findPlugin } from "./plugins.ts";
 
-/** With these, a copy equals its source. The Java classes do not get them. */
+/** With these, a copy equals its source. A Java class keeps its formats. */
 const defaultsByClass: ReadonlyMap<string, StringMap> = new Map([
   [
     "postgresql",
@@ -22,6 +22,8 @@ const defaultsByClass: ReadonlyMap<string, StringMap> = new Map([
   ["postgresql-sink", { "decode.keys": "true" }],
   ["redis", { "decode.keys": "true", "hash.replace": "true" }],
   ["opensearch", { "decode.keys": "true" }],
+  ["s3", { "format.output.fields": "key,value", "behavior.on.null.values": "write" }],
+  ["io.confluent.connect.s3.S3SinkConnector", { "behavior.on.null.values": "fail" }],
 ]);
 
 const databaseSources = /^(?:postgresql$|mysql$|mariadb$|mongodb$|io\.debezium\.connector\.)/;
@@ -42,9 +44,15 @@ export function withCreationDefaults(config: StringMap, stored: StringMap | unde
   const missing = Object.entries(defaults).filter(
     ([setting, value]) => config[setting] === undefined && (stored === undefined || stored[setting] === value),
   );
+  return { ...config, ...Object.fromEntries(missing.filter(([setting]) => fits(setting, config))) };
+}
+
+function fits(setting: string, config: StringMap): boolean {
   // A second snapshot of an outbox would publish its events again.
-  const added = hasOutbox(config) ? missing.filter(([setting]) => setting !== "snapshot.on.alter") : missing;
-  return { ...config, ...Object.fromEntries(added) };
+  if (setting === "snapshot.on.alter") return !hasOutbox(config);
+  // The columns of a CSV file are the fields of the value.
+  if (setting === "format.output.fields") return !config["format.class"]?.trim().endsWith("CsvFormat");
+  return true;
 }
 
 /** The settings of a stored configuration that remain if its replacement leaves them out. */

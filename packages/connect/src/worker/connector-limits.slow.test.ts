@@ -84,7 +84,11 @@ test(`large records pass through the file, mirror, HTTP, webhook and S3 connecto
   await run("file-source", { file: join(folder, "in.jsonl"), topic: "read", ...compressed });
   await run("http", { topics: "read", url: `http://127.0.0.1:${port}`, "batch.size": "10000" });
   const flush = { "flush.bytes": String(sinkBatchBytesMax), "rotate.schedule.interval.ms": "500" };
-  await run("s3", { topics: "read", url: "archive", ...flush }, () => archived.length >= expected.length);
+  await run(
+    "s3",
+    { topics: "read", url: "archive", "format.output.fields": "value", ...flush },
+    () => archived.length >= expected.length,
+  );
   await once(spare.close(), "close");
   await run("webhook", { port: hook, topic: "hooked", secret: "secret" }, () => true);
   await worker.delete("http");

@@ -109,7 +109,13 @@ test("sinks that are ahead of a restored data directory write the new records", 
       const config = { "connector.class": "postgresql-sink", url: databaseUrl, topics: name };
       await worker.call("PUT", `/connectors/${name}/config`, config);
     }
-    const archive = { "connector.class": "s3", url: "archive", topics: "longer", "flush.size": "1" };
+    const archive = {
+      "connector.class": "s3",
+      url: "archive",
+      topics: "longer",
+      "flush.size": "1",
+      "format.output.fields": "value",
+    };
     await worker.call("PUT", "/connectors/archive/config", archive);
     await Promise.all([tableEquals("shorter", "a"), tableEquals("longer", "a"), tableEquals("same", "abc")]);
     await Promise.all([archiveEquals("a"), indexEquals("same", "abc")]);

@@ -152,7 +152,7 @@ async function start(context: TestContext): Promise<Services> {
       rows: async (topic) => received.get(`/${topic}`) ?? [],
     },
     s3: {
-      settings: () => ({ url: "archive", "rotate.schedule.interval.ms": "100" }),
+      settings: () => ({ url: "archive", "format.output.fields": "value", "rotate.schedule.interval.ms": "100" }),
       rows: async (topic) => received.get(topic) ?? [],
     },
     "file-sink": {

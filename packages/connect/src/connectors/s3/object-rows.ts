@@ -41,6 +41,11 @@ export function createS3ObjectFormat(config: S3Settings, key?: string): S3Object
     suffix: `${isTable ? ".csv" : ".json"}${isCompressed ? ".gz" : ""}`,
     rowOf(record) {
       const row = serializeOrRefuse(record, () => written(record));
+      if (isTable && row === null)
+        throw new RecordRefused(
+          record,
+          "A CSV file of values cannot show a deletion. Set format.output.fields=key,value, or behavior.on.null.values=ignore.",
+        );
       if (isTable && !isPlainObject(row))
         throw new RecordRefused(record, "The record has no fields for the columns of a CSV file.");
       for (const cell of isTable ? Object.entries(row as Fields).flat() : [])

@@ -56,7 +56,21 @@ async function write({ kafka }: TestWorker, topic: string, values: readonly unkn
   await producer.close();
 }
 
-const config = { "connector.class": "s3", url: "s3://archive/shop" };
+const defaults = { "connector.class": "s3", url: "s3://archive/shop" };
+const config = { ...defaults, "format.output.fields": "value", "behavior.on.null.values": "ignore" };
+
+test("a new S3 sink keeps keys and deletions", async () => {
+  const store = new MemoryStore();
+  await using worker = await opened(store);
+  await write(worker, "balances", [{ cents: 5 }], 1);
+  await using producer = worker.kafka.producer();
+  await producer.send("balances", { key: "k", value: null });
+  await worker.worker.configure("balances", { ...defaults, topics: "balances", "flush.size": "2" });
+  await waitUntil(worker.kafka, () => store.objects.size === 1);
+  assert.deepEqual([...store.objects.values()].map(String), [
+    '{"key":"k","value":{"cents":5}}\n{"key":"k","value":null}\n',
+  ]);
+});
 
 test("S3 object names contain the topic, the partition and the first offset", async () => {
   const store = new MemoryStore();
