@@ -147,11 +147,11 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await worker.call("DELETE", "/connectors/endless");
   },
 
-  async "the status names topics that share a table, unless tables.merge is set"() {
+  async "a second topic for a table is refused, unless tables.merge is set"() {
     await copy("eu.public.orders", [[{ id: 1 }, { id: 1 }]]);
     await tableEquals("orders", ["(1)"]);
-    await copy("us.public.orders", [[{ id: 1 }, { id: 1 }]]);
-    await statusMatches(worker, "us.public.orders", /^RUNNING The topics eu.public.orders and us.public.orders/);
+    await copy("us.public.orders", [[{ id: 3 }, { id: 3 }]]);
+    await statusMatches(worker, "us.public.orders", /The topics eu.public.orders and us.public.orders would write/);
     await copy("uk.public.orders", [[{ id: 2 }, { id: 2 }]], { "tables.merge": "true" });
     await tableEquals("orders", ["(1)", "(2)"]);
     assert.equal(await statusOf(worker, "uk.public.orders"), "RUNNING");

@@ -30,7 +30,7 @@ import { validateHttpUrl } from "../http/http-endpoint.ts";
 import { withoutOutdated } from "../row-changes/defined-rows.ts";
 import { rowToDocument } from "../row-changes/document.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
-import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionProblem } from "../row-names/collisions.ts";
+import { canTableNamesCollide, mergeTablesSetting, tableNameCollision } from "../row-names/collisions.ts";
 import {
   type ChangeWithRowName,
   changesWithRowNames,
@@ -201,9 +201,9 @@ class SearchWriter implements RowWriter {
     const writes = [...new Map(all.map((write) => [write.name, write])).values()];
     const versioned: VersionedWrite[] = [];
     for (const [index, own] of Map.groupBy(writes, ({ change }) => this.#indexOf(change))) {
+      await this.#refuseSecondTopic(index, own);
       await index.addFields(own);
       this.marks.written.add(index.name);
-      this.#reportSharing(index, own);
       const ofIndex: VersionedWrite[] = [];
       for (const write of own) {
         const { record } = write.change;
@@ -443,14 +443,16 @@ class SearchWriter implements RowWriter {
     return new Set(kept.map(({ id }) => id));
   }
 
-  #reportSharing({ name, knownTopics }: OpenSearchIndex, writes: readonly RowDocumentWrite[]): void {
+  /** Rows without a key have their topic in their ids, so they can share an index. */
+  async #refuseSecondTopic(index: OpenSearchIndex, writes: readonly RowDocumentWrite[]): Promise<void> {
     const { "index.format": format, "tables.merge": isMerged } = this.#context.config;
-    if (
-      knownTopics.length > 1 &&
-      canTableNamesCollide(format, isMerged) &&
-      writes.some(({ change }) => change.key !== undefined)
-    )
-      this.#rows.report(tableNameCollisionProblem(`the index ${name}`, knownTopics.slice(0, 2), "index.format"));
+    if (!canTableNamesCollide(format, isMerged)) return;
+    const keyed = writes.filter(({ change }) => change.key !== undefined);
+    const topics = [...new Set(keyed.map(({ change }) => change.record.originalTopic))];
+    if (topics.length === 0) return;
+    const [owner = topics[0] as string] = index.knownTopics.length > 0 ? index.knownTopics : await index.topics();
+    const other = topics.find((topic) => topic !== owner);
+    if (other !== undefined) throw tableNameCollision(`the index ${index.name}`, [owner, other], "index.format");
   }
 
   #indexOf(change: Pick<RowChange, "topic" | "source">): OpenSearchIndex {

@@ -89,7 +89,6 @@ export class DatabaseWriter {
     this.#writers = new TableWriters(kafka, {
       format: format || "${schema}.${table}",
       isMerged: config["tables.merge"],
-      report,
     });
     this.#tables = new TargetTables(format, {
       isPlaceholder,

@@ -1,13 +1,12 @@
 /** Which topics have written to a table. A truncate record must not delete the rows of another topic. */
 import type { Kafka } from "@samsa/client";
-import type { RaiseProblem } from "@samsa/health/problems";
 import { RecordRefused } from "../../connector/index.ts";
 import { memoize } from "../../connector/memoize.ts";
 import { hasMergedTables, mergedTablesReason, type RowChange } from "../../connector/rows/row-change.ts";
 import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import type { Queries } from "../postgresql/connections/statements.ts";
 import type { PipelinedQueries } from "../postgresql/connections/transaction.ts";
-import { tableNameCollisionProblem } from "../row-names/collisions.ts";
+import { tableNameCollision } from "../row-names/collisions.ts";
 
 const table = "samsa_connect_tables";
 
@@ -16,7 +15,6 @@ interface TableWritersOptions {
   readonly format: string;
   /** The setting `tables.merge`. */
   readonly isMerged: boolean;
-  readonly report: RaiseProblem;
 }
 
 export class TableWriters {
@@ -53,14 +51,14 @@ export class TableWriters {
     const stored = memoize(this.#stored, quoteTableName(target), () => new Set<string>());
     for (const topic of new Set(changes.map(({ record }) => record.originalTopic))) {
       if (!this.#isAvailable || stored.has(topic)) continue;
+      const { format, isMerged } = this.#options;
+      // A format that names one table merges on purpose. Even names with the topic collide if they are cut.
+      const mayShare =
+        isMerged || !/\$\{(?:table|topic)\}/.test(format) || changes.every(({ key }) => key === undefined);
+      const owner = (mayShare ? undefined : await this.#firstTopicOf(sql, target)) ?? topic;
+      if (owner !== topic) throw tableNameCollision(formatTableName(target), [owner, topic], "table.name.format");
       sql.send(`INSERT INTO ${table} VALUES ($1, $2) ON CONFLICT DO NOTHING`, [quoteTableName(target), topic]);
       stored.add(topic);
-      const { format, isMerged, report } = this.#options;
-      // A format that names one table merges on purpose. Even names with the topic collide if they are cut.
-      if (isMerged || !/\$\{(?:table|topic)\}/.test(format) || changes.every(({ key }) => key === undefined)) continue;
-      const other = await this.otherTopicOf(sql, target, topic);
-      if (other !== undefined)
-        report(tableNameCollisionProblem(formatTableName(target), [other, topic], "table.name.format"));
     }
     for (const change of changes) {
       const { isTruncate, record } = change;
@@ -92,6 +90,13 @@ export class TableWriters {
     // Records without a key are all in one partition, and partitions have no order among each other.
     const isUnordered = await this.#hasOtherPartitions(topic, partition);
     return isUnordered ? "its rows come from several partitions, in any order" : undefined;
+  }
+
+  /** The rows are never updated, so their positions have the order in which they were inserted. */
+  async #firstTopicOf(sql: Queries, target: TableName): Promise<string | undefined> {
+    const query = `SELECT topic FROM ${table} WHERE target = $1 ORDER BY ctid LIMIT 1`;
+    const [first] = await sql.query<{ topic: string }>(query, [quoteTableName(target)]);
+    return first?.topic;
   }
 
   async otherTopicOf(sql: Queries, target: TableName, topic: string): Promise<string | undefined> {

@@ -17,17 +17,18 @@ export class KeyPrefixOwners {
     this.#run = run;
   }
 
-  /** At the first call for a topic, returns another topic that has written these keys. */
-  async claim(keys: string, topic: string): Promise<string | undefined> {
+  /** Returns the topic that owns these keys, if this topic may not write them for that reason. */
+  async claim(keys: string, topic: string, mayShare: boolean): Promise<string | undefined> {
     const claim = `${topic} ${keys}`;
     if (this.#claimed.has(claim)) return undefined;
     const [, owner = topic] = await this.#runIfPermitted([
       ["hsetnx", keyOwnersRedisKey, keys, topic],
       ["hget", keyOwnersRedisKey, keys],
     ]);
+    if (owner !== topic && !mayShare) return String(owner);
     if (owner !== topic) await this.#run([["hsetnx", keyOwnersRedisKey, keys + second, topic]]);
     this.#claimed.add(claim);
-    return owner === topic ? undefined : String(owner);
+    return undefined;
   }
 
   /** Returns another topic whose keys can begin like these. */

@@ -12,7 +12,7 @@ import { requireWellFormedText } from "../../connector/values/well-formed-text.t
 import { rowSink } from "../../rows/row-sink.ts";
 import { keptRowsProblem, type RowWriter, type SinkRows } from "../../rows/row-writer.ts";
 import { rowSinkSettings } from "../row-changes/row-settings.ts";
-import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionProblem } from "../row-names/collisions.ts";
+import { canTableNamesCollide, mergeTablesSetting, tableNameCollision } from "../row-names/collisions.ts";
 import {
   type ChangeWithRowName,
   changesWithRowNames,
@@ -271,11 +271,9 @@ class RedisWriter implements RowWriter {
     const { "key.format": format, "tables.merge": isMerged } = this.#context.config;
     const keys = expandTableNameFormat(format, change);
     const topic = change.record.originalTopic;
-    const other = await this.#owners.claim(keys, topic);
-    if (other !== undefined && canTableNamesCollide(format, isMerged))
-      this.#rows.report(
-        tableNameCollisionProblem(`the keys ${redisScanPatternOf(keys)}`, [other, topic], "key.format"),
-      );
+    const owner = await this.#owners.claim(keys, topic, !canTableNamesCollide(format, isMerged));
+    if (owner !== undefined)
+      throw tableNameCollision(`the keys ${redisScanPatternOf(keys)}`, [owner, topic], "key.format");
   }
 
   async #run(commands: readonly RedisCommand[]): Promise<unknown[]> {

@@ -12,7 +12,7 @@ import type { MarkingSink, TargetMarks } from "../../../connector/rows/target-ma
 import { rowSink } from "../../../rows/row-sink.ts";
 import { keptRowsProblem, type RowWriter, type SinkRows } from "../../../rows/row-writer.ts";
 import { missingToastValuesProblem, rowSinkSettings } from "../../row-changes/row-settings.ts";
-import { canTableNamesCollide, mergeTablesSetting, tableNameCollisionProblem } from "../../row-names/collisions.ts";
+import { canTableNamesCollide, mergeTablesSetting, tableNameCollision } from "../../row-names/collisions.ts";
 import { expandTableNameFormat } from "../../row-names/table-names.ts";
 import { trustedCertificatesSetting } from "../../trusted-certificates.ts";
 import {
@@ -185,15 +185,17 @@ class MongoWriter implements RowWriter {
   /** Returns all topics of the collection. */
   async #claim(collection: string, topic: string): Promise<readonly string[]> {
     const { "collection.format": format, "tables.merge": isMerged } = this.#context.config;
+    const mayShare = !canTableNamesCollide(format, isMerged);
     const { value } = await runWriteCommand(this.#database, {
       findAndModify: topicsCollection,
       query: { _id: collection },
-      update: { $addToSet: { topics: topic } },
+      update: mayShare ? { $addToSet: { topics: topic } } : { $setOnInsert: { topics: [topic] } },
       upsert: true,
       new: true,
     });
-    if (value.topics.length > 1 && canTableNamesCollide(format, isMerged))
-      this.#rows.report(tableNameCollisionProblem(`the collection ${collection}`, value.topics, "collection.format"));
+    const [owner] = value.topics;
+    if (!mayShare && owner !== topic)
+      throw tableNameCollision(`the collection ${collection}`, [owner, topic], "collection.format");
     this.#claimed.add(`${topic} ${collection}`);
     return value.topics;
   }
