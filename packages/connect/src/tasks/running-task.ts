@@ -1,4 +1,4 @@
-/** Keeps a task running: after a failure it starts again by itself, later and later, for as long as the failure lasts. */
+/** Keeps a task running: after a failure it starts again by itself, for as long as the failure lasts. */
 import { KafkaError } from "@samsa/client";
 import { backoffMs, type Clock, sleep, type Timer } from "@samsa/env";
 import { stalledMsMin } from "@samsa/health/problems";
@@ -7,8 +7,10 @@ import { ConfigurationRefused } from "../connector/index.ts";
 import type { ConnectorState } from "../storage/statuses.ts";
 import { type TaskProgressListener, TaskStopped, taskStopTimeoutMs, whenAborted } from "./task-context.ts";
 
-const pauseMsMin = 1000;
-const pauseMsMax = 300_000;
+/** After a run that got nothing done, as during an outage. Such a run is cheap to repeat. */
+const idlePauseMs = { min: 1000, max: 8000 };
+/** After a run that failed in the middle of its work. The next run may repeat that work, such as a snapshot. */
+const busyPauseMs = { min: 1000, max: 300_000 };
 const trialMs = 10_000;
 /** More than a source or a sink waits for its connector. */
 const stopMsMax = 2 * taskStopTimeoutMs;
@@ -67,12 +69,17 @@ export class RunningTask {
   async #run(): Promise<void> {
     const { clock, run, report, confirmed } = this.#options;
     const { signal } = this.#stopping;
-    let retries = 0;
+    const retries = { idle: 0, busy: 0 };
     while (!signal.aborted) {
       const sinceMs = clock.monotonicMs();
       const progress = this.#progress(signal);
+      let kind = "idle" as keyof typeof retries;
+      const worked = (): void => {
+        kind = "busy";
+        progress.worked();
+      };
       try {
-        await run(signal, progress);
+        await run(signal, { ...progress, worked });
         return;
       } catch (error) {
         progress.working();
@@ -87,8 +94,9 @@ export class RunningTask {
           await whenAborted(signal);
           return;
         }
-        if (clock.monotonicMs() - sinceMs > pauseMsMax) retries = 0;
-        const pauseMs = backoffMs({ min: pauseMsMin, max: pauseMsMax }, retries++);
+        if (clock.monotonicMs() - sinceMs > busyPauseMs.max) retries.busy = 0;
+        if (kind === "busy") retries.idle = 0;
+        const pauseMs = backoffMs(kind === "busy" ? busyPauseMs : idlePauseMs, retries[kind]++);
         this.#reportRetry(`${traceOf(error)}\nThe task starts again in ${Math.round(pauseMs / 1000)} s.`);
         await sleep(clock, pauseMs, { signal });
       }
