@@ -10,17 +10,19 @@ const pollMs = 100;
 
 /**
  * `name`: that of the connector, or of its group. `awaitTopics` resolves when the sink's topics have everything that was
- * committed before them.
+ * committed before them. Returns a warning for each topic that does not exist.
  */
 export async function waitForSink(
   kafka: Kafka,
   name: string,
   deadline: Deadline,
   awaitTopics: (topics: readonly string[]) => Promise<unknown>,
-): Promise<void> {
+): Promise<string[]> {
   const { groupId, topics } = await findGroup(kafka, name, deadline);
-  await awaitTopics([...(await kafka.cluster.uncachedMetadata(topics, deadline)).topics.keys()]);
+  const existing = (await kafka.cluster.uncachedMetadata(topics, deadline)).topics;
+  await awaitTopics([...existing.keys()]);
   await kafka.admin().groups.caughtUp(groupId, deadline.remaining);
+  return topics.filter((topic) => !existing.has(topic)).map((topic) => `Its topic ${topic} does not exist.`);
 }
 
 /** A new connector has no group yet. */

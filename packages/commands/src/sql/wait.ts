@@ -68,10 +68,10 @@ async function waitWithoutSql(
   if (hasQueries && !groups.includes(`connect-${name}`) && !groups.includes(name)) throw refusal;
   const boundaries = new SourceBoundaries(kafka, { logger: silentLogger, changed() {} });
   const warnings = new Set<string>();
-  await waitForSink(kafka, name, deadline, async (topics) => {
+  const ofSink = await waitForSink(kafka, name, deadline, async (topics) => {
     const ofDatabases = await boundaries.fresh(topics, deadline);
     if (hasQueries && ofDatabases.size < topics.length) throw refusal;
     for (const { reason } of boundaries.requireRead(boundaries.withoutRemoved(topics))) warnings.add(reason);
   }).finally(() => boundaries.close());
-  return [...warnings];
+  return [...warnings, ...ofSink];
 }

@@ -1,4 +1,5 @@
 /** Problems that a worker raises from their real causes, and what ends them. */
+import assert from "node:assert/strict";
 import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -43,6 +44,15 @@ test("a missing file is source-waiting until it exists", async () => {
   const file = join(folder, "late.log");
   await worker.configure("late", { "connector.class": "file-source", file, topic: "late" });
   await raisesAndEnds(opened, "late", "source-waiting", () => fs.writeFileSync(file, "line\n"));
+});
+
+test("a sink's topic is topic-missing until it exists", async () => {
+  await worker.configure("early", { "connector.class": "discard", topics: "Later" });
+  const subjects = async () =>
+    (await worker.completeness.problems("early")).map(({ code, subject }) => [code, subject]);
+  assert.deepEqual(await subjects(), [["topic-missing", "Later"]]);
+  await createTopic("Later");
+  assert.deepEqual(await subjects(), []);
 });
 
 test("an unreadable record is connector-failed until the sink tolerates it", async () => {

@@ -9,10 +9,10 @@ import {
   shareCalls,
 } from "@samsa/client/internals";
 import { BoundedMap, type Logger } from "@samsa/env";
-import { type OwnedProblem, ownedBy, silentSourceProblem } from "@samsa/health/problems";
+import { createProblem, type OwnedProblem, ownedBy, silentSourceProblem } from "@samsa/health/problems";
 import type { StringMap } from "../storage/configurations.ts";
 import { sinkGroupId } from "../tasks/sink-task.ts";
-import { partitionsOf } from "./sink-lag.ts";
+import { partitionsOf, topicNamesOf } from "./sink-lag.ts";
 
 interface Reader {
   readonly groupId: string;
@@ -55,13 +55,24 @@ export class SinkCompleteness {
   /** An outage must not delay or hide the other problems. */
   async problems(name: string): Promise<OwnedProblem[]> {
     const deadline = new Deadline(this.#options.kafka.cluster.world.clock, problemsTimeoutMs);
-    const silent = await deadline.within(this.#silentConnectors(name), "no boundary was read").catch(() => []);
-    return ownedBy({ kind: "connector", name }, silent.map(silentSourceProblem));
+    const [silent, missing] = await Promise.all([
+      deadline.within(this.#silentConnectors(name), "no boundary was read").catch(() => []),
+      deadline.within(this.#missingTopics(name), "no topic was described").catch(() => []),
+    ]);
+    return ownedBy({ kind: "connector", name }, [
+      ...silent.map(silentSourceProblem),
+      ...missing.map((topic) => createProblem("topic-missing", topic, `The sink's topic ${topic} does not exist.`)),
+    ]);
   }
 
   close(): void {
     this.#closing.abort();
     this.#boundaries.close();
+  }
+
+  async #missingTopics(name: string): Promise<string[]> {
+    const [config, { inputs }] = await Promise.all([this.#options.subscriptionOf(name), this.#describe(name)]);
+    return topicNamesOf(config).filter((topic) => !inputs.includes(topic));
   }
 
   async #silentConnectors(name: string): Promise<readonly string[]> {

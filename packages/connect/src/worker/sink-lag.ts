@@ -34,14 +34,17 @@ export async function fetchSinkLag(kafka: Kafka, groupId: string, config: String
   };
 }
 
+export function topicNamesOf(config: StringMap): string[] {
+  return [...new Set((config.topics ?? "").split(",").flatMap((name) => name.trim() || []))];
+}
+
 export async function partitionsOf(kafka: Kafka, config: StringMap): Promise<{ topic: string; partition: number }[]> {
   const { topics } = kafka.admin();
   const regex = config["topics.regex"]?.trim() ?? "";
-  const names = new Set((config.topics ?? "").split(",").flatMap((name) => name.trim() || []));
   const pattern = regex === "" ? undefined : compileRegex(regex);
   const found =
     pattern === undefined
-      ? await topics.describe([...names])
+      ? await topics.describe(topicNamesOf(config))
       : (await topics.list()).filter(({ name, isInternal }) => !isInternal && pattern.matches(name));
   return found.flatMap((topic) => {
     if (!("error" in topic) || topic.error === undefined)

@@ -52,6 +52,12 @@ export const problemKinds = {
     text: "A part of the source is not read.",
     remedy: "Fix the cause, or exclude that part.",
   },
+  "topic-missing": {
+    severity: "notice",
+    ends: "cause",
+    text: "A topic that a sink names does not exist.",
+    remedy: "Correct the setting topics, unless the topic is yet to be created.",
+  },
   "source-waiting": {
     severity: "notice",
     ends: "cause",

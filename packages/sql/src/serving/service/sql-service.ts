@@ -366,8 +366,8 @@ export class SqlService implements SqlEngine {
       const groups = await kafka.admin().groups.list({ ...deadline.remaining, onMissing() {} });
       if (!groups.some((group) => group.groupId === `connect-${name}` && group.state !== "Empty")) return [...warnings];
     }
-    await waitForSink(kafka, name, deadline, awaitTopics);
-    return [...warnings];
+    const ofSink = await waitForSink(kafka, name, deadline, awaitTopics);
+    return [...warnings, ...ofSink];
   }
 
   closeQuery(queryId: string): boolean {
