@@ -33,8 +33,10 @@ function settingTable({ config, defaults = {}, names }: Plugin): string {
     const range = `${min === undefined ? "" : ` from ${min}`}${max === undefined ? "" : ` up to ${max}`}`;
     const declared = definition.default === undefined ? "" : code(definition.default);
     const own = defaults[name];
-    const ofClass = names.length > 1 && own !== undefined && code(own) !== declared;
-    const shown = `${own === undefined ? declared : code(own)}${ofClass ? `; Java class: ${declared || "none"}` : ""}`;
+    const ofNewClass = newConnectorDefaults(names[1])[name];
+    const java = ofNewClass === undefined ? declared : code(ofNewClass);
+    const ofClass = names.length > 1 && own !== undefined && code(own) !== java;
+    const shown = `${own === undefined ? declared : code(own)}${ofClass ? `; Java class: ${java || "none"}` : ""}`;
     return [
       code(name),
       values === undefined ? type + range : codeList(values),

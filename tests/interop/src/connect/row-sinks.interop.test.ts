@@ -155,7 +155,7 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     await statusMatches(worker, "excluded", /^RUNNING .* lack large values/);
   },
 
-  async "a row sink's status names topics that share a table, and the last write of a row wins"() {
+  async "a row sink refuses a second topic for a table, and the last write wins if they are merged"() {
     await send("a.users", [row(3), { op: "d", key: { id: 3 } }, row(1)]);
     const kinds = ["redis", "opensearch"] as const;
     for (const kind of kinds) await add(`${kind}-a`, kind, "a.users");
@@ -164,9 +164,11 @@ const cases: Readonly<Record<string, () => Promise<void>>> = {
     for (const kind of kinds) assert.equal(await statusOf(worker, `${kind}-a`), "RUNNING");
     await send("b.users", [row(1, 5), row(2)]);
     for (const kind of kinds) await add(kind, kind, "b.users");
+    for (const kind of kinds) await statusMatches(worker, kind, /The topics a.users and b.users would write to/);
+    assert.deepEqual([await copies.rowsInRedis("users"), await copies.rowsInSearch("users")], [["1 0"], ["1 0"]]);
+    for (const kind of kinds) await add(kind, kind, "b.users", { "tables.merge": "true" });
     await eventuallyEquals(() => copies.rowsInRedis("users"), ["1 5", "2 0"]);
     await eventuallyEquals(() => copies.rowsInSearch("users"), ["1 5", "2 0"]);
-    for (const kind of kinds) await statusMatches(worker, kind, /^RUNNING The topics a.users and b.users write to/);
     await send("a.users", [{ op: "t" }]);
     await statusMatches(worker, "redis-a", /^RUNNING .* the topic b.users may have such keys/);
     assert.deepEqual(await copies.rowsInRedis("users"), ["1 5", "2 0"]);
