@@ -22,7 +22,7 @@ let worker: ConnectWorker;
 let kafka: Kafka;
 
 async function send(topic: string, changes: readonly Change[]): Promise<void> {
-  await kafka.admin().topics.create([{ name: topic, partitions: 1 }]);
+  await kafka.admin().topics.tryCreate([{ name: topic, partitions: 1 }]);
   const producer = kafka.producer();
   for (const { op = "c", key, after = null, columns, partition = 0 } of changes) {
     const value = JSON.stringify({ op, before: null, after, source: { columns } });
