@@ -75,7 +75,7 @@ async function run(service: SqlService, text: string): Promise<string> {
 const owner = await open("server", "owner:1");
 await allow("anna", "orders", "READ", "WRITE");
 await allow("ben", "orders", "READ");
-await run(owner, "CREATE TABLE orders (id serial PRIMARY KEY, n int)");
+await run(owner, "CREATE TABLE orders (id serial PRIMARY KEY, n int) WITH (STORED = false)");
 await run(logIn(owner, "anna"), "INSERT INTO orders (n) VALUES (0)");
 
 test("the owner checks the user's permissions for the writes that another server passes on", async () => {
@@ -186,7 +186,7 @@ test("views continue on a server that may not read the topic of commits, whoever
   ]);
   const warnings: string[] = [];
   const narrow = await open("narrow", "narrow:1", warnings, serviceId);
-  await run(narrow, "CREATE TABLE items (id int PRIMARY KEY) WITH (PARTITIONS = 2)");
+  await run(narrow, "CREATE TABLE items (id int PRIMARY KEY) WITH (PARTITIONS = 2, STORED = false)");
   await run(narrow, "CREATE MATERIALIZED VIEW items_count AS SELECT count(*) AS n FROM items");
   let count = 0;
   async function insertAndRead(writer: SqlService): Promise<void> {
