@@ -199,17 +199,20 @@ tableScenario(
   },
 );
 
-tableScenario("a bad value fails the reads of a view only if it reads that column, until its row changes", async (sql) => {
-  await declare(sql, 20);
-  await sql.run("CREATE MATERIALIZED VIEW v AS SELECT count(*), sum(n) FROM t");
-  await sql.put("t", 1, { n: 1, note: "bad" });
-  assert.equal(await sql.fresh("SELECT * FROM v"), "20,90");
-  await sql.put("t", 2, { n: "bad" });
-  await assert.rejects(sql.fresh("SELECT * FROM v"), /A value does not fit the column t.n/);
-  assert.match(JSON.stringify(runningOf(sql, "V").listProblems()), /rows-failed/);
-  await sql.put("t", 2, { n: 2 });
-  assert.equal(await sql.fresh("SELECT * FROM v"), "20,90");
-});
+tableScenario(
+  "a bad value fails the reads of a view only if it reads that column, until its row changes",
+  async (sql) => {
+    await declare(sql, 20);
+    await sql.run("CREATE MATERIALIZED VIEW v AS SELECT count(*), sum(n) FROM t");
+    await sql.put("t", 1, { n: 1, note: "bad" });
+    assert.equal(await sql.fresh("SELECT * FROM v"), "20,90");
+    await sql.put("t", 2, { n: "bad" });
+    await assert.rejects(sql.fresh("SELECT * FROM v"), /A value does not fit the column t.n/);
+    assert.match(JSON.stringify(runningOf(sql, "V").listProblems()), /rows-failed/);
+    await sql.put("t", 2, { n: 2 });
+    assert.equal(await sql.fresh("SELECT * FROM v"), "20,90");
+  },
+);
 
 tableScenario("DROP of a busy view through another server does not restart the task of its set", async (sql) => {
   await declare(sql, 20);
