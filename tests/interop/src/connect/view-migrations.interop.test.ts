@@ -121,9 +121,10 @@ test("a column that a quiet table loses stops only its views, until it returns",
   await migrate("DROP TABLE rooms; CREATE TABLE rooms (id int PRIMARY KEY); INSERT INTO rooms VALUES (1)");
   await assert.rejects(select("SELECT line FROM floors;"), /floorNo` was renamed or dropped/);
   await migrate('ALTER TABLE rooms ADD "floorNo" int; INSERT INTO rooms VALUES (2, 2)');
-  assert.equal(await select("SELECT line FROM floors;"), "2:1");
+  // The view is stopped until the connector has read the row without the column again.
+  await eventually(async () => assert.equal(await select("SELECT line FROM floors;"), "2:1"));
   await migrate("ALTER TABLE rooms ADD owner_id int DEFAULT 8");
-  assert.equal(await select("SELECT line FROM owners;"), "8:1");
+  await eventually(async () => assert.equal(await select("SELECT line FROM owners;"), "8:1"));
   // The former names differ only in an underscore and in their case.
   await migrate(`ALTER TABLE rooms RENAME owner_id TO "ownerId"; ALTER TABLE rooms RENAME "floorNo" TO floorno`);
   await run(`${importAll} ${view("owners", '"ownerId"')}`);

@@ -29,6 +29,8 @@ test("a change needs a snapshot unless it adds, drops or widens a column, also a
     [mappingOf({ a: "numeric(9,3)" }), undefined],
     [mappingOf({}), undefined],
     [mappingOf({ a: "text" }), ["a"]],
+    [mappingOf({}), undefined],
+    [mappingOf({ a: "text" }), ["a"]],
     [mappingOf({ id: "uuid" }), "keys"],
     [mappingOf({ id: "uuid" }, []), "keys"],
   ] as const) {

@@ -85,7 +85,9 @@ export class PublishedDefinitions {
     const current = { table, topic: mapping.topic, source, ...this.#layoutOf(mapping), formerColumns, formerKeys };
     const outdated = this.#set(current, earlier ?? current);
     if (earlier === undefined || outdated === "keys") return outdated;
-    const isReadded = ({ name }: ColumnDefinition): boolean => earlier.columns.every((each) => each.name !== name);
+    // A row that was written meanwhile lacks the column, and an older one has its former value.
+    const isReadded = ({ name }: ColumnDefinition): boolean =>
+      formerColumns.some((each) => each.name === name) && earlier.columns.every((each) => each.name !== name);
     // A setting such as decimal.handling.mode changes only the type of the values.
     const isRetyped = ({ name, type, sqlType }: ColumnDefinition): boolean =>
       earlier.columns.some(
@@ -93,7 +95,7 @@ export class PublishedDefinitions {
       );
     return outdatedValuesOf([
       ...current.columns.filter(({ name }) => outdated?.includes(name)),
-      ...outdatedColumnsOf(current).filter(isReadded),
+      ...current.columns.filter(isReadded),
       ...current.columns.filter(isRetyped),
     ]);
   }
