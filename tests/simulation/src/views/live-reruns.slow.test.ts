@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { LsmStore, temporaryViewLimits } from "@samsa/sql/testing";
+import { LsmStore, RunMeter, temporaryViewLimits } from "@samsa/sql/testing";
 import { dialect, Tracker } from "./live-tracker.ts";
 
 const issuesOf = [
@@ -150,6 +150,10 @@ test("once a membership is deleted, its user gets no row of a later transaction,
 test("a query beyond all limits is refused with its index, a costly one is paced, and neither delays a cheap one", (t) =>
   Tracker.play(async (tracker) => {
     t.mock.property(temporaryViewLimits, "countMax", 0);
+    // Pauses follow the measured time, and the simulation computes in none.
+    t.mock.getter(RunMeter.prototype, "durationMs", function (this: RunMeter) {
+      return this.workMs;
+    });
     await tracker.change(`INSERT INTO member_rows VALUES (1, 7); INSERT INTO issues VALUES (1, 7, 1);
       CREATE MATERIALIZED VIEW notes AS SELECT n AS id, n % 4 AS kind, n % 1000 AS issue FROM generate_series(1, 10500) n, members;`);
     // Ten scans of the view exceed the limit.

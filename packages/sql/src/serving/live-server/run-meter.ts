@@ -11,7 +11,7 @@ export class RunMeter {
   readonly #clock: Clock;
   readonly #expectedMsMax: number;
   #onExceeded: (() => void) | undefined;
-  #workMs = 0;
+  workMs = 0;
   #startMs: number | undefined;
   #timer: { cancel(): void } | undefined;
 
@@ -28,7 +28,7 @@ export class RunMeter {
 
   /** An estimate for scheduling, which is never reported. */
   get costMs(): number {
-    return Math.max(this.#workMs, timeShare * this.durationMs);
+    return Math.max(this.workMs, timeShare * this.durationMs);
   }
 
   /** Called when the run no longer waits for its views. */
@@ -38,8 +38,8 @@ export class RunMeter {
   }
 
   add(kind: keyof typeof costsMs, count: number): void {
-    this.#workMs += count * costsMs[kind];
-    if (this.#workMs > this.#expectedMsMax) this.#exceed();
+    this.workMs += count * costsMs[kind];
+    if (this.workMs > this.#expectedMsMax) this.#exceed();
   }
 
   end(): void {
