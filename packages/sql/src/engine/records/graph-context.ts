@@ -86,7 +86,7 @@ export function evaluateOrLog(expression: PlannedExpression, row: Row, log: Proc
 }
 
 /** The query must not continue without the row for which it is thrown. */
-export class FailedExpressionError extends Error {}
+export class FailedRowError extends Error {}
 
 export function logOrStop(
   { text, stopsQuery }: Pick<PlannedExpression, "text" | "stopsQuery">,
@@ -94,8 +94,7 @@ export function logOrStop(
   log: ProcessingLog,
 ): void {
   const remedy = "Guard it with CASE or WHERE. After CREATE OR REPLACE STREAM, the query continues with this row.";
-  if (stopsQuery)
-    throw new FailedExpressionError(`${text} has failed for a row: ${messageOf(cause)} ${remedy}`, { cause });
+  if (stopsQuery) throw new FailedRowError(`${text} has failed for a row: ${messageOf(cause)} ${remedy}`, { cause });
   log({ doing: `evaluating ${text}`, reason: messageOf(cause) });
 }
 

@@ -51,6 +51,27 @@ test("with PostgreSQL's expressions such a row stops the query, and its replacem
   assert.deepEqual(await rows(), ["[-1]", "[20]", "[25]"]);
 });
 
+test("a record that does not fit stops such a query too, until its replacement skips bad records", async () => {
+  await using service = await open("unreadable");
+  const properties = new Map(fromBeginningSession.properties).set("samsa.sql.dialect", "postgresql");
+  const execute = (statements: string) => service.execute(statements, { ...fromBeginningSession, properties });
+  const copy = "STREAM copies AS SELECT n FROM numbers;";
+  await execute(`CREATE STREAM numbers (n int) WITH (KAFKA_TOPIC = 'numbers', PARTITIONS = 1);
+    CREATE STREAM words (n text) WITH (KAFKA_TOPIC = 'numbers');
+    INSERT INTO numbers VALUES (1); INSERT INTO words VALUES ('two'); INSERT INTO numbers VALUES (3); COMMIT;
+    CREATE ${copy}`);
+  await waitUntil(async () => (await codesOf(service)).includes("query-failed"));
+  assert.match(
+    JSON.stringify(await execute("SHOW QUERIES;")),
+    /of numbers cannot be read.*SET samsa.bad.records = skip/,
+  );
+  properties.set("samsa.bad.records", "skip");
+  await execute(`CREATE OR REPLACE ${copy}`);
+  const rows = () => querySortedJsonRows(service, "SELECT n FROM copies;");
+  await waitUntil(async () => (await rows()).length >= 2);
+  assert.deepEqual(await rows(), ["[1]", "[3]"]);
+});
+
 /** Replaces some methods of an object that has private members. */
 const overriding = <Target extends object>(target: Target, methods: Partial<Target>): Target =>
   new Proxy(target, {

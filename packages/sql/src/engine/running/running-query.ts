@@ -28,7 +28,7 @@ import type { ViewVersionLog } from "../epochs/handover-host.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import type { QueryFailure, QueryState, TrackedQuery } from "../epochs/tracked-query.ts";
 import { TrackedView } from "../epochs/tracked-view.ts";
-import { FailedExpressionError, type ProcessingError } from "../records/graph-context.ts";
+import { FailedRowError, type ProcessingError } from "../records/graph-context.ts";
 import { refreshStatementOf } from "../status/remedies.ts";
 import type { StatusTopic } from "../status/status-topic.ts";
 import { type ViewWatch, watchView } from "../status/view-watch.ts";
@@ -56,6 +56,7 @@ import { QueryErrorLog } from "./query-error-log.ts";
 import { buildQueryTopology } from "./query-graph.ts";
 import { toStreamsRunOptions } from "./run-settings.ts";
 import type { TableSet } from "./table-set.ts";
+import { stoppingAtUnreadableRecords } from "./unreadable-records.ts";
 import { type ViewStatistics, viewStatistics } from "./view-statistics.ts";
 
 export interface QueryEnvironment {
@@ -154,7 +155,7 @@ export class RunningQuery implements TrackedQuery {
       buildQueryTopology(
         query,
         target,
-        this.problems.note,
+        stoppingAtUnreadableRecords(query, this.problems.note),
         {
           guard: this.watch?.migrations,
           onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
@@ -560,7 +561,7 @@ export class RunningQuery implements TrackedQuery {
       startTimeoutMs,
       compressionOf: (topic) => this.compressionOf(topic),
       onBadRecord: ({ message, cause }) => {
-        if (cause instanceof FailedExpressionError) return "stop";
+        if (cause instanceof FailedRowError) return "stop";
         this.problems.note({ code: "records-skipped", doing: "processing a record", reason: message });
         return "skip";
       },
