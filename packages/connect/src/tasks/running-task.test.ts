@@ -22,8 +22,8 @@ async function longestPauseMs(worksFirst: boolean): Promise<number> {
     async confirmed() {},
     left() {},
   });
-  await simulation.run({ forMs: 3_600_000 });
-  await simulation.settle(task.stop(), {});
+  await simulation.run({ forMs: 3_600_000, eventsMax: 10_000 });
+  await simulation.settle(task.stop(), { eventsMax: 10 });
   return longestMs;
 }
 
