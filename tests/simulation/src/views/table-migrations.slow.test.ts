@@ -65,6 +65,7 @@ for (const [kind, properties, write] of [
     await write(sql, 5e9);
     assert.equal(await sql.fresh("SELECT id FROM t ORDER BY id"), "1 2 5000000000");
     await assert.rejects(sql.fresh("SELECT id FROM v"), /t.id is integer in the view, but bigint in the table/);
+    await assert.rejects(sql.read("SELECT id FROM v"), /The view v is stopped/);
     await sql.run("REFRESH MATERIALIZED VIEW v");
     assert.equal(await sql.fresh("SELECT id FROM v ORDER BY id"), "1 2 5000000000");
   });

@@ -44,6 +44,7 @@ import { createViewChangelog, raiseTopicLimits } from "../topics/topic-settings.
 import type { QueryTopology } from "../topology/query-topology.ts";
 import { topicsAccessedByQuery } from "../users/authorship.ts";
 import type { AclLoader, TopicAccessAuthorizer } from "../users/user.ts";
+import { WiderValueError } from "../views/table/migrated-columns.ts";
 import type { LongWork } from "../views/task/long-work.ts";
 import { sharedStoreName } from "../views/task/shared-store.ts";
 import { applicationIdOf, skipInitialRebalanceDelay } from "./application-id.ts";
@@ -586,6 +587,7 @@ export class RunningQuery implements TrackedQuery {
     const remedy = error instanceof LostStateError ? ` Run ${refreshStatementOf(this.target)}` : "";
     const reason = messageOf(error) + remedy;
     this.#failure = { reason, timeMs: clock.nowMs() };
+    if (error instanceof WiderValueError) this.watch?.status.raise("stop", reason);
     logger.error(`${this.#query.id} failed and restarts in ${delayMs / 1000} s: ${reason}`);
     const isPassing = KafkaError.is(error) && (error.retriable || error.code === "TIMED_OUT");
     if (this.#query.replacement && this.#restarts > 1 && !isPassing)

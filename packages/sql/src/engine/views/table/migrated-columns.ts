@@ -6,6 +6,9 @@ import type { ScanNode } from "../../dataflow/nodes.ts";
 import { type RetypedColumn, retypedColumnsOf } from "../../records/retyped-columns.ts";
 import type { BadValues } from "../task/barriers.ts";
 
+/** A view has met a value that its column could not have when the view was planned. A restart would meet it again. */
+export class WiderValueError extends Error {}
+
 export function badColumnsReadBy(scans: readonly ScanNode[], copy: DataSource, badValues: BadValues = []): string[] {
   const isRead = (name: string): boolean =>
     scans.some((scan) => scan.source.stored?.id === copy.stored?.id && columnNamesOf(scan).includes(name));

@@ -34,7 +34,7 @@ import type { RowFailures } from "../../records/row-failures.ts";
 import type { BadValues, Barrier } from "../task/barriers.ts";
 import { indexPrefix, rowsPrefix } from "../task/result-indexes.ts";
 import type { StoredPositions } from "../task/stored-positions.ts";
-import { badColumnsReadBy, findMigratedColumn } from "./migrated-columns.ts";
+import { badColumnsReadBy, findMigratedColumn, WiderValueError } from "./migrated-columns.ts";
 import type { KeyPath, TableHistory, TableStep } from "./table-history.ts";
 import { badColumnsOf, decoderOfColumns, type TableEntry } from "./table-rows.ts";
 
@@ -411,7 +411,7 @@ function readerOf({ scan }: TableUse): Pick<Use, "rowOf" | "decode"> {
     // A former copy takes the values of a column that has become bigint.
     for (const at of integers)
       if (Number(row[at]) !== (Number(row[at]) | 0))
-        throw new Error(
+        throw new WiderValueError(
           `The column ${defaultSpelling(scan.source.name)}.${defaultSpelling(names[at] as string)} is integer in the view, but bigint in the table, and a value does not fit. REFRESH the view.`,
         );
     return row;
