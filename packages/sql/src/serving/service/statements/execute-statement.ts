@@ -60,7 +60,7 @@ import type { ExecutedStatement } from "../service-state.ts";
 import { controlSession } from "../sessions/control-session.ts";
 import { deferDefinition } from "../sessions/defer-definition.ts";
 import { executeWriteStatement } from "../sessions/empty-tables.ts";
-import { withPlannedCatalogue } from "../sessions/planned-catalogue.ts";
+import { applyDeferred, withPlannedCatalogue } from "../sessions/planned-catalogue.ts";
 import { changeSetting, checkedSetting, showSetting } from "../sessions/session-settings.ts";
 import { requireWritableSession, stateOfSession, transactionStatusOf } from "../sessions/session-state.ts";
 import type { WriteContext } from "../sessions/write-owner.ts";
@@ -89,11 +89,13 @@ export interface StatementContext extends IntrospectionContext {
 /** Throws StatementError for the first invalid statement, before any is executed. */
 export function* validateStatements(
   statements: readonly Statement[],
-  { state, session: { properties }, functions, transientQueries, defaultDialect, written: text }: StatementContext,
+  { state, session: own, functions, transientQueries, defaultDialect, written: text }: StatementContext,
 ): IncrementalWork<void> {
-  let { catalogue } = state;
-  const session = new Map(properties);
-  let { number } = state.applyOptions(session);
+  const { deferred = [] } = stateOfSession(own).transaction ?? {};
+  // The planned catalogue is for reads, so it still has the indexes that the transaction has dropped.
+  let catalogue = applyDeferred((state.committed ?? state).catalogue, deferred);
+  const session = new Map(own.properties);
+  let number = state.applyOptions(session).number + deferred.length;
   const apply = (statement: CatalogueStatement): void => {
     catalogue = withCompletedReplacements(
       applyStatement(statement, catalogue, { ...state.applyOptions(session), number: number++ }),
