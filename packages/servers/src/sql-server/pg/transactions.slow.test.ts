@@ -80,3 +80,28 @@ test("a table that its transaction has created is dropped at once, and a DROP th
   assert.equal(await run("COMMIT"), "E:40001");
   assert.equal(await run("SELECT * FROM again"), "1");
 });
+
+test("ROLLBACK keeps the names, defaults and NOT NULL of columns, and the query of a view", async () => {
+  await run("CREATE TABLE pairs (id int PRIMARY KEY, a int NOT NULL DEFAULT 1, b int DEFAULT 2)");
+  await run("CREATE VIEW firsts AS SELECT a FROM pairs; INSERT INTO pairs (id) VALUES (0)");
+  const changes = [
+    "ALTER TABLE pairs RENAME a TO c; ALTER TABLE pairs RENAME b TO a; ALTER TABLE pairs RENAME c TO b",
+    "ALTER TABLE pairs ALTER a DROP DEFAULT",
+    "ALTER TABLE pairs ALTER b SET DEFAULT 3",
+    "ALTER TABLE pairs ALTER a DROP NOT NULL",
+    "CREATE OR REPLACE VIEW firsts AS SELECT a FROM pairs WHERE false",
+  ];
+  for (const change of changes) assert.equal(await run(`BEGIN; ${change}; ROLLBACK`), "");
+  assert.equal(await run("INSERT INTO pairs (id) VALUES (1) RETURNING concat(a, b)"), "12");
+  assert.equal(await run("INSERT INTO pairs VALUES (2, NULL)"), "E:23502");
+  assert.equal(await run("SELECT a FROM firsts"), "1 1");
+  assert.equal(await run(`${changes.slice(1, 4).join(";")}; INSERT INTO pairs (id) VALUES (2)`), "");
+  assert.equal(await run("SELECT b FROM pairs WHERE a IS NULL", other), "3");
+});
+
+test("a transaction gives the name of an index that it has dropped to a new one", async () => {
+  await run("CREATE TABLE slots (id int PRIMARY KEY, a int, b int); CREATE UNIQUE INDEX taken ON slots (a)");
+  assert.equal(await run("BEGIN; DROP INDEX taken; CREATE UNIQUE INDEX taken ON slots (a, b); COMMIT"), "");
+  assert.equal(await run("INSERT INTO slots VALUES (1, 1, 1), (2, 1, 2)"), "");
+  assert.equal(await run("INSERT INTO slots VALUES (3, 1, 2)"), "E:23505");
+});

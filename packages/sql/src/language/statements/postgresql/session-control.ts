@@ -6,6 +6,7 @@
  *     RESET ALL      DISCARD ALL      SHOW name
  */
 
+import type { ColumnDefinition } from "../../../common/parser/columns.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import { present, type SyntaxNode, type TextLiteral, type WithoutTextRange } from "../../../common/parser/tree.ts";
 import { refuseUnsupported } from "../../postgresql/parser/words.ts";
@@ -107,13 +108,17 @@ export function needsTransaction(statement: Statement): boolean {
   return statement.type === "write rows" || isDestructive(statement);
 }
 
-/** Whether it removes something, or can change stored values. */
+/** Whether it removes something, such as a column's former name or default, or can change stored values. */
 export function isDestructive(statement: Statement): boolean {
   if (statement.type !== "alter table") return ["drop source", "drop type", "drop index"].includes(statement.type);
   return [...statement.changes, ...(statement.constraints ?? [])].some(
-    (each) => each.type === "drop" || (each.type === "change" && each.to.dataType !== undefined),
+    (each) => each.type === "drop" || (each.type === "change" && replacesPart(each.to)),
   );
 }
+
+/** Serial numbers are outside of transactions, as in PostgreSQL. */
+const replacesPart = (to: Partial<ColumnDefinition>): boolean =>
+  (to.dataType ?? to.name) !== undefined || ("default" in to && to.default !== "identity") || to.isNotNull === false;
 
 export const isTransactionBegin = (statement: Statement | undefined): boolean =>
   statement?.type === "session control" && (statement.command === "BEGIN" || statement.command === "START TRANSACTION");

@@ -136,6 +136,5 @@ function rollBack(index: number, transaction: SessionTransaction, session: Sessi
   transaction.locals = new Map(locals);
   session.properties.clear();
   for (const [name, value] of properties) session.properties.set(name, value);
-  if (transaction.definitions > definitions)
-    notify?.("What the transaction has created, added or renamed stays in effect.");
+  if (transaction.definitions > definitions) notify?.("What the transaction has created or added stays in effect.");
 }

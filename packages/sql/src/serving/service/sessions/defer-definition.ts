@@ -83,7 +83,11 @@ export async function deferDefinition(
   const dependsOnDeferred =
     deferred.length > 0 && !isIndependent(statement, changed, { committed, before, deferred }, apply);
   // A change that needs an empty table destroys no rows.
-  const destroys = isDestructive(statement) && emptyTopic === undefined && changed.some((name) => !created.has(name));
+  const replacesView = statement.type === "create plain view" && before.plainViews?.has(statement.name.name);
+  const destroys =
+    (isDestructive(statement) || replacesView) &&
+    emptyTopic === undefined &&
+    changed.some((name) => !created.has(name));
   const addition = planAddition(statement, before, outcome, { ...context, signal: new AbortController().signal });
   const needsRows =
     [...dropped, migratedTopic, filled].some(isWritten) || (addition && (await restsOnOwnRows(addition)));
