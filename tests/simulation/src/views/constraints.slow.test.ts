@@ -80,6 +80,16 @@ test("a write waits for the open transaction that has its value, and then has th
     assert.deepEqual(await two("SELECT count(*) FROM members"), ["0"]);
   }));
 
+test("a write that has waited for a migration cannot break the constraints that its COMMIT adds", () =>
+  play(async (servers, one, two) => {
+    await runAll(one, "BEGIN", "UPDATE teams SET size = 1", "ALTER TABLE teams ADD CHECK (size > 0)");
+    await runAll(one, "ALTER TABLE teams DROP name", "ALTER TABLE teams ALTER size SET NOT NULL");
+    const waiting = [two, servers.connect("one")].map((sql) => outcomeOf(sql("INSERT INTO teams (id) VALUES (3)")));
+    await sleep(servers.clock, 500);
+    await one("COMMIT");
+    assert.deepEqual(await Promise.all(waiting), ["23502", "23502"]);
+  }));
+
 test("children wait neither for each other nor for an UPDATE of their parent, and a deadlock fails one", () =>
   play(async (servers, one, two) => {
     await runAll(one, "BEGIN", "INSERT INTO members VALUES (1, 1)");

@@ -59,7 +59,8 @@ export async function logWithConstraints(
     return done;
   } finally {
     // The session can also have ended meanwhile.
-    if (stateOfSession(context.session).transaction?.pending !== addition.pending) addition.pending.truncate();
+    const kept = stateOfSession(context.session).transaction?.pending ?? context.heldLocks;
+    if (kept !== addition.pending) addition.pending.truncate();
   }
 }
 
@@ -95,7 +96,7 @@ export function planAddition(
       .filter(({ table }) => existing(table.name).length > 0 || outcome.newTopic?.isAdopted)
       .map((rules) => ({ ...rules, foreignKeys: rules.foreignKeys.filter(({ parent }) => !unusable.has(parent)) })),
     locked: involved.filter((name) => name !== filled).flatMap(existing),
-    pending: transaction?.pending ?? new PendingWrites(context.memory.openAccount()),
+    pending: transaction?.pending ?? context.heldLocks ?? new PendingWrites(context.memory.openAccount()),
   };
 }
 

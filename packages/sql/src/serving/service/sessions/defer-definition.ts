@@ -100,7 +100,8 @@ export async function deferDefinition(
   const isUsable = alterations.includes(statement.type) && (emptyTopic ?? rekeyedTable ?? filled) === undefined;
   // At COMMIT, a violation would come after the rows and the earlier definitions.
   if (addition !== undefined) await lockAndCheck(addition);
-  transaction.deferred = [...deferred, { apply, run, unusable: isUsable ? [] : redefined }];
+  const addsConstraints = addition !== undefined;
+  transaction.deferred = [...deferred, { apply, run, addsConstraints, unusable: isUsable ? [] : redefined }];
   return outcome.message;
 }
 

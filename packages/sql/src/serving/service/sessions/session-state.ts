@@ -16,7 +16,9 @@ export interface DeferredDefinition {
   /** Has no side effects. */
   readonly apply: (catalogue: Catalogue) => Catalogue;
   /** Executes it outside the transaction, and returns its warnings. */
-  readonly run: () => Promise<readonly string[]>;
+  readonly run: (heldLocks: PendingWrites | undefined) => Promise<readonly string[]>;
+  /** The transaction has then locked and checked their tables. */
+  readonly addsConstraints: boolean;
   /** The names of the sources that cannot be read or written until then. */
   readonly unusable: readonly string[];
 }

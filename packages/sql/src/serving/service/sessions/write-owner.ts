@@ -15,6 +15,8 @@ import type { Session } from "../engine.ts";
 
 export interface WriteContext extends SqlServiceDependencies {
   readonly session: Session;
+  /** Those of the transaction whose COMMIT runs this definition. It has no records any more. */
+  readonly heldLocks?: PendingWrites | undefined;
 }
 
 export function leaseWaitOf({ properties }: Session, signal: AbortSignal): LeaseWait {

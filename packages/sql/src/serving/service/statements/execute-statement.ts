@@ -62,7 +62,12 @@ import { deferDefinition } from "../sessions/defer-definition.ts";
 import { executeWriteStatement } from "../sessions/empty-tables.ts";
 import { applyDeferred, withPlannedCatalogue } from "../sessions/planned-catalogue.ts";
 import { changeSetting, checkedSetting, showSetting } from "../sessions/session-settings.ts";
-import { requireWritableSession, stateOfSession, transactionStatusOf } from "../sessions/session-state.ts";
+import {
+  type DeferredDefinition,
+  requireWritableSession,
+  stateOfSession,
+  transactionStatusOf,
+} from "../sessions/session-state.ts";
 import type { WriteContext } from "../sessions/write-owner.ts";
 import { StatementFailed } from "../statement-failed.ts";
 import { findDroppedViewReaders } from "../views/view-readers.ts";
@@ -188,8 +193,11 @@ async function tryDefer(statement: Statement, context: StatementContext): Promis
   if (transactionStatusOf(session) === "I") return undefined;
   const state = context.state.committed ?? context.state;
   const own: Session = { properties: new Map(session.properties), variables: session.variables };
-  const later = { ...context, state, session: own, writing: { ...writing, session: own }, signal: undefined };
-  const run = async () => (await executeStatement(statement, later)).warnings.map(({ message }) => message);
+  const later = { ...context, state, session: own, signal: undefined };
+  const run: DeferredDefinition["run"] = async (heldLocks) => {
+    const done = await executeStatement(statement, { ...later, writing: { ...writing, session: own, heldLocks } });
+    return done.warnings.map(({ message }) => message);
+  };
   const message = await deferDefinition(statement, state, writing, run);
   return message === undefined ? undefined : succeeded(commandIdOf(statement), message);
 }
