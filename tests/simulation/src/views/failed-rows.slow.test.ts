@@ -191,3 +191,17 @@ tableScenario(
     assert.deepEqual(await sql.on("one").problems.list(), []);
   },
 );
+
+for (const stored of [true, false])
+  tableScenario(`a computed column that fails is no NULL in a table with STORED = ${stored}`, async (sql) => {
+    await sql.run(`CREATE TABLE t (id int PRIMARY KEY, e text) WITH (STORED = ${stored})`);
+    await sql.run("INSERT INTO t VALUES (1, 'x'), (2, '2')");
+    await sql.run("ALTER TABLE t ADD q int GENERATED ALWAYS AS (e::int) STORED");
+    await sql.run("CREATE MATERIALIZED VIEW v AS SELECT id FROM t WHERE q IS NULL");
+    for (const query of ["SELECT id FROM t WHERE q IS NULL", "SELECT * FROM v"])
+      await assert.rejects(sql.fresh(query), /\bq\b/i);
+    assert.match(await sql.fresh("SELECT max(e) FROM t"), /^x\b/);
+    await sql.run("UPDATE t SET e = '1' WHERE id = 1");
+    assert.equal(await sql.fresh("SELECT sum(q) FROM t"), "3");
+    assert.equal(await sql.fresh("SELECT count(*) FROM v"), "0");
+  });

@@ -123,7 +123,7 @@ export function createRowReader(source: DataSource, needed?: readonly number[], 
         row[width - 2] = key.startMs;
         row[width - 1] = key.endMs;
       }
-      if (hasComputed && !notes.isTombstone) computeColumns(row, headerColumns, headersAt, notes.losses);
+      if (hasComputed && !notes.isTombstone) computeColumns(row, headerColumns, headersAt, notes);
       return row;
     },
     complete(row, { timestamp, headers, partition, offset }) {
@@ -139,13 +139,19 @@ export function createRowReader(source: DataSource, needed?: readonly number[], 
   };
 }
 
-/** Computed columns are among those of the headers. One that fails stays NULL. */
-function computeColumns(row: SqlValue[], columns: readonly SourceColumn[], at: number, losses: Set<string>): void {
+/** Computed columns are among those of the headers. One that fails is noted like a value that cannot be read. */
+function computeColumns(
+  row: SqlValue[],
+  columns: readonly SourceColumn[],
+  at: number,
+  notes: ChangeEventMetadata,
+): void {
   for (const [index, { name, compute }] of columns.entries())
     try {
       if (compute !== undefined) row[at + index] = compute(row);
     } catch (error) {
-      losses.add(`${name} is NULL: ${messageOf(error)}`);
+      notes.losses.add(`${name} is NULL: ${messageOf(error)}`);
+      notes.failed.push(at + index);
     }
 }
 

@@ -155,7 +155,7 @@ export class SourceChangeDecoder {
     return this.#reader.notes.fits;
   }
 
-  /** The positions of the value columns that the last record of a database has, but that could not be read. */
+  /** The positions of the last record's columns that could not be read or computed. */
   get failedColumns(): readonly number[] {
     return this.#reader.notes.failed;
   }
@@ -228,7 +228,7 @@ export class SourceChangeDecoder {
 
   #ofProducer({ key, headers }: SourceRecord, row: Row): RowChange {
     const ownKey = key && (this.#normalizeKey?.(key, headers, this.#addLoss) ?? this.#keyOf(key, row));
-    this.#reportLosses();
+    if (!this.#lacksNeededValue) this.#reportLosses();
     return { key: ownKey, row: this.#reader.notes.isTombstone ? null : row };
   }
 

@@ -101,6 +101,8 @@ function createDecoder(
   };
   let decoders = decodersOf(currentTable());
   const names = columnsWithRole(source, "value").map(({ name }) => name);
+  const others = source.columns.filter(({ role }) => role !== "key" && role !== "value");
+  const namesInRow = [...names, ...others.map(({ name }) => name)];
   const previous = (): Row => source.columns.map(() => unchanged);
   const salvage = createSalvage(source, names);
   const decode = (record: DecoderRecord, origin: DecoderOrigin): DecodedRecord | undefined => {
@@ -113,7 +115,7 @@ function createDecoder(
     if (failedColumns.length === 0 && !fits?.some(({ state }) => state === "unfit"))
       return { change, row, bad: lost, lacksColumn: fits?.some(({ state, isKey }) => state === "missing" && !isKey) };
     const unfit = fits?.flatMap(({ name, isKey, state }) => (state === "unfit" && !isKey ? name : [])) ?? [];
-    const failed = failedColumns.map((index) => names[index] as string);
+    const failed = failedColumns.map((index) => namesInRow[index] as string);
     return { change, row, bad: [...lost, ...unfit, ...failed] };
   };
   return (record, origin) => {
