@@ -173,7 +173,7 @@ export const commonSinkSettings = {
     default: "",
     importance: "high",
     group: "Common",
-    doc: "Instead of topics: an expression that matches their whole names, in the syntax of RE2.",
+    doc: "Instead of topics: an expression that matches their whole names, in the syntax of RE2. It leaves out the topics of Samsa's own services, such as connect-configs.",
     check: regexSyntaxError,
   },
 } as const satisfies SettingDefinitions;

@@ -105,12 +105,15 @@ export class WorkerStorage {
     await this.#statusesTopic.caughtUp();
   }
 
+  get topicNames(): readonly string[] {
+    return [this.#configsTopic, this.#offsetsTopic, this.#statusesTopic].map(({ name }) => name);
+  }
+
   get ofSources(): SourceStorage {
-    const topics = [this.#configsTopic, this.#offsetsTopic, this.#statusesTopic].map(({ name }) => name);
     return {
       offsets: this.offsets,
       topic: this.#offsetsTopic.name,
-      topics,
+      topics: this.topicNames,
       caughtUp: () => this.#offsetsCaughtUp(),
       noteWrite: (isReadBack) => (isReadBack ? this.#offsetsPause.end(promptReplayMs) : this.#offsetsPause.noteWrite()),
     };

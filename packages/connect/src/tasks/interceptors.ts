@@ -46,7 +46,11 @@ export interface SinkTaskParts {
   readonly sink: OpenSink;
   readonly group: string;
   /** The notes of all sinks, and those of this connector. */
-  readonly storage: Readonly<Record<"keys" | "own", SinkStateStorage>> & { readonly definitions: DefinitionReader };
+  readonly storage: Readonly<Record<"keys" | "own", SinkStateStorage>> & {
+    readonly definitions: DefinitionReader;
+    /** The worker's storage topics. */
+    readonly topics: readonly string[];
+  };
 }
 
 export type InterceptedSink = SinkConnector & {

@@ -1,10 +1,10 @@
 /** The topics of a sink. With an expression, new ones are added while it runs. */
 
 import type { Consumer } from "@samsa/client";
-import { parseSourceProgressTopic } from "@samsa/client/internals";
 import type { DefinitionReader } from "../connector/rows/table-definition.ts";
-import { compileRegex } from "../transforms/patterns.ts";
+import type { SinkTaskParts } from "./interceptors.ts";
 import { sleepOrThrow, type TaskContext } from "./task-context.ts";
+import { sinkTopicMatcher } from "./topic-pattern.ts";
 
 /** How often new topics are looked for if `topics.regex` is set. */
 const topicsMs = 30_000;
@@ -15,9 +15,11 @@ export class SinkSubscription {
   #names: readonly string[] = [];
 
   readonly #definitions: DefinitionReader;
+  readonly #storageTopics: readonly string[];
   #definedTopics = 0;
 
-  constructor(context: TaskContext, definitions: DefinitionReader) {
+  constructor(context: TaskContext, { definitions, topics }: SinkTaskParts["storage"]) {
+    this.#storageTopics = topics;
     this.#definitions = definitions;
     this.#context = context;
   }
@@ -58,10 +60,8 @@ export class SinkSubscription {
   }
 
   async #matching(regex: string): Promise<readonly string[]> {
-    const pattern = compileRegex(regex);
+    const matches = sinkTopicMatcher(regex, this.#storageTopics);
     const topics = await this.#context.kafka.admin().topics.list();
-    return topics
-      .filter(({ name, isInternal }) => !isInternal && !parseSourceProgressTopic(name) && pattern.matches(name))
-      .map(({ name }) => name);
+    return topics.filter(({ name, isInternal }) => !isInternal && matches(name)).map(({ name }) => name);
   }
 }

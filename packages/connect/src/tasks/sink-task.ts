@@ -66,7 +66,7 @@ export async function runSinkTask(
     isUpgraded: context.isUpgraded,
     writtenPartitions: createWrittenPartitions(storage.own),
   });
-  const subscription = new SinkSubscription(context, storage.definitions);
+  const subscription = new SinkSubscription(context, storage);
   // After a crash the task gets its partitions back at once, not when the session of its former self has expired.
   const instanceId = `${sinkInstanceIdPrefix(connectorName)}${context.task}`;
   /** The group's offsets of the partitions that continue at an offset of the sink's own. */

@@ -56,7 +56,7 @@ export class ConnectorOffsets {
   /** Rejects if the lag of the sink is unknown. */
   async behind({ name, config }: ConfiguredConnector): Promise<SinkLag> {
     const resolved = await this.subscriptionOf(config);
-    return fetchSinkLag(this.#kafka, sinkGroupId(name, resolved), resolved);
+    return fetchSinkLag(this.#kafka, sinkGroupId(name, resolved), resolved, this.#storage.topicNames);
   }
 
   /** Returns the settings for a sink's group and topics, with their secrets resolved. */

@@ -215,6 +215,7 @@ export class ConnectorTasks {
             keys: createSinkStorage(this.#setup, keyFormatsConnectorName),
             own: createSinkStorage(this.#setup, this.#name),
             definitions: createDefinitionReader(storage),
+            topics: storage.topicNames,
           });
         }
         const transactionalId = transactionalIdOf(this.#setup, this.#name, task);

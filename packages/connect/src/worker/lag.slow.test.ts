@@ -88,3 +88,24 @@ test("the lag and the offsets of a sink use the group and the topics that config
   await worker.offsets.change(connector, "sink", undefined);
   assert.deepEqual(await groups.offsets("readers"), []);
 });
+
+test("a pattern leaves out the topics of services, also those of a worker with other names", async () => {
+  const read = new Set<string>();
+  const noting = sink({
+    config: {},
+    async write(records) {
+      for (const { topic } of records) read.add(topic);
+    },
+  });
+  await using own = await startNode({ topics: { orders: 1, "connect-configs": 1, "_samsa-sql-a-statements": 1 } });
+  await using other = await openTestWorker(own.bootstrapServers, { connectors: { noting }, topicPrefix: "team-" });
+  const { worker, kafka } = other;
+  await using producer = kafka.producer();
+  for (const topic of ["connect-configs", "_samsa-sql-a-statements", "orders"])
+    await producer.send(topic, { value: "1" });
+  await worker.configure("all", { "connector.class": "noting", "topics.regex": ".*" });
+  await waitUntil(kafka, async () => (await worker.offsets.behind(worker.connector("all"))).records === 0);
+  assert.deepEqual([...read], ["orders"]);
+  await worker.configure("named", { "connector.class": "noting", topics: "connect-configs" });
+  await waitUntil(kafka, () => read.has("connect-configs"));
+});

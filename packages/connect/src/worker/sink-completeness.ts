@@ -27,6 +27,7 @@ export type QueryLister = (kafka: Kafka) => Promise<readonly Query[]>;
 interface SinkCompletenessOptions {
   readonly kafka: Kafka;
   readonly logger: Logger;
+  readonly storageTopics: readonly string[];
   readonly listQueries: QueryLister | undefined;
   /** Returns the settings for the sink's group and topics. */
   readonly subscriptionOf: (name: string) => Promise<StringMap>;
@@ -103,7 +104,7 @@ export class SinkCompleteness {
 
   async #describe(name: string): Promise<Reader> {
     const config = await this.#options.subscriptionOf(name);
-    const partitions = await partitionsOf(this.#options.kafka, config);
+    const partitions = await partitionsOf(this.#options.kafka, config, this.#options.storageTopics);
     return { groupId: sinkGroupId(name, config), inputs: [...new Set(partitions.map(({ topic }) => topic))] };
   }
 }

@@ -1,7 +1,7 @@
 /** The lag of a sink: the records of its topics after the offsets of its group. */
 import type { Kafka } from "@samsa/client";
 import type { StringMap } from "../storage/configurations.ts";
-import { compileRegex } from "../transforms/patterns.ts";
+import { sinkTopicMatcher } from "../tasks/topic-pattern.ts";
 
 export interface SinkLag {
   readonly records: number;
@@ -10,9 +10,17 @@ export interface SinkLag {
 }
 
 /** Rejects if the lag of a partition is unknown. A partition without a committed offset counts from its start. */
-export async function fetchSinkLag(kafka: Kafka, groupId: string, config: StringMap): Promise<SinkLag> {
+export async function fetchSinkLag(
+  kafka: Kafka,
+  groupId: string,
+  config: StringMap,
+  storageTopics: readonly string[],
+): Promise<SinkLag> {
   const { groups, records } = kafka.admin();
-  const [partitions, committed] = await Promise.all([partitionsOf(kafka, config), groups.offsets(groupId)]);
+  const [partitions, committed] = await Promise.all([
+    partitionsOf(kafka, config, storageTopics),
+    groups.offsets(groupId),
+  ]);
   const offsets = new Map(committed.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]));
   const [starts, ends] = await Promise.all([
     records.offsets(partitions, "earliest"),
@@ -38,14 +46,18 @@ export function topicNamesOf(config: StringMap): string[] {
   return [...new Set((config.topics ?? "").split(",").flatMap((name) => name.trim() || []))];
 }
 
-export async function partitionsOf(kafka: Kafka, config: StringMap): Promise<{ topic: string; partition: number }[]> {
+export async function partitionsOf(
+  kafka: Kafka,
+  config: StringMap,
+  storageTopics: readonly string[],
+): Promise<{ topic: string; partition: number }[]> {
   const { topics } = kafka.admin();
   const regex = config["topics.regex"]?.trim() ?? "";
-  const pattern = regex === "" ? undefined : compileRegex(regex);
+  const matches = regex === "" ? undefined : sinkTopicMatcher(regex, storageTopics);
   const found =
-    pattern === undefined
+    matches === undefined
       ? await topics.describe(topicNamesOf(config))
-      : (await topics.list()).filter(({ name, isInternal }) => !isInternal && pattern.matches(name));
+      : (await topics.list()).filter(({ name, isInternal }) => !isInternal && matches(name));
   return found.flatMap((topic) => {
     if (!("error" in topic) || topic.error === undefined)
       return topic.partitions.map((_, partition) => ({ topic: topic.name, partition }));

@@ -129,6 +129,7 @@ export class Worker {
     this.verifications = new Verifications(this.#setup);
     this.#leading = new WorkerLeader(this.#setup);
     this.completeness = new SinkCompleteness({
+      storageTopics: this.storage.topicNames,
       kafka: this.#kafka,
       logger: this.#logger,
       listQueries: options.listQueries,

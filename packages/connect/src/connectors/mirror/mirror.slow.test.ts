@@ -156,3 +156,17 @@ test("mirroring a cluster into itself is refused", async () => {
   const config = { "connector.class": "mirror", "source.cluster.bootstrap.servers": target.bootstrapServers };
   await assert.rejects(opened.worker.configure("self", config), /The source is the worker's own cluster/);
 });
+
+test("a pattern does not copy the configurations of connectors, and their name does", async () => {
+  await using producer = kafka.producer();
+  for (const topic of ["connect-configs", "connect-status", "connect-four"]) await producer.send(topic, { value: "1" });
+  await opened.worker.configure("services", {
+    "source.cluster.bootstrap.servers": old.bootstrapServers,
+    ...fastMirrorSettings,
+    "replication.policy.class": "DefaultReplicationPolicy",
+    "source.cluster.alias": "old",
+    topics: "connect-.*,connect-status",
+  });
+  for (const topic of ["old.connect-four", "old.connect-status"]) await copied(topic, 1);
+  assert.ok((await opened.kafka.admin().topics.list()).every(({ name }) => name !== "old.connect-configs"));
+});

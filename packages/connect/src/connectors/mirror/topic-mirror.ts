@@ -305,7 +305,8 @@ export class TopicMirror {
   #isCopied(topic: string): boolean {
     const policy = this.#policy;
     // Under the same names, the connectors and queries of the other cluster would run here, too.
-    if (policy.keepsNames && servicesTopic.test(topic)) return false;
+    // They also have passwords, so no pattern selects them.
+    if (servicesTopic.test(topic) && (policy.keepsNames || !this.#context.config.topics.includes(topic))) return false;
     if (this.#context.storageTopics?.includes(policy.remoteTopic(topic))) return false;
     if (policy.isInternal(topic) || policy.isFromTarget(topic)) return false;
     if (policy.isHeartbeats(topic) && this.#context.config["heartbeats.replication.enabled"]) return true;
