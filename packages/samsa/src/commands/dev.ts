@@ -24,6 +24,7 @@ import { startNode } from "../start/start-node.ts";
 export interface DevOptions extends TableSelection {
   readonly port?: number;
   readonly directory?: string;
+  readonly ignoreRowSecurity?: true;
   readonly json?: true;
   readonly verbose?: true;
 }
@@ -59,7 +60,16 @@ export async function runDevCommand(argument: string | undefined, options: DevOp
     });
     const { connectAddress = "", sqlAddress = "", consoleAddress = "" } = node;
     const source = await DevSource.open(connectAddress, config);
-    const session = new DevSession({ source, output, sqlAddress, consoleAddress, mainSchema, signal });
+    const ignoresRowSecurity = options.ignoreRowSecurity === true;
+    const session = new DevSession({
+      source,
+      output,
+      sqlAddress,
+      consoleAddress,
+      mainSchema,
+      ignoresRowSecurity,
+      signal,
+    });
     // A request to a database that does not respond must not delay the stop.
     await Promise.race([session.run(), stopped]).finally(() => stopping.abort());
   }

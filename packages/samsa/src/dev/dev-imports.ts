@@ -25,6 +25,7 @@ export class DevImports {
   readonly #sql: SqlRestClient;
   readonly #output: DevOutput;
   readonly #signal: AbortSignal;
+  readonly #ignoresRowSecurity: boolean;
   #version: string | undefined;
   /** When the tables are compared next, and the latest time for that. Undefined until the version changes. */
   #due: { readonly atMs: number; readonly latestMs: number } | undefined = { atMs: 0, latestMs: 0 };
@@ -32,7 +33,13 @@ export class DevImports {
   /** What `imported` was after the last import of any tables. Others of their names can be the user's own. */
   #copied: readonly DatabaseTable[] = [];
 
-  constructor(source: DevSource, sql: SqlRestClient, output: DevOutput, signal: AbortSignal) {
+  constructor(
+    source: DevSource,
+    sql: SqlRestClient,
+    output: DevOutput,
+    { signal, ignoresRowSecurity }: { readonly signal: AbortSignal; readonly ignoresRowSecurity: boolean },
+  ) {
+    this.#ignoresRowSecurity = ignoresRowSecurity;
     this.#source = source;
     this.#sql = sql;
     this.#output = output;
@@ -65,13 +72,17 @@ export class DevImports {
   /** Returns false if it has failed. */
   async #import(tables: readonly DatabaseTable[]): Promise<boolean> {
     const { name, hasSchemas } = this.#source;
-    const statement = `IMPORT FOREIGN SCHEMA ALL FROM SERVER ${name}${hasSchemas ? " OPTIONS (keep_schemas 'true')" : ""};`;
+    const options = `keep_schemas 'true'${this.#ignoresRowSecurity ? ", ignore_row_security 'true'" : ""}`;
+    const statement = `IMPORT FOREIGN SCHEMA ALL FROM SERVER ${name}${hasSchemas ? ` OPTIONS (${options})` : ""};`;
+    await this.#dropSecured(tables);
     try {
       const entities = tables.length === 0 ? [] : await this.#sql.execute(statement, postgresqlSession, this.#signal);
-      this.#warnings = entities.flatMap(warningsOf);
+      this.#warnings = entities.flatMap(warningsOf).map(withOwnAdvice);
     } catch (error) {
       this.#signal.throwIfAborted();
-      this.#output.setWarnings("failed import", [`The import has failed, and is repeated. ${messageOf(error)}`]);
+      this.#output.setWarnings("failed import", [
+        `The import has failed, and is repeated. ${withOwnAdvice(messageOf(error))}`,
+      ]);
       return false;
     }
     const before = this.tables ?? tables;
@@ -95,13 +106,26 @@ export class DevImports {
     const earlier = this.#copied;
     this.#copied = this.imported;
     for (const gone of earlier) {
-      if (tables.some(({ table }) => table === gone.table)) continue;
-      const name = quotedNameInQueries(gone, this.#source.hasSchemas);
-      await this.#sql.execute(`DROP TABLE IF EXISTS ${name};`, postgresqlSession, this.#signal).catch((error) => {
-        this.#signal.throwIfAborted();
-        this.#output.print("warning", `The copy of ${name} keeps its last rows. ${messageOf(error)}`);
-      });
+      if (tables.every(({ table }) => table !== gone.table)) await this.#drop(gone);
     }
+  }
+
+  /** A migration can enable the row-level security of a table that is already imported. */
+  async #dropSecured(tables: readonly DatabaseTable[]): Promise<void> {
+    if (this.#ignoresRowSecurity) return;
+    const secured = this.#copied.filter(
+      (earlier) => !earlier.row_security && tables.some((each) => each.table === earlier.table && each.row_security),
+    );
+    this.#copied = this.#copied.filter((each) => !secured.includes(each));
+    for (const table of secured) await this.#drop(table);
+  }
+
+  async #drop(table: DatabaseTable): Promise<void> {
+    const name = quotedNameInQueries(table, this.#source.hasSchemas);
+    await this.#sql.execute(`DROP TABLE IF EXISTS ${name};`, postgresqlSession, this.#signal).catch((error) => {
+      this.#signal.throwIfAborted();
+      this.#output.print("warning", `The copy of ${name} keeps its last rows. ${messageOf(error)}`);
+    });
   }
 
   /** Returns a SELECT of the first of these tables that has rows, or else of the first that can be read. It waits for their copies. */
@@ -129,6 +153,9 @@ const repeatsChange = /no longer reads the table|is no longer in the database|is
 
 /** A page has no use for the changes of a table without a key. */
 const streamAdvice = /, or read its changes with CREATE STREAM.*(?=\.$)/;
+
+const withOwnAdvice = (text: string): string =>
+  text.replace(/import it with OPTIONS \(ignore_row_security .*? for all tables/, "start with --ignore-row-security");
 
 function warningsOf(entity: unknown): string[] {
   const warnings = getJsonField(entity, "warnings");

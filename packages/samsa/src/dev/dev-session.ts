@@ -24,6 +24,7 @@ export interface DevSessionOptions {
   readonly sqlAddress: string;
   readonly consoleAddress: string;
   readonly mainSchema: string;
+  readonly ignoresRowSecurity: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -42,9 +43,9 @@ export class DevSession {
   #restarts = 0;
 
   constructor(options: DevSessionOptions) {
-    const { source, sqlAddress, output, signal } = options;
+    const { source, sqlAddress, output } = options;
     this.#options = options;
-    this.#imports = new DevImports(source, new SqlRestClient(sqlAddress), output, signal);
+    this.#imports = new DevImports(source, new SqlRestClient(sqlAddress), output, options);
     this.#problems = new DevProblems(source, output);
   }
 

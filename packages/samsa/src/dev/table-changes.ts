@@ -11,6 +11,7 @@ export interface DatabaseTable {
   readonly columns: readonly { readonly name: string }[];
   readonly key: readonly string[];
   readonly unread?: string;
+  readonly row_security?: true;
   readonly unique?: unknown;
   readonly indexes?: unknown;
   readonly other_indexes?: unknown;

@@ -103,6 +103,7 @@ export function openImportService({ createsTopics = false } = {}) {
           assert.deepStrictEqual(parseStatements(logged, syntaxOf(service)).map(printStatement), [logged]);
           await service.execute(statement);
           if ("notices" in statement) notices.push(...statement.notices);
+          if (statement.type === "without effect" && statement.failure) notices.push(`Failed: ${statement.failure}`);
         }
       }
       return notices.join("\n");

@@ -43,6 +43,7 @@ export interface SourceProperties {
   readonly omittedColumns?: readonly string[];
   readonly inheritedBy?: readonly string[];
   readonly keepsScales?: boolean;
+  readonly ignoresRowSecurity?: boolean;
 }
 
 type Reader = (property: WithClauseProperty) => Partial<SourceProperties>;
@@ -78,6 +79,7 @@ const readers: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ["STORED_SET", (property) => ({ storedSet: setNameOf(property) })],
   ["OMIT_COLUMNS", (property) => ({ omittedColumns: splitNames(textOf(property).toUpperCase()) })],
   ["KEEP_SCALES", (property) => ({ keepsScales: booleanOf(property) })],
+  ["IGNORE_ROW_SECURITY", (property) => ({ ignoresRowSecurity: booleanOf(property) })],
   ["INHERITED_BY", (property) => ({ inheritedBy: splitNames(textOf(property)) })],
 ]);
 

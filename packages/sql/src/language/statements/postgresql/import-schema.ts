@@ -30,6 +30,8 @@ export interface ImportSchema extends SyntaxNode {
   readonly properties?: readonly WithClauseProperty[];
   /** A list of `[schema.]table.column`. */
   readonly omitted?: ImportOption;
+  /** The tables whose policies need not apply: `true`, `false`, or a list of `[schema.]table`. */
+  readonly withoutPolicies?: ImportOption;
 }
 
 export function readImportSchema(reader: TokenReader): WithoutTextRange<ImportSchema> {
@@ -48,6 +50,7 @@ export function readImportSchema(reader: TokenReader): WithoutTextRange<ImportSc
     const [prefix, omitted, kept, inheritance] = ["PREFIX", "OMIT_COLUMNS", "KEEP_SCHEMAS", "INHERITANCE"].map((word) =>
       options.findLast(({ name }) => name.name === word),
     );
+    const withoutPolicies = options.findLast(({ name }) => name.name === "IGNORE_ROW_SECURITY");
     const into = target === undefined || target.name === "PUBLIC" ? "public" : target.written;
     const keepsSchemas = kept !== undefined && isTrue(reader, kept);
     if (keepsSchemas && into !== "public")
@@ -65,6 +68,7 @@ export function readImportSchema(reader: TokenReader): WithoutTextRange<ImportSc
       prefix: prefix?.value.value ?? "",
       ...(properties.length > 0 && { properties }),
       ...(omitted && { omitted }),
+      ...(withoutPolicies && { withoutPolicies }),
     };
   });
   return { type: "import schema", text, ...clauses };
@@ -84,7 +88,15 @@ function isTrue(reader: TokenReader, { name, value }: ImportOption): boolean {
   return word === "true";
 }
 
-const optionNames = ["PREFIX", "STORED", "STORED_SET", "OMIT_COLUMNS", "KEEP_SCHEMAS", "INHERITANCE"];
+const optionNames = [
+  "PREFIX",
+  "STORED",
+  "STORED_SET",
+  "OMIT_COLUMNS",
+  "KEEP_SCHEMAS",
+  "INHERITANCE",
+  "IGNORE_ROW_SECURITY",
+];
 
 function readOption(reader: TokenReader): ImportOption {
   const { start } = reader.next;

@@ -13,14 +13,9 @@ import type { Statement } from "../../../language/statements/statement.ts";
 import type { FormatName } from "../../../storage/formats/row-format.ts";
 import { ConnectApi, type ConnectRequestSender, type OtherRelation } from "../statements/connect-api.ts";
 import { type DefinedTable, withDefinedColumns } from "./defined-columns.ts";
-import {
-  goneTableNotices,
-  inheritanceNotices,
-  otherRelationNotices,
-  otherRelationText,
-  rowSecurityNotices,
-} from "./import-notices.ts";
+import { goneTableNotices, inheritanceNotices, otherRelationNotices, otherRelationText } from "./import-notices.ts";
 import { requireNoRenamedSecret, requireOmittedColumns, tableNameOf, withKeptProperties } from "./import-options.ts";
+import { lacksRowSecurityDecision, requireRowSecurityTables, rowSecurityText } from "./row-security.ts";
 import {
   failureOf,
   importTable,
@@ -79,6 +74,7 @@ async function importSchema(statement: ImportSchema, context: ConnectorTablesCon
   const others = selectOtherRelations(statement, found);
   readSourceProperties(statement.properties ?? []);
   requireOmittedColumns(statement, all);
+  requireRowSecurityTables(statement, all);
   // A parent that has the rows of a new table cannot be read until that exists.
   const descendantsOf = (table: DefinedTable): number => table.inherited_by?.length ?? 0;
   const tables = selectTables(statement, all)
@@ -105,7 +101,6 @@ async function importSchema(statement: ImportSchema, context: ConnectorTablesCon
     ...goneTableNotices(connector, all, context.catalogue),
     ...otherRelationNotices(others.filter(({ name }) => !hasStandIn(name, statement, context.catalogue))),
     ...inheritanceNotices(imported, statement, context.catalogue),
-    ...rowSecurityNotices(imported),
   ];
   const [failure] = finished.flatMap((each) => failureOf(each, context.catalogue) ?? []);
   if (notices.length === 0 && failure === undefined) return statements;
@@ -185,6 +180,8 @@ async function completeCreate(given: CreateSource, context: ConnectorTablesConte
   if (typeof table === "string")
     return { ...create, notices: [...(create.notices ?? []), `The columns are those of the newest records. ${table}`] };
   if (create.kind === "TABLE" && table.key.length === 0) throw new Error(missingKeyText(table));
+  if (lacksRowSecurityDecision(table, create.properties, old))
+    throw new Error(`${rowSecurityText(table)} To accept that, add IGNORE_ROW_SECURITY = true to WITH.`);
   if ((await waitForTopics([table], context)).length > 0)
     throw new Error(missingTopicText(table, await api.blockers(table.connector)));
   requireNoRenamedSecret(create, table, old);

@@ -35,14 +35,6 @@ export function otherRelationNotices(relations: readonly OtherRelation[]): strin
   );
 }
 
-export function rowSecurityNotices(imported: readonly TableImport[]): string[] {
-  const names = imported.flatMap(({ table }) => (table.row_security ? table.table : []));
-  if (names.length === 0) return [];
-  return [
-    `The row-level security of ${listed(names)} does not apply here. Whoever may read such a table gets all rows, so repeat the conditions of its policies in your queries.`,
-  ];
-}
-
 export function inheritanceNotices(
   imported: readonly TableImport[],
   statement: ImportSchema,

@@ -14,6 +14,7 @@ import {
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { ImportSchema } from "../../../language/statements/postgresql/import-schema.ts";
 import type { DefinedTable } from "./defined-columns.ts";
+import { rowSecurityPropertiesOf } from "./row-security.ts";
 
 export const tableNameOf = ({ table }: Pick<DefinedTable, "table">): string => table.slice(table.indexOf(".") + 1);
 
@@ -46,7 +47,7 @@ export function requireNoRenamedSecret(create: CreateSource, table: DefinedTable
 /** A CREATE that takes its columns from a connector keeps these properties, as an import does. */
 export function withKeptProperties(create: CreateSource, old: DataSource | undefined): CreateSource {
   const nameOf = ({ name }: WithClauseProperty): string => name.name.toUpperCase();
-  const names = ["STORED_SET", "OMIT_COLUMNS", "INHERITED_BY", "KEEP_SCALES"].filter(
+  const names = ["STORED_SET", "OMIT_COLUMNS", "INHERITED_BY", "KEEP_SCALES", "IGNORE_ROW_SECURITY"].filter(
     (name) => !create.properties.map(nameOf).includes(name),
   );
   const kept = old?.envelope && old.declaration?.properties.filter((each) => names.includes(nameOf(each)));
@@ -86,7 +87,11 @@ export function importedPropertiesOf(
     statement.keepsScales && table.columns.some(({ type }) => parseType(type).kind === "numeric")
       ? [{ name: { name: "KEEP_SCALES", at }, value: { type: "boolean", value: true, at }, at }]
       : [];
-  const kept = withProperties(omitted ? withList(earlier, "OMIT_COLUMNS", []) : earlier, [...properties, ...scales]);
+  const kept = withProperties(omitted ? withList(earlier, "OMIT_COLUMNS", []) : earlier, [
+    ...properties,
+    ...scales,
+    ...rowSecurityPropertiesOf(table, statement, old),
+  ]);
   const given = splitNames(omitted?.value.value.toUpperCase() ?? "");
   const isOmitted = (column: string): boolean =>
     [table, ...ancestors].some((each) => qualifiedNamesOf(each, column).some((name) => given.includes(name)));

@@ -98,18 +98,53 @@ test("columns with the names of pseudocolumns are imported, also as a key", asyn
   assert.equal(await select("SELECT at FROM v"), '["noon"]');
 });
 
-test("an import names the views, the row-level security and the statement that gives a table a key", async () => {
+test("an import names the views, and the statement that gives a table a key", async () => {
   const { run, define, alter, otherRelations } = openImportService();
   define("public.notes", { id: "integer" });
   define("public.pairs", { a: "integer" }, []);
-  alter("public.notes", { row_security: true });
   alter("public.pairs", { row_security: true, key_statement: "ALTER TABLE pairs REPLICA IDENTITY USING INDEX i" });
   otherRelations.push({ name: "public.mine", kind: "view" }, { name: "auth.other", kind: "view" });
   const notices = await run(importing());
   assert.match(notices, /Run ALTER TABLE pairs REPLICA IDENTITY USING INDEX i in the database/);
   assert.match(notices, /^Not imported: public.mine\. .* CREATE VIEW/m);
-  assert.match(notices, /^The row-level security of public.notes does not apply here/m);
   await assert.rejects(run(importing().replace("FROM", "LIMIT TO (mine) FROM")), /no changes of a view/);
   assert.doesNotMatch(await run(importing().replace("FROM", "EXCEPT (mine) FROM")), /mine/);
   assert.doesNotMatch(await run(`CREATE VIEW mine AS SELECT 1; ${importing()}`), /mine/);
+});
+
+test("a table with row-level security is left out until an import accepts that its policies do not apply", async () => {
+  const { service, run, define, alter } = openImportService();
+  const names = (): string => [...service.catalogue.sources.keys()].sort().join();
+  for (const table of ["notes", "mails", "plain"]) define(`public.${table}`, { id: "integer" });
+  for (const table of ["notes", "mails"]) alter(`public.${table}`, { row_security: true });
+  assert.match(await run(importing()), /^public.notes is not imported. .* \(ignore_row_security 'public.notes'\)/m);
+  assert.equal(names(), "PLAIN");
+  await assert.rejects(run(importing().replace("FROM", "LIMIT TO (notes) FROM")), /has row-level security/);
+  await assert.rejects(run(importing("ignore_row_security 'note'")), /reads no table note\./);
+  assert.doesNotMatch(await run(importing("ignore_row_security 'notes'")), /notes/);
+  assert.doesNotMatch(await run(importing()), /notes/);
+  assert.equal(names(), "NOTES,PLAIN");
+  const create = "CREATE STREAM sent WITH (KAFKA_TOPIC = 'shop.public.mails')";
+  await assert.rejects(run(create), /add IGNORE_ROW_SECURITY = true/);
+  await run(create.replace(")", ", IGNORE_ROW_SECURITY = true)"));
+  alter("public.plain", { row_security: true });
+  assert.match(await run(importing()), /^Failed: public.plain has row-level security.* Otherwise DROP plain/m);
+  assert.equal(await run(importing("ignore_row_security 'true'")), "");
+  assert.equal(names(), "MAILS,NOTES,PLAIN,SENT");
+  assert.match(await run(importing("ignore_row_security 'notes, plain'")), /^Failed: .* Otherwise DROP mails/m);
+});
+
+test("a table with row-level security that 0.12 has imported counts as accepted, also after a migration", async () => {
+  const { service, run, define, alter, columnsOf } = openImportService();
+  define("public.notes", { id: "integer" });
+  const { version } = service;
+  service.version = 4;
+  await run(importing());
+  service.version = version;
+  for (const column of ["a", "b"]) {
+    define("public.notes", { id: "integer", a: "text", [column]: "text" });
+    alter("public.notes", { row_security: true });
+    assert.equal(await run(importing()), "");
+  }
+  assert.equal(await columnsOf("notes"), "id integer, a text, b text");
 });

@@ -15,6 +15,7 @@ import type { RefreshView } from "../../../language/statements/views.ts";
 import { type DefinedTable, withDefinedColumns } from "./defined-columns.ts";
 import { importedPropertiesOf, inheritedTopicsOf, requireNoRenamedSecret } from "./import-options.ts";
 import { importedIndexesOf } from "./imported-indexes.ts";
+import { lacksRowSecurityDecision, rowSecurityText } from "./row-security.ts";
 
 interface TableImportContext {
   readonly catalogue: Catalogue;
@@ -34,7 +35,8 @@ export interface TableImport extends NamedTable {
     | { readonly type: "declared"; readonly statements: readonly Statement[] }
     /** The table is not meant to be imported. */
     | { readonly type: "skipped"; readonly reason: string }
-    | { readonly type: "refused"; readonly reason: string };
+    /** `isExposed`: its earlier copy has rows that policies now hide. */
+    | { readonly type: "refused"; readonly reason: string; readonly isExposed?: boolean };
 }
 
 export const missingKeyText = ({ table, topic, key_statement: statement }: DefinedTable): string =>
@@ -69,6 +71,10 @@ export function importTable(table: DefinedTable, name: Identifier, context: Tabl
       "skipped",
       `${name.written} stays as it is, because it was declared in another dialect or form. DROP it to import it.`,
     );
+  if (lacksRowSecurityDecision(table, importedPropertiesOf(table, context.statement, old, []), old)) {
+    const reason = `${rowSecurityText(table)} To accept that, import it with OPTIONS (ignore_row_security '${table.table}'), or 'true' for all tables.${old ? ` Otherwise DROP ${name.written}, which can still be read.` : ""}`;
+    return { table, name, outcome: { type: "refused", reason, isExposed: old !== undefined } };
+  }
   try {
     return { table, name, outcome: { type: "declared", statements: declare(table, name, context) } };
   } catch (error) {
@@ -162,7 +168,8 @@ export function withRefreshesLast(statements: readonly Statement[], { queries }:
 /** Queries that read a table by an outdated definition can be wrong, so a deploy must not succeed. */
 export function failureOf({ table, name, outcome }: TableImport, catalogue: Catalogue): string | undefined {
   const old = catalogue.sources.get(name.name);
-  if (outcome.type !== "refused" || old?.topic !== table.topic || !isUsed(old, catalogue)) return undefined;
+  if (outcome.type !== "refused" || old?.topic !== table.topic) return undefined;
+  if (!outcome.isExposed && !isUsed(old, catalogue)) return undefined;
   return `${outcome.reason} The other tables are not affected.`;
 }
 
