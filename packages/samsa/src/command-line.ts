@@ -166,6 +166,7 @@ function addDev(program: Command): void {
     .option("--schema <name>", "copy only the tables of this schema; may be repeated", collect)
     .option("--exclude <table>", "leave out TABLE or SCHEMA.TABLE, where * is any text; may be repeated", collect)
     .option("--ignore-row-security", "also import tables with row-level security, although their policies do not apply")
+    .option("--all-accounts", "let every account of this machine read the copy; by default only yours can")
     .option("--directory <path>", "keep the data and your views here; by default they are deleted at the end", path)
     .option("--json", "print one line of JSON for each event")
     .option("--verbose", "also print the log of the node and its servers")

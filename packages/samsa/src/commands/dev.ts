@@ -9,6 +9,7 @@ import { resolveFromCallerDirectory } from "@samsa/commands/calling";
 import { readTextFile } from "@samsa/commands/properties";
 import { processTerminal } from "@samsa/commands/terminal";
 import { type Logger, silentLogger } from "@samsa/env";
+import { admitOnlyOwnAccount, ownAccountVariable } from "@samsa/env/own-account";
 import { createLogWriter } from "@samsa/servers/log-lines";
 import { stopOnSignals } from "@samsa/servers/stop-on-signals";
 import { describeDatabase, findDatabase } from "../dev/database-url.ts";
@@ -25,6 +26,7 @@ export interface DevOptions extends TableSelection {
   readonly port?: number;
   readonly directory?: string;
   readonly ignoreRowSecurity?: true;
+  readonly allAccounts?: true;
   readonly json?: true;
   readonly verbose?: true;
 }
@@ -43,13 +45,15 @@ export async function runDevCommand(argument: string | undefined, options: DevOp
   onNpxKill(() => stopping.abort());
   processTerminal.onOutputError?.(() => stopping.abort());
   output.print("database", `${describeDatabase(database.url)}, from ${database.origin}`);
-  Object.assign(process.env, secrets);
+  const logger = createNodeLogger(options);
+  Object.assign(process.env, secrets, { [ownAccountVariable]: options.allAccounts ? "" : "true" });
+  if (!options.allAccounts) admitOnlyOwnAccount(logger);
   {
     await using node = await startNode({
       port: ports.broker,
       consolePort: ports.console,
       ...(options.directory !== undefined && { directory: join(options.directory, "data") }),
-      logger: createNodeLogger(options),
+      logger,
       properties: {
         "samsa.sql.port": String(ports.sql),
         "samsa.sql.await.import": "true",

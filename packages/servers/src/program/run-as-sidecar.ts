@@ -4,6 +4,7 @@ import { KafkaError, type KafkaOptions } from "@samsa/client";
 import { isUserFacingError, StartError, unwrapSuppressedError } from "@samsa/commands/calling";
 import { saslOptionsFromLogin } from "@samsa/commands/logins";
 import { createRealWorld, type Logger, messageOf, type RenewableTlsOptions } from "@samsa/env";
+import { admitOnlyOwnAccount, ownAccountVariable } from "@samsa/env/own-account";
 import { isWindows } from "@samsa/env/platform";
 import { serverAddressKeys } from "../definition/define-server.ts";
 import type {
@@ -45,6 +46,7 @@ export async function runAsSidecar({ name, log }: ProgramOptions): Promise<void>
   // Without `log`, the node is embedded. On Windows, it also closes the channel to request a clean stop.
   if (log === undefined && !isWindows) process.on("disconnect", () => setTimeout(exit, orphanedMsMax));
   const logger = log === undefined ? logToNode() : createStdoutLogWriter(log.logLevel, log.logFormat);
+  if (process.env[ownAccountVariable]) admitOnlyOwnAccount(logger);
   try {
     // The bundler includes each file that matches, so no second list of servers is needed.
     const { openServer } = (await import(`../${definition.folder}/open.ts`)) as { readonly openServer: ServerOpener };

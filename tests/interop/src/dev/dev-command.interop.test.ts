@@ -1,5 +1,6 @@
 /** `samsa dev` with PostgreSQL and an application's role, which is no superuser. Each test has its own database. */
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -43,6 +44,16 @@ async function createProject(database: string, statements = seed): Promise<DevPr
   return DevProject.create(urlOf(database));
 }
 
+const nobody = 65_534;
+
+/** Whether the port waits for a request of that account. `read` exits with more than 128 after its timeout. */
+function keepsConnection(port: number, uid: number): boolean {
+  const script = `exec 3<>/dev/tcp/127.0.0.1/${port} || exit 2; read -t ${uid === 0 ? 0.2 : 5} <&3`;
+  const { status } = spawnSync("bash", ["-c", script], { uid, cwd: "/" });
+  assert.notEqual(status, 2);
+  return Number(status) > 128;
+}
+
 test("a project goes live, follows a migration and a dropped database, and a kill leaves nothing", async () => {
   await using project = await createProject("short", `${seed} CREATE TABLE visits (path text)`);
   project.start();
@@ -81,6 +92,15 @@ test("a project goes live, follows a migration and a dropped database, and a kil
   assert.deepEqual(readdirSync(project.directory).sort(), [".env", "first.mjs", "node_modules"]);
   assert.deepEqual(readdirSync(project.temporaryDirectory), []);
   assert.doesNotMatch(project.daemon.output(), new RegExp(`${password}|Kafka|KAFKA|ERROR`));
+});
+
+test("no port serves another account", async () => {
+  await using project = await DevProject.create(urlOf("missing"));
+  project.start();
+  await project.printed(/Waiting: /);
+  for (const port of [0, 1, 2, 3, 4].map((at) => project.port + at))
+    assert.deepEqual([keepsConnection(port, 0), keepsConnection(port, nobody)], [true, false], `port ${port}`);
+  await project.printed(/not known to be from your account/);
 });
 
 test("an open query keeps its rows through a migration and a restart, also while the import has to wait", async () => {
@@ -304,4 +324,19 @@ test("--directory keeps a view, which gets the changes since the last stop", asy
   project.start("--directory", "state");
   await project.printed(/Ready/);
   assert.deepEqual(await project.db.live`SELECT n FROM total`.read({ fresh: true }), [{ n: 9 }]);
+});
+
+test("a table that gets row-level security is dropped, and two flags admit it and other accounts", async () => {
+  await using project = await createProject("secured", `${seed} CREATE TABLE notes (id int PRIMARY KEY)`);
+  project.start();
+  await project.printed(/Ready: 2 tables/);
+  using tasks = followTitles(project);
+  await eventuallyEquals(tasks.state, [{ title: "Mow" }]);
+  await execute(urlOf("secured"), `ALTER TABLE "Task" ENABLE ROW LEVEL SECURITY`);
+  await project.printed(/Warning: public.Task is not imported. .* start with --ignore-row-security.\n/);
+  await eventuallyEquals(() => /does not exist/.test(String(tasks.state())), true);
+  await project.daemon.end("SIGINT");
+  project.start("--ignore-row-security", "--all-accounts");
+  await project.printed(/Ready: 2 tables/);
+  assert.ok(keepsConnection(project.port, nobody));
 });

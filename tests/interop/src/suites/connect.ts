@@ -54,7 +54,11 @@ export const connectSuites: readonly Suite[] = [
   ...covering(
     ["packages/samsa/src/dev", "packages/samsa/src/commands/dev.ts", "packages/connect/src/connectors/postgresql"],
     [
-      { name: "dev-command", needs: ["postgres-server"], short: { only: /a project goes live|keeps its rows/ } },
+      {
+        name: "dev-command",
+        needs: ["postgres-server"],
+        short: { only: /a project goes live|keeps its rows|another account/ },
+      },
       { name: "dev-mariadb", file: "dev-mysql", needs: ["mariadb"] },
       ...onMysql("dev", "dev-mysql"),
     ],
