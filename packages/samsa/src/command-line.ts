@@ -165,6 +165,12 @@ function addDev(program: Command): void {
     .option("--port <number>", "the port of the SQL server instead of 8088; the next four are used too", count)
     .option("--schema <name>", "copy only the tables of this schema; may be repeated", collect)
     .option("--exclude <table>", "leave out TABLE or SCHEMA.TABLE, where * is any text; may be repeated", collect)
+    .option(
+      "--column <column>",
+      "copy only the keys and each given TABLE.COLUMN, where * is any text; may be repeated",
+      collect,
+    )
+    .option("--exclude-column <column>", "leave out TABLE.COLUMN, where * is any text; may be repeated", collect)
     .option("--ignore-row-security", "also import tables with row-level security, although their policies do not apply")
     .option("--all-accounts", "let every account of this machine read the copy; by default only yours can")
     .option("--directory <path>", "keep the data and your views here; by default they are deleted at the end", path)

@@ -5,7 +5,7 @@ import { readConnectorConfiguration } from "../configuration/connector-configura
 import { resolveSecrets } from "../configuration/secrets.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import { definitionNoteKind } from "../connector/rows/table-definition.ts";
-import { knownTablesKind, tablesBeforeResetKind } from "../connector/rows/table-lists.ts";
+import { isExclusionList, knownTablesKind, tablesBeforeResetKind } from "../connector/rows/table-lists.ts";
 import { fetchGroupOffsets } from "../connector/topics/group-offsets.ts";
 import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";
 import { asJsonObject, type JsonObject } from "../storage/json-objects.ts";
@@ -44,7 +44,8 @@ export class ConnectorOffsets {
       await this.#storage.ofSources.caughtUp();
       return this.#storage.offsets
         .of(name)
-        .filter(({ partition }) => partition.samsa !== tablesBeforeResetKind && partition.samsa !== definitionNoteKind);
+        .filter(({ partition }) => partition.samsa !== tablesBeforeResetKind && partition.samsa !== definitionNoteKind)
+        .filter(({ partition }) => !isExclusionList(partition.samsa));
     }
     const committed = await fetchGroupOffsets(this.#kafka, sinkGroupId(name, await this.#resolve(config)));
     return committed.map(({ topic, partition, offset }) => ({

@@ -3,6 +3,7 @@ import { sanitizeName } from "@samsa/registry/types";
 import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { publishesDefinitions } from "../configuration/copy-profile.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
+import type { ConnectorContext, SettingDefinitions } from "../connector/index.ts";
 import type {
   ComparableSource,
   DatabaseLocale,
@@ -11,6 +12,7 @@ import type {
   IndexedColumn,
   OtherIndex,
   OtherRelation,
+  TablesContext,
 } from "../connector/rows/comparable.ts";
 import type { TableDefinition } from "../connector/rows/table-definition.ts";
 import { defineColumns } from "../connectors/debezium/published-definitions.ts";
@@ -43,6 +45,15 @@ export type DescribedTables =
       readonly other_relations?: readonly OtherRelation[];
     };
 
+/** The tables depend on what the source has stored about its exclusions. */
+export async function withOffsets(
+  context: ConnectorContext<SettingDefinitions>,
+  { storage }: WorkerContext,
+): Promise<TablesContext<SettingDefinitions>> {
+  await storage.notesLoaded;
+  return { ...context, offsetOf: (partition) => storage.offsets.get(context.name, partition) };
+}
+
 /** `topics` is empty for all tables. Rejects with ConnectError. */
 export async function describeTables(
   setup: WorkerContext,
@@ -62,7 +73,7 @@ export async function describeTables(
   let locale: DatabaseLocale | undefined;
   let others: readonly OtherRelation[] = [];
   try {
-    await using database = await (connector as ComparableSource).openTables(context);
+    await using database = await (connector as ComparableSource).openTables(await withOffsets(context, setup));
     for (const table of database.tables)
       if (topics.length === 0 || topics.includes(table.topic)) tables.push(await describeTable(table, nameOf));
     if (topics.length === 0) others = (await database.listOtherRelations?.()) ?? [];

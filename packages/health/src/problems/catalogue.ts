@@ -118,6 +118,13 @@ export const problemKinds = {
     text: "Records lack a column of their table.",
     remedy: "Include or exclude the column, and read the table again with samsa connect snapshot.",
   },
+  "column-in-topic": {
+    severity: "warning",
+    ends: "rows",
+    text: "Earlier records of a topic have a column that is now excluded.",
+    remedy:
+      "Wait until the topic is compacted, or delete those records. Also remove the column from targets and backups.",
+  },
   "rows-not-deleted": {
     severity: "warning",
     ends: "truncation",

@@ -10,6 +10,7 @@ import {
 } from "@samsa/commands/connect-service";
 import { createProblemsClient } from "@samsa/commands/problems-client";
 import { isDevConnector } from "./ports.ts";
+import { withOptionNames } from "./source-plan.ts";
 import type { DatabaseTable } from "./table-changes.ts";
 
 export interface SourceProblem {
@@ -46,7 +47,9 @@ export class DevSource {
   async check(): Promise<readonly string[]> {
     const errors = await validateConnector(this.#worker, { name: this.name, config: this.#config });
     // The user has written no setting.
-    const messages = errors.map(({ message }) => message.replace(/^The '[\w.]+' value is invalid: /, ""));
+    const messages = errors.map(({ setting, message }) =>
+      withOptionNames(setting, message.replace(/^The '[\w.]+' value is invalid: /, "")),
+    );
     // ORMs use the scheme mysql for both.
     const other = /needs the connector (mysql|mariadb)\./.exec(messages.join())?.[1];
     if (other === undefined || other === this.#config["connector.class"]) return messages;

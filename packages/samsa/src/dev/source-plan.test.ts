@@ -1,7 +1,7 @@
 /** The connector that `samsa dev` creates. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { planSource, type SourcePlan, type TableSelection } from "./source-plan.ts";
+import { planSource, type SourcePlan, type TableSelection, withOptionNames } from "./source-plan.ts";
 
 const plan = (url: string, selection: TableSelection = {}): SourcePlan =>
   planSource(new URL(url), selection, (path) => `text of ${path}`);
@@ -32,6 +32,16 @@ test("--exclude takes names with wildcards, and the tables of migration tools ar
     ["x.blog_1", "x.a+b", "x.users"],
   );
   assert.throws(() => plan("mysql://db/x", { schema: ["a"] }), /--schema needs PostgreSQL/);
+});
+
+test("the options for columns take a table with or without its schema, and their errors name the option", () => {
+  const { config } = plan("mysql://db/x", { column: ["users.name", "a.posts.*"], excludeColumn: ["*.pass*"] });
+  assert.equal(config["column.include.list"], String.raw`.*\.users\.name,a\.posts\..*`);
+  assert.equal(
+    withOptionNames("column.exclude.list", `${config["column.exclude.list"]} matches nothing, so`),
+    "--exclude-column *.pass* matches no column.",
+  );
+  assert.throws(() => plan("mysql://db/x", { excludeColumn: ["password"] }), /password lacks its table/);
 });
 
 test("Supabase's own schemas are left out only there, and only without --schema", () => {

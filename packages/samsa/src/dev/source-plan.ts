@@ -15,6 +15,9 @@ export interface TableSelection {
   readonly schema?: readonly string[] | undefined;
   /** Each is `table` or `schema.table`, with `*` for any characters. */
   readonly exclude?: readonly string[] | undefined;
+  /** The only columns to copy besides the keys. Each is a table as in `exclude`, a dot and a column. */
+  readonly column?: readonly string[] | undefined;
+  readonly excludeColumn?: readonly string[] | undefined;
 }
 
 /** The tables in which tools record their migrations. Some have no key. */
@@ -30,20 +33,22 @@ const isSupabase = ({ hostname, port }: URL): boolean => /\.supabase\.com?$/.tes
 
 /** `readFile` returns the text of a certificate that the URL names. Throws `StartError`. */
 export function planSource(given: URL, selection: TableSelection, readFile: (path: string) => string): SourcePlan {
-  const { schema: schemas = [], exclude = [] } = selection;
+  const { schema: schemas = [], exclude = [], column = [], excludeColumn = [] } = selection;
   const isPostgres = given.protocol === "postgres:";
   if (!isPostgres && schemas.length > 0)
     throw new StartError("--schema needs PostgreSQL. In MySQL and MariaDB, the URL names the database.");
   const { url, certificates } = isPostgres ? takeCertificates(given, readFile) : { url: given, certificates: {} };
   const secretSettings = Object.entries({ url: url.href, ...certificates });
   const variableOf = (setting: string): string => `SAMSA_DEV_${setting.replace("database.", "").toUpperCase()}`;
+  const ownTables = migrationTables.map(tablePatternOf);
   const settings = {
     "topic.prefix": "dev",
     "producer.override.compression.type": "lz4",
     "snapshot.on.lost.position": "true",
-    "table.exclude.list": [...migrationTables, ...exclude]
-      .map((table) => patternOf(table.includes(".") ? table : `*.${table}`))
-      .join(),
+    "table.exclude.list": [...ownTables, ...exclude.map(tablePatternOf)].join(),
+    "optional.exclusions": [...ownTables, supabaseSchemas].join(),
+    ...(column.length > 0 && { "column.include.list": column.map(columnPatternOf).join() }),
+    ...(excludeColumn.length > 0 && { "column.exclude.list": excludeColumn.map(columnPatternOf).join() }),
     ...(isPostgres && { "slot.temporary": "true", "skip.unreadable.tables": "true" }),
     ...(schemas.length > 0 && { "schema.include.list": schemas.map(patternOf).join() }),
     ...(schemas.length === 0 && isSupabase(url) && { "schema.exclude.list": supabaseSchemas }),
@@ -60,6 +65,23 @@ export function planSource(given: URL, selection: TableSelection, readFile: (pat
 }
 
 const patternOf = (name: string): string => name.replaceAll(/[\\^$.|?+()[\]{}]/g, "\\$&").replaceAll("*", ".*");
+
+const tablePatternOf = (table: string): string => patternOf(table.includes(".") ? table : `*.${table}`);
+
+function columnPatternOf(name: string): string {
+  const dot = name.lastIndexOf(".");
+  if (dot <= 0) throw new StartError(`${name} lacks its table. Write TABLE.${name}, or '*.${name}' for all tables.`);
+  return tablePatternOf(name.slice(0, dot)) + patternOf(name.slice(dot));
+}
+
+/** Returns the worker's message about an exclusion in the words of the command's options. */
+export function withOptionNames(setting: string, message: string): string {
+  const [, pattern = "", fault] = /^(.*) matches (nothing|only columns of keys)/.exec(message) ?? [];
+  if (fault === undefined) return message;
+  const name = pattern.replace(/^\.\*\\\./, "").replaceAll(/\\(.)|\.(\*)/g, "$1$2");
+  if (setting === "table.exclude.list") return `--exclude ${name} matches no table. A column needs --exclude-column.`;
+  return `--exclude-column ${name} matches ${fault === "nothing" ? "no column" : `${fault}, which are always copied`}.`;
+}
 
 /** The worker may read no files, so it gets their texts. */
 function takeCertificates(

@@ -13,7 +13,10 @@ cases.set(
     const shop = await create(`CREATE TABLE items (id int PRIMARY KEY, v varchar(10)) PARTITION BY RANGE (id);
     CREATE TABLE low PARTITION OF items FOR VALUES FROM (0) TO (100); INSERT INTO items VALUES (1, 'a');
     CREATE TABLE high (LIKE items INCLUDING ALL)`);
-    await shop.configure({ "column.exclude.list": "public.items.hidden" });
+    await shop.configure({
+      "column.exclude.list": "public.items.hidden",
+      "optional.exclusions": "public.items.hidden",
+    });
     await shop.operations("items", "r1");
     const whileStopped = async (change: () => Promise<unknown>, id: number): Promise<void> => {
       await shop.stop();

@@ -340,3 +340,15 @@ test("a table that gets row-level security is dropped, and two flags admit it an
   await project.printed(/Ready: 2 tables/);
   assert.ok(keepsConnection(project.port, nobody));
 });
+
+test("only the listed columns are copied, and an exclusion that matches nothing copies nothing", async () => {
+  await using project = await createProject("listed", `${seed} ALTER TABLE "Task" ADD pin text`);
+  project.start("--exclude-column", "Task.pin_code");
+  await project.printed(/Waiting: .*\n {2}--exclude-column Task.pin_code matches no column.\n/);
+  assert.deepEqual(await slotsOf("listed"), []);
+  await project.daemon.end("SIGINT");
+  project.start("--column", "Task.title", "--column", "Task.p*", "--exclude-column", "*.pin");
+  await project.printed(/Ready: 1 table/);
+  using tasks = follow(project.db.live`SELECT * FROM "Task"`);
+  await eventuallyEquals(tasks.state, [{ id: 1, title: "Mow" }]);
+});

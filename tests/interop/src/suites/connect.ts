@@ -68,6 +68,8 @@ export const connectSuites: readonly Suite[] = [
     [
       { name: "mariadb-kills", needs: ["mariadb"], file: "binlog-kills" },
       { name: "mariadb-setups", needs: ["mariadb"], file: "binlog-setups" },
+      { name: "mariadb-secrets", needs: ["mariadb"], file: "binlog-secrets" },
+      ...onMysql("secrets", "binlog-secrets"),
       { name: "debezium-mariadb", needs: ["debezium", "mariadb"], file: "debezium-binlog" },
       ...onMysql("kills", "binlog-kills"),
       ...onMysql("setups", "binlog-setups"),
@@ -111,6 +113,7 @@ export const connectSuites: readonly Suite[] = [
       { name: "database-truncates", needs: ["postgres-server"] },
       { name: "database-standbys", needs: ["postgres-server"] },
       { name: "database-failovers", needs: ["postgres-server"] },
+      { name: "database-secrets", needs: ["postgres-server"], short: { environment: { SAMSA_CASES: "^(?!slowly)" } } },
       { name: "database-alters", needs: ["postgres-server"] },
       { name: "database-starts", needs: ["postgres-server"] },
       { name: "database-snapshots", needs: ["postgres-server"] },

@@ -94,8 +94,12 @@ export interface DatabaseTables extends AsyncDisposable {
   mark(): Promise<(offsetOf: OffsetReader) => boolean>;
 }
 
+export type TablesContext<Definitions extends SettingDefinitions> = ConnectorContext<Definitions> & {
+  readonly offsetOf: OffsetReader;
+};
+
 export interface ComparableSource<Definitions extends SettingDefinitions = SettingDefinitions> {
-  openTables(context: ConnectorContext<Definitions>): Promise<DatabaseTables>;
+  openTables(context: TablesContext<Definitions>): Promise<DatabaseTables>;
 }
 
 /** A row as a reader of the copy gets it. */

@@ -5,3 +5,13 @@ export const knownTablesKind = "tables";
 export const tablesBeforeResetKind = "tables before reset";
 /** The tables whose snapshot replaces earlier records, with the ends of these. */
 export const replacedTablesKind = "replaced tables";
+
+/** The names that excluded columns and tables have had. */
+export const excludedColumnsKind = "excluded columns";
+export const excludedTableIdsKind = "excluded table ids";
+/** The tables whose earlier records have columns that are now excluded. */
+export const withdrawnColumnsKind = "withdrawn columns";
+
+/** These lists outlast a reset of the offsets, whose snapshot would otherwise copy a renamed secret. */
+export const isExclusionList = (kind: unknown): boolean =>
+  kind === excludedColumnsKind || kind === excludedTableIdsKind || kind === withdrawnColumnsKind;

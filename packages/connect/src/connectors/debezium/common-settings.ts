@@ -16,6 +16,13 @@ export const databasePasswordSetting = {
   doc: "Password of the user.",
 } as const;
 
+export const optionalExclusionsSetting = {
+  type: "list",
+  default: [],
+  group: "Tables",
+  doc: "The entries of the exclude lists that may match nothing, such as one for a table that comes later. Any other such entry is refused.",
+} as const;
+
 export const profileSetting = {
   type: "string",
   default: "default",

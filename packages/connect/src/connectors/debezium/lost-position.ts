@@ -1,7 +1,7 @@
 /** Debezium's `snapshot.mode=when_needed`: a source whose position is lost begins again, as after a reset of its offsets. */
 import { ConfigurationRefused, type SourceBatch, type SourceContext } from "../../connector/index.ts";
 import type { InternalSourceContext } from "../../connector/internal-source-context.ts";
-import { knownTablesKind, tablesBeforeResetKind } from "../../connector/rows/table-lists.ts";
+import { isExclusionList, knownTablesKind, tablesBeforeResetKind } from "../../connector/rows/table-lists.ts";
 import type { snapshotOnLostPositionSetting } from "./common-settings.ts";
 
 /** The database no longer has the changes after the stored position. */
@@ -28,7 +28,9 @@ export async function* readAgainIfPositionLost<Given extends Context>(
   const replaced = new Set<string>();
   const offsetOf: Context["offsetOf"] = (partition) => {
     if (partition.samsa === tablesBeforeResetKind) return context.offsetOf({ ...partition, samsa: knownTablesKind });
-    return replaced.has(JSON.stringify(partition)) ? context.offsetOf(partition) : undefined;
+    return replaced.has(JSON.stringify(partition)) || isExclusionList(partition.samsa)
+      ? context.offsetOf(partition)
+      : undefined;
   };
   for await (const batch of read({ ...context, offsetOf })) {
     yield batch;

@@ -77,6 +77,12 @@ export class PublishedDefinitions {
     return keys;
   }
 
+  /** Whether some records of the table have the column. */
+  hadColumn(table: string, column: string): boolean {
+    const { columns = [], formerColumns = [] } = this.#tables.get(table) ?? {};
+    return [...columns, ...formerColumns].some(({ name }) => name === column);
+  }
+
   /** Takes the mapping of the catalog. */
   define(table: string, mapping: TableMapping, source?: TableDefinition["source"]): Outdated {
     if (!this.isEnabled) return undefined;

@@ -18,6 +18,10 @@ export function tableNameMatcher(include: readonly string[], exclude: readonly s
   return (name) => (include.length === 0 || isIncluded(name)) && !isExcluded(name);
 }
 
+/** Whether an entry is that very name, and not only a pattern for it. */
+export const isNamedIn = (list: readonly string[], name: string): boolean =>
+  list.some((entry) => entry.replaceAll("[.]", ".").replaceAll("\\", "").toLowerCase() === name.toLowerCase());
+
 /** `message.key.columns`: "schema.table:a,b;other.table:c", where the tables are regular expressions. */
 export function parseMessageKeyColumns(text: string): (table: string) => readonly string[] | undefined {
   const entries = text.split(";").flatMap((entry) => {

@@ -3,9 +3,20 @@
 import type { SettingError, SnapshotRequest, SnapshotRequestCheck } from "../../connector/index.ts";
 import type { TopicRoutingContext } from "../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
+import {
+  excludableColumnsOf,
+  requiredExclusionsOf,
+  unmatchedExclusionErrors,
+} from "../debezium/exclusions/unmatched-exclusions.ts";
 import { planTruncateRecord, snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
 import { parseMessageKeyColumns } from "../debezium/table-names.ts";
-import { fullTableName, readCatalogColumns, readCatalogTables, unloggedDatabaseProblems } from "./catalog.ts";
+import {
+  fullTableName,
+  readCatalogColumns,
+  readCatalogTables,
+  readColumnsOfTables,
+  unloggedDatabaseProblems,
+} from "./catalog.ts";
 import type { MysqlDatabase } from "./database.ts";
 import { findMysqlProvider } from "./providers.ts";
 import {
@@ -29,7 +40,30 @@ export async function validateMysqlSettings(
   trustedEngineFilter(config);
   const setting = config.url === undefined ? "database.hostname" : "url";
   const ofServer = (await serverErrors(server, config)).map((message) => ({ setting, message }));
-  return [...ofServer, ...(await tableErrors(server, config))];
+  return [...ofServer, ...(await tableErrors(server, config)), ...(await exclusionErrors(server, config))];
+}
+
+async function exclusionErrors(server: MysqlDatabase, config: MysqlSettings): Promise<SettingError[]> {
+  const lists = ["database.exclude.list", "table.exclude.list", "column.exclude.list"] as const;
+  if (lists.every((setting) => requiredExclusionsOf(config, setting).length === 0)) return [];
+  const tables = await readCatalogTables(server);
+  const databases = (await server.query("SHOW DATABASES")).map((row) => String(row.Database));
+  const customKeyOf = parseMessageKeyColumns(config["message.key.columns"]);
+  const catalog = await readColumnsOfTables(server, config["column.exclude.list"].length === 0 ? [] : tables);
+  const columns = [...catalog].flatMap(([table, own]) =>
+    own.map(({ name, keyPosition }) => ({
+      name: `${table}.${name}`,
+      isKey: customKeyOf(table)?.includes(name) ?? keyPosition >= 0,
+    })),
+  );
+  return [
+    ...unmatchedExclusionErrors(config, "database.exclude.list", { form: "DATABASE", names: databases }),
+    ...unmatchedExclusionErrors(config, "table.exclude.list", {
+      form: "DATABASE.TABLE",
+      names: tables.map(fullTableName),
+    }),
+    ...unmatchedExclusionErrors(config, "column.exclude.list", excludableColumnsOf("DATABASE.TABLE.COLUMN", columns)),
+  ];
 }
 
 export async function checkSnapshotRequest(

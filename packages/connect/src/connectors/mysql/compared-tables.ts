@@ -1,42 +1,33 @@
 /** Reads the tables of a MySQL or MariaDB source for a verification. */
 
-import type { ConnectorContext } from "../../connector/index.ts";
 import {
   type DatabaseTable,
   type DatabaseTables,
   type OffsetReader,
   rowFieldsOf,
   type TableRows,
+  type TablesContext,
 } from "../../connector/rows/comparable.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
+import { ColumnExclusions } from "../debezium/exclusions/column-exclusions.ts";
 import { listUnseenTables } from "../debezium/known-tables.ts";
-import {
-  type CatalogTable,
-  fullTableName,
-  readCatalogColumns,
-  readCatalogTables,
-  readIndexes,
-  readUniqueKeys,
-} from "./catalog.ts";
+import { type CatalogTable, fullTableName, readCatalogColumns, readIndexes, readUniqueKeys } from "./catalog.ts";
 import { MysqlDatabase } from "./database.ts";
 import { isAtOrAfterPosition, isSameBinlogPosition, sourceOffsetToBinlogPosition } from "./position.ts";
+import { ReadTables } from "./read-tables.ts";
 import { snapshotChangeOrigin } from "./reading/snapshot.ts";
 import { beginSnapshot } from "./reading/snapshot-start.ts";
 import { createMysqlRecordParts, topicPrefixOf } from "./reading/source-run.ts";
 import { buildMysqlTableMapping } from "./records/table-mapping.ts";
-import {
-  capturedTableFilter,
-  type MysqlServerFlavor,
-  mysqlAddressOf,
-  type mysqlSettingDefinitions,
-} from "./settings.ts";
+import { type MysqlServerFlavor, mysqlAddressOf, type mysqlSettingDefinitions } from "./settings.ts";
 
 export async function openMysqlTables(
-  context: ConnectorContext<typeof mysqlSettingDefinitions>,
+  context: TablesContext<typeof mysqlSettingDefinitions>,
   flavor: MysqlServerFlavor,
   version: string,
 ): Promise<DatabaseTables> {
   const prefix = topicPrefixOf(context);
+  const exclusions = new ColumnExclusions({ config: context.config, prefix, offsetOf: context.offsetOf });
   // An idle connection could expire, and one with an unfinished query cannot be used again.
   const connect = (): Promise<MysqlDatabase> =>
     MysqlDatabase.open(mysqlAddressOf(context.config), flavor, context.clock);
@@ -44,9 +35,14 @@ export async function openMysqlTables(
   async function open(table: CatalogTable): Promise<TableRows> {
     const losses = new Set<string>();
     const createParts = () =>
-      createMysqlRecordParts(context, { flavor, version, raise: ({ details }) => void losses.add(details.join(" ")) });
+      createMysqlRecordParts(
+        context,
+        { flavor, version, raise: ({ details }) => void losses.add(details.join(" ")) },
+        exclusions,
+      );
     await using catalog = await connect();
     const columns = await readCatalogColumns(catalog, table);
+    exclusions.note(fullTableName(table), columns);
     const shape = buildMysqlTableMapping(table, columns, table.roles, createParts().shapeSettings);
     return {
       keySchema: shape.keySchema,
@@ -68,7 +64,7 @@ export async function openMysqlTables(
   }
 
   await using database = await connect();
-  const tables = (await readCatalogTables(database)).filter(capturedTableFilter(context.config)).map(
+  const tables = (await new ReadTables(context.config, prefix, context.offsetOf).list(database)).map(
     (table): DatabaseTable => ({
       name: fullTableName(table),
       topic: sanitizeTopicName(`${prefix}.${fullTableName(table)}`),

@@ -7,6 +7,7 @@ import {
   debeziumDefaults,
   icebergTablesSetting,
   maxBatchSizeSetting,
+  optionalExclusionsSetting,
   profileSetting,
   propagateSourceTypeSetting,
   skippedOperationsSetting,
@@ -97,6 +98,7 @@ export const mysqlSettingDefinitions = {
   ),
   "column.include.list": tables("Regular expressions for the columns to read, as database.table.column. All if empty."),
   "column.exclude.list": tables("Regular expressions for the columns to exclude."),
+  "optional.exclusions": optionalExclusionsSetting,
   "message.key.columns": {
     type: "string",
     default: "",

@@ -1,14 +1,19 @@
 /** Looks for what would make the connector fail or lose changes, and names the statement that cures it. */
 import { formatCommaList } from "@samsa/env";
 import type { SettingError } from "../../connector/index.ts";
+import { excludableColumnsOf, unmatchedExclusionErrors } from "../debezium/exclusions/unmatched-exclusions.ts";
+import { parseMessageKeyColumns } from "../debezium/table-names.ts";
+import { listOtherRelations } from "./catalog/other-relations.ts";
 import {
   formatTableName,
+  listColumns,
   listTables,
   type PostgresTableInfo,
   quoteIdentifier,
   quoteTableName,
 } from "./catalog/table-catalog.ts";
 import type { PostgresSession } from "./connections/session.ts";
+import { rowLayoutOfCatalog } from "./records/row-layout.ts";
 import { Publication } from "./replication/publication.ts";
 import { ReplicationSlot } from "./replication/slot.ts";
 import {
@@ -40,7 +45,8 @@ export async function validatePostgresSettings(
   // The catalogue of older servers lacks columns that are read below.
   if (server.version < oldestVersion) return serverErrorsOf(server, true);
   const isRead = capturedTableFilter(settings);
-  const matched = (await listTables(database)).filter(isRead);
+  const all = await listTables(database);
+  const matched = all.filter(isRead);
   const publication = new Publication(database, settings["publication.name"]);
   const published = await publication.state();
   const publisher = { settings, user: server.user, publication: published };
@@ -81,6 +87,35 @@ export async function validatePostgresSettings(
           },
         ]),
     ...tableErrorsOf(tables, publisher, needsOwnPublication),
+    ...(await exclusionErrorsOf(database, all, settings)),
+  ];
+}
+
+async function exclusionErrorsOf(
+  database: PostgresSession,
+  tables: readonly PostgresTableInfo[],
+  settings: PostgresSettings,
+): Promise<SettingError[]> {
+  const names = new Map(tables.map((table) => [table.id, formatTableName(table)]));
+  const catalog = settings["column.exclude.list"].length === 0 ? [] : await listColumns(database, [...names.keys()]);
+  const customKeyOf = parseMessageKeyColumns(settings["message.key.columns"]);
+  const columns = [...Map.groupBy(catalog, ({ tableId }) => names.get(tableId) ?? "")].flatMap(([table, own]) => {
+    const key = customKeyOf(table) ?? rowLayoutOfCatalog(own).key;
+    return own.map(({ name }) => ({ name: `${table}.${name}`, isKey: key.includes(name) }));
+  });
+  const schemas = await database.query<{ name: string }>("SELECT nspname AS name FROM pg_namespace");
+  // Views are not read anyway, but an entry for one ends the warning of an import.
+  const others = (await listOtherRelations(database)).map(formatTableName);
+  return [
+    ...unmatchedExclusionErrors(settings, "schema.exclude.list", {
+      form: "SCHEMA",
+      names: schemas.map(({ name }) => name),
+    }),
+    ...unmatchedExclusionErrors(settings, "table.exclude.list", {
+      form: "SCHEMA.TABLE",
+      names: [...names.values(), ...others],
+    }),
+    ...unmatchedExclusionErrors(settings, "column.exclude.list", excludableColumnsOf("SCHEMA.TABLE.COLUMN", columns)),
   ];
 }
 

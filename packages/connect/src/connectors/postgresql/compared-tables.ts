@@ -1,14 +1,16 @@
 /** Reads the tables of a PostgreSQL source for a verification. */
 
-import type { ConnectorContext } from "../../connector/index.ts";
 import {
   type DatabaseTable,
   type DatabaseTables,
   type OffsetReader,
   rowFieldsOf,
+  type TablesContext,
 } from "../../connector/rows/comparable.ts";
 import { sleepOrThrow } from "../../tasks/task-context.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
+import { ColumnExclusions } from "../debezium/exclusions/column-exclusions.ts";
+import { RenamedTables } from "../debezium/exclusions/renamed-tables.ts";
 import { listUnseenTables } from "../debezium/known-tables.ts";
 import { readDatabaseLocale } from "./catalog/database-locale.ts";
 import { listOtherRelations } from "./catalog/other-relations.ts";
@@ -38,18 +40,19 @@ import { missingReadPrivilegeProblem } from "./table-problems.ts";
 const rowsMax = 1000;
 
 export async function openPostgresTables(
-  context: ConnectorContext<typeof postgresSettingDefinitions>,
+  context: TablesContext<typeof postgresSettingDefinitions>,
   address: PostgresAddress,
   version: string,
 ): Promise<DatabaseTables> {
-  const { config, name } = context;
+  const { config, name, offsetOf } = context;
   const prefix = topicPrefixOf(config, name);
   await using stack = new AsyncDisposableStack();
   const database = stack.use(await openSourceSession(address, name, context.clock));
   // The task reports the problems of these tables.
   const raise = (): void => {};
-  const settings = tableMappingSettingsOf(config, prefix, database.moneyScale);
-  const shapes = new CatalogTableMappings({ database, settings, raise });
+  const exclusions = new ColumnExclusions({ config, prefix, offsetOf });
+  const settings = tableMappingSettingsOf(config, prefix, database.moneyScale, exclusions);
+  const shapes = new CatalogTableMappings({ database, settings, exclusions, raise });
   const publication = await new Publication(database, config["publication.name"]).state();
 
   async function* read(table: DiscoveredTable, losses: Set<string>) {
@@ -76,9 +79,12 @@ export async function openPostgresTables(
     if (!hasEnded) throw new Error("The table was altered or dropped meanwhile, or row-level security hides its rows.");
   }
 
-  const isRead = capturedTableFilter(config);
+  const all = await listTables(database);
+  const [isListed, renamed] = [capturedTableFilter(config), new RenamedTables(config, prefix, offsetOf)];
+  renamed.note(all);
+  const isRead = (table: TableName): boolean => isListed(table) && !renamed.isExcluded(table);
   const topicOf = (table: TableName): string => sanitizeTopicName(`${prefix}.${formatTableName(table)}`);
-  const tables = (await listTables(database)).filter(isRead).map((listed): DatabaseTable => {
+  const tables = all.filter(isRead).map((listed): DatabaseTable => {
     const table = { ...listed, published: publication?.of(listed), isToPublish: false };
     return {
       name: formatTableName(table),
@@ -97,7 +103,7 @@ export async function openPostgresTables(
           await listColumns(database, [table.id]),
         );
         const omitted = columns.filter(
-          ({ name, codec }) => !codec && settings.isIncluded(`${formatTableName(table)}.${name}`),
+          ({ name, codec }) => !codec && settings.isIncluded(formatTableName(table), name),
         );
         const losses = new Set(omitted.map(({ name }) => `The source leaves out the column ${name}.`));
         const source = { schema: table.schema, table: table.table };

@@ -6,6 +6,7 @@ import {
   debeziumDefaults,
   icebergTablesSetting,
   maxBatchSizeSetting,
+  optionalExclusionsSetting,
   profileSetting,
   propagateSourceTypeSetting,
   skippedOperationsSetting,
@@ -125,6 +126,7 @@ export const postgresSettingDefinitions = {
     group: "Tables",
     doc: "Regular expressions for the columns to exclude.",
   },
+  "optional.exclusions": optionalExclusionsSetting,
   "message.key.columns": {
     type: "string",
     default: "",

@@ -14,6 +14,7 @@ import type { ConfiguredConnector } from "../../storage/configurations.ts";
 import { createConnectorContext } from "../../tasks/task-context.ts";
 import { formatConfigurationErrors } from "../check-configuration.ts";
 import type { WorkerContext } from "../connector-setup.ts";
+import { withOffsets } from "../describe-tables.ts";
 import { listCopyNames, tableFailureOf } from "./find-copies.ts";
 import { type VerificationOptions, verifyTable } from "./verification.ts";
 
@@ -182,7 +183,10 @@ export class Verifications {
     if (!("openTables" in source.connector))
       throw new ConnectError(400, `${name} is a ${config["connector.class"]} connector, not the source of a database.`);
     if (source.errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(source.errors));
-    const context = createConnectorContext({ ...this.#setup, configuration: source, connectorName: name, signal });
+    const context = await withOffsets(
+      createConnectorContext({ ...this.#setup, configuration: source, connectorName: name, signal }),
+      this.#setup,
+    );
     const database: DatabaseTables = await (source.connector as ComparableSource).openTables(context).catch((error) => {
       throw new ConnectError(500, `The tables could not be listed: ${source.hide(messageWithCauses(error))}`);
     });

@@ -9,6 +9,7 @@ import { TableFixture } from "../../tables/table-fixture.ts";
 import { freePorts } from "../../targets.ts";
 import { eventuallyEquals, statusMatches, statusOf } from "../conditions.ts";
 import { PostgresServer } from "../postgres-server.ts";
+import { readTopicValues } from "../topic-values.ts";
 import { type ConnectWorker, startSamsaWorker } from "../workers.ts";
 import { extremeDocuments } from "./extreme-documents.ts";
 import { MongodbServer } from "./mongodb-server.ts";
@@ -709,4 +710,22 @@ test("the MongoDB source fails when its replica set becomes a shard, whose docum
   await shard.start({ isShard: true });
   await statusMatches(worker, "shard", /^FAILED Sharded clusters and their shards are not supported/);
   await remove("shard");
+});
+
+test("an exclusion that matches nothing is refused, and a later one removes the field from all records", async () => {
+  await mongo.client
+    .db("withdrawn")
+    .collection("users")
+    .insertOne({ name: "Ann", login: { hash: "s3cret" } });
+  const config = { url: mongo.url("withdrawn"), profile: "copy" };
+  const values = () => readTopicValues(kafka, "withdrawn.withdrawn.users");
+  const exclude = (setting: string, entry: string) => add("withdrawn", "mongodb", { ...config, [setting]: entry });
+  await assert.rejects(exclude("field.exclude.list", "withdrawn.users.hash"), /users.hash matches nothing/);
+  await assert.rejects(exclude("collection.exclude.list", "users"), /users matches nothing/);
+  await add("withdrawn", "mongodb", config);
+  await eventuallyEquals(async () => /s3cret/.test(await values()), true);
+  await exclude("field.exclude.list", "withdrawn.users.login.hash");
+  await statusMatches(worker, "withdrawn", /still have login.hash/);
+  await eventuallyEquals(async () => /^(?!.*s3cret).*Ann/s.test(await values()), true, 90_000);
+  await eventuallyEquals(async () => /hash/.test(await statusOf(worker, "withdrawn")), false);
 });

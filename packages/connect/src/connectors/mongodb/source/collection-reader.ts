@@ -16,12 +16,14 @@ import {
   type SourceRecord,
 } from "../../../connector/index.ts";
 import { reportSourceAlive } from "../../../connector/internal-source-context.ts";
+import { excludedColumnsKind } from "../../../connector/rows/table-lists.ts";
 import { SnapshotMeter } from "../../../connector/snapshot-meter.ts";
 import { isTopicCompacted, topicHasRecords } from "../../../connector/topics/topic-records.ts";
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { droppedTableProblems } from "../../debezium/dropped-tables.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { createSchemaField } from "../../debezium/envelope-schema.ts";
+import { WithdrawnColumns } from "../../debezium/exclusions/withdrawn-columns.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { PositionLost } from "../../debezium/lost-position.ts";
 import { PublishedDefinitions } from "../../debezium/published-definitions.ts";
@@ -31,6 +33,7 @@ import type { MongoConnection, MongoDriver } from "../connection.ts";
 import { decodeBsonString, isBsonDocument } from "../documents/bson-to-json.ts";
 import { MongoRecordBuilder } from "./change-records.ts";
 import { enablePreAndPostImagesCommand } from "./checks.ts";
+import { excludedPathsOf } from "./excluded-fields.ts";
 import {
   compareOplogTimes,
   type OplogPosition,
@@ -102,6 +105,7 @@ export class CollectionReader {
   readonly #known = new Map<string, KnownCollection>();
   readonly #definitions: PublishedDefinitions;
   readonly #replacedRows: ReplacedRows;
+  readonly #withdrawn: WithdrawnColumns;
   #isKnownStored = false;
   /** The listing of the start, without collections that an event has created or removed since. */
   readonly #listed = new Map<string, ListedCollection>();
@@ -131,13 +135,14 @@ export class CollectionReader {
     this.#stored = new SnapshottedTables(context, prefix);
     this.#definitions = new PublishedDefinitions(context, false);
     this.#replacedRows = new ReplacedRows(context, prefix);
+    this.#withdrawn = new WithdrawnColumns(context, prefix);
   }
 
   async *read(): Batches {
     const isSnapshotOnly = /_only$/i.test(this.#context.config["snapshot.mode"]);
     const listedTime = await this.#start();
     if (!isSnapshotOnly) await this.#checkRestore();
-    yield* this.#flush();
+    yield* this.#followExcludedFields();
     if (isSnapshotOnly) return yield* this.#missingSnapshots();
     try {
       yield* this.#follow(listedTime);
@@ -145,6 +150,28 @@ export class CollectionReader {
       if (!isChangeStreamHistoryLost(error)) throw error;
       throw this.#lost(`The oplog no longer has the connector's position (${messageOf(error)}).`);
     }
+  }
+
+  /** The documents are written again without the fields that are now excluded. It also yields the first position. */
+  async *#followExcludedFields(): Batches {
+    const { config, offsetOf } = this.#context;
+    const setting = "field.exclude.list";
+    const stored = new SnapshottedTables<readonly string[]>(this.#context, this.#prefix, excludedColumnsKind);
+    // An earlier release has stored a position, but not its list.
+    const earlier = stored.tables?.get(setting) ?? (offsetOf(this.#partition) === undefined ? [] : config[setting]);
+    const isRewritten = this.#takesSnapshots && config.profile === "copy";
+    for (const [name, collection] of this.#listed) {
+      const pathsOf = (entries: readonly string[]) =>
+        excludedPathsOf(entries, collection).map((path) => path.join("."));
+      const fields = pathsOf(config[setting]).filter((path) => !pathsOf(earlier).includes(path));
+      const hasRecords = await this.#withdrawn.begin(name, this.#records.topicOf(collection), fields, isRewritten);
+      if (!hasRecords || !isRewritten || !this.#known.has(name)) continue;
+      this.#setKnown(name, { ...this.#known.get(name), isUnfinished: true });
+      this.#lastKey = undefined;
+    }
+    yield* this.#flush();
+    yield* this.#withdrawn.store();
+    yield* stored.store(new Map([[setting, config[setting]]]));
   }
 
   async #checkRestore(): Promise<void> {
@@ -233,6 +260,8 @@ export class CollectionReader {
         if (isIdle && compareOplogTimes(position.time, this.#position.time) > 0) this.#position = position;
         const isDue = clock.monotonicMs() - this.#yieldedMs >= idleOffsetIntervalMs;
         if (this.#pending.length > 0 || !this.#isKnownStored || isDue) yield* this.#flush();
+        await this.#withdrawn.advance(() => !isVerified);
+        yield* this.#withdrawn.store();
         const order = compareOplogTimes(this.#position.time, listedTime);
         if (isVerified || order < 0 || (order === 0 && !isIdle)) continue;
         isVerified = true;

@@ -6,6 +6,7 @@ import {
   debeziumDefaults,
   icebergTablesSetting,
   maxBatchSizeSetting,
+  optionalExclusionsSetting,
   profileSetting,
   skippedOperationsSetting,
   snapshotModeSetting,
@@ -65,6 +66,7 @@ export const mongoSourceSettings = {
     check: validateExcludedFields,
     doc: "Fields that are not written, as DATABASE.COLLECTION.FIELD.NESTED. The database and the collection can be *.",
   },
+  "optional.exclusions": { ...optionalExclusionsSetting, group: "Collections" },
   "capture.scope": {
     type: "string",
     default: "deployment",

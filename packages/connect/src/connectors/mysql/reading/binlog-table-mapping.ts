@@ -29,6 +29,7 @@ export async function buildBinlogTableMapping(reading: MysqlSourceRun, table: Bi
   if (listed === undefined) await reading.noteHiddenDefinition(table);
   const stored = tables.get(name) ?? {};
   const current = await readCatalogColumns(database, table);
+  reading.exclusions.note(name, current.length > 0 ? current : columns);
   const roles = rolesOf(columns, current, currentColumnRoles(listed?.roles ?? {}, stored), stored);
   if (tables.has(name)) tables.set(name, { ...tables.get(name), ...roles });
   return buildMysqlTableMapping(table, columns, roles, reading.shapeSettings);

@@ -91,6 +91,7 @@ export class BinlogChangeReader {
       if (context.clock.monotonicMs() - polledMs < requestPollMs) continue;
       polledMs = context.clock.monotonicMs();
       yield* this.checkRedefinedTables();
+      yield* this.#reading.removeWithdrawnColumns();
       requests = context.takeSnapshotRequests?.() ?? [];
       // A table's newer request replaces its postponed one.
       if (this.#postponed !== undefined && (requests.length > 0 || polledMs >= this.#postponed.dueMs)) {
@@ -243,6 +244,8 @@ export class BinlogChangeReader {
   async *#shapeOf(table: BinlogTable): SourceBatches<MysqlTableMapping | null> {
     const known = this.#shapes.get(table);
     if (known !== undefined) return known;
+    const { isRead, tables, readTables, database } = this.#reading;
+    if (isRead(table) && !tables.has(fullTableName(table))) await readTables.findRenames(database);
     const shape = this.#reading.isRead(table) ? await buildBinlogTableMapping(this.#reading, table) : null;
     this.#shapes.set(table, shape);
     if (shape === null) return null;

@@ -60,6 +60,7 @@ export async function* writeRequestedSnapshot(
   yield* changes.catchUp(start);
   const columns = await readCatalogColumns(database, table);
   const roles = currentColumnRoles(table.roles, reading.tables.get(name));
+  reading.exclusions.note(name, columns);
   const shape = buildMysqlTableMapping(table, columns, roles, reading.shapeSettings);
   const origin = snapshotChangeOrigin(reading, start);
   yield* changes.checkRedefinedTables();

@@ -56,7 +56,9 @@ export async function* readSnapshotAndBinlog(
   const isSnapshotOnly = context.config["snapshot.mode"] === "initial_only";
   if (isSnapshotOnly && stored?.isInSnapshot === false) return;
   const isRead = capturedTableFilter(context.config);
-  const tables = isSnapshotEnabled(context.config) ? () => listTables({ database, isRead }) : undefined;
+  const tables = isSnapshotEnabled(context.config)
+    ? async () => (await readCatalogTables(database)).filter(isRead)
+    : undefined;
   const start = stored ?? (await beginSnapshot(context, database, tables));
   const reading = new MysqlSourceRun(
     context,
@@ -78,9 +80,12 @@ export async function* readSnapshotAndBinlog(
     const hasTables = reading.tables.size > 0 || (isFirst && !reading.hasStoredTables);
     isFirst = false;
     const unlogged = [...cascadeProblems(reading), ...engineProblems(reading), reading.hiddenFiltersProblem];
-    reading.problems.setCurrent(
-      hasTables ? problemIfAny("changes-not-logged", "", unlogged) : [createProblem("source-waiting", "", noTables)],
-    );
+    reading.problems.setCurrent([
+      ...(hasTables
+        ? problemIfAny("changes-not-logged", "", unlogged)
+        : [createProblem("source-waiting", "", noTables)]),
+      ...reading.readTables.problems,
+    ]);
     yield batch;
   }
 }
@@ -148,12 +153,8 @@ async function* readRowsAndChanges(
   }
 }
 
-async function listTables({
-  database,
-  isRead,
-}: Pick<MysqlSourceRun, "database" | "isRead">): Promise<readonly CatalogTable[]> {
-  return (await readCatalogTables(database)).filter((table) => isRead(table));
-}
+const listTables = ({ readTables, database }: MysqlSourceRun): Promise<readonly CatalogTable[]> =>
+  readTables.list(database);
 
 /** Without a list of tables, all current ones count as known, and as begun if the snapshot was interrupted. */
 async function takeOver(reading: MysqlSourceRun, { isForeign, isInSnapshot }: StoredBinlogPosition): Promise<void> {

@@ -50,6 +50,7 @@ async function* writeTable(
   const { database, records, context } = reading;
   const name = fullTableName(table);
   const columns = await readCatalogColumns(database, table);
+  reading.exclusions.note(name, columns);
   const shape = buildMysqlTableMapping(table, columns, table.roles, reading.shapeSettings);
   reading.columnTypes.note(name, columns);
   if (reading.definitions.isEnabled) {

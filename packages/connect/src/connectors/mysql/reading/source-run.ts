@@ -7,15 +7,12 @@ import type { BoundaryMarker, SourceTables } from "../../../connector/rows/bound
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { tableKeyChangedWarning } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
+import { ColumnExclusions } from "../../debezium/exclusions/column-exclusions.ts";
+import { WithdrawnColumns } from "../../debezium/exclusions/withdrawn-columns.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { type Outdated, PublishedDefinitions } from "../../debezium/published-definitions.ts";
 import { ReplacedRows } from "../../debezium/replaced-rows.ts";
-import {
-  ignoredKeyColumnCheck,
-  parseMessageKeyColumns,
-  sharedTopicProblems,
-  tableNameMatcher,
-} from "../../debezium/table-names.ts";
+import { ignoredKeyColumnCheck, parseMessageKeyColumns, sharedTopicProblems } from "../../debezium/table-names.ts";
 import type { TableName } from "../binlog/statements.ts";
 import {
   type CatalogTable,
@@ -28,6 +25,7 @@ import {
 } from "../catalog.ts";
 import type { MysqlDatabase } from "../database.ts";
 import { binlogPositionToSourceOffset, type MysqlSourcePosition } from "../position.ts";
+import { ReadTables } from "../read-tables.ts";
 import { MysqlRecordBuilder, type MysqlRecordSettings } from "../records/change-records.ts";
 import type { MysqlValueHandlingModes } from "../records/column-codec.ts";
 import {
@@ -36,12 +34,7 @@ import {
   type MysqlTableMapping,
   type TableMappingSettings,
 } from "../records/table-mapping.ts";
-import {
-  capturedTableFilter,
-  isSnapshotEnabled,
-  type mysqlSettingDefinitions,
-  trustedEngineFilter,
-} from "../settings.ts";
+import { isSnapshotEnabled, type mysqlSettingDefinitions, trustedEngineFilter } from "../settings.ts";
 import { BinlogProbe } from "./binlog-probe.ts";
 import { ColumnTypeHistory } from "./column-types.ts";
 
@@ -54,6 +47,7 @@ export const topicPrefixOf = ({ config, name }: MysqlConnectorContext): string =
 export function createMysqlRecordParts(
   context: MysqlConnectorContext,
   { flavor, version, raise }: Pick<MysqlRecordSettings, "flavor" | "version" | "raise">,
+  { isIncluded }: ColumnExclusions,
 ): Pick<MysqlSourceRun, "shapeSettings" | "records"> {
   const { config, clock } = context;
   const prefix = topicPrefixOf(context);
@@ -64,7 +58,7 @@ export function createMysqlRecordParts(
     modes: config as unknown as MysqlValueHandlingModes,
     hasOptionalValues: config.profile === "copy",
     namesTypes: config["column.propagate.source.type"] !== "",
-    isIncluded: tableNameMatcher(config["column.include.list"], config["column.exclude.list"]),
+    isIncluded,
     keyColumnsOf: parseMessageKeyColumns(config["message.key.columns"]),
     raise,
   };
@@ -86,6 +80,7 @@ export class MysqlSourceRun {
   readonly context: MysqlSourceContext;
   readonly database: MysqlDatabase;
   readonly isRead: (name: TableName) => boolean;
+  readonly readTables: ReadTables;
   readonly shapeSettings: TableMappingSettings;
   readonly records: MysqlRecordBuilder;
   /** Behind the collected records. */
@@ -110,6 +105,8 @@ export class MysqlSourceRun {
   readonly columnTypes: ColumnTypeHistory;
   readonly definitions: PublishedDefinitions;
   readonly replacedRows: ReplacedRows;
+  readonly exclusions: ColumnExclusions;
+  readonly #withdrawn: WithdrawnColumns;
   /** The tables whose requested snapshots are due or under way. An earlier run may have begun them. */
   requestedTables: readonly string[] = [];
   #boundaries: BoundaryMarker<MysqlSourcePosition> | undefined;
@@ -141,9 +138,15 @@ export class MysqlSourceRun {
     this.definitions = new PublishedDefinitions(context, this.followsMigrations);
     this.replacedRows = new ReplacedRows(context, prefix);
     const { raise } = this.problems;
-    this.isRead = capturedTableFilter(config);
+    this.readTables = new ReadTables(config, prefix, context.offsetOf);
+    this.isRead = this.readTables.has;
     this.#hasTrustedEngine = trustedEngineFilter(config);
-    const parts = createMysqlRecordParts(context, { flavor: database.flavor, version, raise });
+    const { offsetOf } = context;
+    const isNew = offsetOf({ server: prefix }) === undefined;
+    const wasWritten = (table: string, column: string): boolean => isNew || this.definitions.hadColumn(table, column);
+    this.exclusions = new ColumnExclusions({ config, prefix, offsetOf, raise, wasWritten });
+    this.#withdrawn = new WithdrawnColumns(context, prefix);
+    const parts = createMysqlRecordParts(context, { flavor: database.flavor, version, raise }, this.exclusions);
     this.shapeSettings = parts.shapeSettings;
     this.records = parts.records;
     this.#known = new SnapshottedTables(context, prefix);
@@ -179,6 +182,7 @@ export class MysqlSourceRun {
     const name = fullTableName(table);
     const columns = listedColumns ?? (await readCatalogColumns(this.database, table));
     this.columnTypes.note(name, columns);
+    if (columns.length > 0) await this.#followExclusions(name, columns);
     if (!this.definitions.isEnabled || columns.length === 0) return;
     const { roles = {} } = listed ?? (await readCatalogTables(this.database, table))[0] ?? {};
     const shape = buildMysqlTableMapping(
@@ -188,6 +192,30 @@ export class MysqlSourceRun {
       this.shapeSettings,
     );
     this.repair(name, this.definitions.define(name, shape));
+  }
+
+  /** The rows are written again if the lists have changed for some of their columns. */
+  async #followExclusions(table: string, columns: readonly MysqlColumn[]): Promise<void> {
+    this.exclusions.note(table, columns);
+    const { withdrawn, admitted } = this.exclusions.takeChanges(table);
+    const key =
+      this.shapeSettings.keyColumnsOf(table) ?? columns.flatMap((each) => (each.keyPosition < 0 ? [] : each.name));
+    const [gone, added] = [withdrawn, admitted].map((names) => names.filter((name) => !key.includes(name))) as [
+      string[],
+      string[],
+    ];
+    const hasRecords = await this.#withdrawn.begin(table, this.#topicOf(table), gone, this.followsMigrations);
+    if (this.followsMigrations && (hasRecords || added.length > 0)) this.readAgain(table, [...gone, ...added]);
+    else if (added.length > 0)
+      this.problems.raise(
+        createProblem("rows-outdated", table, `Earlier records of ${table} lack ${added.join(", ")}.`),
+      );
+  }
+
+  /** Call it every few seconds. */
+  async *removeWithdrawnColumns(): SourceBatches {
+    await this.#withdrawn.advance((table) => this.position.unfinished.includes(table));
+    yield* this.#withdrawn.store();
   }
 
   repair(table: string, outdated: Outdated | "values"): void {
@@ -277,6 +305,9 @@ export class MysqlSourceRun {
       ...(hasExcluded ? this.#knownExcluded.store(new Map(this.excludedTables)) : []),
       ...this.#known.store(new Map(this.tables)),
       ...this.columnTypes.store(this.tables),
+      ...this.readTables.store(),
+      ...this.#withdrawn.store(),
+      ...this.exclusions.store(this.tables),
       ...this.definitions.store(this.tables),
       ...this.#knownKeys.store(ofKnown(this.#keys)),
       ...(hasDropped ? this.#knownDropped.store(ofKnown(this.droppedColumns)) : []),

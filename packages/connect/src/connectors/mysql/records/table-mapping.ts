@@ -53,7 +53,7 @@ export interface TableMappingSettings {
   readonly namesTypes: boolean;
   /** Schemas allow null outside the key, so that they stay compatible when a column is added or renamed. */
   readonly hasOptionalValues?: boolean;
-  isIncluded(column: string): boolean;
+  isIncluded(table: string, column: string): boolean;
   /** The columns of `message.key.columns`; undefined if the table's own key counts. */
   keyColumnsOf(table: string): readonly string[] | undefined;
   readonly raise: RaiseProblem;
@@ -86,7 +86,7 @@ export function buildMysqlTableMapping(
   const fields: SchemaField[] = [];
   const types: [string, string][] = [];
   const shaped = columns.map((column): MappedColumn => {
-    const isWritten = keys.includes(column.name) || isIncluded(`${name}.${column.name}`);
+    const isWritten = keys.includes(column.name) || isIncluded(name, column.name);
     const isUuid = roleOf(column) === "uuid" && column.type.text === "binary(16)";
     const type = isUuid ? { text: "uuid", labels: [] } : column.type;
     const codec = isWritten ? createColumnCodec(type, modes, column.isNullable) : undefined;

@@ -3,8 +3,9 @@
 import type { ConnectorContext, SourceContext } from "../../../connector/index.ts";
 import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
+import { ColumnExclusions } from "../../debezium/exclusions/column-exclusions.ts";
 import { PublishedDefinitions } from "../../debezium/published-definitions.ts";
-import { parseMessageKeyColumns, tableNameMatcher } from "../../debezium/table-names.ts";
+import { parseMessageKeyColumns } from "../../debezium/table-names.ts";
 import type { TableName } from "../catalog/table-catalog.ts";
 import type { PostgresAddress } from "../connections/address.ts";
 import { isLockTimeout } from "../connections/statements.ts";
@@ -13,12 +14,7 @@ import { PostgresRecordBuilder } from "../records/change-records.ts";
 import type { TableMappingSettings } from "../records/table-mapping.ts";
 import { readPublicationRowFilter } from "../replication/publication.ts";
 import type { ReplicationContext } from "../replication/start-position.ts";
-import {
-  capturedTableFilter,
-  type PostgresSettings,
-  type postgresSettingDefinitions,
-  topicPrefixOf,
-} from "../settings.ts";
+import { type PostgresSettings, type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
 import { waitUntilTransactionsVisible } from "../snapshot-visibility.ts";
 import { invisibleCommitProblem } from "../table-problems.ts";
 import type { ValueHandlingModes } from "../values/codec.ts";
@@ -56,17 +52,25 @@ export function createPostgresReaderComponents(
   { database, publication, user }: ReplicationContext,
   { position, address, version, blockers }: PartsOptions,
 ): PostgresReaderComponents {
-  const { config, name, sleep } = context;
+  const { config, name, sleep, offsetOf } = context;
   const prefix = topicPrefixOf(config, name);
   const loading = new TablesInSnapshot(config.profile === "copy" ? position : { ...position, lastKeys: {} });
   const problems = problemReporterOf(context);
   const { raise } = problems;
-  const settings = tableMappingSettingsOf(config, prefix, database.moneyScale);
+  const published = new PublishedDefinitions(
+    context,
+    config["snapshot.mode"].startsWith("initial") && config["snapshot.on.alter"],
+  );
+  const isNew = offsetOf({ server: prefix }) === undefined;
+  const wasWritten = (table: string, column: string): boolean => isNew || published.hadColumn(table, column);
+  const exclusions = new ColumnExclusions({ config, prefix, offsetOf, raise, wasWritten });
+  const settings = tableMappingSettingsOf(config, prefix, database.moneyScale, exclusions);
   const definitions = new SurveyedDefinitions(
-    new PublishedDefinitions(context, config["snapshot.mode"].startsWith("initial") && config["snapshot.on.alter"]),
-    new CatalogTableMappings({ database, settings, raise }),
+    published,
+    new CatalogTableMappings({ database, settings, exclusions, raise }),
   );
   const survey = new TableDiscovery(context, {
+    exclusions,
     definitions,
     database,
     publication,
@@ -80,7 +84,8 @@ export function createPostgresReaderComponents(
     settings,
     onMapped: (shape) => definitions.announce(shape),
     survey,
-    isRead: capturedTableFilter(config),
+    exclusions,
+    isRead: (table) => survey.isRead(table),
     raise,
   });
   const records = createPostgresRecordBuilder(context, { address, version, raise });
@@ -154,6 +159,7 @@ export function tableMappingSettingsOf(
   config: PostgresSettings,
   prefix: string,
   moneyScale: number,
+  { isIncluded }: ColumnExclusions,
 ): TableMappingSettings {
   return {
     prefix,
@@ -162,7 +168,7 @@ export function tableMappingSettingsOf(
     namesTypes: config["column.propagate.source.type"] !== "",
     includesUnknownTypes: config["include.unknown.datatypes"],
     reselectsGenerated: config["reselect.generated.columns"],
-    isIncluded: tableNameMatcher(config["column.include.list"], config["column.exclude.list"]),
+    isIncluded,
     keyColumnsOf: parseMessageKeyColumns(config["message.key.columns"]),
   };
 }

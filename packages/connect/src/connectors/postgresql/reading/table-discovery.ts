@@ -6,7 +6,7 @@
  */
 
 import type { TableFault } from "@samsa/client/internals";
-import { createProblem, problemIfAny } from "@samsa/health/problems";
+import { createProblem, type Problem, problemIfAny } from "@samsa/health/problems";
 import {
   ConfigurationRefused,
   type SnapshotRequest,
@@ -16,15 +16,13 @@ import {
 import type { ProblemReporter } from "../../../problems/problem-reporter.ts";
 import { earlierRecordsProblem, findTruncateProblem, tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
+import type { ColumnExclusions } from "../../debezium/exclusions/column-exclusions.ts";
+import { RenamedTables } from "../../debezium/exclusions/renamed-tables.ts";
+import { WithdrawnColumns } from "../../debezium/exclusions/withdrawn-columns.ts";
 import { listTablesBeforeReset, SnapshottedTables } from "../../debezium/known-tables.ts";
 import { ReplacedRows } from "../../debezium/replaced-rows.ts";
 import { droppedSnapshotRequestProblem, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
-import {
-  ignoredKeyColumnCheck,
-  parseMessageKeyColumns,
-  sharedTopicProblems,
-  tableNameMatcher,
-} from "../../debezium/table-names.ts";
+import { ignoredKeyColumnCheck, parseMessageKeyColumns, sharedTopicProblems } from "../../debezium/table-names.ts";
 import { readTableIdentities } from "../catalog/catalog-versions.ts";
 import {
   type CatalogColumn,
@@ -117,6 +115,7 @@ export interface TableDiscoveryOptions {
   readonly publication: Publication;
   readonly loading: TablesInSnapshot;
   readonly definitions: SurveyedDefinitions;
+  readonly exclusions: ColumnExclusions;
   readonly problems: ProblemReporter;
   readonly user: string;
   /** The table whose changes wait for a lock. */
@@ -136,7 +135,9 @@ export class TableDiscovery {
   readonly #context: SourceContext<typeof postgresSettingDefinitions>;
   readonly #options: TableDiscoveryOptions;
   readonly #isRead: (table: TableName) => boolean;
-  readonly #isColumnRead: (column: string) => boolean;
+  readonly #withdrawn: WithdrawnColumns;
+  readonly #renamed: RenamedTables;
+  #renameProblems: readonly Problem[] = [];
   readonly #customKeyOf: (table: string) => readonly string[] | undefined;
   readonly #ignoredKeyColumnWarnings: ReturnType<typeof ignoredKeyColumnCheck>;
   readonly #known: SnapshottedTables<TableFingerprint>;
@@ -165,8 +166,10 @@ export class TableDiscovery {
   constructor(context: SourceContext<typeof postgresSettingDefinitions>, options: TableDiscoveryOptions) {
     this.#context = context;
     this.#options = options;
-    this.#isRead = capturedTableFilter(context.config);
-    this.#isColumnRead = tableNameMatcher(context.config["column.include.list"], context.config["column.exclude.list"]);
+    const isListed = capturedTableFilter(context.config);
+    this.#renamed = new RenamedTables(context.config, topicPrefixOf(context.config, context.name), context.offsetOf);
+    this.#isRead = (table) => isListed(table) && !this.#renamed.isExcluded(table);
+    this.#withdrawn = new WithdrawnColumns(context, topicPrefixOf(context.config, context.name));
     this.#customKeyOf = parseMessageKeyColumns(context.config["message.key.columns"]);
     this.#ignoredKeyColumnWarnings = ignoredKeyColumnCheck(context.config["message.key.columns"]);
     this.#known = new SnapshottedTables(context, topicPrefixOf(context.config, context.name));
@@ -185,6 +188,13 @@ export class TableDiscovery {
   /** The tables that earlier surveys have read, and the last one has not. */
   get formerNames(): string[] {
     return [...(this.#known.tables ?? [])].flatMap(([name, { id }]) => (id === removedTableFingerprint.id ? name : []));
+  }
+
+  /** For the stream, in which an excluded table can have a name that no survey has seen. */
+  isRead(table: TableName & { readonly id?: number }): boolean {
+    const { id = 0 } = table;
+    const current = this.#remembered.has(id) ? undefined : this.surveyed(id)?.root;
+    return this.#isRead(table) && !(current?.id === id && this.#renamed.isExcluded(current));
   }
 
   remembered(relationId: number): RememberedTable | undefined {
@@ -293,7 +303,7 @@ export class TableDiscovery {
     ]);
     const locked = this.#options.lockedTable();
     if (locked !== undefined) current.push(lockedTableProblem(locked));
-    current.push(...this.absentStandbys.map(absentStandbyProblem));
+    current.push(...this.absentStandbys.map(absentStandbyProblem), ...this.#renameProblems);
     const readable: DiscoveredTable[] = [];
     const faults = new Map<string, TableFault>();
     const prefix = topicPrefixOf(this.#context.config, this.#context.name);
@@ -336,6 +346,7 @@ export class TableDiscovery {
         outdated === "keys" || (this.#followsLostRows && earlier !== undefined && hasRemovedRows(earlier, state));
       const cause = mergeCauses([
         found,
+        await this.#causeOfWithdrawal(table, state),
         outdated && { reason: "a type or its key has changed", ...(outdated !== "keys" && { columns: outdated }) },
         hasLostRows ? { reason: "rows were removed without changes" } : undefined,
         request && { reason: "it was requested" },
@@ -400,6 +411,10 @@ export class TableDiscovery {
     // A table can return after the reset of a database, when its topic still has the earlier rows.
     const earlierNames = isFirst ? [...(beforeReset ?? [])] : this.#namesWithRows();
     yield* this.#known.store(new Map([...marks, ...formerTablesOf(earlierNames, marks)]));
+    await this.#withdrawn.advance((table) => loading.unfinished.includes(table));
+    yield* this.#withdrawn.store();
+    yield* this.#options.exclusions.store(marks);
+    yield* this.#renamed.store();
     yield* this.#options.definitions.store(marks);
     // The tables are stored as unfinished.
     for (const { completion } of requests.values()) yield completion;
@@ -509,6 +524,7 @@ export class TableDiscovery {
     const { all, catalog, typeVersions } = await database.transaction(atOneMoment, async (transaction) => {
       const moment = this.#catalog.over(transaction);
       const all = await listTables(moment);
+      this.#renameProblems = this.#renamed.note(all);
       const ids = all.filter(this.#isRead).map(({ id }) => id);
       const relationIds = [
         ...ids,
@@ -533,6 +549,8 @@ export class TableDiscovery {
     if (await unpublishLostIdentities(tables, publisher, this.#options.publication, this.#context.name))
       return this.#read(isAdopting);
     const columns = Map.groupBy(catalog, ({ tableId }) => tableId);
+    for (const table of tables)
+      this.#options.exclusions.note(formatTableName(table), columns.get(table.id) ?? [], table.id);
     const relabelledTypes = this.labels.noteSurvey(typeVersions);
     const altered = isAdopting
       ? await findTablesAlteredSinceSlot(database, [...columns.keys()], settings["slot.name"])
@@ -579,6 +597,19 @@ export class TableDiscovery {
       return this.#repairs.take(table.id, nowMs) ? { reason: "its rows are outdated" } : undefined;
     this.#repairs.extend(table.id, nowMs);
     return undefined;
+  }
+
+  /** The rows are written again without the columns that are now excluded. */
+  async #causeOfWithdrawal(table: DiscoveredTable, state: CurrentTableDefinition): Promise<SnapshotCause | undefined> {
+    const name = formatTableName(table);
+    const { withdrawn } = this.#options.exclusions.takeChanges(name);
+    const { isWritten } = this.#alterationChecks(table);
+    const columns = state.columns.flatMap((each) =>
+      withdrawn.includes(each.name) && !isWritten(each) ? each.name : [],
+    );
+    const readsAgain = this.#takesSnapshots && this.#context.config["snapshot.on.alter"];
+    const hasRecords = await this.#withdrawn.begin(name, this.#topicOf(table), columns, readsAgain);
+    return hasRecords && readsAgain ? { reason: `the column ${columns[0]} is now excluded`, columns } : undefined;
   }
 
   #firstCause({ isToPublish }: DiscoveredTable): SnapshotCause | undefined {
@@ -630,7 +661,8 @@ export class TableDiscovery {
     return {
       isWritten: ({ name, isPrimaryKey, isInIdentityIndex }) =>
         (customKey?.includes(name) ?? (isPrimaryKey || isInIdentityIndex)) ||
-        (this.#isColumnRead(`${formatTableName(table)}.${name}`) && (table.published?.columns?.includes(name) ?? true)),
+        (this.#options.exclusions.isIncluded(formatTableName(table), name) &&
+          (table.published?.columns?.includes(name) ?? true)),
       isEmpty: ({ id }) => isTableEmpty(this.#options.database, id),
     };
   }

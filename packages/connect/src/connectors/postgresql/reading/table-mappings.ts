@@ -1,6 +1,7 @@
 /** The shapes of the tables that are read, each looked up when it is first needed. */
 
 import { createProblem, type Problem, type RaiseProblem } from "@samsa/health/problems";
+import type { ColumnExclusions } from "../../debezium/exclusions/column-exclusions.ts";
 import {
   type CatalogColumn,
   type CatalogTableState,
@@ -37,6 +38,7 @@ import type { DiscoveredTable, TableDiscovery } from "./table-discovery.ts";
 export interface TableMappingsOptions {
   readonly database: Queries;
   readonly settings: TableMappingSettings;
+  readonly exclusions: Pick<ColumnExclusions, "note">;
   readonly survey: Pick<
     TableDiscovery,
     | "remembered"
@@ -51,7 +53,7 @@ export interface TableMappingsOptions {
   readonly raise: RaiseProblem;
 }
 
-type CatalogOptions = Pick<TableMappingsOptions, "database" | "settings" | "raise">;
+type CatalogOptions = Pick<TableMappingsOptions, "database" | "settings" | "exclusions" | "raise">;
 
 /** The part that needs no replication stream. */
 export class CatalogTableMappings {
@@ -63,7 +65,8 @@ export class CatalogTableMappings {
 
   /** The columns of a snapshot are those that the table's changes have. */
   ofCatalog(table: DiscoveredTable, catalog: readonly CatalogColumn[]): Promise<PostgresTableMapping> {
-    const { settings, raise } = this.#options;
+    const { settings, exclusions, raise } = this.#options;
+    exclusions.note(formatTableName(table), catalog, table.id);
     let columns = listedColumnsOf(catalog, table.published?.columns);
     // A virtual column is never sent.
     const unsent = columns.filter(
@@ -81,7 +84,7 @@ export class CatalogTableMappings {
   generatedAmong(table: TableName, columns: readonly CatalogColumn[]): string {
     const { isIncluded } = this.#options.settings;
     return columns
-      .filter(({ name, isGenerated }) => isGenerated && isIncluded(`${formatTableName(table)}.${name}`))
+      .filter(({ name, isGenerated }) => isGenerated && isIncluded(formatTableName(table), name))
       .map(({ name }) => name)
       .join(", ");
   }
@@ -95,7 +98,7 @@ export class CatalogTableMappings {
     const shape = buildPostgresTableMapping({ schema, table, tableId }, layout, { byId, texts }, settings);
     for (const { name, codec } of shape.columns) {
       const column = `${formatTableName(shape)}.${name}`;
-      if (codec !== undefined || !settings.isIncluded(column)) continue;
+      if (codec !== undefined || !settings.isIncluded(formatTableName(shape), name)) continue;
       raise(
         createProblem(
           "column-omitted",
@@ -210,6 +213,7 @@ export class TableMappings extends CatalogTableMappings {
       return;
     }
     const catalog = await listColumns(database, [table.id]);
+    this.#options.exclusions.note(formatTableName(table), catalog, table.id);
     survey.reportTemporaryColumn(table, relation, catalog);
     const own = table === relation ? catalog : await listColumns(database, [relation.id]);
     survey.reportSwappedColumns(table, relation, catalog, own);

@@ -68,7 +68,7 @@ export interface TableMappingSettings {
   readonly namesTypes: boolean;
   readonly includesUnknownTypes: boolean;
   readonly reselectsGenerated: boolean;
-  isIncluded(column: string): boolean;
+  isIncluded(table: string, column: string): boolean;
   /** The columns of `message.key.columns`; undefined if the table's own key counts. */
   keyColumnsOf(table: string): readonly string[] | undefined;
 }
@@ -97,7 +97,7 @@ export function buildPostgresTableMapping(
     const { name, current } = column;
     const isKey = key.includes(name);
     const type = types.byId.get(column.typeId);
-    const isIncluded = isKey || settings.isIncluded(`${formatTableName(table)}.${name}`);
+    const isIncluded = isKey || settings.isIncluded(formatTableName(table), name);
     const known = type && codecOfType(type, column.typeModifier, settings.modes);
     const other = isKey || settings.includesUnknownTypes ? unknownTypeCodec(settings.modes) : undefined;
     const codec = isIncluded ? (known ?? other) : undefined;

@@ -75,6 +75,7 @@ async function importSchema(statement: ImportSchema, context: ConnectorTablesCon
   readSourceProperties(statement.properties ?? []);
   requireOmittedColumns(statement, all);
   requireRowSecurityTables(statement, all);
+  requireExceptedTables(statement, found);
   // A parent that has the rows of a new table cannot be read until that exists.
   const descendantsOf = (table: DefinedTable): number => table.inherited_by?.length ?? 0;
   const tables = selectTables(statement, all)
@@ -105,6 +106,18 @@ async function importSchema(statement: ImportSchema, context: ConnectorTablesCon
   const [failure] = finished.flatMap((each) => failureOf(each, context.catalogue) ?? []);
   if (notices.length === 0 && failure === undefined) return statements;
   return [...statements, { type: "without effect", text, notices, ...(failure && { failure }), at }];
+}
+
+/** A misspelt or renamed table would be imported. */
+function requireExceptedTables({ except }: ImportSchema, { tables, others }: ConnectorRelations): void {
+  const qualified = [...tables.map(({ table }) => table), ...others.map(({ name }) => name)];
+  const names = [...qualified, ...qualified.map((table) => tableNameOf({ table }))];
+  const unknown = except.find((each) => findName(each, names) === undefined);
+  if (unknown !== undefined && tables.length > 0)
+    throw new StatementError(
+      unknown,
+      `The connector reads no table ${unknown.written}, so EXCEPT would keep nothing out.`,
+    );
 }
 
 /** Whether a view of that name has been created here instead. */

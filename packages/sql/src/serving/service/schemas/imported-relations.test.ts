@@ -108,6 +108,7 @@ test("an import names the views, and the statement that gives a table a key", as
   assert.match(notices, /Run ALTER TABLE pairs REPLICA IDENTITY USING INDEX i in the database/);
   assert.match(notices, /^Not imported: public.mine\. .* CREATE VIEW/m);
   await assert.rejects(run(importing().replace("FROM", "LIMIT TO (mine) FROM")), /no changes of a view/);
+  await assert.rejects(run(importing().replace("FROM", "EXCEPT (note) FROM")), /no table note, so EXCEPT/);
   assert.doesNotMatch(await run(importing().replace("FROM", "EXCEPT (mine) FROM")), /mine/);
   assert.doesNotMatch(await run(`CREATE VIEW mine AS SELECT 1; ${importing()}`), /mine/);
 });

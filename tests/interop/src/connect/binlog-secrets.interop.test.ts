@@ -1,0 +1,86 @@
+/** Columns of MariaDB and MySQL that must not reach a topic. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { BinlogServer, flavor } from "./binlog-server.ts";
+import { type Cases, type Services, Shop } from "./binlog-shop.ts";
+import { statusOf } from "./conditions.ts";
+import { eventually } from "./copied-database.ts";
+import { readTopicValues } from "./topic-values.ts";
+import { openConnectFixture } from "./workers.ts";
+
+const users = `CREATE TABLE users (id int PRIMARY KEY, hash text, name text);
+  INSERT INTO users VALUES (1, 's3cret', 'Ann'), (2, 's3cret', 'Bo');`;
+
+/** Waits until the topic has the text, and checks that it has no secret. */
+async function arrives({ kafka }: Services, { name }: Shop, text: RegExp, table = "users"): Promise<void> {
+  const values = () => readTopicValues(kafka, `${name}.${name}.${table}`);
+  await eventually(async () => assert.match(await values(), text));
+  assert.doesNotMatch(await values(), /s3cret/);
+}
+
+const cases: Cases = {
+  async "an exclusion that matches nothing is refused"(services) {
+    const shop = await Shop.create(services, "misspelt", users);
+    await assert.rejects(shop.add({ "column.exclude.list": "users.hash" }), /users.hash matches nothing/);
+    await assert.rejects(shop.add({ "column.exclude.list": "misspelt.users.id" }), /only columns of keys/);
+    await assert.rejects(shop.add({ "table.exclude.list": "users" }), /users matches nothing/);
+    await shop.add({ "table.exclude.list": "misspelt[.]_.*", "optional.exclusions": "misspelt[.]_.*" });
+  },
+
+  async "an excluded column stays excluded after renames"(services) {
+    const shop = await Shop.create(services, "renamed", users);
+    await shop.add({ profile: "copy", "column.exclude.list": "renamed.users.hash" });
+    await arrives(services, shop, /Bo/);
+    await shop.sql.query("ALTER TABLE users CHANGE hash digest text; INSERT INTO users VALUES (3, 's3cret', 'Cy')");
+    await arrives(services, shop, /Cy/);
+    await shop.untilStatus(/renamed.users.digest is left out/);
+    await shop.stop();
+    await shop.sql.query(`ALTER TABLE users CHANGE digest brief text; INSERT INTO users VALUES (4, 's3cret', 'Di');
+      ALTER TABLE users CHANGE brief pin text`);
+    await shop.request("PUT", "resume");
+    await arrives(services, shop, /Di/);
+    await shop.sql.query("RENAME TABLE users TO people; INSERT INTO people VALUES (5, 's3cret', 'Ed')");
+    await arrives(services, shop, /^(?=.*Ann).*Ed/s, "people");
+    assert.doesNotMatch(JSON.stringify(await shop.request("GET", "tables")), /"pin"/);
+  },
+
+  async "an excluded table stays excluded after a rename, unless it replaces one that is read"(services) {
+    const items = `CREATE TABLE items (id int PRIMARY KEY, name text); CREATE TABLE items_new LIKE items;
+      INSERT INTO items VALUES (1, 'old'); INSERT INTO items_new VALUES (1, 'new')`;
+    const shop = await Shop.create(services, "swapped", users + items);
+    await shop.add({ profile: "copy", "table.exclude.list": "swapped.users,swapped.items_.*" });
+    await arrives(services, shop, /old/, "items");
+    await shop.sql.query(`RENAME TABLE users TO people, items TO items_old, items_new TO items;
+      INSERT INTO people VALUES (3, 's3cret', 'Cy'); INSERT INTO items VALUES (2, 'last')`);
+    await arrives(services, shop, /^(?=.*"new").*"last"/s, "items");
+    await shop.untilStatus(/swapped.people is not read, because it was the excluded swapped.users/);
+    assert.doesNotMatch(JSON.stringify(await shop.request("GET", "tables")), /people/);
+    assert.equal(await readTopicValues(services.kafka, "swapped.swapped.people"), "");
+  },
+
+  async "a later exclusion removes the column from all records, and its end brings the values back"(services) {
+    const shop = await Shop.create(services, "later", users);
+    const values = () => readTopicValues(services.kafka, "later.later.users");
+    await shop.add({ profile: "copy" });
+    await eventually(async () => assert.match(await values(), /Bo/));
+    await shop.request("PATCH", "config", { "column.exclude.list": "later.users.hash" });
+    await shop.untilStatus(/still have hash/);
+    await eventually(async () => assert.match(await values(), /^(?!.*s3cret).*Ann.*Bo/s));
+    await eventually(async () => assert.doesNotMatch(await statusOf(services.worker, "later"), /hash/));
+    await shop.request("PATCH", "config", { "column.exclude.list": "" });
+    await eventually(async () => assert.match(await values(), /s3cret/));
+  },
+};
+
+test(`the ${flavor} source keeps secrets out`, { concurrency: true, timeout: 300_000 }, async (context) => {
+  const [server, fixture] = await Promise.all([BinlogServer.start(), openConnectFixture(context)]);
+  context.after(() => server.close());
+  const worker = await fixture.startSamsa();
+  await using kafka = new Kafka({ brokers: fixture.bootstrap });
+  await Promise.all(
+    Object.entries(cases).map(([title, check]) =>
+      context.test(title, (own) => check({ context: own, server, worker, kafka })),
+    ),
+  );
+});
