@@ -118,5 +118,28 @@ cases.set(
   },
 );
 
+cases.set("the role needs only the columns that are published, or not excluded", async (create, { kafka }) => {
+  const shop = await create(`${users} CREATE ROLE reader LOGIN REPLICATION;
+    CREATE TABLE cards (id int PRIMARY KEY, label text, number text) PARTITION BY HASH (id);
+    CREATE TABLE all_cards PARTITION OF cards FOR VALUES WITH (MODULUS 1, REMAINDER 0); INSERT INTO cards VALUES (1, 'Visa', 's3cret');
+    CREATE PUBLICATION listed FOR TABLE users (id, name), cards WITH (publish_via_partition_root = true);
+    GRANT SELECT (id) ON users TO reader; GRANT SELECT (id, label) ON cards TO reader`);
+  const url = shop.url.replace("//postgres@", "//reader@");
+  const settings = { ...copy, url, "publication.name": "listed", "column.exclude.list": "public.cards.number" };
+  await assert.rejects(shop.configure(settings), /GRANT SELECT \(\W+name\W+\) ON \S+users/);
+  await shop.sql.unsafe("GRANT SELECT (name) ON users TO reader");
+  await shop.configure(settings);
+  await arrives(kafka, shop, /Bo/);
+  await arrives(kafka, shop, /Visa/, "cards");
+  await shop.sql.unsafe("UPDATE cards SET label = 'Amex'");
+  await arrives(kafka, shop, /Amex/, "cards");
+  await shop.request("POST", "/snapshots", { table: "public.users" });
+  await arrives(kafka, shop, /Bo.*Bo/s);
+  assert.doesNotMatch(
+    JSON.stringify([await shop.request("GET", "/tables"), await shop.request("GET", "/repairs")]),
+    /GRANT/,
+  );
+});
+
 const only = new RegExp(process.env.SAMSA_CASES ?? "");
 testDatabaseCases("the PostgreSQL source keeps secrets out", new Map([...cases].filter(([title]) => only.test(title))));

@@ -12,6 +12,7 @@ import {
   quoteIdentifier,
   quoteTableName,
 } from "./catalog/table-catalog.ts";
+import { withColumnGrants } from "./column-grants.ts";
 import type { PostgresSession } from "./connections/session.ts";
 import { rowLayoutOfCatalog } from "./records/row-layout.ts";
 import { Publication } from "./replication/publication.ts";
@@ -46,10 +47,10 @@ export async function validatePostgresSettings(
   if (server.version < oldestVersion) return serverErrorsOf(server, true);
   const isRead = capturedTableFilter(settings);
   const all = await listTables(database);
-  const matched = all.filter(isRead);
   const publication = new Publication(database, settings["publication.name"]);
   const published = await publication.state();
   const publisher = { settings, user: server.user, publication: published };
+  const matched = withColumnGrants(all.filter(isRead), publisher);
   const providerSchemas = providerSchemasOf(matched, server, publisher);
   const tables = matched.filter(({ schema }) => !providerSchemas.includes(schema));
   // A temporary publication cannot be prepared by hand. The status names the tables that it lacks.

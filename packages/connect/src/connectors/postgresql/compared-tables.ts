@@ -23,6 +23,7 @@ import {
   listUniqueKeys,
   type TableName,
 } from "./catalog/table-catalog.ts";
+import { withColumnGrants } from "./column-grants.ts";
 import type { PostgresAddress } from "./connections/address.ts";
 import { atOneMoment, openSourceSession } from "./connections/source-session.ts";
 import { keyStatementOf } from "./key-advice.ts";
@@ -84,7 +85,12 @@ export async function openPostgresTables(
   renamed.note(all);
   const isRead = (table: TableName): boolean => isListed(table) && !renamed.isExcluded(table);
   const topicOf = (table: TableName): string => sanitizeTopicName(`${prefix}.${formatTableName(table)}`);
-  const tables = all.filter(isRead).map((listed): DatabaseTable => {
+  // A renamed column needs no grant either.
+  const partlyGranted = all.filter((table) => isRead(table) && table.deniedColumns !== null);
+  for (const table of partlyGranted)
+    exclusions.note(formatTableName(table), await listColumns(database, [table.id]), table.id);
+  const granted = withColumnGrants(all.filter(isRead), { settings: config, publication }, exclusions.isIncluded);
+  const tables = granted.map((listed): DatabaseTable => {
     const table = { ...listed, published: publication?.of(listed), isToPublish: false };
     return {
       name: formatTableName(table),

@@ -9,12 +9,14 @@ import { planTruncateRecord, snapshotRequestProblem } from "../debezium/requeste
 import { parseMessageKeyColumns } from "../debezium/table-names.ts";
 import { formatTableName, listColumns, listTables } from "./catalog/table-catalog.ts";
 import { validatePostgresSettings } from "./checks.ts";
+import { withColumnGrants } from "./column-grants.ts";
 import { openPostgresTables } from "./compared-tables.ts";
 import { type PostgresAddress, withCertificates } from "./connections/address.ts";
 import { findReplicationProxyProblem } from "./connections/replication-connection.ts";
 import { openSourceSession } from "./connections/source-session.ts";
 import { PostgresSourceRun } from "./reading/source-run.ts";
 import { dropSlotAndPublication } from "./replication/clean-up.ts";
+import { Publication } from "./replication/publication.ts";
 import { withServerAdvice } from "./server-checks.ts";
 import {
   capturedTableFilter,
@@ -74,7 +76,9 @@ export const postgresqlSource = (version: string) =>
         (await listColumns(database, [table.id])).some((column) => column.isPrimaryKey || column.isInIdentityIndex);
       const topic = sanitizeTopicName(`${topicPrefixOf(config, context.name)}.${name}`);
       const warning = hasKey ? (await planTruncateRecord(context, request, topic)).warning : undefined;
-      return { problem: missingReadPrivilegeProblem(table, address.user), warning };
+      const publication = await new Publication(database, config["publication.name"]).state();
+      const [granted = table] = withColumnGrants([table], { settings: config, publication });
+      return { problem: missingReadPrivilegeProblem(granted, address.user), warning };
     },
     /** A slot that nobody reads would keep the database's log until its disk is full. */
     async remove(context) {

@@ -3,6 +3,7 @@ import type { SourceRepairs } from "@samsa/health/verification";
 import type { ConnectorContext } from "../../connector/index.ts";
 import { PositionLost } from "../debezium/lost-position.ts";
 import { listTables, type PostgresTableInfo, quoteIdentifier, quoteTableName } from "./catalog/table-catalog.ts";
+import { grantSelectStatement, withColumnGrants } from "./column-grants.ts";
 import type { PostgresAddress } from "./connections/address.ts";
 import type { PostgresSession } from "./connections/session.ts";
 import { replicaIdentityStatementOf } from "./key-advice.ts";
@@ -41,7 +42,7 @@ export async function findPostgresRepairs(
     lost_position: offset && (await findLostPosition(context, connection, offset)),
     is_blocked: isBlocked,
     statements: [
-      ...grantStatements(tables, address.user, await findProvider(database)),
+      ...grantStatements(withColumnGrants(tables, publisher), address.user, await findProvider(database)),
       ...publicationStatements(tables, publisher, isBlocked),
     ],
   };
@@ -78,7 +79,7 @@ function grantStatements(tables: readonly PostgresTableInfo[], user: string, pro
   const schemas = new Set(denied.map(({ schema }) => quoteIdentifier(schema)));
   return [
     ...Array.from(schemas, (schema) => `GRANT USAGE ON SCHEMA ${schema} TO ${role};`),
-    ...denied.map((table) => `GRANT SELECT ON ${quoteTableName(table)} TO ${role};`),
+    ...denied.map((table) => `${grantSelectStatement(table, user)};`),
     ...(hidden.length > 0 && provider.name === undefined
       ? [`ALTER ROLE ${role} BYPASSRLS;`]
       : hidden.map((table) => `${readAllPolicyStatement(table, user)};`)),

@@ -12,6 +12,7 @@ import {
   type TableName,
   type TablePartition,
 } from "./catalog/table-catalog.ts";
+import { grantSelectStatement } from "./column-grants.ts";
 import { replicaIdentityStatementOf } from "./key-advice.ts";
 import type { PublicationEntry, PublicationState } from "./replication/publication.ts";
 import { addsTablesToPublication, capturedTableFilter, type PostgresSettings } from "./settings.ts";
@@ -25,7 +26,7 @@ export const rowLevelSecurityProblem = (table: TableName, user: string): string 
 
 export function missingReadPrivilegeProblem(table: PostgresTableInfo, user: string): string | undefined {
   if (table.isReadable) return table.hidesRows ? rowLevelSecurityProblem(table, user) : undefined;
-  return `${user} may not read ${formatTableName(table)}: GRANT SELECT ON ${quoteTableName(table)} TO ${quoteIdentifier(user)}, and USAGE on its schema`;
+  return `${user} may not read ${formatTableName(table)}: ${grantSelectStatement(table, user)}, and USAGE on its schema`;
 }
 
 export function replicaIdentityProblem(

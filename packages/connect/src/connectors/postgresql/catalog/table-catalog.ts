@@ -58,6 +58,12 @@ export interface PostgresTableInfo extends CatalogRelation {
   readonly descendants: readonly TableName[] | null;
   readonly hasRowSecurity: boolean;
   readonly isReadable: boolean;
+  /** The columns that the user may not read. Null with SELECT on the whole table. See `withColumnGrants`. */
+  readonly deniedColumns: readonly { readonly name: string; readonly isKey: boolean }[] | null;
+  /** The grants of single columns suffice if the user may use its schema. */
+  readonly hasSchemaUsage: boolean;
+  /** The columns to grant, if the source needs only some. */
+  readonly neededGrants?: readonly string[];
   /** Row-level security may hide rows from the user. */
   readonly hidesRows: boolean;
   readonly isOwned: boolean;
@@ -136,6 +142,12 @@ const descendants = `CASE WHEN c.relhassubclass AND c.relkind = 'r' THEN (
       FROM tree JOIN pg_class d ON d.oid = tree.inhrelid JOIN pg_namespace s ON s.oid = d.relnamespace
      WHERE d.relpersistence <> 't') END`;
 
+const deniedColumns = `CASE WHEN NOT c.relispartition AND NOT has_table_privilege(c.oid, 'SELECT') THEN (
+    SELECT coalesce(json_agg(json_build_object('name', attname, 'isKey', EXISTS (SELECT FROM pg_index i WHERE indrelid = c.oid
+             AND (indisprimary OR indisreplident) AND attnum = ANY(${indexKey}))) ORDER BY attnum), '[]')
+      FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped
+       AND NOT has_column_privilege(c.oid, attnum, 'SELECT')) END`;
+
 interface RelationRow extends Omit<PostgresTableInfo, "partitions" | "withoutIdentity" | "lacksIdentity"> {
   /** Also null for a partition that is being detached. */
   readonly parentId: number | null;
@@ -162,6 +174,7 @@ export async function listTables(database: Queries): Promise<PostgresTableInfo[]
             EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary) AND c.relreplident = 'd' AS "hasPrimaryKey",
             pg_stat_get_tuples_updated(c.oid) + pg_stat_get_tuples_deleted(c.oid) = 0 AS "isInsertOnly",
             has_table_privilege(c.oid, 'SELECT') AND has_schema_privilege(n.oid, 'USAGE') AS "isReadable",
+            ${deniedColumns} AS "deniedColumns", has_schema_privilege(n.oid, 'USAGE') AS "hasSchemaUsage",
             ${hidesRows} AS "hidesRows",
             pg_has_role(c.relowner, 'USAGE') AS "isOwned"
        FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace

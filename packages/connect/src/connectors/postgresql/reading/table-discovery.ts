@@ -36,6 +36,7 @@ import {
   type TableName,
 } from "../catalog/table-catalog.ts";
 import { findTablesAlteredSinceSlot, readTypeVersions } from "../catalog/type-catalog.ts";
+import { withColumnGrants } from "../column-grants.ts";
 import { QueryCache } from "../connections/query-cache.ts";
 import type { PostgresSession } from "../connections/session.ts";
 import { atOneMoment } from "../connections/source-session.ts";
@@ -555,7 +556,8 @@ export class TableDiscovery {
     const altered = isAdopting
       ? await findTablesAlteredSinceSlot(database, [...columns.keys()], settings["slot.name"])
       : undefined;
-    const states = tables.map((table): CurrentTableDefinition => {
+    const granted = withColumnGrants(tables, publisher, this.#options.exclusions.isIncluded);
+    const states = granted.map((table): CurrentTableDefinition => {
       const { id: entry = null, partitionEntries } = publication.of(table) ?? {};
       return {
         table,

@@ -142,7 +142,11 @@ export class TableSnapshot {
     { database, shapes }: SnapshotContext,
   ): Promise<PostgresTableMapping | undefined> {
     try {
-      await this.#transaction.query(`LOCK ${fromOf(table)} IN ACCESS SHARE MODE`);
+      // LOCK needs a privilege for the whole table. A query takes the same lock, also of all partitions.
+      const from = fromOf(table);
+      await this.#transaction.query(
+        table.deniedColumns === null ? `LOCK ${from} IN ACCESS SHARE MODE` : `SELECT FROM ${from} LIMIT 0`,
+      );
     } catch (error) {
       if (isTableGone(error)) return undefined;
       throw error;
