@@ -1,5 +1,9 @@
-/** Columns of MariaDB and MySQL that must not reach a topic. */
+/** Columns of MariaDB and MySQL that must not reach a topic, and the encryption of the connection. */
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { chmodSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { BinlogServer, flavor } from "./binlog-server.ts";
@@ -70,6 +74,26 @@ const cases: Cases = {
     await eventually(async () => assert.doesNotMatch(await statusOf(services.worker, "later"), /hash/));
     await shop.request("PATCH", "config", { "column.exclude.list": "" });
     await eventually(async () => assert.match(await values(), /s3cret/));
+  },
+
+  async "the source uses TLS if the server offers it"(services) {
+    const folder = mkdtempSync(join(tmpdir(), "samsa-certificate-"));
+    const [cert, key] = [join(folder, "cert.pem"), join(folder, "key.pem")];
+    const request = "req -x509 -newkey rsa:2048 -nodes -subj /CN=database -days 2".split(" ");
+    execFileSync("openssl", [...request, "-keyout", key, "-out", cert], { stdio: "pipe" });
+    for (const path of [folder, key]) chmodSync(path, 0o755);
+    const server = await BinlogServer.start({ "ssl-cert": cert, "ssl-key": key });
+    services.context.after(() => server.close().then(() => rmSync(folder, { recursive: true })));
+    const user = "CREATE USER safe@localhost REQUIRE SSL; GRANT ALL ON *.* TO safe@localhost";
+    const shop = await Shop.create({ ...services, server }, "safe", `CREATE TABLE users (id int PRIMARY KEY); ${user}`);
+    const url = server.url("safe").replace("root", "safe");
+    await assert.rejects(shop.add({ url, "database.ssl.mode": "disabled" }), /Access denied/);
+    await shop.add({ url, profile: "copy" });
+    const changes = await shop.follow("users");
+    await shop.sql.query("INSERT INTO users VALUES (1)");
+    await eventually(async () => assert.match(changes().join(), /\(id\)1/));
+    await shop.sql.query("DELETE FROM users");
+    await eventually(async () => assert.match(changes().join(), /d\(id\)1/));
   },
 };
 

@@ -85,7 +85,6 @@ export class MysqlDatabase implements AsyncDisposable {
     if (address.sslMode === "preferred") {
       const plain = (): Promise<MysqlDatabase> =>
         MysqlDatabase.open({ ...address, sslMode: "disabled" }, flavor, clock);
-      if (flavor === "mariadb") return plain();
       return MysqlDatabase.open({ ...address, sslMode: "required" }, flavor, clock).catch(
         (error: { readonly code?: string }) =>
           error.code === "HANDSHAKE_NO_SSL_SUPPORT" ? plain() : Promise.reject(error),

@@ -72,7 +72,7 @@ export const mysqlSettingDefinitions = {
     default: "preferred",
     values: [...sslModes.keys()],
     group: "Connection",
-    doc: "Whether the connection is encrypted: disabled does not encrypt, required trusts any certificate. preferred is verify_ca if a CA is given. Otherwise it is required for a MySQL server that has TLS, and disabled for others.",
+    doc: "Whether the connection is encrypted: disabled does not encrypt, required trusts any certificate. preferred is verify_ca if a CA is given. Otherwise it is required for a server that has TLS, and disabled for others.",
   },
   "database.ssl.truststore.certificates": trustedCertificatesSetting,
   "topic.prefix": {
