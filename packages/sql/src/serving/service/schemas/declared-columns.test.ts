@@ -25,7 +25,7 @@ test("an import with stored takes the plain indexes, and leaves out secrets also
   assert.equal(indexes(), undefined);
   assert.match(
     await run(`${importAll} OPTIONS (stored 'true', omit_columns 'users.password')`),
-    /^The index on \(password\) of public.users is skipped: there is no column password.$/,
+    /^users.password is left out, but the topic shop.public.users keeps .*\nThe index on \(password\) of public.users is skipped: there is no column password.$/,
   );
   assert.deepEqual(indexes(), ["USERS_TEAM_ID_IDX", "USERS_BORN_IDX"]);
   const { catalogue } = service;

@@ -121,7 +121,13 @@ function migrate(
   const added = new Set(defined);
   const kept = old.columns.flatMap(({ name, type, role }, index): ColumnDefinition[] => {
     const column = old.declaration?.columns[index];
-    if (column === undefined || role === "computed" || isOmitted(column, omittedColumns)) return [];
+    if (column === undefined || role === "computed") return [];
+    if (isOmitted(column, omittedColumns)) {
+      notices.push(
+        `${table}.${column.name.written ?? name} is left out, but the topic ${old.topic} keeps its values. To remove them, use the connector's column.exclude.list instead.`,
+      );
+      return [];
+    }
     if (role !== "key" && role !== "value") return [column];
     const next =
       defined.find((each) => each.name.name === name) ??
