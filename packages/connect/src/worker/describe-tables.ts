@@ -30,6 +30,7 @@ type DescribedTable = Pick<TableDefinition, "table" | "topic" | "columns" | "key
   readonly other_indexes?: readonly OtherIndex[];
   readonly inherited_by?: readonly Descendant[];
   readonly row_security?: true;
+  readonly collations?: Readonly<Record<string, string>>;
   readonly key_statement?: string;
 };
 
@@ -77,8 +78,7 @@ export async function describeTables(
     for (const table of database.tables)
       if (topics.length === 0 || topics.includes(table.topic)) tables.push(await describeTable(table, nameOf));
     if (topics.length === 0) others = (await database.listOtherRelations?.()) ?? [];
-    // Only warnings need it, and a user may lack the privilege.
-    locale = await database.readLocale?.().catch(() => undefined);
+    locale = await database.readLocale?.();
   } catch (error) {
     throw new ConnectError(500, `The tables of ${name} could not be listed: ${hide(messageWithCauses(error))}`);
   }
@@ -99,6 +99,7 @@ async function describeTable(table: DatabaseTable, nameOf: (name: string) => str
   const columns = [...defineColumns(excludedKey, undefined), ...defineColumns(fields, columnTypes)];
   const otherIndexes = (await table.listOtherIndexes?.()) ?? [];
   const { descendants = [] } = table;
+  const collations = Object.entries((await table.listCollations?.()) ?? {}).map(([name, own]) => [nameOf(name), own]);
   return {
     table: table.name,
     topic: table.topic,
@@ -112,6 +113,7 @@ async function describeTable(table: DatabaseTable, nameOf: (name: string) => str
       own.map((each) => ({ ...each, name: nameOf(each.name) })),
     ),
     ...(otherIndexes.length > 0 && { other_indexes: otherIndexes }),
+    ...(collations.length > 0 && { collations: Object.fromEntries(collations) }),
     ...(descendants.length > 0 && { inherited_by: descendants }),
     ...(table.hasRowSecurity && { row_security: true }),
     ...(key.length === 0 && table.keyStatement && { key_statement: table.keyStatement }),

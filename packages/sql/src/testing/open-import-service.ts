@@ -12,7 +12,7 @@ import { printStatement } from "../language/statements/print-statement.ts";
 import { parseStatements } from "../language/statements/read-statements.ts";
 import { planChanges } from "../serving/service/apply/plan-changes.ts";
 import { declareConnectorTables } from "../serving/service/schemas/connector-tables.ts";
-import type { ConnectorTable, OtherRelation } from "../serving/service/statements/connect-api.ts";
+import type { ConnectorTable, DatabaseLocale, OtherRelation } from "../serving/service/statements/connect-api.ts";
 import { queryFinalRows } from "./final-rows.ts";
 import { openTestService } from "./open-test-service.ts";
 
@@ -27,6 +27,7 @@ export function openImportService({ createsTopics = false } = {}) {
   service.version = postgresqlVersion;
   const tables = new Map<string, ConnectorTable>();
   const otherRelations: OtherRelation[] = [];
+  let locale: DatabaseLocale | undefined;
   const sendToConnect = async (_: string, path: string): Promise<unknown> => {
     if (path === "/connectors") return ["shop"];
     if (path === problemsPath) return [];
@@ -35,6 +36,7 @@ export function openImportService({ createsTopics = false } = {}) {
       key_format: "plain",
       value_format: "plain",
       creates_topics: createsTopics,
+      locale,
       tables: [...tables.values()],
       other_relations: otherRelations,
     };
@@ -50,6 +52,9 @@ export function openImportService({ createsTopics = false } = {}) {
   return {
     service,
     otherRelations,
+    setLocale(own: DatabaseLocale | undefined): void {
+      locale = own;
+    },
     /** The service of tests replaces no views. */
     plan: (text: string) =>
       applyStatement(

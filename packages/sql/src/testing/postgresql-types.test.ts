@@ -186,7 +186,7 @@ test("a join within a time is exact to the microsecond, in a SELECT and in a vie
   }
 });
 
-test("COLLATE sorts a SELECT by its language, and is refused in a view", async () => {
+test("COLLATE sorts a SELECT by its language, and a view if the language has sort keys", async () => {
   const { run, select } = await open(
     "CREATE TABLE p (name text PRIMARY KEY); INSERT INTO p VALUES ('Zoe'), ('ann'), ('Ärla');",
   );
@@ -195,7 +195,8 @@ test("COLLATE sorts a SELECT by its language, and is refused in a view", async (
   assert.equal(await select(sorted("de_DE.utf8")), '["ann"] ["Ärla"]');
   assert.equal(await select(sorted("sv-x-icu")), '["ann"] ["Zoe"]');
   await assert.rejects(select(sorted("klingon")), /"klingon" does not exist/);
-  await assert.rejects(run(`CREATE MATERIALIZED VIEW v AS ${sorted("de")}`), /COLLATE with a language/);
+  await assert.rejects(run(`CREATE MATERIALIZED VIEW v AS ${sorted("ja")}`), /in the collation ja/);
+  await run(`CREATE MATERIALIZED VIEW v AS ${sorted("de")}`);
 });
 
 test("the keys of a collation have its order, and stay short for random and sorted texts", () => {

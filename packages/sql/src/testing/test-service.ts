@@ -99,6 +99,7 @@ export class TestService {
     return {
       ...createPlanContext(this.catalogue, this.#functions, this.version),
       timeZone: timeZoneOf(this.properties),
+      hasOwnZone: this.properties.has("timezone"),
       nowMs: this.#nowMs,
     };
   }

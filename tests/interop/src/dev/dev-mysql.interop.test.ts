@@ -2,6 +2,7 @@
 import { after, test } from "node:test";
 import { BinlogServer } from "../connect/binlog-server.ts";
 import { eventuallyEquals } from "../connect/conditions.ts";
+import { compareRandomQueries, randomRows } from "./collated-queries.ts";
 import { DevProject, follow } from "./dev-project.ts";
 
 const server = await BinlogServer.start();
@@ -29,4 +30,15 @@ test("a project goes live, and follows a migration and a dropped database", asyn
   await project.printed(/dropped table Task/);
   await admin.query(seed("Rake"));
   await eventuallyEquals(tasks.state, [{ id: 4, title: "Rake" }]);
+});
+
+test("random queries over texts have the server's rows, also live and in views", async () => {
+  await admin.query(`CREATE DATABASE texts CHARACTER SET utf8mb4; USE texts; SET NAMES utf8mb4;
+    CREATE TABLE people (id int PRIMARY KEY, name varchar(9), other varchar(9) COLLATE utf8mb4_general_ci, INDEX (name), INDEX (other));
+    CREATE TABLE blocked (id int PRIMARY KEY, name varchar(9), other text, INDEX (name));
+    ${randomRows("people", 0, 300)}; ${randomRows("blocked", 0, 60)}`);
+  await using project = await DevProject.create(server.url("texts").replace("mariadb:", "mysql:"));
+  project.start();
+  await project.printed(/Ready/);
+  await compareRandomQueries(project, async (query) => (await admin.query(query))[0] as Record<string, unknown>[]);
 });

@@ -64,6 +64,14 @@ export const connectSuites: readonly Suite[] = [
     ],
   ),
   ...covering(
+    [
+      "packages/sql/src/common/values/collations",
+      "packages/sql/src/language/postgresql",
+      "packages/sql/src/serving/service/schemas",
+    ],
+    [{ name: "database-settings", needs: ["postgres-server"], core: true }],
+  ),
+  ...covering(
     ["packages/connect/src/connectors/mysql", "packages/connect/src/connectors/debezium"],
     [
       { name: "mariadb-kills", needs: ["mariadb"], file: "binlog-kills" },

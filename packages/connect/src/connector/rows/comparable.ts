@@ -46,6 +46,8 @@ export interface DatabaseTable {
   /** Returns the columns of each B-tree or hash index without an expression or a condition, also of the primary key. */
   listIndexes?(): Promise<readonly (readonly IndexedColumn[])[]>;
   listOtherIndexes?(): Promise<readonly OtherIndex[]>;
+  /** Returns those that are not the database's, by their columns. */
+  listCollations?(): Promise<Readonly<Record<string, string>>>;
 }
 
 export interface Descendant {
@@ -78,6 +80,8 @@ export interface DatabaseLocale {
   readonly time_zone: string;
   /** As COLLATE names it. Null for the order of code points. */
   readonly collation: string | null;
+  /** The other settings that change results, by PostgreSQL's names in lower case. */
+  readonly settings?: Readonly<Record<string, string>>;
 }
 
 export interface DatabaseTables extends AsyncDisposable {
@@ -89,7 +93,7 @@ export interface DatabaseTables extends AsyncDisposable {
   /** Changes nothing. The position can seem lost if the source commits a later one meanwhile. */
   findRepairs?(offsetOf: OffsetReader): Promise<SourceRepairs>;
   listOtherRelations?(): Promise<readonly OtherRelation[]>;
-  readLocale?(): Promise<DatabaseLocale | undefined>;
+  readLocale?(): Promise<DatabaseLocale>;
   /** Returns a test of whether the source has committed all changes that the database has now. */
   mark(): Promise<(offsetOf: OffsetReader) => boolean>;
 }

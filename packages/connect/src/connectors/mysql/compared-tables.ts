@@ -13,6 +13,7 @@ import { ColumnExclusions } from "../debezium/exclusions/column-exclusions.ts";
 import { listUnseenTables } from "../debezium/known-tables.ts";
 import { type CatalogTable, fullTableName, readCatalogColumns, readIndexes, readUniqueKeys } from "./catalog.ts";
 import { MysqlDatabase } from "./database.ts";
+import { readCollations, readMysqlLocale } from "./database-locale.ts";
 import { isAtOrAfterPosition, isSameBinlogPosition, sourceOffsetToBinlogPosition } from "./position.ts";
 import { ReadTables } from "./read-tables.ts";
 import { snapshotChangeOrigin } from "./reading/snapshot.ts";
@@ -73,6 +74,10 @@ export async function openMysqlTables(
         await using catalog = await connect();
         return await readUniqueKeys(catalog, table);
       },
+      async listCollations() {
+        await using catalog = await connect();
+        return await readCollations(catalog, table);
+      },
       async listIndexes() {
         await using catalog = await connect();
         return await readIndexes(catalog, table);
@@ -84,6 +89,10 @@ export async function openMysqlTables(
     tables,
     unfinished: (offsetOf) => positionIn(offsetOf)?.unfinished ?? tables.map(({ name }) => name),
     unseen: (offsetOf) => listUnseenTables({ offsetOf }, prefix, tables),
+    async readLocale() {
+      await using database = await connect();
+      return await readMysqlLocale(database);
+    },
     async mark() {
       await using database = await connect();
       const end = await beginSnapshot(context, database, undefined);

@@ -12,7 +12,7 @@ import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { ColumnExclusions } from "../debezium/exclusions/column-exclusions.ts";
 import { RenamedTables } from "../debezium/exclusions/renamed-tables.ts";
 import { listUnseenTables } from "../debezium/known-tables.ts";
-import { readDatabaseLocale } from "./catalog/database-locale.ts";
+import { listCollations, readDatabaseLocale } from "./catalog/database-locale.ts";
 import { listOtherRelations } from "./catalog/other-relations.ts";
 import {
   formatTableName,
@@ -103,6 +103,7 @@ export async function openPostgresTables(
       listUniqueKeys: () => listUniqueKeys(database, table.id),
       listIndexes: () => listIndexes(database, table.id),
       listOtherIndexes: () => listOtherIndexes(database, table.id),
+      listCollations: () => listCollations(database, table.id),
       async open() {
         const { keySchema, envelope, columnTypes, columns } = await shapes.ofCatalog(
           table,

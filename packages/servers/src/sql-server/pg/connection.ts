@@ -221,7 +221,9 @@ export class Connection {
     const encoded = message.list(() => message.value());
     const resultCodes = message.list(() => message.uint16());
     message.end();
-    const values = statement.decodeParameters(encoded, parameterCodes, timeZoneOf(this.#session.properties));
+    const { properties } = this.#session;
+    const zone = properties.has("timezone") ? timeZoneOf(properties) : statement.prepared.databaseZone;
+    const values = statement.decodeParameters(encoded, parameterCodes, zone);
     const open = (): void => {
       this.#portals.add(name, new Portal(statement, values, resultCodes, message.sizeBytes));
       this.#channel.output.begin(responseTypes.bindComplete).end();

@@ -4,7 +4,12 @@ import type { DataType } from "./data-types.ts";
 import type { CallClauses, SubqueryExpression } from "./query-tree.ts";
 import type { Identifier, Literal, SyntaxNode } from "./tree.ts";
 
-export type Expression =
+export type Expression = PlainExpression & {
+  /** Its COLLATE "C" or "default". That only counts in a query with other collations, so it changes no stored plan. */
+  readonly plainCollation?: string;
+};
+
+type PlainExpression =
   | Literal
   | ColumnReference
   | PrefixExpression

@@ -14,6 +14,25 @@ export type Variant =
 /** Returns the offset from UTC at an instant. Both are milliseconds. */
 export type Zone = (ms: number) => number;
 
+/** How texts are compared. */
+export interface Collation {
+  readonly name: string;
+  /** Collations of one version have the same keys, on any server. Only such keys may be stored. */
+  readonly version?: string | undefined;
+  /** Different texts can be equal, such as `a` and `A`. They then have one key. */
+  readonly isLoose?: boolean;
+  /** Undefined for the order of code points, and for a collation that is not supported. */
+  readonly keyOf?: (text: string) => string | readonly number[];
+  /** A quick comparison. It returns 0 if only the keys can decide. */
+  readonly compareLetters?: ((one: string, other: string) => number) | undefined;
+  /** The keys of all texts that begin with this one begin with the result. */
+  readonly prefixOf?: ((text: string) => string) | undefined;
+}
+
+/** Where texts meet, a later origin wins. */
+export const collationOrigins = ["constant", "own column", "database", "column", "COLLATE"] as const;
+export type CollationOrigin = (typeof collationOrigins)[number];
+
 /** Only the columns of the dialect `postgresql` have these. In the standard dialect they end with the expression. */
 interface PostgresqlDetails {
   readonly variant?: Variant | undefined;
@@ -21,8 +40,9 @@ interface PostgresqlDetails {
   readonly modifier?: number | undefined;
   /** It has the rules of the dialect `postgresql`, such as microseconds. The standard dialect keeps those of 0.9. */
   readonly isExact?: true;
-  /** Returns the sort key of a text with COLLATE. */
-  readonly collation?: ((text: string) => readonly number[]) | undefined;
+  /** Set for a text inside a query that has COLLATE, or reads a table with collations. */
+  readonly collation?: Collation | undefined;
+  readonly collationOrigin?: CollationOrigin | undefined;
   /** Set for an instant inside a query whose session is not in UTC. Its casts, texts and functions use it. */
   readonly zone?: Zone | undefined;
   /** That of an enum or an opaque type. */

@@ -145,6 +145,7 @@ function contextOfStatement(
   return {
     ...createPlanContext(catalogue, functions, version),
     castZone: storedTimeZoneOf(properties),
+    hasOwnZone: properties.has("timezone"),
     keepsFunctions: true,
   };
 }

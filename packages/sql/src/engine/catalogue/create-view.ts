@@ -177,7 +177,12 @@ function defineView(create: CreateView, plan: StandardPlan, topic: string): Data
     compression: declaredCompressionOf(create.properties),
     sortedBy: keyNames.slice(0, [...keyNames, ""].indexOf("")),
   };
+  const collations = new Map(
+    fields.flatMap(({ name, collation }) => (collation ? [[name.toUpperCase(), collation.name]] : [])),
+  );
   const source: DataSource = {
+    ...(collations.size > 0 && { collations }),
+    ...((plan.database ?? collations.size > 0) && { database: { collation: "C", ...plan.database } }),
     name: create.name.name,
     kind: "TABLE",
     isReadOnly: true,

@@ -81,6 +81,10 @@ export function defineSource(
     ...(given.omittedColumns && { omittedColumns: given.omittedColumns }),
     ...(given.inheritedBy && { inheritedBy: given.inheritedBy }),
     ...(given.keepsScales && { keepsScales: true }),
+    ...((given.database ?? given.collations) && { database: { collation: "C", ...given.database } }),
+    ...(given.collations && {
+      collations: new Map(Object.entries(given.collations).map(([column, own]) => [column.toUpperCase(), own])),
+    }),
     ...(kind === "TABLE" &&
       (properties.retentionMs ?? properties.cleanupPolicy) !== undefined && { hasStatedCleanup: true }),
   };

@@ -6,6 +6,7 @@ import { StatementError } from "../../common/statement-error.ts";
 import { formatPostgresqlType } from "../../common/values/postgresql-types.ts";
 import { intType } from "../../common/values/sql-type.ts";
 import { isIndexable } from "../../language/postgresql/binding/condition-bounds.ts";
+import { indexedCollationOf } from "../../language/postgresql/binding/sources.ts";
 import { compileSearchIndex } from "../../language/postgresql/text-search/search-index.ts";
 import {
   type DataSource,
@@ -137,7 +138,7 @@ function indexColumnsOf(create: CreateIndex, source: DataSource): IndexColumn[] 
       throw new StatementError(name, `The ${kindInWords(source)} has no column ${defaultSpelling(name.name)}.`);
     if (!isIndexable(column.type))
       throw new StatementError(name, `An index cannot have a column of the type ${formatPostgresqlType(column.type)}.`);
-    return { name: column.name, isDescending, areNullsFirst };
+    return { name: column.name, isDescending, areNullsFirst, ...indexedCollationOf(column, source) };
   });
 }
 

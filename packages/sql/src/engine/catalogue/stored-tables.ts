@@ -38,7 +38,10 @@ const formersMax = 8;
 export function requireStorable(create: CreateSource, options: Pick<ApplyStatementOptions, "version">): void {
   const property = create.properties.find((each) => isNamed(each, ...storageProperties));
   const own =
-    property ?? create.properties.find((each) => isNamed(each, "OMIT_COLUMNS", "INHERITED_BY", "KEEP_SCALES"));
+    property ??
+    create.properties.find((each) =>
+      isNamed(each, "OMIT_COLUMNS", "INHERITED_BY", "KEEP_SCALES", "DATABASE_SETTINGS", "COLLATIONS"),
+    );
   if (own && !dialectOf(options).hasStandardDdl)
     throw new StatementError(own, `${own.name.name} needs the dialect postgresql.`);
   if (property === undefined) return;

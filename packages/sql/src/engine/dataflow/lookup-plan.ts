@@ -117,7 +117,9 @@ function tableLookupOf(use: TableUse, key: readonly number[]): TableLookup | und
 function indexOn(source: DataSource, names: readonly string[]): ViewIndex {
   const declared = indexesOf(source).find(
     ({ columns, search }) =>
-      !search && columns.length === names.length && names.every((name) => columns.some((own) => own.name === name)),
+      !search &&
+      columns.length === names.length &&
+      names.every((name) => columns.some((own) => own.name === name && !own.collation?.isLoose)),
   );
   const id = firstDerivedId + hash("sha256", JSON.stringify(names), "buffer").readUIntBE(0, 5);
   return declared ?? { id, name: "", columns: names.map((name) => ({ name, ...ascending })) };

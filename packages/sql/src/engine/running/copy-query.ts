@@ -14,6 +14,8 @@ export function queryOfCopy(source: StoredTable): PersistentQuery {
     fields: [],
     order: [],
     plainViews: [],
+    database: undefined,
+    timeZone: undefined,
     key: [],
     final: undefined,
     isAppendOnly: false,

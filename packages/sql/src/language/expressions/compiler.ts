@@ -5,6 +5,7 @@ import type { Expression } from "../../common/parser/expression-tree.ts";
 import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
+import type { DatabaseSettings } from "../settings/database-settings.ts";
 import type { SqlSemanticsVersion } from "../settings/statement-version.ts";
 import type { Overload } from "./calls/overload.ts";
 import type { FunctionRegistry } from "./calls/registry.ts";
@@ -26,6 +27,14 @@ export interface CompilerContext {
   readonly timeZone?: string | undefined;
   /** Replaces `timeZone` in a stored statement: see `stored-zone.ts`. */
   readonly castZone?: string | undefined;
+  /** The session has set a TimeZone, which replaces that of a database. */
+  readonly hasOwnZone?: boolean;
+  /** The zone of the database is not known here, or its databases have several. */
+  readonly lacksZone?: boolean;
+  /** Those of the tables that the query reads. */
+  readonly database?: DatabaseSettings | undefined;
+  /** The query that numbers the texts of a collation without sort keys. One that stores its keys cannot. */
+  readonly numbering?: object | "refused";
   /** Set for a stored statement that has the functions of 0.10. A view retracts a row by computing it again. */
   readonly keepsFunctions?: boolean | undefined;
   /** Called for an expression whose result can differ from that of 0.10. */

@@ -21,7 +21,16 @@ import type { PlannedExpression } from "./plan-nodes.ts";
 export interface PlanContext
   extends Pick<
     CompilerContext,
-    "timeZone" | "castZone" | "keepsFunctions" | "onCorrection" | "observer" | "findDomainCheck"
+    | "timeZone"
+    | "castZone"
+    | "hasOwnZone"
+    | "lacksZone"
+    | "database"
+    | "numbering"
+    | "keepsFunctions"
+    | "onCorrection"
+    | "observer"
+    | "findDomainCheck"
   > {
   /** Set for a query of `samsa/live`. A result that comes from a column with a kept scale is then its text. */
   readonly showsScales?: boolean | undefined;

@@ -19,17 +19,20 @@ import type { Query } from "../../common/parser/query-tree.ts";
 import type { SyntaxNode } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { identityConversion } from "../../common/values/casts.ts";
+import { collatedPartOf, withoutCollation } from "../../common/values/collations/collated-types.ts";
 import { plainConversion } from "../../common/values/plain-types.ts";
 import { exactType, isJsonType, withZone } from "../../common/values/postgresql-types.ts";
 import { shortened } from "../../common/values/readable-text.ts";
-import type { SqlType } from "../../common/values/sql-type.ts";
+import type { Collation, SqlType } from "../../common/values/sql-type.ts";
 import type { PlainView } from "../planning/plain-view.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
+import { type DatabaseSettings, mergeSettings } from "../settings/database-settings.ts";
 import { dialectOf, type RuleName, rulesOf } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
 import { printedResult } from "./binding/kept-scales.ts";
 import { bindQuery } from "./binding/query.ts";
 import type { BindContext, Field, QueryKind } from "./binding/scope.ts";
+import { withDatabase } from "./binding/sources.ts";
 import { possibleRowNames } from "./binding/whole-rows.ts";
 import { asResult } from "./expressions/conversions.ts";
 import { allNodes } from "./parser/nodes.ts";
@@ -47,6 +50,8 @@ import { splitDisjunctions } from "./rules/split-disjunction.ts";
 export interface ResultField extends Pick<Field, "name" | "written" | "column" | "nestedNames"> {
   readonly type: SqlType;
   readonly isKey: boolean;
+  /** Undefined for that of the database. */
+  readonly collation?: Collation;
 }
 
 export interface StandardPlan extends SyntaxNode {
@@ -69,6 +74,9 @@ export interface StandardPlan extends SyntaxNode {
   readonly isShared?: boolean;
   readonly twins: Twins;
   readonly sources: readonly DataSource[];
+  readonly database: DatabaseSettings | undefined;
+  /** That of its session or its database, unless it is UTC. */
+  readonly timeZone: string | undefined;
   /** Those that it reads, also through each other. */
   readonly plainViews: readonly PlainView[];
 }
@@ -96,7 +104,29 @@ const tablesMax = 200;
 const hashedTextLengthMax = 120;
 const shownTextLengthMax = 120;
 
-export function planStandardQuery(given: QueryToPlan, plan: PlanContext, kind: QueryKind): StandardPlan {
+/** Ends the binding at a table whose database has other settings than were assumed. */
+class OtherSettings extends Error {
+  readonly database: DatabaseSettings | undefined;
+
+  constructor(database: DatabaseSettings | undefined) {
+    super("The query must be planned with other settings.");
+    this.database = database;
+  }
+}
+
+/** FROM is bound first, so little is repeated for the settings of its tables. */
+export function planStandardQuery(given: QueryToPlan, context: PlanContext, kind: QueryKind): StandardPlan {
+  const numbering = kind === "pull" || kind === "live" ? {} : "refused";
+  for (let database: DatabaseSettings | undefined; ; )
+    try {
+      return planWithSettings(given, { ...withDatabase(context, database), numbering }, kind);
+    } catch (error) {
+      if (!(error instanceof OtherSettings)) throw error;
+      database = error.database;
+    }
+}
+
+function planWithSettings(given: QueryToPlan, plan: PlanContext, kind: QueryKind): StandardPlan {
   const { query, emit } = given;
   const sources = new Set<DataSource>();
   const plainViews = new Set<PlainView>();
@@ -127,6 +157,8 @@ export function planStandardQuery(given: QueryToPlan, plan: PlanContext, kind: Q
           "program_limit_exceeded",
         );
       if (source !== undefined) sources.add(source);
+      const database = dialectOf(plan).hasCollations ? mergeSettings(plan.database, source?.database) : undefined;
+      if (database !== plan.database) throw new OtherSettings(database);
     },
   };
   const bound = bindQuery(query, context);
@@ -141,7 +173,7 @@ export function planStandardQuery(given: QueryToPlan, plan: PlanContext, kind: Q
     dialectOf(plan).hasExactTypes
       ? (printedResult(column, context.scales) ?? {
           ...columnScalar(column),
-          type: withZone(exactType(column.type), undefined),
+          type: withZone(withoutCollation(exactType(column.type)), undefined),
         })
       : resultScalar(column),
   );
@@ -157,7 +189,10 @@ export function planStandardQuery(given: QueryToPlan, plan: PlanContext, kind: Q
   const fields = bound.fields.map(({ name, written, nestedNames }, index): ResultField => {
     const column = columns[index] as Column;
     const isKey = outputKey?.includes(column) === true && columns.indexOf(column) === index;
-    return { name, written, nestedNames, column, type: (results[index] as Scalar).type, isKey };
+    const { collation, collationOrigin = "constant" } = collatedPartOf(column.type);
+    const isDefault = collationOrigin === "constant" || collation?.name === plan.database?.collation;
+    const { type } = results[index] as Scalar;
+    return { name, written, nestedNames, column, type, isKey, ...(collation && !isDefault && { collation }) };
   });
   const final = emit === "FINAL" ? finalColumn(relation, query, kind) : undefined;
   const isAppendOnly = relation.isAppendOnly || final !== undefined;
@@ -172,6 +207,8 @@ export function planStandardQuery(given: QueryToPlan, plan: PlanContext, kind: Q
     isAppendOnly,
     twins,
     sources: [...sources],
+    database: plan.database,
+    timeZone: plan.timeZone,
     plainViews: [...plainViews],
   };
 }

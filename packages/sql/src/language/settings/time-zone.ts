@@ -31,8 +31,9 @@ export function withStoredTimeZone(properties: ReadonlyMap<string, string>): Rea
   return zone === undefined ? properties : new Map(properties).set("timezone", zone);
 }
 
+export const isUtc = (zone: string): boolean => /^(?:etc\/)?(?:utc|uct|gmt|z|zulu|universal)?[+-]?[0:]*$/i.test(zone);
+
 function unlessUtc(given: string, properties: ReadonlyMap<string, string>): string | undefined {
   const zone = given.replace(/^<[^>]*>/, "UTC");
-  const isUtc = /^(?:etc\/)?(?:utc|uct|gmt|z|zulu|universal)?[+-]?[0:]*$/i.test(zone);
-  return isUtc || !sessionDialectOf(properties).hasExactTypes ? undefined : zone;
+  return isUtc(zone) || !sessionDialectOf(properties).hasExactTypes ? undefined : zone;
 }

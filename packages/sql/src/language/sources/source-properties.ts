@@ -9,6 +9,7 @@ import { parseFormatName } from "../../storage/formats/create-format.ts";
 import type { ChangeEnvelopeKind } from "../../storage/formats/database-format.ts";
 import type { FormatName } from "../../storage/formats/row-format.ts";
 import type { ProtobufNullRepresentation } from "../../storage/formats/typed/generated-schema.ts";
+import type { DatabaseSettings } from "../settings/database-settings.ts";
 import type { KeyWindow } from "./source.ts";
 
 export interface SourceProperties {
@@ -44,6 +45,8 @@ export interface SourceProperties {
   readonly inheritedBy?: readonly string[];
   readonly keepsScales?: boolean;
   readonly ignoresRowSecurity?: boolean;
+  readonly database?: DatabaseSettings;
+  readonly collations?: Readonly<Record<string, string>>;
 }
 
 type Reader = (property: WithClauseProperty) => Partial<SourceProperties>;
@@ -80,6 +83,8 @@ const readers: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ["OMIT_COLUMNS", (property) => ({ omittedColumns: splitNames(textOf(property).toUpperCase()) })],
   ["KEEP_SCALES", (property) => ({ keepsScales: booleanOf(property) })],
   ["IGNORE_ROW_SECURITY", (property) => ({ ignoresRowSecurity: booleanOf(property) })],
+  ["DATABASE_SETTINGS", (property) => ({ database: textsOf(property) })],
+  ["COLLATIONS", (property) => ({ collations: textsOf(property) })],
   ["INHERITED_BY", (property) => ({ inheritedBy: splitNames(textOf(property)) })],
 ]);
 
@@ -188,6 +193,17 @@ function namesOf(property: WithClauseProperty): readonly string[] {
     property.value,
     `${property.name.name} must be a JSON list of names, such as '["item","address.city"]'.`,
   );
+}
+
+function textsOf(property: WithClauseProperty): Readonly<Record<string, string>> {
+  const text = textOf(property);
+  try {
+    const texts: Record<string, string> = JSON.parse(text);
+    if (text.trim().startsWith("{") && Object.values(texts).every((each) => typeof each === "string")) return texts;
+  } catch {
+    // Refused below.
+  }
+  throw new StatementError(property.value, `${property.name.name} must be a JSON object whose values are texts.`);
 }
 
 /** Column names in strings are also case-insensitive unless they are in backticks. */

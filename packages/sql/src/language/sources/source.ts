@@ -2,10 +2,12 @@
 
 import type { CompressionName } from "@samsa/client";
 import { type ColumnDefinition, orderedKeyOf } from "../../common/parser/columns.ts";
+import type { Collation } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import type { ChangeEnvelopeKind, FormerColumns } from "../../storage/formats/database-format.ts";
 import type { FormatSettings } from "../../storage/formats/format-settings.ts";
 import type { FormatColumn } from "../../storage/formats/row-format.ts";
+import type { DatabaseSettings } from "../settings/database-settings.ts";
 import type { EnforcedConstraints } from "./constraints.ts";
 import type { SourceDeclaration, SourceKind } from "./declaration.ts";
 
@@ -36,6 +38,10 @@ export interface DataSource {
   readonly omittedColumns?: readonly string[];
   /** The topics of the tables that inherit from it in its database, at any depth. A standard query has their rows too. */
   readonly inheritedBy?: readonly string[];
+  /** DATABASE_SETTINGS. A view has those of its sources. */
+  readonly database?: DatabaseSettings;
+  /** By the names of the columns in upper case, the collations that are not that of the database. */
+  readonly collations?: ReadonlyMap<string, string>;
   /** KEEP_SCALES: see `scaledColumnsOf`. */
   readonly keepsScales?: true;
   /** The source has an envelope, or is the result of a query over such a source, directly or not. */
@@ -232,12 +238,16 @@ export interface SearchDocument<Column = number> {
   /** By default their positions in the index. */
   readonly columns: readonly Column[];
   readonly constants: readonly string[];
+  /** Those of its table when the index was created. A query with others computes other terms. */
+  readonly settings?: DatabaseSettings | undefined;
 }
 
 export interface IndexColumn {
   readonly name: string;
   readonly isDescending: boolean;
   readonly areNullsFirst: boolean;
+  /** That of the column when the index was created. It has a version. */
+  readonly collation?: Collation | undefined;
 }
 
 /** The topic of such a view has each key once, so its records need not be collected. */

@@ -9,7 +9,7 @@ import { SqlError } from "../../common/parser/sql-error.ts";
 import type { SyntaxNode } from "../../common/parser/tree.ts";
 import { StatementError, withSqlErrors } from "../../common/statement-error.ts";
 import { exactType, withZone } from "../../common/values/postgresql-types.ts";
-import { intType, type SqlType, varcharType } from "../../common/values/sql-type.ts";
+import { intType, type SqlType, varcharType, type Zone } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { allNodes } from "../../engine/dataflow/nodes.ts";
 import { QueryParameters } from "../../language/expressions/parameters.ts";
@@ -55,6 +55,8 @@ interface Template {
   readonly key: string;
   readonly query: SqlText;
   readonly types: readonly SqlType[];
+  /** That in which its values are read. */
+  readonly zone: Zone | undefined;
   readonly description: Description;
   readonly context: PlanningContext;
 }
@@ -76,7 +78,7 @@ export class RerunPlans {
     const [shared, texts] = withParameters(query);
     const template = this.#recent.get(keyOf(shared, version))?.template;
     const values =
-      template?.types.length === texts.length ? tryParseValues(texts, template.types, template.context) : undefined;
+      template?.types.length === texts.length ? tryParseValues(texts, template.types, template.zone) : undefined;
     return template && values && this.#planOf(template, values);
   }
 
@@ -92,6 +94,7 @@ export class RerunPlans {
       key: keyOf(own, version),
       query: own,
       types,
+      zone: zoneOfSession(bound.select),
       description: describe(bound.select, query),
       context,
     };
@@ -189,8 +192,9 @@ function tryShare(
   if (given.length === 0) return undefined;
   try {
     const known = given.map((value) => (typeof value === "number" ? intType : undefined));
-    const { types } = plan(own, new QueryParameters(known), context).parameters;
-    const values = tryParseValues(given, types, context);
+    const { parameters, select } = plan(own, new QueryParameters(known), context);
+    const { types } = parameters;
+    const values = tryParseValues(given, types, zoneOfSession(select));
     return values && { own, values, bound: plan(own, new QueryParameters(types, values), context) };
   } catch (error) {
     if (error instanceof SqlError) return undefined;
@@ -202,15 +206,12 @@ function tryShare(
 function tryParseValues(
   given: readonly (string | number)[],
   types: readonly SqlType[],
-  context: PlanningContext,
+  zone: Zone | undefined,
 ): Row | undefined {
   try {
     return given.map((value, at): SqlValue => {
       if (typeof value === "number") return value;
-      const parse = findStandardCast(
-        varcharType,
-        withZone(withoutModifiers(exactType(types[at] as SqlType)), zoneOfSession(context.plan)),
-      );
+      const parse = findStandardCast(varcharType, withZone(withoutModifiers(exactType(types[at] as SqlType)), zone));
       return (parse ?? assert.fail("The type has no literals."))(value);
     });
   } catch {

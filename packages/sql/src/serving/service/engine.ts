@@ -73,6 +73,8 @@ export interface SqlEngine extends AsyncDisposable {
 
 export interface PreparedStatement {
   readonly parameterTypes: readonly SqlType[];
+  /** That of the database whose tables it reads, for the parameters of a session without its own. */
+  readonly databaseZone?: string | undefined;
   /** Undefined if it returns no rows. Names can repeat. */
   readonly columns: readonly QueryResultColumn[] | undefined;
   /** Set for a SELECT. */

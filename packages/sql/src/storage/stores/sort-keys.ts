@@ -3,9 +3,11 @@
  * is the beginning of another one, so keys can be concatenated. They are stored and choose partitions, so this format
  * never changes.
  */
+
 import { hash } from "node:crypto";
 import { toBufferView } from "@samsa/values";
 import { withSortedMaps } from "../../common/values/maps.ts";
+import type { Collation } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { ByteWriter } from "../formats/byte-writer.ts";
 import { writeValue } from "../formats/write-row.ts";
@@ -13,6 +15,8 @@ import { writeValue } from "../formats/write-row.ts";
 export interface SortOrder {
   readonly isDescending: boolean;
   readonly areNullsFirst: boolean;
+  /** Only indexes and their readers have one. Operators get a column with the keys instead. */
+  readonly collation?: Collation | undefined;
 }
 
 export interface SortIndex extends SortOrder {
@@ -47,13 +51,18 @@ export function sortKey(value: SqlValue): string {
   return `${key}\0`;
 }
 
-export function orderedKey(value: SqlValue, { isDescending, areNullsFirst }: SortOrder): string {
+export function orderedKey(value: SqlValue, { isDescending, areNullsFirst, collation }: SortOrder): string {
   if (value === null) return areNullsFirst ? nullFirst : nullLast;
-  const key = sortKey(value);
+  const key = sortKey(collatedValue(value, collation));
   if (!isDescending) return key;
   scratch.truncate(0);
   for (let at = 0; at < key.length; at++) scratch.byte(255 - key.charCodeAt(at));
   return scratch.takeLatin1();
+}
+
+/** A later version of a table can have another type in the column of an index. */
+function collatedValue(value: SqlValue, collation: Collation | undefined): SqlValue {
+  return collation?.keyOf !== undefined && typeof value === "string" ? collation.keyOf(value) : value;
 }
 
 export function keyOfColumns(row: Row, indexes: readonly number[], keyOf: typeof sortKey = sortKey): string {
@@ -109,12 +118,12 @@ export function compareSortValues(one: SqlValue, other: SqlValue): number {
 
 /** Has the order of `orderedKeyOfColumns`. */
 export function compareRows(one: Row, other: Row, order: readonly SortIndex[]): number {
-  for (const { index, isDescending, areNullsFirst } of order) {
+  for (const { index, isDescending, areNullsFirst, collation } of order) {
     const own = one[index] ?? null;
     const given = other[index] ?? null;
     if (own === given) continue;
     if (own === null || given === null) return (own === null) === areNullsFirst ? -1 : 1;
-    const sign = compareSortValues(own, given);
+    const sign = compareSortValues(collatedValue(own, collation), collatedValue(given, collation));
     if (sign !== 0) return isDescending ? -sign : sign;
   }
   return 0;

@@ -24,7 +24,7 @@ export const rowsPrefix = "\0";
 const statesPrefix = "\x02";
 export const indexPrefix = (id: number): string => `\x01${sortKey(id)}`;
 
-/** The rows before `firstKey` have their entries. */
+/** The rows before `firstKey` have their entries. An index with collations ends its state with their versions. */
 type IndexState =
   | readonly [id: number, name: "building", firstKey: string, ...builtRows: number[]]
   | readonly [id: number, name: "ready", firstStep: number]
@@ -42,6 +42,8 @@ export class ResultIndexes {
   readonly #change: (...change: EntryChange) => void;
   readonly #openFile: OpenTemporaryFile;
   readonly #states = new Map<number, IndexState>();
+  /** Those of the collations with which the entries were written. */
+  readonly #versions = new Map<number, string>();
   /** The order of each index in the catalogue, by its id. */
   #wanted = new Map<number, readonly SortIndex[]>();
   /** The wanted indexes that have several entries for a row. */
@@ -57,7 +59,12 @@ export class ResultIndexes {
     this.#store = store;
     this.#openFile = openFile;
     this.#change = change;
-    for (const [, state] of store.scan(statesPrefix)) this.#states.set(state[0] as number, state as IndexState);
+    for (const [, stored] of store.scan(statesPrefix)) {
+      const versions = stored.length > 3 ? stored.at(-1) : undefined;
+      const state = (typeof versions === "string" ? stored.slice(0, -1) : stored) as IndexState;
+      this.#states.set(state[0], state);
+      if (typeof versions === "string") this.#versions.set(state[0], versions);
+    }
   }
 
   get hasWork(): boolean {
@@ -96,7 +103,7 @@ export class ResultIndexes {
       if (order.every(({ index }) => index >= 0)) this.#wanted.set(id, order);
     }
     for (const [id, name] of this.#states.values())
-      if (name === "dropping" || !this.#wanted.has(id)) this.#outdated.add(id);
+      if (name === "dropping" || this.#wantedVersions(id) !== (this.#versions.get(id) ?? "")) this.#outdated.add(id);
   }
 
   /** The ids of the indexes that have all rows of the step. */
@@ -212,8 +219,18 @@ export class ResultIndexes {
     this.#setState(id, undefined);
   }
 
+  /** Undefined unless the index is wanted. */
+  #wantedVersions(id: number): string | undefined {
+    return this.#wanted
+      .get(id)
+      ?.flatMap(({ collation }) => collation?.version ?? [])
+      .join();
+  }
+
   #setState(id: number, state: IndexState | undefined): void {
-    this.#store.write(statesPrefix + sortKey(id), state);
+    const versions = (state?.[1] !== "dropping" && this.#wantedVersions(id)) || "";
+    this.#versions.set(id, versions);
+    this.#store.write(statesPrefix + sortKey(id), state && versions ? [...state, versions] : state);
     if (state === undefined) this.#states.delete(id);
     else this.#states.set(id, state);
   }

@@ -162,3 +162,24 @@ for (const [count, steps] of [
     take(steps + 1, 0);
     assert.equal([...shared.rows.range()].length, 1);
   });
+
+test("an index is built again if its collation has another version", () => {
+  const open = opener();
+  const hasWorkAfterStart = (version: string | undefined): boolean => {
+    const { indexes } = open(1, false);
+    const collation = version === undefined ? undefined : { name: "x", version, keyOf: String };
+    const column = { name: "N", type: intType, role: "value", ...ascending, collation } as const;
+    indexes.want([{ id: 7, name: "I", columns: [column] }], { columns: [column] });
+    const isUnready = indexes.readyAt(1).length === 0;
+    while (indexes.hasWork) Array.from(indexes.update(1));
+    return isUnready;
+  };
+  assert.deepEqual([undefined, undefined, "1", "1", "2", "2"].map(hasWorkAfterStart), [
+    true,
+    false,
+    true,
+    false,
+    true,
+    false,
+  ]);
+});

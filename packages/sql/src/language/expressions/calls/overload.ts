@@ -1,5 +1,7 @@
 /** One signature of a function or operator of PostgreSQL, and how a call of it is compiled. */
+
 import type { SqlType, Zone } from "../../../common/values/sql-type.ts";
+import type { DatabaseSettings } from "../../settings/database-settings.ts";
 import type { CompiledExpression } from "../compiled.ts";
 
 /** A value that was converted to its parameter's type. A NULL for `any` is a text. */
@@ -14,6 +16,8 @@ export interface Overload {
   readonly compile: (...values: Argument[]) => CompiledExpression;
   /** Replaces `compile` in a session outside UTC, if no argument brings the zone. */
   readonly compileInZone?: (zone: Zone, ...values: Argument[]) => CompiledExpression;
+  /** Replaces `compile` in a query over the tables of a database. */
+  readonly compileFor?: (database: DatabaseSettings) => Overload["compile"];
   /** Set if only a dialect with `hasExtendedFunctions` has it. */
   readonly isExtended?: true;
   /** Set if 0.10 lacked it. */

@@ -3,13 +3,14 @@
  * compute is refused. An expression that fails stops the query, because a result in a topic cannot be taken back.
  */
 
-import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
+import type { ColumnReference, Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { printExpression } from "../../../common/parser/print-expression.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { visitExpression } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
-import { formatPostgresqlType } from "../../../common/values/postgresql-types.ts";
-import type { SqlType } from "../../../common/values/sql-type.ts";
+import { withoutCollation } from "../../../common/values/collations/collated-types.ts";
+import { formatPostgresqlType, withZone } from "../../../common/values/postgresql-types.ts";
+import { type SqlType, varcharType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { readSlot } from "../../expressions/compiled.ts";
 import type { ColumnScope } from "../../expressions/scope.ts";
@@ -20,9 +21,11 @@ import type { TableFunctionCall } from "../../planning/plan-nodes.ts";
 import type { Relation } from "../../planning/relation.ts";
 import { isAggregateCall } from "../../postgresql/binding/aggregate-calls.ts";
 import { keyFunctionOf } from "../../postgresql/binding/comparable.ts";
+import { collatedTypeOf, withDatabase } from "../../postgresql/binding/sources.ts";
 import { isSetFunction, withImplicitClock, withPlainOperands } from "../../postgresql/expressions/calls.ts";
 import { createStandardCompiler } from "../../postgresql/expressions/compile.ts";
 import { isClockCall } from "../../postgresql/expressions/volatile.ts";
+import { mergeSettings } from "../../settings/database-settings.ts";
 import { expressionsOfSelect, type SelectStatement } from "../parser/select.ts";
 
 const inView = "Use CREATE MATERIALIZED VIEW.";
@@ -37,7 +40,22 @@ function refuse(node: SyntaxNode, what: string, remedy: string): never {
 
 /** Returns the context in which the query is planned. Throws StatementError for a part that it cannot have. */
 export function withStandardExpressions(select: SelectStatement, given: PlanContext): PlanContext {
-  const context = { ...given, keepsFunctions: false };
+  const tables = [select.from, ...select.joins.map(({ source }) => source)];
+  const sources = tables.map(({ name, alias = name }) => ({ alias: alias.name, source: given.source(name) }));
+  const database = sources.map(({ source }) => source.database).reduce(mergeSettings, undefined);
+  const context: PlanContext = { ...withDatabase(given, database), numbering: "refused", keepsFunctions: false };
+  const typeOf = ({ name: { name }, source: table }: ColumnReference, type: SqlType): SqlType => {
+    const own = sources.find(({ alias, source }) =>
+      table ? table.name === alias : source.columns.some((each) => each.name === name),
+    );
+    return own === undefined ? type : collatedTypeOf({ name, type }, own.source, context);
+  };
+  for (const { on } of select.joins)
+    visitExpression(on, (part) => {
+      if (part.type === "column" && typeOf(part, varcharType).collation?.isLoose)
+        refuse(part, "A join by a text whose collation ignores case or padding", inView);
+      return true;
+    });
   const [grouped] = select.groupBy;
   if (grouped !== undefined) refuse(grouped, "GROUP BY", inView);
   for (const expression of expressionsOfSelect(select))
@@ -45,13 +63,22 @@ export function withStandardExpressions(select: SelectStatement, given: PlanCont
   return {
     ...context,
     // A whole column keeps its type, and so its form in a record or a key.
-    compileStandard: (node, scope) =>
-      node.type === "column" ? readSlot(scope.column(node)) : createStandardCompiler(scope, context).compile(node),
+    compileStandard(node, scope) {
+      if (node.type === "column") return readSlot(scope.column(node));
+      const column: ColumnScope["column"] = (part) => {
+        const { index, type } = scope.column(part);
+        return { index, type: typeOf(part, type) };
+      };
+      const value = createStandardCompiler({ known: (part) => scope.known(part), column }, context).compile(node);
+      return { ...value, type: value.type && withZone(withoutCollation(value.type), undefined) };
+    },
   };
 }
 
 function requireOfOneRow(node: Expression, context: PlanContext): void {
   if (node.type === "subquery") refuse(node, "A subquery", "Join its table, or use CREATE MATERIALIZED VIEW.");
+  if (node.plainCollation !== undefined && context.database !== undefined)
+    refuse(node, "COLLATE", "Use it in the SELECT that reads the stream.");
   if (node.type !== "call") return;
   const name = node.name.name.toLowerCase();
   if (node.over !== undefined) refuse(node, `The window function ${name}`, inView);

@@ -3,6 +3,7 @@
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { StatementError } from "../../../common/statement-error.ts";
+import { collationOf } from "../../../common/values/collations/collated-types.ts";
 import { jsonbOf } from "../../../common/values/jsonb.ts";
 import type { SecondDigits } from "../../../common/values/microseconds.ts";
 import { exactType, formatPostgresqlType, hasExactType } from "../../../common/values/postgresql-types.ts";
@@ -115,6 +116,7 @@ export function bindAggregateCall(call: FunctionCall, binder: ExpressionBinder, 
       : bindList(call, binder);
   const paired = pairedValueOf(call.arguments === "*" ? undefined : call.arguments[0]);
   const { column } = paired === undefined ? value : binder.bind(paired);
+  const collation = collationOf(value.type);
   return {
     column: {
       name: binder.context.textOf(call),
@@ -124,7 +126,7 @@ export function bindAggregateCall(call: FunctionCall, binder: ExpressionBinder, 
     accumulator,
     ...((name === "MIN" || name === "MAX") &&
       !condition &&
-      column && { firstBy: { column, isDescending: name === "MAX", areNullsFirst: false } }),
+      column && { firstBy: { column, isDescending: name === "MAX", areNullsFirst: false, collation } }),
     ...(name === "COUNT" && { nulls: "never" }),
     ...(/^(?:SUM|AVG|MIN|MAX|ANY_VALUE|BOOL_AND|BOOL_OR|(?:ARRAY|JSONB?)_AGG)$/.test(name) && { nulls: "if empty" }),
     value: condition ? filtered(value, condition) : value,

@@ -1,9 +1,11 @@
 /** Checks that values can be grouped or sorted, and adds key columns for types such as `citext`. */
+
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import type { ValueConversion } from "../../../common/values/casts.ts";
+import { collatedPartOf, collationOf } from "../../../common/values/collations/collated-types.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import { versionOf } from "../../settings/statement-version.ts";
-import { type ComparisonUse, comparisonKeyOf } from "../expressions/comparison-keys.ts";
+import { type ComparisonUse, comparisonKeyOf, isCaseless } from "../expressions/comparison-keys.ts";
 import { comparedType } from "../expressions/conversions.ts";
 import { refusingAt } from "../expressions/evaluation.ts";
 import { isCitext } from "../expressions/types.ts";
@@ -14,6 +16,7 @@ import {
   columnScalar,
   computedScalar,
   convertScalar,
+  labelOf,
   type Scalar,
   tupleType,
   withoutRow,
@@ -34,7 +37,7 @@ export function requireComparable(node: SyntaxNode, values: readonly { readonly 
 /** Whether equal values can be spelled in several ways, such as `1 day` and `24 hours`, or `1` and `1.0` in `jsonb`. */
 export function hasSpellings(type: SqlType, { plan }: Pick<BindContext, "plan">): boolean {
   return (
-    isCitext(type) || (versionOf(plan).groupsEqualValues && (type.variant === "interval" || type.variant === "jsonb"))
+    isCaseless(type) || (versionOf(plan).groupsEqualValues && (type.variant === "interval" || type.variant === "jsonb"))
   );
 }
 
@@ -44,10 +47,11 @@ export function withGroupingKeys(
   input: Relation,
   columns: readonly Column[],
   context: Pick<BindContext, "plan">,
+  exact: readonly Column[] = [],
 ): [Relation, Column[]] {
   let relation = input;
   const keys = columns.map((column) => {
-    if (!hasSpellings(column.type, context)) return column;
+    if (exact.includes(column) || !hasSpellings(column.type, context)) return column;
     const [next, key] = withColumn(relation, keyScalar(node, columnScalar(column), "distinctness"));
     relation = next;
     return key;
@@ -77,7 +81,20 @@ export function distinctRows(
 export function keyScalar(node: SyntaxNode, value: Scalar, use: ComparisonUse): Scalar {
   const keyOf = keyFunctionOf(node, value.type, use);
   if (keyOf === undefined) return value;
-  return { ...computedScalar(value.text, tupleType, [value], ([own = null]) => keyOf(own)), strictIn: value.strictIn };
+  const key = computedScalar(value.text, tupleType, [value], ([own = null]) => keyOf(own));
+  const { column, strictIn } = value;
+  const collation = collationOf(collatedPartOf(value.type));
+  if (collation?.version === undefined) return { ...key, strictIn };
+  // A view stores these keys, so its fingerprint has their version.
+  const text = `${value.text} COLLATE ${collation.version}`;
+  const isOfText = value.type.kind === "VARCHAR" && !isCitext(value.type) && (use === "order" || collation.isLoose);
+  return {
+    ...key,
+    text,
+    label: labelOf(value),
+    strictIn,
+    keyOf: column && isOfText ? { column, collation } : undefined,
+  };
 }
 
 /** The keys of both sides of a comparison. */
@@ -93,5 +110,7 @@ export function comparedScalars(
 /** A value without a sort key fails here, where that costs only its row, and not in an accumulator. */
 export function sortableScalar(node: SyntaxNode, value: Scalar): Scalar {
   const key = keyScalar(node, value, "order");
-  return key === value ? value : computedScalar(value.text, value.type, [value, key], ([own = null]) => own);
+  return key === value || key.keyOf
+    ? value
+    : computedScalar(value.text, value.type, [value, key], ([own = null]) => own);
 }

@@ -2,6 +2,7 @@
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { identityConversion } from "../../../common/values/casts.ts";
+import { collationOf, withCollationOf } from "../../../common/values/collations/collated-types.ts";
 import { addMs } from "../../../common/values/microseconds.ts";
 import type { SqlType, Zone } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
@@ -36,7 +37,7 @@ import { type Column, type Scalar, withoutRow } from "../relations/scalar.ts";
 import { isPlainText } from "../text-search/documents.ts";
 
 type Bind = (node: Expression) => Scalar;
-type Operator = Exclude<Bound["operator"], "begins with" | "is not null">;
+type Operator = Exclude<Bound["operator"], "like" | "begins with" | "is not null">;
 
 const mirrors: Readonly<Record<string, Operator>> = { "=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<=" };
 const exactNumbers: readonly string[] = ["INT", "BIGINT", "DECIMAL"];
@@ -119,7 +120,34 @@ function comparisonBounds(left: Expression, operator: Operator, right: Expressio
   const subject = columnOf(left, bind);
   const value = subject && constantOperand(right, bind);
   const alternatives = subject && value && comparedWith(subject, operator, value);
-  return alternatives && boundsOf(subject.column, operator === "=" ? "value" : "range", () => alternatives([]));
+  if (!alternatives) return undefined;
+  const kind = operator === "=" ? "value" : "range";
+  return inCollationOf(
+    [subject, value],
+    boundsOf(subject.column, kind, () => alternatives([])),
+    kind === "range",
+  );
+}
+
+/** Restricts the bounds of one column to the indexes that have the collation of its comparison. */
+function inCollationOf(
+  operands: readonly { readonly type: SqlType | null }[],
+  bounds: Bounds,
+  isOrder: boolean,
+): Bounds {
+  const [[column, kind]] = [...bounds.kinds] as [[Column, BoundKind]];
+  const collation = collationOf(withCollationOf(operands, column.type));
+  if (collation === undefined || !(isOrder || collation.isLoose)) return bounds;
+  if (collation.version === undefined) return unbounded;
+  const collate = (bound: Bound): Bound => ({
+    ...bound,
+    operator: bound.operator === "=" ? "like" : bound.operator,
+    collation,
+  });
+  return {
+    ...boundsOf(column, "range", () => bounds.alternatives().map((all) => all.map(collate))),
+    collated: [{ column, version: collation.version, kind }],
+  };
 }
 
 function callBounds(name: string, [first, second, third]: readonly Expression[], bind: Bind): Bounds {
@@ -133,7 +161,8 @@ function callBounds(name: string, [first, second, third]: readonly Expression[],
     if (third !== undefined || !isPlainText(type) || operand.type.variant === "char") return unbounded;
     const prefix = (): string => String(operand.evaluate([])).split(/[%_\\]/, 1)[0] ?? "";
     if (operand.isLiteral && prefix() === "") return unbounded;
-    return boundsOf(column, "range", () => [[{ column, operator: "begins with", value: prefix() }]]);
+    const bounds = boundsOf(column, "range", () => [[{ column, operator: "begins with", value: prefix() }]]);
+    return name === "LIKE" ? inCollationOf([subject, operand], bounds, false) : bounds;
   }
   if (third?.type !== "text" || third.value !== "=") return unbounded;
   const hasTexts =
@@ -142,9 +171,9 @@ function callBounds(name: string, [first, second, third]: readonly Expression[],
   const ofItem =
     array?.type?.kind === "ARRAY" &&
     comparedWith(subject, "=", { type: array.type.items, evaluate: ([item = null]) => item });
-  return ofItem
-    ? boundsOf(column, "list", () => ((array.evaluate([]) ?? []) as Row).flatMap((item) => ofItem([item])))
-    : unbounded;
+  if (!ofItem) return unbounded;
+  const bounds = boundsOf(column, "list", () => ((array.evaluate([]) ?? []) as Row).flatMap((item) => ofItem([item])));
+  return inCollationOf([subject, operand], bounds, false);
 }
 
 /** A value of a wider type is rounded to that of the column, so its bound includes it. */
@@ -156,8 +185,7 @@ function comparedWith(
   const { column, type } = subject;
   const value = tryCast(operand, () => comparedType([withoutRow(subject), operand]));
   const compared = value?.type;
-  if (!compared || (given !== "=" && (compared.collation || type.variant === "enum" || type.variant === "char")))
-    return undefined;
+  if (!compared || (given !== "=" && (type.variant === "enum" || type.variant === "char"))) return undefined;
   if (type.variant === "local" && compared.zone !== undefined) return localBounds(column, given, value, compared.zone);
   const isExact = type.variant !== "char" && findStandardCast(type, compared) === identityConversion;
   const isWider =

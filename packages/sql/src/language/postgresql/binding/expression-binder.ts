@@ -15,6 +15,7 @@ import { dialectOf, rulesOf, versionOf } from "../../settings/statement-version.
 import { clockColumns } from "../clock/clock-columns.ts";
 import { continuousClockError, withClockUse } from "../clock/clock-use.ts";
 import { withImplicitClock } from "../expressions/calls.ts";
+import { withDefaultCollation } from "../expressions/collation.ts";
 import { compileStandardExpression, constantInterval } from "../expressions/compile.ts";
 import { cast } from "../expressions/conversions.ts";
 import { scaleCall } from "../expressions/scales.ts";
@@ -152,7 +153,10 @@ export class ExpressionBinder {
 
   #scalarOf(column: Column): Scalar {
     const scalar = columnScalar(column);
-    return dialectOf(this.context.plan).hasExactTypes ? { ...scalar, type: exactType(column.type) } : scalar;
+    const { plan } = this.context;
+    return dialectOf(plan).hasExactTypes
+      ? { ...scalar, type: withDefaultCollation(exactType(column.type), plan) }
+      : scalar;
   }
 
   remember(expression: Expression, column: Column): void {
@@ -235,7 +239,7 @@ export class ExpressionBinder {
   idOf(part: object): string {
     const all = [this.fields, ...this.context.outer].flat();
     return JSON.stringify(part, (key, value: Expression | undefined) => {
-      if (key === "at" || key === "written" || key === "token") return undefined;
+      if (key === "at" || key === "written" || key === "token" || key === "plainCollation") return undefined;
       if (value?.type === "subquery") return { ...value.at, ...value.item };
       const column = value?.type === "column" ? this.fieldOf(value)?.column : undefined;
       return column === undefined ? value : all.findIndex((field) => field.column === column);
@@ -325,7 +329,11 @@ export class ExpressionBinder {
   }
 
   #withClockUse(scalar: Scalar, node: Expression): Scalar {
-    return withClockUse(scalar, node, { bind: (part) => this.#bind(part), columnOf: (part) => this.#columnOf(part) });
+    return withClockUse(scalar, node, {
+      bind: (part) => this.#bind(part),
+      columnOf: (part) => this.#columnOf(part),
+      isUtc: this.context.plan.timeZone === undefined,
+    });
   }
 
   #columnOf(node: Expression): Column | undefined {
@@ -364,12 +372,6 @@ export class ExpressionBinder {
         call,
         "An aggregate function is only allowed in SELECT, HAVING and ORDER BY, and not inside another one.",
         "grouping_error",
-      );
-    if (kind !== "pull" && kind !== "live" && call.name.name === "COLLATE" && dialectOf(plan).hasCollations)
-      throw new StatementError(
-        call,
-        "COLLATE with a language is not supported in a query that keeps running. Use it in the SELECT that reads a view.",
-        "feature_not_supported",
       );
     if (kind === "push" && clockTypeOf(call) !== undefined)
       throw new StatementError(
@@ -444,6 +446,7 @@ export class ExpressionBinder {
       node,
       (part) => withConstantColumns(this.#bind(part), this.relation),
       (part) => (hasSubquery(part) ? unbounded : this.#boundsOf(part)),
+      plan.database,
     );
   }
 
@@ -496,6 +499,7 @@ export class ExpressionBinder {
     const { type } = operands[0];
     // Equal values of a char(n) are identical once they are padded.
     const isPadded = type.variant === "char" && type.modifier !== undefined;
+    if (first?.type.collation?.isLoose) return undefined;
     if (!isPadded && keyFunctionOf(node, type, "equality") !== undefined) return undefined;
     const constants = others.map(withoutRow).map((each) => (isPadded ? cast(each, type) : each));
     if (
@@ -522,13 +526,33 @@ export class ExpressionBinder {
     return { text: "", type: compiled.type ?? varcharType, inputs: [], compile: () => compiled };
   }
 
+  /** The clock of a view has the date and the time of UTC. */
+  #asCastOfNow(call: FunctionCall): Expression | undefined {
+    const { kind, plan } = this.context;
+    const type = plan.timeZone !== undefined && (kind === "view" || kind === "live") ? clockTypeOf(call) : undefined;
+    if (type?.kind !== "DATE" && type?.variant !== "local") return undefined;
+    const { at } = call;
+    const to = { type: "postgresql", name: type.kind === "DATE" ? "date" : "timestamp", modifiers: [], at } as const;
+    return { type: "cast", value: operatorCall("NOW", [], at), to, at };
+  }
+
+  hasPlainCollation({ plainCollation }: Expression): boolean {
+    return plainCollation !== undefined && this.context.plan.database?.collation !== undefined;
+  }
+
   /** `address.city` is a field of a column if no table has that name, and `users` a row if no column has. */
   resolveNames(expression: Expression): Expression {
-    if (simpleValueKindOf(expression) !== undefined) return expression;
+    if (simpleValueKindOf(expression) !== undefined && !this.hasPlainCollation(expression)) return expression;
     const all = [this.fields, ...this.context.outer].flat();
     return replaceSubexpressions(expression, (part) => {
+      if (this.hasPlainCollation(part)) {
+        const { plainCollation: value = "", ...inner } = part;
+        return operatorCall("COLLATE", [this.resolveNames(inner), { type: "text", value, at: part.at }], part.at);
+      }
       const row = dialectOf(this.context.plan).hasWholeRowReferences ? resolveRow(part, this) : undefined;
       if (row !== undefined) return row;
+      const local = part.type === "call" ? this.#asCastOfNow(part) : undefined;
+      if (local !== undefined) return local;
       const call = part.type === "call" ? withImplicitClock(part, this.context.plan) : part;
       if (call !== part) return this.resolveNames(call);
       // The word is not reserved here, so a column of that name comes first.

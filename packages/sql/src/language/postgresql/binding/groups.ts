@@ -3,6 +3,7 @@
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { visitExpression } from "../../../common/parser/visit.ts";
 import { dialectOf, versionOf } from "../../settings/statement-version.ts";
+import { operatorCall } from "../parser/nodes.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Aggregate, AggregateCall } from "../relations/relation.ts";
 import { type Column, columnScalar, computedScalar, distinctColumns, isSubset } from "../relations/scalar.ts";
@@ -81,10 +82,11 @@ export function bindGroups(
 function firstSpellingOf({ value, column }: GroupKey): FunctionCall {
   const { at } = value;
   const text: Expression = { type: "cast", value, to: { type: "postgresql", name: "text", modifiers: [], at }, at };
+  const exact = column.type.collation ? operatorCall("COLLATE", [text, { type: "text", value: "C", at }], at) : text;
   return {
     type: "call",
     name: { name: "MIN", written: "min", at },
-    arguments: [column.type.variant === "interval" ? value : text],
+    arguments: [column.type.variant === "interval" ? value : exact],
     at,
   };
 }

@@ -2,6 +2,7 @@
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { replaceSubexpressions } from "../../../common/parser/visit.ts";
+import { type DatabaseSettings, searchConfigurationOf, termSettingsOf } from "../../settings/database-settings.ts";
 import { operandsOf, operatorCall } from "../parser/nodes.ts";
 import { anyBounds, type Bounds } from "../relations/bounds.ts";
 import type { Scalar } from "../relations/scalar.ts";
@@ -13,15 +14,22 @@ import { constantOperand, hasStableCalls } from "./condition-bounds.ts";
 
 type Bind = (node: Expression) => Scalar;
 
+interface Scope {
+  readonly bind: Bind;
+  readonly database: DatabaseSettings | undefined;
+}
+
 /** The subqueries of its operands must have been bound. */
 export function searchConditionOf(
   node: Expression,
   bind: Bind,
   boundsOf: (node: Expression) => Bounds,
+  database: DatabaseSettings | undefined,
 ): SearchCondition | undefined {
-  if (node.type !== "infix" || (node.operator !== "AND" && node.operator !== "OR")) return singleSearchOf(node, bind);
+  if (node.type !== "infix" || (node.operator !== "AND" && node.operator !== "OR"))
+    return singleSearchOf(node, { bind, database });
   const operands = operandsOf(node, node.operator);
-  const searches = operands.map((operand) => searchConditionOf(operand, bind, boundsOf));
+  const searches = operands.map((operand) => searchConditionOf(operand, bind, boundsOf, database));
   if (!searches.some(Boolean)) return undefined;
   if (node.operator === "AND") return { type: "and", parts: searches.filter((search) => search !== undefined) };
   const parts = operands.flatMap((operand, at): SearchCondition[] => {
@@ -33,20 +41,23 @@ export function searchConditionOf(
   return { type: "or", parts };
 }
 
-function singleSearchOf(node: Expression, bind: Bind): Search | undefined {
+function singleSearchOf(node: Expression, scope: Scope): Search | undefined {
+  const { bind } = scope;
   const [left, right, third] = node.type === "call" && node.arguments !== "*" ? node.arguments : [];
   if (node.type !== "call" || left === undefined || right === undefined) return undefined;
   const { name } = node.name;
-  if (name === "@@") return matchOf(left, right, bind);
+  if (name === "@@") return matchOf(left, right, scope);
   if (name !== "LIKE" && name !== "ILIKE") return undefined;
   const escapeSign = third === undefined ? "\\" : third.type === "text" ? third.value : "";
   if (!/^[!-@[-`{-~]$/.test(escapeSign) || !isPlainText(bind(right).type)) return undefined;
-  return searchOf("trigrams", left, right, bind, (pattern) => termsOfPattern(pattern, escapeSign));
+  if ([left, right].some((each) => bind(each).type.collation?.isLoose)) return undefined;
+  return searchOf("trigrams", left, right, scope, (pattern) => termsOfPattern(pattern, escapeSign));
 }
 
-function matchOf(left: Expression, right: Expression, bind: Bind): Search | undefined {
+function matchOf(left: Expression, right: Expression, scope: Scope): Search | undefined {
+  const { bind } = scope;
   const match = (document: Expression, query: Expression): Search | undefined =>
-    searchOf("lexemes", document, query, bind, (text) => termsOfQuery(parseSearchQuery(text).query));
+    searchOf("lexemes", document, query, scope, (text) => termsOfQuery(parseSearchQuery(text).query));
   const [one, other] = [bind(left).type, bind(right).type];
   if (isOpaque(one, "tsvector")) return match(left, right);
   if (isOpaque(other, "tsvector")) return match(right, left);
@@ -61,7 +72,7 @@ function searchOf(
   kind: TermKind,
   document: Expression,
   query: Expression,
-  bind: Bind,
+  { bind, database }: Scope,
   termsOf: (text: string) => TermCondition,
 ): Search | undefined {
   const value = bind(query);
@@ -69,9 +80,10 @@ function searchOf(
     value.inputs.length > 0 ? hasStableCalls(withoutSubqueries(query)) : constantOperand(query, bind) !== undefined;
   if (!isStable) return undefined;
   const form = documentFormOf(document, {
+    configuration: searchConfigurationOf(database),
     typeOf: (node) => bind(node).type,
     columnOf: (node) => bind(node).column,
     constantOf: (node) => constantOperand(node, bind),
   });
-  return form && { type: "search", kind, ...form, query: value, termsOf };
+  return form && { type: "search", kind, ...form, query: value, termsOf, settings: termSettingsOf(database) };
 }

@@ -6,7 +6,7 @@ import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { versionOf } from "../../settings/statement-version.ts";
 import { defaultColumnName } from "../expressions/column-names.ts";
-import { isCitext } from "../expressions/types.ts";
+import { isCaseless } from "../expressions/comparison-keys.ts";
 import { parameterIndexOf } from "../parser/nodes.ts";
 import { firstRows } from "../relations/build.ts";
 import type { SortColumn } from "../relations/relation.ts";
@@ -59,8 +59,10 @@ export function bindSelect(
   const binder = new ExpressionBinder(groupingSets ? withSeparateColumns(from) : from, context);
   let correlation = bindWhere(select, binder);
   const items = select.items.flatMap((item) => itemsOf(item, binder));
-  const sortValues = orderBy.map(({ value }) => itemValueOf(value, items));
-  const distinctValues = typeof distinct === "object" ? distinct.map((value) => itemValueOf(value, items)) : [];
+  const itemOrValueOf = (value: Expression): Value =>
+    binder.hasPlainCollation(value) ? value : itemValueOf(value, items);
+  const sortValues = orderBy.map(({ value }) => itemOrValueOf(value));
+  const distinctValues = typeof distinct === "object" ? distinct.map(itemOrValueOf) : [];
   const results = [...items.map(({ value }) => value), ...sortValues, ...distinctValues].filter(
     (value) => value.type !== "field of all",
   );
@@ -78,18 +80,25 @@ export function bindSelect(
   if (aggregates.length > 0 || groupBy.length > 0 || groupingSets !== undefined || having !== undefined) {
     // In GROUP BY, a name is that of an input column before that of a result.
     const values = groupBy.map((value) =>
-      value.type === "column" && findField([from.fields], value) ? value : itemValueOf(value, items),
+      value.type === "column" && findField([from.fields], value) ? value : itemOrValueOf(value),
     );
     const columns = values.map((value) => {
       const column = columnOf(value);
       if (groupingSets !== undefined) grouped.set(value, column);
       return column;
     });
+    // A primary key has one spelling in its own collation, and stands for its table's other columns.
+    const exact = from.fields
+      .flatMap(({ tableKey = [] }) => (isSubset(tableKey, columns) ? tableKey : []))
+      .filter(({ type }) => type.collation?.isLoose);
     const [relation, keys] = groupingSets
       ? [binder.relation, columns]
-      : withGroupingKeys(select, binder.relation, columns, context);
+      : withGroupingKeys(select, binder.relation, columns, context, exact);
     binder.relation = relation;
-    requireComparable(select, keys);
+    requireComparable(
+      select,
+      keys.filter((key) => !exact.includes(key)),
+    );
     const written = values.flatMap((value, index) =>
       value.type === "field of all" ? [] : { value, column: columns[index] as Column },
     );
@@ -118,7 +127,7 @@ export function bindSelect(
   const compared = distinct === "rows" ? fields.map(({ column }) => column) : distinctOn;
   requireComparable(
     select,
-    compared.filter(({ type }) => !isCitext(type)),
+    compared.filter(({ type }) => !isCaseless(type)),
   );
   if (distinct === undefined || correlation.hasEmptyGroup)
     return { relation: binder.relation, fields, order, correlation };

@@ -4,7 +4,7 @@ import type { SetOperation, ValuesList } from "../../../common/parser/query-tree
 import { StatementError } from "../../../common/statement-error.ts";
 import { bigintType, booleanType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
-import { isCitext } from "../expressions/types.ts";
+import { isCaseless } from "../expressions/comparison-keys.ts";
 import { countFold } from "../functions/folds.ts";
 import { aggregate, singleRow, unionAll } from "../relations/build.ts";
 import { withFacts } from "../relations/facts.ts";
@@ -64,7 +64,7 @@ export function bindSetOperation(
   if (operator !== "UNION" || !isAll)
     requireComparable(
       node,
-      columns.filter(({ type }) => operator !== "UNION" || !isCitext(type)),
+      columns.filter(({ type }) => operator !== "UNION" || !isCaseless(type)),
     );
   if (operator === "UNION")
     return { relation: isAll ? union.input : distinctRows(node, union.input, columns, context), fields };

@@ -2,12 +2,22 @@
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import type { Identifier } from "../../../common/parser/tree.ts";
+import { collationOf, withCollation } from "../../../common/values/collations/collated-types.ts";
 import { withZone } from "../../../common/values/postgresql-types.ts";
 import { bigintType, type SqlType } from "../../../common/values/sql-type.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
 import { pseudoColumnNames, relationOfSource, windowColumnNames } from "../../planning/read-source.ts";
-import { type DataSource, eventTimeColumnOf, isGeneratedKey, scaledColumnsOf } from "../../sources/source.ts";
-import { zoneOfSession } from "../expressions/times.ts";
+import type { DatabaseSettings } from "../../settings/database-settings.ts";
+import {
+  type DataSource,
+  eventTimeColumnOf,
+  type IndexColumn,
+  isGeneratedKey,
+  type SourceColumn,
+  scaledColumnsOf,
+} from "../../sources/source.ts";
+import { collationNamed } from "../expressions/collation.ts";
+import { findZone, zoneOfSession } from "../expressions/times.ts";
 import { extend } from "../relations/build.ts";
 import type { Relation } from "../relations/relation.ts";
 import { type Column, columnScalar, computedScalar, type Scalar } from "../relations/scalar.ts";
@@ -25,7 +35,7 @@ export function bindSource(name: Identifier, { plan, kind, countTable, scales }:
   const columns = new Map(
     layout.map((each): [string, Column] => [
       each.name,
-      { name: writtenOf(each.name), type: withZone(each.type, zoneOfSession(plan)) },
+      { name: writtenOf(each.name), type: withZone(collatedTypeOf(each, source, plan), zoneOfSession(plan)) },
     ]),
   );
   const columnOf = (own: string): Column => columns.get(own) as Column;
@@ -78,6 +88,27 @@ export function bindSource(name: Identifier, { plan, kind, countTable, scales }:
   return { relation, fields: [...names].map(fieldOf) };
 }
 
+/** The type of a column inside a query. */
+export function collatedTypeOf(
+  { name, type }: Pick<SourceColumn, "name" | "type">,
+  { database, collations }: Pick<DataSource, "database" | "collations">,
+  plan: Pick<PlanContext, "database" | "numbering">,
+): SqlType {
+  if (plan.database?.collation === undefined) return type;
+  const own = collations?.get(name.toUpperCase());
+  const collation = collationNamed(own ?? database?.collation ?? "C", plan);
+  return withCollation(type, collation, own ? "column" : database ? "database" : "own column");
+}
+
+/** What an index of the column gets. If its collation has no keys to store, the index has the order of code points. */
+export function indexedCollationOf(
+  column: Pick<SourceColumn, "name" | "type">,
+  source: DataSource,
+): Pick<IndexColumn, "collation"> {
+  const collation = collationOf(collatedTypeOf(column, source, { database: source.database, numbering: "refused" }));
+  return collation?.version === undefined ? {} : { collation };
+}
+
 export function spellingOfColumn({ valueFormat, keyFormat }: DataSource, name: string): string {
   const isOwn = (each: string): boolean => each.toUpperCase() === name;
   return valueFormat.fieldNames?.find(isOwn) ?? keyFormat.fieldNames?.find(isOwn) ?? defaultSpelling(name);
@@ -118,4 +149,16 @@ function rowTimeOf(source: DataSource, columnOf: (name: string) => Column, plan:
     row[0] === null ? null : evaluate(row),
   );
   return { ...time, shift: { column, ms: 0 } };
+}
+
+/** The context of a query whose tables have these settings. As in PostgreSQL, the zone of a session comes first. */
+export function withDatabase(given: PlanContext, database: DatabaseSettings | undefined): PlanContext {
+  const [context, timeZone] = [{ ...given, database }, database?.timezone ?? "UTC"];
+  if (timeZone === "UTC" || (given.hasOwnZone && given.castZone !== timeZone)) return context;
+  try {
+    findZone(timeZone);
+    return { ...context, timeZone, castZone: undefined };
+  } catch {
+    return { ...context, lacksZone: true };
+  }
 }

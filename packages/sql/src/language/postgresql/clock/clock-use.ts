@@ -16,7 +16,7 @@ import { type ClockUse, clockColumns } from "./clock-columns.ts";
 import { type ClockScope, motionOf, periodOf } from "./motion.ts";
 import { nextCrossing, nextPeriod } from "./next-change.ts";
 
-interface PartBinder extends Pick<ClockScope, "bind"> {
+interface PartBinder extends Pick<ClockScope, "bind" | "isUtc"> {
   /** The column that has the value of this whole node. */
   readonly columnOf: (node: Expression) => Column | undefined;
 }
@@ -47,8 +47,8 @@ export function withClockUse(scalar: Scalar, expression: Expression, binder: Par
 }
 
 function searchesOf(expression: Expression, binder: PartBinder): Search[] {
-  const { bind, columnOf } = binder;
-  const scope: ClockScope = { bind, readsClock: (node) => leavesOf(node, binder).some(isClock) };
+  const { bind, columnOf, isUtc } = binder;
+  const scope: ClockScope = { bind, isUtc, readsClock: (node) => leavesOf(node, binder).some(isClock) };
   const searches: Search[] = [];
   visitExpression(expression, (node) => {
     const leaves = leavesOf(node, binder);

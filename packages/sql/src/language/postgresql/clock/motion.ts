@@ -13,6 +13,7 @@ import type { Scalar } from "../relations/scalar.ts";
 export interface ClockScope {
   readonly bind: (node: Expression) => Scalar;
   readonly readsClock: (node: Expression) => boolean;
+  readonly isUtc: boolean;
 }
 
 /**
@@ -41,8 +42,10 @@ const unaligned = (motion: Motion): Motion => ({ ...motion, alignmentMs: 0, isMi
 /** Returns undefined unless the expression is monotonic for each row. It must read the clock. */
 export function motionOf(node: Expression, scope: ClockScope): Motion | undefined {
   const { type, column } = scope.bind(node);
-  if (column !== undefined)
-    return { setbackMs: 0, setbackGridMs: dayMs, alignmentMs: dayMs, isMidnight: type.kind === "DATE" };
+  if (column !== undefined) {
+    const own = { setbackMs: 0, setbackGridMs: dayMs, alignmentMs: dayMs, isMidnight: type.kind === "DATE" };
+    return scope.isUtc ? own : inZone(own);
+  }
   if (!isTime(type) && !isNumber(type) && !isInterval(type)) return undefined;
   const operand = movingOperandOf(node, scope);
   const inner = operand && motionOf(operand, scope);

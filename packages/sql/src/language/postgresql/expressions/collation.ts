@@ -1,17 +1,17 @@
 /**
- * COLLATE with a language's order. ICU compares two texts, but gives JavaScript no sort keys. So a query numbers the
- * texts as they come, and such keys are only valid while it runs.
+ * COLLATE, and the collations of a query. Some languages have no sort keys here, but Node's ICU can compare two of their
+ * texts. So a query numbers those as they come, and such keys are only valid while it runs.
  */
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
-import type { SqlType } from "../../../common/values/sql-type.ts";
+import { collatedPartOf, isCollatable, withCollation } from "../../../common/values/collations/collated-types.ts";
+import { findCollation, localeOf } from "../../../common/values/collations/collations.ts";
+import type { Collation, SqlType } from "../../../common/values/sql-type.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { CompilerContext } from "../../expressions/compiler.ts";
 import { compareStandard } from "./comparisons.ts";
 import { cast } from "./conversions.ts";
 import { typeName, types } from "./types.ts";
-
-type Collation = NonNullable<SqlType["collation"]>;
 
 /** The memory for the different texts of one query. */
 const collatedBytesMax = 128 * 1024 * 1024;
@@ -25,7 +25,7 @@ interface Level {
   readonly entries: Map<number, { readonly text: string; following?: Level }>;
 }
 
-export function createCollation(locale: string): Collation {
+export function createCollation(locale: string): (text: string) => readonly number[] {
   const { compare } = new Intl.Collator(locale);
   const root: Level = { first: 0, entries: new Map() };
   let bytes = 0;
@@ -59,33 +59,37 @@ export function createCollation(locale: string): Collation {
   };
 }
 
-/** Takes ICU's names, such as `de-x-icu`, and those of the C library, such as `en_US.utf8`. */
-function localeOf(name: string): string {
-  // English has the root order, while `und` would select the machine's language.
-  const tag = name
-    .replace(/-x-icu$|\.utf-?8$/i, "")
-    .replaceAll("_", "-")
-    .replace(/^(?:und|unicode)\b/i, "en");
-  try {
-    const [locale] = Intl.Collator.supportedLocalesOf(tag);
-    if (locale !== undefined) return locale;
-  } catch {
-    // It is not a language tag.
-  }
-  throw conditionError(
-    "undefined_object",
-    `The collation "${name}" does not exist. Use for example "en-x-icu" or "de_DE".`,
-  );
+/** Each query has its own numbers. */
+const numbered = new WeakMap<object, Map<string, Collation>>();
+
+type CollationContext = Pick<CompilerContext, "database" | "numbering">;
+
+export function collationNamed(name: string, context: CollationContext): Collation {
+  const collation = findCollation(name);
+  const { numbering = context } = context;
+  const locale = collation.version === undefined && !collation.isLoose ? localeOf(name) : undefined;
+  if (locale === undefined || numbering === "refused") return collation;
+  const own = numbered.get(numbering) ?? new Map<string, Collation>();
+  numbered.set(numbering, own.set(locale, own.get(locale) ?? { name, keyOf: createCollation(locale) }));
+  return own.get(locale) as Collation;
 }
 
-/** Each query has its own context. */
-const collations = new WeakMap<CompilerContext, Map<string, Collation>>();
+/** Gives the texts that have no collation that of the database. */
+export function withDefaultCollation(type: SqlType, context: CollationContext): SqlType {
+  const name = context.database?.collation;
+  return name === undefined ? type : withCollation(type, collationNamed(name, context), "constant");
+}
 
 export function collated(value: CompiledExpression, name: string, context: CompilerContext): CompiledExpression {
-  if (value.type !== null && typeName(value.type) !== "text")
+  const type = value.type ?? types.text;
+  if (!isCollatable(collatedPartOf(type)))
     throw conditionError("datatype_mismatch", `COLLATE needs a text, but this is ${typeName(value.type)}.`);
-  const [locale, own] = [localeOf(name), collations.get(context) ?? new Map<string, Collation>()];
-  const collation = own.get(locale) ?? createCollation(locale);
-  collations.set(context, own.set(locale, collation));
-  return cast(value, { ...types.text, collation });
+  const isDefault = name.toLowerCase() === "default";
+  const collation = collationNamed(isDefault ? (context.database?.collation ?? "C") : name, context);
+  if (!isDefault && collation.version === undefined && localeOf(name) === undefined)
+    throw conditionError(
+      "undefined_object",
+      `The collation "${name}" does not exist. Use for example "en-x-icu" or "de_DE".`,
+    );
+  return cast(value, withCollation(type, collation, "COLLATE"));
 }

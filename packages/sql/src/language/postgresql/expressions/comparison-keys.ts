@@ -2,6 +2,7 @@
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { decimalOfText, type ValueConversion } from "../../../common/values/casts.ts";
+import { collationOf, requireKeys } from "../../../common/values/collations/collated-types.ts";
 import { rescaleDecimal } from "../../../common/values/decimals.ts";
 import type { Interval } from "../../../common/values/intervals.ts";
 import { splitJsonArray, splitJsonObject } from "../../../common/values/json-parts.ts";
@@ -18,6 +19,9 @@ export type ComparisonUse = "equality" | "distinctness" | "order" | "grouping";
 /** PostgreSQL writes equal values of these types as one text. A constant can have another, so they have no `=`. */
 const addressTypes: ReadonlySet<string | undefined> = new Set(["inet", "cidr", "macaddr", "macaddr8"]);
 
+/** Whether different texts can be equal. */
+export const isCaseless = (type: SqlType): boolean => isCitext(type) || type.collation?.isLoose === true;
+
 /** Undefined if the values are their own keys. Throws if the type cannot be compared. NULL stays NULL. */
 export function comparisonKeyOf(type: SqlType, use: ComparisonUse): ValueConversion | undefined {
   const keyOf = nonNullKeyOf(type, use);
@@ -33,14 +37,17 @@ function nonNullKeyOf(type: SqlType, use: ComparisonUse): ((value: never) => Sql
     const ofFields = type.fields.map((field) => comparisonKeyOf(field.type, use));
     return ofFields.some(Boolean) ? (row: Row) => row.map((value, at) => ofFields[at]?.(value) ?? value) : undefined;
   }
-  if (use === "order" && type.collation !== undefined) return type.collation;
-  if (isCitext(type)) {
-    if (use !== "grouping") return lower;
+  if (use === "grouping" && isCaseless(type))
     throw conditionError(
       "feature_not_supported",
-      "A citext cannot be grouped in an array, a row, grouping sets, INTERSECT or EXCEPT. Use lower(…).",
+      `A ${isCitext(type) ? "citext" : `text in the collation ${type.collation?.name}`} cannot be grouped in an array, a row, grouping sets, INTERSECT or EXCEPT. Use lower(…)${isCitext(type) ? "" : ' COLLATE "C"'}.`,
     );
+  const collation = collationOf(type);
+  if (collation !== undefined && (use === "order" || collation.isLoose)) {
+    const keyOf = requireKeys(collation);
+    return isCitext(type) ? (text: string) => keyOf(lower(text)) : keyOf;
   }
+  if (isCitext(type)) return lower;
   switch (type.isExact && type.variant) {
     case "opaque":
       if ((use === "distinctness" || use === "grouping") && addressTypes.has(type.name)) return undefined;

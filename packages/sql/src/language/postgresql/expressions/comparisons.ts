@@ -1,6 +1,7 @@
 /** Comparisons with three-valued logic: the result is NULL where a NULL leaves it open. */
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
+import { collationOf } from "../../../common/values/collations/collated-types.ts";
 import { compareValues, isSameValue } from "../../../common/values/comparing.ts";
 import type { Interval } from "../../../common/values/intervals.ts";
 import { booleanType, type SqlType } from "../../../common/values/sql-type.ts";
@@ -8,10 +9,11 @@ import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { createCachedOperand } from "../../expressions/cached-operand.ts";
 import { plainTests } from "../../expressions/comparisons.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
+import { memoizeLast } from "../../functions/collections/memoize-last.ts";
 import { comparisonKeyOf } from "./comparison-keys.ts";
 import { cast, comparedType, isUntyped, sharedType, unify } from "./conversions.ts";
 import { computed, constantOf, lenient, strict } from "./evaluation.ts";
-import { isInterval, typeName } from "./types.ts";
+import { isCitext, isInterval, typeName } from "./types.ts";
 
 /** Returns a negative number if `one` is smaller. Both have one type. Texts are compared by their code points. */
 export function compareStandard(one: SqlValue, other: SqlValue): number {
@@ -45,7 +47,13 @@ export function testOf(operator: Comparison, type: SqlType): Test {
   const test = plainTests[operator];
   const isEquality = operator === "=" || operator === "<>";
   const keyOf = comparisonKeyOf(type, isEquality ? "equality" : "order");
-  if (keyOf !== undefined) return (one, other) => test(compareStandard(keyOf(one), keyOf(other)), 0);
+  if (keyOf !== undefined) {
+    // One side is mostly a constant.
+    const [ofOne, ofOther] = [memoizeLast(keyOf), memoizeLast(keyOf)];
+    const quick = isCitext(type) ? undefined : collationOf(type)?.compareLetters;
+    return (one, other) =>
+      test(quick?.(one as string, other as string) || compareStandard(ofOne(one), ofOther(other)), 0);
+  }
   if (plainKinds.includes(type.kind) || (isEquality && type.kind === "VARCHAR")) return test as Test;
   if (isInterval(type)) return (one, other) => test((one as Interval)[0], (other as Interval)[0]);
   if (isEquality) return (one, other) => isSameValue(one, other) === (operator === "=");

@@ -12,6 +12,7 @@ import type { NumberLiteral } from "../../../common/parser/tree.ts";
 import { visitExpression } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { decimalOfText } from "../../../common/values/casts.ts";
+import { withCollationOf } from "../../../common/values/collations/collated-types.ts";
 import { typeOfDecimal } from "../../../common/values/decimals.ts";
 import type { IntervalParts } from "../../../common/values/interval-text.ts";
 import { partsOf } from "../../../common/values/intervals.ts";
@@ -31,6 +32,7 @@ import { dialectOf } from "../../settings/statement-version.ts";
 import { rowItems } from "../parser/nodes.ts";
 import { applyOperator, compileStandardCall } from "./calls.ts";
 import { findStandardCast } from "./casts.ts";
+import { withDefaultCollation } from "./collation.ts";
 import { combine, compareRows, evaluatingOnce, isComparison, isDistinct, isIn } from "./comparisons.ts";
 import { cast, inZone, isUntyped, numericTypeOf, unify } from "./conversions.ts";
 import { inDomain } from "./domains.ts";
@@ -42,6 +44,8 @@ import { requireZoneIndependence, shiftedFor } from "./stored-zone.ts";
 import { asSentText, sentTextOfArray } from "./template-values.ts";
 import { zoneOfSession } from "./times.ts";
 import { types, typesByName } from "./types.ts";
+import { requireSupportedSettings } from "./unsupported-settings.ts";
+import { isClockCall } from "./volatile.ts";
 
 export function compileStandardExpression(
   expression: Expression,
@@ -109,6 +113,8 @@ class StandardCompiler implements ExpressionCompiler {
       if (slot !== undefined) {
         this.#compiled.set(part, this.#inDialect(readSlot(slot)));
         this.context.observer?.slot(part, slot.type);
+        if (part.type === "call" && isClockCall(part))
+          refusingAt(part, () => requireSupportedSettings(part, [], slot.type, this.context));
         break;
       }
       chain.push(part);
@@ -122,8 +128,8 @@ class StandardCompiler implements ExpressionCompiler {
   }
 
   #inspect(node: Expression, result: CompiledExpression): CompiledExpression {
-    const { castZone, observer } = this.context;
-    if (castZone === undefined && observer === undefined) return result;
+    const { castZone, observer, database } = this.context;
+    if (castZone === undefined && observer === undefined && database === undefined) return result;
     const operands = new Map<Expression, CompiledExpression>();
     visitExpression(node, (part) => {
       const operand = this.#compiled.get(part);
@@ -131,13 +137,14 @@ class StandardCompiler implements ExpressionCompiler {
       return operand === undefined;
     });
     observer?.expression(node, operands, result);
+    requireSupportedSettings(node, [...operands.values()], result.type, this.context);
     if (castZone !== undefined) requireZoneIndependence(node, [...operands.values()], result.type, castZone);
     return result;
   }
 
   #inDialect(value: CompiledExpression): CompiledExpression {
     if (!dialectOf(this.context).hasExactTypes || value.type === null) return value;
-    const type = exactType(value.type);
+    const type = withDefaultCollation(exactType(value.type), this.context);
     return inZone(type === value.type ? value : { ...value, type }, zoneOfSession(this.context));
   }
 
@@ -252,7 +259,7 @@ class StandardCompiler implements ExpressionCompiler {
     const value = { ...(hasCast ? given : asSentText(given)), exact: undefined, sentText: undefined };
     if (type === types.numeric || type === numericType) return cast(value, numericTypeOf(value, type.isExact));
     if (!dialectOf(this.context).hasExactTypes) return cast(value, type);
-    const target = withZone(exactType(type), zoneOfSession(this.context));
+    const target = withCollationOf([value], withZone(exactType(type), zoneOfSession(this.context)));
     return { ...cast(shiftedFor(value, type, this.context.castZone), target), isCast: true };
   }
 

@@ -3,6 +3,7 @@
 import { conditionError, conditionOf, withCondition } from "../../../common/parser/sql-state.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { decimalOfText, findCast, identityConversion } from "../../../common/values/casts.ts";
+import { withCollationOf, withoutCollation } from "../../../common/values/collations/collated-types.ts";
 import { typeOfDecimal } from "../../../common/values/decimals.ts";
 import { plainConversion, plainType } from "../../../common/values/plain-types.ts";
 import {
@@ -55,7 +56,9 @@ export function cast(given: CompiledExpression, type: SqlType): CompiledExpressi
 
 /** A parameter is neither rounded nor cut to fit the other operand. */
 function typeOfParameter(used: SqlType): SqlType {
-  return mapScalarSqlTypes(exactType(withoutModifiers(used)), (each) => (each.kind === "DECIMAL" ? numericType : each));
+  return mapScalarSqlTypes(exactType(withoutModifiers(withoutCollation(used))), (each) =>
+    each.kind === "DECIMAL" ? numericType : each,
+  );
 }
 
 /** The type of `value::numeric`. */
@@ -73,13 +76,6 @@ export function withoutModifiers(type: SqlType): SqlType {
     if (each.variant === "decimal") return { ...each, variant: undefined };
     return each.modifier === undefined ? each : { ...each, modifier: undefined };
   });
-}
-
-/** A text that is computed from one with COLLATE has its order. */
-export function withCollationOf(values: readonly CompiledExpression[], type: SqlType): SqlType {
-  const [collation, other] = new Set(values.map((value) => value.type?.collation).filter((each) => each !== undefined));
-  if (other !== undefined) throw conditionError("collation_mismatch", "The texts have different collations.");
-  return collation !== undefined && typeName(type) === "text" ? { ...type, collation } : type;
 }
 
 function mismatch(one: SqlType, other: SqlType): never {
@@ -154,8 +150,9 @@ export function comparedType(given: readonly CompiledExpression[]): SqlType {
     isCitext(type) &&
     values.some((value) => value.isCast && typeName(value.type) === "text" && !isCitext(value.type))
   )
-    return types.text;
-  if (type.variant === "varchar" && values.some(({ infer }) => infer !== undefined)) return types.text;
+    return withCollationOf(values, types.text);
+  if (type.variant === "varchar" && values.some(({ infer }) => infer !== undefined))
+    return withCollationOf(values, types.text);
   if (!variants.includes("char") || !isCharacterType(type)) return type;
   return withCollationOf(values, variants.includes(undefined) ? types.text : postgresqlTypes.bpchar);
 }

@@ -3,6 +3,7 @@
  * where they would change the calls of ksqlDB's dialect and the users' functions of the same names.
  */
 
+import { withCollationOf } from "../../../common/values/collations/collated-types.ts";
 import { canBeInfinite, isInfinite, requireFinite } from "../../../common/values/infinite-times.ts";
 import { checkValueSize } from "../../../common/values/limits.ts";
 import {
@@ -16,8 +17,10 @@ import type { SqlType, Zone } from "../../../common/values/sql-type.ts";
 import type { Argument, Overload } from "../../expressions/calls/overload.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { CompilerContext } from "../../expressions/compiler.ts";
+import { memoizeLast } from "../../functions/collections/memoize-last.ts";
+import type { DatabaseSettings } from "../../settings/database-settings.ts";
 import { dialectOf } from "../../settings/statement-version.ts";
-import { cast, isUntyped, numericTypeOf, withCollationOf, withoutModifiers } from "./conversions.ts";
+import { cast, isUntyped, numericTypeOf, withoutModifiers } from "./conversions.ts";
 import { type Implementation, strict } from "./evaluation.ts";
 import { zoneOfSession } from "./times.ts";
 import { typeName, types, typesByName } from "./types.ts";
@@ -35,6 +38,15 @@ export function onlyPostgresql(overloads: readonly Overload[]): Overload[] {
 /** These get the times `infinity` and `-infinity`, which are an error of all others. */
 export function takingInfinity(...overloads: readonly Overload[]): Overload[] {
   return overloads.map((overload) => ({ ...overload, takesInfinity: true }));
+}
+
+/** For functions whose results depend on the settings of a database. */
+export function bySettings(define: (database: DatabaseSettings) => readonly Overload[]): Overload[] {
+  const defined = memoizeLast(define);
+  return define({}).map((each, at) => ({
+    ...each,
+    compileFor: (database) => (defined(database)[at] as Overload).compile,
+  }));
 }
 
 /** Commas separate the names, and spaces the parameters. */
@@ -96,7 +108,8 @@ function parameterType(value: CompiledExpression, parameter: string, isExact: bo
   if (type !== null && typeName(type) === parameter) {
     if (!type.isExact && type.systemName === undefined) return type;
     // A result can have the type of its argument, but neither its length nor its precision.
-    return parameter === "text" || parameter === "double" ? types[parameter] : withoutModifiers(type);
+    if (parameter === "text") return withCollationOf([value], types.text);
+    return parameter === "double" ? types.double : withoutModifiers(type);
   }
   if (parameter === "json" && value.infer !== undefined) return types.jsonb;
   if (parameter === "numeric") return numericTypeOf(value, isExact);
@@ -109,7 +122,7 @@ function parameterType(value: CompiledExpression, parameter: string, isExact: bo
 export function applyOverloads(
   overloads: readonly Overload[],
   values: readonly CompiledExpression[],
-  context: Pick<CompilerContext, "version" | "timeZone">,
+  context: Pick<CompilerContext, "version" | "timeZone" | "database">,
 ): CompiledExpression | undefined {
   // The standard dialect can read a source of the dialect `postgresql`.
   const isExact = dialectOf(context).hasExtendedFunctions || values.some(({ type }) => hasExactType(type));
@@ -129,8 +142,9 @@ export function applyOverloads(
       time && parameter === "timestamp" ? (cast(value, time) as Argument) : asArgument(value, parameter, isExact);
     return parameter === "any" || best.takesInfinity ? argument : asFinite(argument);
   });
+  const compile = (context.database && best.compileFor?.(context.database)) ?? best.compile;
   const result = withSizeLimit(
-    zone && best.compileInZone ? best.compileInZone(zone, ...converted) : best.compile(...converted),
+    zone && best.compileInZone ? best.compileInZone(zone, ...converted) : compile(...converted),
   );
   return isExact && result.type !== null
     ? { ...result, type: withCollationOf(values, exactType(result.type)) }

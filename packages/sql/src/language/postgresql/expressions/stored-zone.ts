@@ -10,14 +10,14 @@ import { postgresqlTypes } from "../../../common/values/postgresql-types.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
-import { cast } from "./conversions.ts";
+import { cast, isUntyped } from "./conversions.ts";
 import { constantOf, strict } from "./evaluation.ts";
 import { findZone, instantOf, localTimeOf } from "./times.ts";
 import { isLocal, types } from "./types.ts";
 
 const isInstant = (type: SqlType | null): boolean =>
   type?.kind === "ARRAY" ? isInstant(type.items) : type?.kind === "TIMESTAMP" && type.variant !== "local";
-export const lacksZone = (text: SqlValue | undefined): boolean =>
+const lacksZone = (text: SqlValue | undefined): boolean =>
   typeof text === "string" && /^ *\d{4}[-/\d]+(?:[T ]+[\d:.]+(?: ?[ap]m)?)? *$/i.test(text);
 
 /** Moves a value between an instant and the zone's local time, if a cast to that type needs it. */
@@ -49,12 +49,8 @@ export function requireZoneIndependence(
 }
 
 /** It must not find more than 0.10 did, because stored statements are planned again. */
-export function dependsOnZone(
-  node: Expression,
-  operands: readonly CompiledExpression[],
-  result: SqlType | null,
-): boolean {
-  const name = node.type === "call" ? node.name.name : node.type === "infix" ? node.operator : node.type;
+function dependsOnZone(node: Expression, operands: readonly CompiledExpression[], result: SqlType | null): boolean {
+  const name = nameOfNode(node);
   const hasInstant = operands.some(({ type }) => isInstant(type));
   if (localClocks.includes(name)) return true;
   if (/^(?:cast|struct|JSON.*|CONCAT.*)$/.test(name) || (!hasInstant && !isInstant(result))) return false;
@@ -71,4 +67,22 @@ export function dependsOnZone(
       interval === undefined || (interval !== null && (partsOf(interval).days !== 0 || partsOf(interval).months !== 0))
     );
   });
+}
+
+export const nameOfNode = (node: Expression): string =>
+  node.type === "call" ? node.name.name : node.type === "infix" ? node.operator : node.type;
+
+/** Unlike `dependsOnZone`, it also finds casts. */
+export function usesZone(node: Expression, values: readonly CompiledExpression[], result: SqlType | null): boolean {
+  if (dependsOnZone(node, values, result)) return true;
+  const name = nameOfNode(node);
+  if (name === "TIMEZONE") return values[1]?.type?.kind === "DATE";
+  if (values.some(({ type }) => isInstant(type)))
+    return (
+      (name === "cast" && isLocal(result)) ||
+      (result?.kind === "VARCHAR" && /^(?:cast|\|\||CONCAT.*|.*JSON.*)$/.test(name))
+    );
+  const isLocalValue = (value: CompiledExpression): boolean =>
+    isLocal(value.type) || (isUntyped(value) && lacksZone(constantOf(value)));
+  return name === "cast" && isInstant(result) && values.some(isLocalValue);
 }

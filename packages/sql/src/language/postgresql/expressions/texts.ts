@@ -11,6 +11,7 @@ import { openScale } from "../../../common/values/postgresql-types.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { formatSqlValue } from "../../../common/values/value-text.ts";
+import { valuesOfSetting } from "../../settings/database-settings.ts";
 import { instantText, timestampText } from "./times.ts";
 import { isInterval, typeName, variantOf } from "./types.ts";
 
@@ -102,4 +103,35 @@ const beyondAscii = /[\u0080-\uffff]/;
 /** Each character changes alone and stays one, so ß has no upper case. */
 export function lower(text: string): string {
   return beyondAscii.test(text) ? Array.from(text, (each) => [...each.toLowerCase()][0]).join("") : text.toLowerCase();
+}
+
+function upper(text: string): string {
+  const all = text.toUpperCase();
+  if (all.length === text.length) return all;
+  return Array.from(text, (each) => (each.toUpperCase().length === each.length ? each.toUpperCase() : each)).join("");
+}
+
+interface CaseRules {
+  readonly lower: (text: string) => string;
+  readonly upper: (text: string) => string;
+}
+
+/** The locale C changes only ASCII, glibc each character alone, and ICU also ß and a final Σ. */
+export function caseRulesOf(name = "simple"): CaseRules {
+  if (name === "simple") return { lower, upper };
+  if (name === "full") return { lower: (text) => text.toLowerCase(), upper: (text) => text.toUpperCase() };
+  if (name === "ascii")
+    return { lower: (text) => text.replace(/[A-Z]+/g, lower), upper: (text) => text.replace(/[a-z]+/g, upper) };
+  const all = valuesOfSetting(name)
+    .filter((each) => each !== name)
+    .map(caseRulesOf);
+  const agreed = (change: keyof CaseRules) => (text: string) => {
+    const results = all.map((rules) => rules[change](text));
+    if (new Set(results).size === 1) return results[0] as string;
+    throw conditionError(
+      "feature_not_supported",
+      "The databases of this query change the case of this text differently.",
+    );
+  };
+  return { lower: agreed("lower"), upper: agreed("upper") };
 }

@@ -1,5 +1,7 @@
 /** PostgreSQL's aggregate functions over one value, by the type of that value. */
+
 import { normalizeInteger, powerOfTen } from "@samsa/values";
+import { withCollationOf } from "../../../common/values/collations/collated-types.ts";
 import { decimalOfDouble, divideRounded, toDecimalType } from "../../../common/values/decimals.ts";
 import { plainType } from "../../../common/values/plain-types.ts";
 import {
@@ -111,7 +113,7 @@ function intervalFold(result: (total: Interval, count: number) => SqlValue): Fol
 
 function extreme(sign: 1 | -1): Definition {
   return (type, isAppendOnly) => ({
-    type: type.variant === "varchar" ? varcharType : type,
+    type: type.variant === "varchar" ? withCollationOf([{ type }], varcharType) : type,
     accumulator: extremeOf(sign, type, isAppendOnly),
   });
 }

@@ -298,7 +298,7 @@ function readCollation(reader: TokenReader, { left, start }: Operation): Express
   const { name, at, written = name } = reader.readName();
   if (reader.dialect.hasCollations)
     return /^(?:C(?:\.utf-?8)?|POSIX|default|ucs_basic)$/i.test(name)
-      ? left
+      ? { ...left, plainCollation: name }
       : operatorCall("COLLATE", [left, { type: "text", value: written, at }], reader.since(start));
   return name === "C" || name === "POSIX" ? left : reader.refuse('COLLATE is not supported, except for "C"', at.start);
 }

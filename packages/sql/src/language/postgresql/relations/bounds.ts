@@ -2,14 +2,17 @@
  * The ranges of column values that a condition allows, from which an index scan is chosen. They can let more rows pass
  * than the condition, but never fewer.
  */
+import type { Collation } from "../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import type { Column } from "./scalar.ts";
 
-/** `=` with NULL stands for IS NULL. */
+/** `=` with NULL stands for IS NULL. `like` is the equality of a loose collation. */
 export interface Bound {
   readonly column: Column;
-  readonly operator: "=" | "<" | "<=" | ">" | ">=" | "begins with" | "is not null";
+  readonly operator: "=" | "like" | "<" | "<=" | ">" | ">=" | "begins with" | "is not null";
   readonly value: SqlValue;
+  /** That of the comparison, if it matters. */
+  readonly collation?: Collation | undefined;
 }
 
 /** The narrowest comes first. */
@@ -19,12 +22,20 @@ export type BoundKind = (typeof boundKinds)[number];
 export interface Bounds {
   /** The columns that all alternatives restrict. */
   readonly kinds: ReadonlyMap<Column, BoundKind>;
+  /** What an index makes of a column that `kinds` has as a range: this kind if it has the collation, otherwise none. */
+  readonly collated?: readonly CollatedKind[];
   /** A row satisfies all bounds of one alternative. They can depend on parameters. */
   readonly alternatives: () => readonly (readonly Bound[])[];
   /** Set for an OR over different columns: its alternatives, grouped by the columns that they restrict. */
   readonly branches?: readonly Bounds[] | undefined;
   /** Set if they only leave out the NULLs of this column. */
   readonly notNull?: Column | undefined;
+}
+
+export interface CollatedKind {
+  readonly column: Column;
+  readonly version: string | undefined;
+  readonly kind: BoundKind;
 }
 
 /** Beyond this many combinations, a further list is left to the filter. */
@@ -58,7 +69,13 @@ export function allBounds(parts: readonly Bounds[]): Bounds {
     }
     return all;
   };
-  return (parts.length === 1 && parts[0]) || { kinds, alternatives };
+  return (
+    (parts.length === 1 && parts[0]) || {
+      kinds,
+      collated: parts.flatMap(({ collated = [] }) => collated),
+      alternatives,
+    }
+  );
 }
 
 /** Like `allBounds`, but it keeps the branches of one OR among the parts, each with the bounds of the other parts. */
@@ -85,7 +102,21 @@ function commonBounds(parts: readonly Bounds[]): Bounds {
     if (!own.includes(undefined)) kinds.set(column, own.includes("range") ? "range" : "list");
   }
   if (kinds.size === 0) return unbounded;
-  return (
-    (parts.length === 1 && parts[0]) || { kinds, alternatives: () => parts.flatMap((part) => part.alternatives()) }
-  );
+  const collated = (parts[0]?.collated ?? []).flatMap(({ column, version }): CollatedKind[] => {
+    const own = parts.map((part) => kindIn(part, column, version));
+    return own.includes(undefined) ? [] : [{ column, version, kind: own.includes("range") ? "range" : "list" }];
+  });
+  const alternatives: Bounds["alternatives"] = () => parts.flatMap((part) => part.alternatives());
+  return (parts.length === 1 && parts[0]) || { kinds, collated, alternatives };
+}
+
+/** How they restrict the column in an index whose collation has that version. */
+export function kindIn(
+  { kinds, collated = [] }: Bounds,
+  column: Column,
+  version: string | undefined,
+): BoundKind | undefined {
+  const own = collated.filter((each) => each.column === column);
+  if (own.length === 0 || kinds.get(column) !== "range") return kinds.get(column);
+  return boundKinds.find((kind) => own.some((each) => each.kind === kind && each.version === version));
 }

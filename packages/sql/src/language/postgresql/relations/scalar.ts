@@ -4,7 +4,7 @@ import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { identityConversion } from "../../../common/values/casts.ts";
 import { newRow } from "../../../common/values/new-row.ts";
 import { hasExactType } from "../../../common/values/postgresql-types.ts";
-import { booleanType, isSameType, type SqlType, varcharType } from "../../../common/values/sql-type.ts";
+import { booleanType, type Collation, isSameType, type SqlType, varcharType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { ClockUse } from "../clock/clock-columns.ts";
@@ -42,6 +42,8 @@ export interface Scalar {
   readonly compile: (indexOf: IndexOf) => CompiledExpression;
   /** Set if the value is just that of a column. */
   readonly column?: Column | undefined;
+  /** Set if the value is the key of a column's text, which an index in that collation has too. */
+  readonly keyOf?: { readonly column: Column; readonly collation: Collation } | undefined;
   /** Set if the value is the time in a column plus a constant. */
   readonly shift?: { readonly column: Column; readonly ms: number } | undefined;
   /** NULL in one of these columns makes the value NULL. */

@@ -29,7 +29,10 @@ export function pushIntoUnions(plan: Relation): Relation {
   }
   if (node.type !== "aggregate" || node.groupBy.length > 0) return node;
   const [call, second] = node.calls;
-  const input = call?.firstBy && second === undefined ? limited(node.input, [call.firstBy], 1) : node.input;
+  const input =
+    call?.firstBy && !call.firstBy.collation && second === undefined
+      ? limited(node.input, [call.firstBy], 1)
+      : node.input;
   if (call === undefined || input === node.input) return node;
   return withFacts({ ...node, input, calls: [{ ...call, accumulator: call.withRetractions ?? call.accumulator }] });
 }
@@ -65,9 +68,10 @@ function conditionOfBranch({ text, label, type, inputs, compile, bounds }: Scala
   };
 }
 
-function boundsOfBranch({ kinds, alternatives, branches }: Bounds, own: OwnColumn): Bounds {
+function boundsOfBranch({ kinds, collated = [], alternatives, branches }: Bounds, own: OwnColumn): Bounds {
   return {
     kinds: new Map(Array.from(kinds, ([column, kind]) => [own(column), kind])),
+    collated: collated.map((each) => ({ ...each, column: own(each.column) })),
     alternatives: () => alternatives().map((all) => all.map((bound) => ({ ...bound, column: own(bound.column) }))),
     branches: branches?.map((each) => boundsOfBranch(each, own)),
   };

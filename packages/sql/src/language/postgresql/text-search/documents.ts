@@ -24,6 +24,8 @@ export interface DocumentScope<Column> {
   readonly columnOf: (node: Expression) => Column | undefined;
   /** Returns undefined unless the value is the same for all rows. */
   readonly constantOf: (node: Expression) => CompiledExpression | undefined;
+  /** That of a `to_tsvector` that names none. */
+  readonly configuration: string;
 }
 
 export const documentFunctions: readonly string[] =
@@ -47,7 +49,7 @@ const hasFixedText = (type: SqlType | null): boolean =>
 /** Returns undefined for an expression that no search index can have. */
 export function documentFormOf<Column>(
   root: Expression,
-  { typeOf, columnOf, constantOf }: DocumentScope<Column>,
+  { typeOf, columnOf, constantOf, configuration }: DocumentScope<Column>,
 ): DocumentForm<Column, CompiledExpression> | undefined {
   const [columns, constants]: [Column[], CompiledExpression[]] = [[], []];
   const addConstant = (node: Expression, fits: (type: SqlType | null) => boolean): string | undefined => {
@@ -76,7 +78,10 @@ export function documentFormOf<Column>(
     const [first, second] = operands as [Expression, Expression?];
     const shapes =
       name === "to_tsvector"
-        ? [addConstant(second ? first : english(node), isPlainText), shapesOf([second ?? first])?.[0]]
+        ? [
+            addConstant(second ? first : { type: "text", value: configuration, at: node.at }, isPlainText),
+            shapesOf([second ?? first])?.[0],
+          ]
         : name === "setweight" && second && operands.length === 2
           ? [shapesOf([first])?.[0], addConstant(second, (type) => isPlainText(type) || type?.variant === "char")]
           : shapesOf(operands);
@@ -85,8 +90,6 @@ export function documentFormOf<Column>(
   const shape = shapeOf(root, 0);
   return shape === undefined || columns.length === 0 ? undefined : { shape, columns, constants };
 }
-
-const english = ({ at }: Expression): Expression => ({ type: "text", value: "english", at });
 
 function callOf(node: Expression): readonly [name: string, operands: readonly Expression[]] {
   if (node.type === "infix") return [node.operator, [node.left, node.right]];

@@ -77,7 +77,7 @@ class Headline {
     for (const token of tokens) {
       const hasPosition = token.kind === "word" || token.kind === "number" || token.kind === "whole";
       if (hasPosition) position = Math.min(position + 1, positionMax);
-      const lexeme = hasPosition ? lexemeOf(token.text.toLowerCase()) : undefined;
+      const lexeme = hasPosition ? lexemeOf(token.text) : undefined;
       const [term, ...others] = lexeme === undefined ? [] : this.#termsOf(lexeme);
       this.#add({ ...token, position, term, isCopy: false });
       for (const other of others) this.#add({ ...token, position, term: other, isCopy: true });

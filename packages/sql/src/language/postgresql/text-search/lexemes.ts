@@ -2,11 +2,13 @@
 
 import { stem } from "porter2";
 import { conditionError } from "../../../common/parser/sql-state.ts";
+import type { DatabaseSettings } from "../../settings/database-settings.ts";
+import { caseRulesOf } from "../expressions/texts.ts";
 
 /** Returns one item for each position; undefined for a stop word. */
 export type SearchConfiguration = (text: string) => (string | undefined)[];
 
-/** Takes a token in lower case. Returns undefined for a stop word. */
+/** Returns undefined for a stop word. */
 export type Dictionary = (token: string) => string | undefined;
 
 /** Longer tokens are ignored, as in PostgreSQL. */
@@ -37,8 +39,8 @@ export const tokenPattern: RegExp = new RegExp(
 /** Most tokens are such words. `tokenPattern` finds the same ones, but tries all other kinds first. */
 const plainWordPattern = /[a-z]{1,64}(?=[,.!?]?(?: |$))/y;
 
-function tokensOf(given: string): string[] {
-  const [text, tokens] = [given.toLowerCase(), [] as string[]];
+function tokensOf(text: string): string[] {
+  const tokens: string[] = [];
   for (let at = 0; at < text.length; ) {
     while (text[at] === " ") at++;
     plainWordPattern.lastIndex = tokenPattern.lastIndex = at;
@@ -86,16 +88,26 @@ function englishLexeme(token: string): string | undefined {
   return lexeme;
 }
 
-export function findSearchConfiguration(name: string): SearchConfiguration {
-  const lexemeOf = findDictionary(name);
-  return (text) => tokensOf(text).map(lexemeOf);
+/** Since PostgreSQL 18, the stem of `added` is `add` and not `ad`. */
+function newerEnglishLexeme(token: string): string | undefined {
+  return /^[aeo]([bdfgmnprt])\1(?:ed|ing)(?:ly|s)?$/.test(token) ? token.slice(0, 3) : englishLexeme(token);
 }
 
-/** Returns that of a configuration. */
-export function findDictionary(given: string): Dictionary {
+export function findSearchConfiguration(name: string, database: DatabaseSettings = {}): SearchConfiguration {
+  const [lexemeOf, { lower }] = [dictionaryOf(name, database), caseRulesOf(database.lexeme_case ?? "full")];
+  return (text) => tokensOf(lower(text)).map(lexemeOf);
+}
+
+/** Returns that of a configuration. It takes a token in any case. */
+export function findDictionary(name: string, database: DatabaseSettings = {}): Dictionary {
+  const [lexemeOf, { lower }] = [dictionaryOf(name, database), caseRulesOf(database.lexeme_case ?? "full")];
+  return (token) => lexemeOf(lower(token));
+}
+
+function dictionaryOf(given: string, database: DatabaseSettings): Dictionary {
   const name = given.toLowerCase().replace("pg_catalog.", "");
   if (name === "simple") return (token) => token;
-  if (name === "english") return englishLexeme;
+  if (name === "english") return database.english_stems === "18" ? newerEnglishLexeme : englishLexeme;
   throw conditionError(
     "feature_not_supported",
     `The text search configuration ${given} is not supported. Use english or simple.`,

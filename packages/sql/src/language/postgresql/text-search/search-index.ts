@@ -11,6 +11,7 @@ import type { Row } from "../../../common/values/sql-value.ts";
 import { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { ColumnScope } from "../../expressions/scope.ts";
+import { searchConfigurationOf, termSettingsOf } from "../../settings/database-settings.ts";
 import { postgresqlVersion } from "../../settings/statement-version.ts";
 import type { DataSource, SearchDocument, ViewIndex } from "../../sources/source.ts";
 import { compileStandardExpression } from "../expressions/compile.ts";
@@ -19,7 +20,7 @@ import { allNodes } from "../parser/nodes.ts";
 import { documentFormOf, documentFunctions, isOpaque, isPlainText, printDocument } from "./documents.ts";
 import { type TermKind, termsOf } from "./terms.ts";
 
-type Columns = Pick<DataSource, "columns">;
+type Columns = Pick<DataSource, "columns" | "database">;
 
 export interface CompiledSearchIndex {
   /** The positions of the columns that it reads. */
@@ -43,13 +44,17 @@ export function defineDocument(item: string, source: Columns): SearchDocument<st
     if (!isSearchable(kind, compile(expression).type))
       return "a search index takes a tsvector, or a text with gin_trgm_ops";
     const form = documentFormOf(expression, {
+      configuration: searchConfigurationOf(source.database),
       typeOf: (node) => compile(node).type,
       columnOf: (node) => source.columns[positionOf(node, source)]?.name,
       constantOf: (node) =>
         allNodes(node).some(({ type }) => type === "column") || !compile(node).isLiteral ? undefined : compile(node),
     });
     const constants = form?.constants.map(({ evaluate }) => evaluate([]));
-    if (form && constants?.every((value) => typeof value === "string")) return { ...form, kind, constants };
+    // A plain column has the same terms with any settings.
+    const settings = form?.shape === "$" ? undefined : termSettingsOf(source.database);
+    if (form && constants?.every((value) => typeof value === "string"))
+      return { ...form, kind, constants, ...(settings && { settings }) };
     return `a search index takes only columns of texts or integers, constant texts, ||, ->> and the functions ${documentFunctions.join(", ")}`;
   } catch (error) {
     if (error instanceof StatementError)
@@ -76,8 +81,9 @@ export function compileSearchIndex(
 ): CompiledSearchIndex | undefined {
   const inputs = columns.map(({ name }) => source.columns.findIndex((each) => each.name === name));
   if (inputs.includes(-1)) return undefined;
-  const numbered = { columns: source.columns.map((column, at) => ({ ...column, name: `C${at}` })) };
-  const documents = search.flatMap(({ kind, ...form }, position) => {
+  const renamed = source.columns.map((column, at) => ({ ...column, name: `C${at}` }));
+  const documents = search.flatMap(({ kind, settings, ...form }, position) => {
+    const numbered = { columns: renamed, ...(settings && { database: settings }) };
     const text = printDocument({ ...form, columns: form.columns.map((at) => `c${inputs[at]}`) });
     if (typeof defineDocument(kind === "trigrams" ? `${text} gin_trgm_ops` : text, numbered) === "string") return [];
     const { evaluate } = compileOver(
@@ -129,6 +135,7 @@ function compileOver(expression: Expression, source: Columns): CompiledExpressio
   return compileStandardExpression(expression, scope, {
     functions: new FunctionRegistry([]),
     version: postgresqlVersion,
+    database: source.database,
     resolveType: (type) => resolveType(type, new Map()),
   });
 }

@@ -7,12 +7,13 @@ import {
   allBounds,
   type BoundKind,
   type Bounds,
+  kindIn,
   noRows,
   notNullBounds,
 } from "../../../language/postgresql/relations/bounds.ts";
 import type { Scan, SortColumn } from "../../../language/postgresql/relations/relation.ts";
 import { type Column, isSubset, type Scalar } from "../../../language/postgresql/relations/scalar.ts";
-import { sortedKeyOf, type ViewIndex } from "../../../language/sources/source.ts";
+import { type IndexColumn, sortedKeyOf, type ViewIndex } from "../../../language/sources/source.ts";
 import { ascending, type SortIndex } from "../../../storage/stores/sort-keys.ts";
 import { type JoinSearch, type PlannedSearch, planSearch } from "../search/plan-search.ts";
 import { matchOrder, type OrderNeeds, type PathOrder } from "./path-order.ts";
@@ -32,8 +33,8 @@ export interface AccessNeeds extends OrderNeeds {
 export interface AccessPath extends PathOrder {
   /** Undefined for the view's key. */
   readonly index: ViewIndex | undefined;
-  /** `key` is the position in a join's key from which the column gets its value. */
-  readonly columns: readonly (SortColumn & { readonly key: number })[];
+  /** `key` is the position in a join's key from which the column gets its value, or already its collation's key. */
+  readonly columns: readonly (SortColumn & { readonly key: number; readonly isKeyCollated?: boolean })[];
   readonly bounds: Bounds;
   /** The leading columns that narrow the ranges. */
   readonly bounded: readonly Column[];
@@ -197,7 +198,8 @@ function withFilterPaths(
   const unordered = candidatesOf(scan, all, indexes, { keys: [], wide: needs.wide });
   const paths = bestOf(unordered.filter((each) => each.every(isNarrower)));
   if (paths === undefined) return undefined;
-  const ties = ordered.columns.map(({ column, isDescending, areNullsFirst }) => ({
+  const ties = ordered.columns.map(({ column, isDescending, areNullsFirst, collation }) => ({
+    collation,
     index: scan.columns.indexOf(column),
     isDescending: isDescending !== ordered.isBackward,
     areNullsFirst: areNullsFirst !== ordered.isBackward,
@@ -215,14 +217,19 @@ function pathOf(scan: Scan, all: readonly Bounds[], index: ViewIndex | undefined
   const { source } = scan;
   const names = relationOfSource(source, source.name).columns.map(({ name }) => name);
   const ofKey = sortedKeyOf(source).map((name) => ({ name, ...ascending }));
-  const { kinds } = allBounds(all);
+  const bounds = allBounds(all);
+  const kinds = new Map<Column, BoundKind | undefined>(bounds.kinds);
   // A join's key follows only single values, so that no two keys share a range.
   let followsKeys = true;
-  const columns = [...(index?.columns ?? []), ...ofKey].map(({ name, isDescending, areNullsFirst }) => {
+  const columns = [...(index?.columns ?? []), ...ofKey].map(({ name, ...order }: IndexColumn, at, stored) => {
     const column = scan.columns[names.indexOf(name)] as Column;
-    const key = followsKeys ? needs.keys.indexOf(column) : -1;
+    const version = order.collation?.version;
+    if (stored.findIndex((each) => each.name === name) === at) kinds.set(column, kindIn(bounds, column, version));
+    const isItsKey = ({ keyOf }: Partial<Scalar> = {}): boolean =>
+      keyOf?.column === column && keyOf.collation.version === version;
+    const key = followsKeys ? needs.keys.findIndex((each) => each === column || isItsKey(each?.definition)) : -1;
     followsKeys &&= key >= 0 || kinds.get(column) === "value";
-    return { column, isDescending, areNullsFirst, key };
+    return { column, ...order, key, ...(key >= 0 && needs.keys[key] !== column && { isKeyCollated: true }) };
   });
   const keyed = columns.flatMap(({ column, key }) => (key < 0 ? [] : [column]));
   const kindOf = (column: Column): BoundKind | undefined =>

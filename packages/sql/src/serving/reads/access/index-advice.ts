@@ -3,7 +3,7 @@
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { relationOfSource } from "../../../language/planning/read-source.ts";
 import { isIndexable } from "../../../language/postgresql/binding/condition-bounds.ts";
-import { spellingOfColumn } from "../../../language/postgresql/binding/sources.ts";
+import { indexedCollationOf, spellingOfColumn } from "../../../language/postgresql/binding/sources.ts";
 import { quoteName, quoteQualifiedName } from "../../../language/postgresql/parser/words.ts";
 import { allBounds } from "../../../language/postgresql/relations/bounds.ts";
 import type { Relation, Scan, SortColumn } from "../../../language/postgresql/relations/relation.ts";
@@ -15,7 +15,7 @@ import { declaredIndexes, planReads } from "../select/plan-reads.ts";
 import type { PlannedStandardSelect } from "../select/plan-select.ts";
 import { type AccessPath, readsLess } from "./access-path.ts";
 import { rangeFeedsOf } from "./feeds.ts";
-import type { IndexesOf } from "./plan-feeds.ts";
+import { byCollatedColumn, type IndexesOf } from "./plan-feeds.ts";
 
 /** What the nodes above a relation could make use of. */
 interface Uses {
@@ -116,16 +116,29 @@ function candidatesOfScan(scan: Scan, conditions: readonly Scalar[], { keys, ord
   const columnsOf = (kind: string): SortColumn[] =>
     bounded.flatMap(([column, own]) => (own === kind && isUsable(column) ? [{ column, ...ascending }] : []));
   const [values, lists, ranges] = [columnsOf("value"), columnsOf("list"), columnsOf("range")];
-  const sorted = orders.map((order) =>
-    order.slice(0, [...order.map(({ column }) => isUsable(column)), false].indexOf(false)),
-  );
+  const sorted = orders
+    .map((order) => order.map(byCollatedColumn))
+    .map((order) => order.slice(0, [...order.map(({ column }) => isUsable(column)), false].indexOf(false)));
   const ends = [[], ...ranges.map((range) => [range]), ...sorted];
   return [[], ...keys].flatMap((key) =>
     ends.flatMap((end): Candidate[] => {
-      const all = [...values, ...key.filter(isUsable).map((column) => ({ column, ...ascending })), ...lists, ...end];
+      const all = [
+        ...values,
+        ...key
+          .map((each) => each.definition?.keyOf?.column ?? each)
+          .filter(isUsable)
+          .map((column) => ({ column, ...ascending })),
+        ...lists,
+        ...end,
+      ];
       const columns = all
         .filter(({ column }, at) => all.findIndex((each) => each.column === column) === at)
-        .map(({ column, isDescending, areNullsFirst }) => ({ name: nameOf(column), isDescending, areNullsFirst }));
+        .map(({ column, isDescending, areNullsFirst }) => ({
+          name: nameOf(column),
+          isDescending,
+          areNullsFirst,
+          ...indexedCollationOf({ name: nameOf(column), type: column.type }, source),
+        }));
       return columns.length === 0 ? [] : [[source, columns]];
     }),
   );

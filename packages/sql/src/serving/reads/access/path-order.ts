@@ -53,13 +53,19 @@ function match(
 ): PathOrder {
   const isFirst = (order: readonly SortColumn[], at: number): boolean =>
     order.findIndex(({ column }) => column === order[at]?.column) === at;
-  const have = stored.filter(({ column }, at) => !isFixed(column) && isFirst(stored, at));
+  const have = stored.filter(
+    ({ column }, at) =>
+      !isFixed(column) && !stored.slice(0, at).some((each) => each.column === column && !each.collation?.isLoose),
+  );
   const orderedBy: SortIndex[] = [];
   let [used, isBackward, splitsNulls] = [0, false, false];
-  for (const [at, { column, isDescending, areNullsFirst }] of (needed ?? []).entries()) {
+  for (const [at, { column, isDescending, areNullsFirst, collation }] of (needed ?? []).entries()) {
+    // Texts that are equal in a loose collation have no order in another.
+    const indexed = stored.find((each) => each.column === column)?.collation;
+    if (indexed?.isLoose && indexed.version !== collation?.version) break;
     if (!isFixed(column) && isFirst(needed ?? [], at)) {
       const own = have[used];
-      if (own?.column !== column) break;
+      if (own?.column !== column || own.collation?.version !== collation?.version) break;
       if (used === 0) isBackward = own.isDescending !== isDescending;
       const hasNulls = (own.areNullsFirst !== areNullsFirst) === isBackward;
       const canSplit = used === 0 && fixedColumns !== undefined;
@@ -67,7 +73,12 @@ function match(
       splitsNulls ||= !hasNulls;
       used++;
     }
-    orderedBy.push({ index: scan.columns.indexOf(column), isDescending, areNullsFirst });
+    orderedBy.push({
+      index: scan.columns.indexOf(column),
+      isDescending,
+      areNullsFirst,
+      ...(collation && { collation }),
+    });
   }
   return {
     order: orderedBy.length === needed?.length && !holdsTies ? "whole" : used > 0 ? "first columns" : "none",

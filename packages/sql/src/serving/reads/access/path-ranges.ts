@@ -59,10 +59,11 @@ export function orderedRangesOf(
 /** False for an alternative that needs another value than the join's key has. */
 function fits({ columns, skipsNullKeys }: AccessPath, bounds: readonly Bound[], joinKey: Row): boolean {
   if (joinKey.length === 0) return true;
-  for (const { column, key } of columns) {
+  for (const { column, key, isKeyCollated } of columns) {
     const given = key < 0 ? undefined : joinKey[key];
     if (given === undefined) continue;
     if (given === null && skipsNullKeys) return false;
+    if (isKeyCollated) continue;
     for (const bound of bounds)
       if (bound.column === column && bound.operator === "=" && sortKey(given) !== sortKey(bound.value)) return false;
   }
@@ -87,15 +88,23 @@ export function prefixOf(
   for (const each of columns) {
     const value = each.key >= 0 ? joinKey[each.key] : equalValueOf(each, bounds);
     if (value === undefined || length === lengthMax) break;
-    prefix += orderedKey(value, each);
+    prefix += orderedKey(value, each.isKeyCollated ? { ...each, collation: undefined } : each);
     length++;
   }
   return { prefix, length };
 }
 
-function equalValueOf({ column }: PathColumn, bounds: readonly Bound[]): Bound["value"] | undefined {
-  for (const bound of bounds) if (bound.column === column && bound.operator === "=") return bound.value;
+function equalValueOf(own: PathColumn, bounds: readonly Bound[]): Bound["value"] | undefined {
+  for (const bound of bounds)
+    if (bound.column === own.column && (bound.operator === "=" || (bound.operator === "like" && serves(own, bound))))
+      return bound.value;
   return undefined;
+}
+
+/** Any order has the texts together that begin with the same characters. */
+function serves({ collation }: PathColumn, bound: Bound): boolean {
+  if (bound.collation === undefined && /^(?:=|begins with|is not null)$/.test(bound.operator)) return true;
+  return collation?.version === bound.collation?.version;
 }
 
 /** Returns the range of one alternative, for one key of a join. */
@@ -110,11 +119,13 @@ function rangeWithin(prefix: string, bounds: readonly Bound[], order: PathColumn
   let first = nonNullKeys[0];
   let end = nonNullKeys[1];
   let isBounded = false;
-  for (const { column, operator, value } of bounds) {
-    if (column !== order.column) continue;
+  for (const bound of bounds) {
+    const { column, operator, value } = bound;
+    if (column !== order.column || !serves(order, bound)) continue;
     isBounded = true;
     if (operator === "is not null") continue;
-    const key = orderedKey(value, order);
+    const start = operator === "begins with" ? order.collation?.prefixOf?.(value as string) : undefined;
+    const key = start === undefined ? orderedKey(value, order) : orderedKey(start, { ...order, collation: undefined });
     // The last character of a text's key marks its end, and is `afterAllKeys` in a descending order.
     const before = operator === "begins with" ? key.slice(0, -1) : key;
     const after = before + (operator === "begins with" ? afterAllKeys.repeat(2) : afterAllKeys);

@@ -8,6 +8,7 @@ import type {
   Ordered,
   Relation,
   Scan,
+  SortColumn,
 } from "../../../language/postgresql/relations/relation.ts";
 import {
   type Column,
@@ -82,6 +83,11 @@ function isDistinct(node: Relation): node is Aggregate & Relation {
   return node.type === "aggregate" && node.calls.length === 0 && !node.mergesSessions;
 }
 
+/** An index has the order of a column's keys without that column of keys. */
+export function byCollatedColumn(order: SortColumn): SortColumn {
+  return { ...order, ...order.column.definition?.keyOf };
+}
+
 function unshared(node: Relation): Relation {
   return { ...mapInputs(node, unshared) };
 }
@@ -100,12 +106,16 @@ class FeedPlanner {
   }
 
   choose(node: Relation, given: AccessNeeds): Choice {
-    const keys = keysAmong(given, node.columns);
+    const isRead = (key: Column): boolean =>
+      node.columns.includes(key) ||
+      (passesSearch.has(node.type) && node.columns.includes(key.definition?.keyOf?.column as Column));
+    const keys = given.keys.map((key) => (key && isRead(key) ? key : undefined));
     const joinSearch = passesSearch.has(node.type) ? given.joinSearch : undefined;
-    const needs = { ...given, keys: keys.some(Boolean) ? keys : [], joinSearch };
+    const order = given.order?.map(byCollatedColumn);
+    const needs = { ...given, order, keys: keys.some(Boolean) ? keys : [], joinSearch };
     const id = JSON.stringify(
       { ...needs, joinSearch: joinSearch && [...this.#joinSearches.values()].indexOf(joinSearch) },
-      (_, value) => (value?.type === undefined ? value : node.columns.indexOf(value)),
+      (_, value) => (value?.type === undefined ? value : (value.definition?.keyOf ?? node.columns.indexOf(value))),
     );
     const known = this.#choices.get(node) ?? new Map<string, Choice>();
     const choice = known.get(id) ?? this.#chooseAnew(node, needs);

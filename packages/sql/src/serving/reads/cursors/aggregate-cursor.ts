@@ -64,7 +64,11 @@ export function aggregatePlan(
 
 /** 1 for the least value of a column and -1 for the greatest, which need no keys. Otherwise 0. */
 function signOf({ firstBy, value }: AggregateCall): number {
-  return firstBy === undefined || firstBy.column !== value.column ? 0 : firstBy.isDescending ? -1 : 1;
+  return firstBy === undefined || firstBy.collation || firstBy.column !== value.column
+    ? 0
+    : firstBy.isDescending
+      ? -1
+      : 1;
 }
 
 class AggregateCursor implements Cursor {

@@ -91,7 +91,7 @@ function allOrAny(type: "and" | "or", all: readonly (PlannedSearch | undefined)[
 
 function searchIn(
   index: ViewIndex,
-  { kind, shape, constants }: SearchDocument,
+  { kind, shape, constants, settings }: SearchDocument,
   position: number,
   search: Search,
   keyLayout: JoinSearch["keyLayout"],
@@ -99,6 +99,7 @@ function searchIn(
   const fits = (value: Search["constants"][number], at: number): boolean => value.evaluate([]) === constants[at];
   const usedKeys = search.query.inputs.map((column) => keyLayout.indexOf(column));
   if (kind !== search.kind || shape !== search.shape || usedKeys.includes(-1)) return undefined;
+  if (shape !== "$" && JSON.stringify(settings) !== JSON.stringify(search.settings)) return undefined;
   if (!search.constants.every((value, at) => !value.isLiteral || fits(value, at))) return undefined;
   const query = search.query.compile((column) => keyLayout.indexOf(column));
   const prefix = indexPrefix(index.id) + documentPrefix(position);

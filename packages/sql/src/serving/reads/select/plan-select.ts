@@ -58,7 +58,11 @@ export function sessionPlanContext(
   properties: ReadonlyMap<string, string>,
   version: SqlSemanticsVersion = versionOfSession(properties),
 ): PlanContext {
-  return { ...createPlanContext(catalogue, functions, version), timeZone: timeZoneOf(properties) };
+  return {
+    ...createPlanContext(catalogue, functions, version),
+    timeZone: timeZoneOf(properties),
+    hasOwnZone: properties.has("timezone"),
+  };
 }
 
 /** Returns the statement itself if it runs in ksqlDB's dialect: it is valid there, reads no view, and no SET says otherwise. */

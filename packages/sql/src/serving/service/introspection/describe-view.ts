@@ -118,7 +118,12 @@ function printIndex(index: ViewIndex, source: DataSource): string {
   const { name, columns } = index;
   const documents = printDocuments(index, (column) => spellingOfColumn(source, column));
   if (documents.length > 0) return `${defaultSpelling(name)} USING gin (${documents.join(", ")})`;
-  const printed = columns.map((column) => spellingOfColumn(source, column.name) + printSortOrder(column));
+  const printed = columns.map(
+    (column) =>
+      spellingOfColumn(source, column.name) +
+      (column.collation ? ` COLLATE "${column.collation.name}"` : "") +
+      printSortOrder(column),
+  );
   return `${defaultSpelling(name)} (${printed.join(", ")})`;
 }
 

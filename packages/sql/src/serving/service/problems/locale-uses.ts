@@ -8,11 +8,10 @@ import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { CompiledExpression } from "../../../language/expressions/compiled.ts";
 import type { CreatePlainView, PlainView } from "../../../language/planning/plain-view.ts";
 import type { PlanContext } from "../../../language/planning/plan-context.ts";
-import { isUntyped } from "../../../language/postgresql/expressions/conversions.ts";
 import { constantOf } from "../../../language/postgresql/expressions/evaluation.ts";
 import { unitName } from "../../../language/postgresql/expressions/functions/time-fields.ts";
-import { dependsOnZone, lacksZone } from "../../../language/postgresql/expressions/stored-zone.ts";
-import { isLocal, typeName } from "../../../language/postgresql/expressions/types.ts";
+import { nameOfNode, usesZone } from "../../../language/postgresql/expressions/stored-zone.ts";
+import { typeName } from "../../../language/postgresql/expressions/types.ts";
 import { isClockCall } from "../../../language/postgresql/expressions/volatile.ts";
 import { allNodes } from "../../../language/postgresql/parser/nodes.ts";
 import { planStandardQuery } from "../../../language/postgresql/plan-query.ts";
@@ -64,7 +63,7 @@ function usesIn(create: CreateView | CreatePlainView, context: PlanContext, view
     if (!usesZone(node, values, type)) return;
     const written = slice(node.at.start, node.at.end);
     const unit = unitName(String(constantOf(values[0])));
-    const isHourly = /^(?:minute|.*second)$/.test(unit) || (unit === "hour" && nameOf(node) === "DATE_TRUNC");
+    const isHourly = /^(?:minute|.*second)$/.test(unit) || (unit === "hour" && nameOfNode(node) === "DATE_TRUNC");
     zone.set(written, {
       written,
       isHourly,
@@ -76,7 +75,7 @@ function usesIn(create: CreateView | CreatePlainView, context: PlanContext, view
   const observer: PlanContext["observer"] = {
     expression(node, operands, { type }) {
       typesByRange.set(keyOf(node), type);
-      if (orderingNames.test(nameOf(node)) && [...operands.values()].every((each) => isText(each.type)))
+      if (orderingNames.test(nameOfNode(node)) && [...operands.values()].every((each) => isText(each.type)))
         noteOrder(node);
       noteZone(node, operands, type);
     },
@@ -99,23 +98,6 @@ function usesIn(create: CreateView | CreatePlainView, context: PlanContext, view
   return { zone: [...zone.values()], order: [...order] };
 }
 
-const nameOf = (node: Expression): string =>
-  node.type === "call" ? node.name.name : node.type === "infix" ? node.operator : node.type;
-
-function usesZone(node: Expression, values: readonly CompiledExpression[], result: SqlType | null): boolean {
-  if (dependsOnZone(node, values, result)) return true;
-  const name = nameOf(node);
-  if (name === "TIMEZONE") return values[1]?.type?.kind === "DATE";
-  if (values.some(({ type }) => isInstant(type)))
-    return (
-      (name === "cast" && isLocal(result)) ||
-      (result?.kind === "VARCHAR" && /^(?:cast|\|\||CONCAT.*|.*JSON.*)$/.test(name))
-    );
-  const isLocalValue = (value: CompiledExpression): boolean =>
-    isLocal(value.type) || (isUntyped(value) && lacksZone(constantOf(value)));
-  return name === "cast" && isInstant(result) && values.some(isLocalValue);
-}
-
 /** Computes with local times, and makes the result an instant again if it was one. */
 function inZone(
   node: Expression,
@@ -123,11 +105,11 @@ function inZone(
   zone: string,
 ): string {
   const at = `AT TIME ZONE ${printTextLiteral(zone)}`;
-  if (nameOf(node) === "LOCALTIMESTAMP") return `(now() ${at})`;
-  if (nameOf(node) === "CURRENT_DATE")
+  if (nameOfNode(node) === "LOCALTIMESTAMP") return `(now() ${at})`;
+  if (nameOfNode(node) === "CURRENT_DATE")
     return written.includes("(") ? written.replace("(", `((now() ${at})::date, `) : `(now() ${at})::date`;
   // A date before AT TIME ZONE is midnight in the session's zone.
-  const isDate = nameOf(node) === "TIMEZONE";
+  const isDate = nameOfNode(node) === "TIMEZONE";
   const times = [...operands].filter(([, value]) => (isDate ? value.type?.kind === "DATE" : isInstant(value.type)));
   if (times.length === 0) return `((${written})::timestamp ${at})`;
   let local = written;

@@ -1,4 +1,7 @@
-/** A view computes in UTC and sorts by code points. CREATE warns if its query has other rows in the source's database. */
+/**
+ * A table that an earlier release has imported lacks the settings of its database, so its views compute in UTC and sort
+ * by code points. CREATE warns if such a query has other rows in the database.
+ */
 
 import { Deadline } from "@samsa/client/internals";
 import { januaryMs, julyMs } from "../../../common/values/time-patterns/time-zones.ts";
@@ -47,8 +50,8 @@ function topicsByConnector(query: PersistentQuery, { queries }: Catalogue): Map<
   const topics = new Map<string, string>();
   const readers = new Set([query]);
   for (const reader of readers)
-    for (const { name, topic, declaration } of sourcesReadByPlan(reader.plan)) {
-      if (declaration?.connector !== undefined) topics.set(declaration.connector, topic);
+    for (const { name, topic, declaration, database } of sourcesReadByPlan(reader.plan)) {
+      if (declaration?.connector !== undefined && database === undefined) topics.set(declaration.connector, topic);
       for (const writer of queries.values()) if (writer.into === name) readers.add(writer);
     }
   return topics;
@@ -70,7 +73,7 @@ function describeDifferences(
     .slice(0, shownUsesMax);
   if (collation !== null && uses.order.length > 0)
     warnings.push(
-      `The view orders texts by code points in ${uses.order.slice(0, shownUsesMax).join(" and ")}, so Zoe comes before ann. The database of ${connector} has the collation ${collation}. For its order, sort in the SELECT or live query that reads the view, as in ORDER BY name COLLATE "${collation}". If code points are right, add COLLATE "C" here.`,
+      `The view orders texts by code points in ${uses.order.slice(0, shownUsesMax).join(" and ")}, so Zoe comes before ann. The database of ${connector} has the collation ${collation}. For its order, import the tables again and REFRESH the view, or write COLLATE "${collation}". If code points are right, add COLLATE "C" here.`,
     );
   return warnings;
 }

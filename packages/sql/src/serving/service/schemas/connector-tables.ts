@@ -225,6 +225,7 @@ async function fetchTables(api: ConnectApi, connector: string, topic?: string): 
     keyFormat,
     valueFormat,
     getsTopic: found.creates_topics,
+    locale: found.locale,
   }));
   return { tables, others: found.other_relations ?? [] };
 }

@@ -4,23 +4,25 @@ import { type Field, parseType, withSqlType } from "@samsa/values";
 import { postgresqlDialect } from "../../../common/dialects.ts";
 import type { ColumnDefinition } from "../../../common/parser/columns.ts";
 import { printDataType } from "../../../common/parser/data-types.ts";
-import { foldName } from "../../../common/parser/names.ts";
+import { defaultSpelling, foldName } from "../../../common/parser/names.ts";
 import type { Identifier, WithClauseProperty } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { postgresqlDataType } from "../../../common/values/postgresql-types.ts";
 import { resolveType } from "../../../common/values/resolve-type.ts";
 import { isSameType } from "../../../common/values/sql-type.ts";
-import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import { type Catalogue, queriesUsingSource } from "../../../engine/catalogue/catalogue.ts";
 import { followsDatabase } from "../../../engine/catalogue/database-columns.ts";
 import { earlierTypeWarning, readersOfColumn } from "../../../engine/catalogue/replacement-checks.ts";
 import { hasAllValuesOf, isWiderKey } from "../../../engine/catalogue/wider-types.ts";
 import { pseudoColumnNames } from "../../../language/planning/read-source.ts";
+import { areUsualSettings } from "../../../language/settings/database-settings.ts";
+import { isUtc } from "../../../language/settings/time-zone.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { readSourceProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { FormatName } from "../../../storage/formats/row-format.ts";
 import { columnsOfFields } from "../../../storage/formats/typed/sql-types.ts";
-import type { ConnectorTable } from "../statements/connect-api.ts";
+import type { ConnectorTable, DatabaseLocale } from "../statements/connect-api.ts";
 
 export interface DefinedTable extends ConnectorTable {
   readonly connector: string;
@@ -28,6 +30,7 @@ export interface DefinedTable extends ConnectorTable {
   readonly valueFormat: FormatName;
   /** Whether the connector creates the topic while the table is empty. */
   readonly getsTopic: boolean;
+  readonly locale?: DatabaseLocale | undefined;
 }
 
 export function withDefinedColumns(create: CreateSource, table: DefinedTable, catalogue: Catalogue): CreateSource {
@@ -44,6 +47,7 @@ export function withDefinedColumns(create: CreateSource, table: DefinedTable, ca
     KEY_FORMAT: keyFormat,
     VALUE_FORMAT: valueFormat,
     ENVELOPE: "DEBEZIUM",
+    ...settingPropertiesOf(table),
   });
   const given = new Set(create.properties.map(({ name }) => name.name.toUpperCase()));
   if (given.has("FORMAT")) given.add("KEY_FORMAT").add("VALUE_FORMAT");
@@ -63,12 +67,48 @@ export function withDefinedColumns(create: CreateSource, table: DefinedTable, ca
     ...(uniqueKeys.length > 0 && { uniqueKeys }),
     columns: [...columns.map(withNullability), ...create.columns],
     properties: [...create.properties, ...properties],
-    notices: [...(create.notices ?? []), ...notices],
+    notices: [
+      ...(create.notices ?? []),
+      ...notices,
+      ...changedSettingsNotices(old, [...create.properties, ...properties], catalogue),
+    ],
     createsTopic: !table.getsTopic,
     isFromDefinition: true,
     connector: table.connector,
   };
 }
+
+/** A database that computes as Samsa does adds none, so its earlier imports stay unchanged. */
+export function settingPropertiesOf({ locale, columns, collations = {} }: DefinedTable): Record<string, string> {
+  const own = Object.entries(collations).filter(([column]) => columns.some(({ name }) => name === column));
+  const settings = locale && {
+    collation: locale.collation ?? "C",
+    timezone: normalizeZoneName(locale.time_zone),
+    ...locale.settings,
+  };
+  return {
+    ...(settings && !areUsualSettings(settings) && { DATABASE_SETTINGS: JSON.stringify(settings) }),
+    ...(own.length > 0 && { COLLATIONS: JSON.stringify(Object.fromEntries(own)) }),
+  };
+}
+
+function changedSettingsNotices(
+  old: DataSource | undefined,
+  properties: readonly WithClauseProperty[],
+  catalogue: Catalogue,
+): string[] {
+  const [before, after] = [old?.declaration?.properties ?? [], properties]
+    .map(readSourceProperties)
+    .map((each) => JSON.stringify([each.database, each.collations]));
+  const readers =
+    old && before !== after ? queriesUsingSource(old, catalogue).readers.filter(({ plan }) => "relation" in plan) : [];
+  if (old === undefined || readers.length === 0) return [];
+  return [
+    `${defaultSpelling(old.name)} has other collations or settings now. These views keep the earlier ones until REFRESH MATERIALIZED VIEW: ${readers.map(({ into }) => defaultSpelling(into)).join(", ")}.`,
+  ];
+}
+
+const normalizeZoneName = (zone: string): string => (isUtc(zone) ? "UTC" : zone);
 
 /** A key column stays, so that CREATE refuses it. */
 const isOmitted = ({ name, role }: ColumnDefinition, names: readonly string[]): boolean =>

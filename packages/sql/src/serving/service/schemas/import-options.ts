@@ -13,7 +13,7 @@ import {
 } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { ImportSchema } from "../../../language/statements/postgresql/import-schema.ts";
-import type { DefinedTable } from "./defined-columns.ts";
+import { type DefinedTable, settingPropertiesOf } from "./defined-columns.ts";
 import { rowSecurityPropertiesOf } from "./row-security.ts";
 
 export const tableNameOf = ({ table }: Pick<DefinedTable, "table">): string => table.slice(table.indexOf(".") + 1);
@@ -82,7 +82,12 @@ export function importedPropertiesOf(
     items.length === 0
       ? all.filter((each) => !isNamed(each, name))
       : withProperties(all, [{ name: { name, at }, value: { type: "text", value: items.join(", "), at }, at }]);
-  const earlier = old?.declaration?.properties ?? [];
+  // The settings keep their places, so that an import without a change has the same text.
+  const settings = settingPropertiesOf(table);
+  const earlier = ["DATABASE_SETTINGS", "COLLATIONS"].reduce<readonly WithClauseProperty[]>(
+    (all, name) => withList(all, name, [settings[name] ?? []].flat()),
+    old?.declaration?.properties ?? [],
+  );
   const scales: WithClauseProperty[] =
     statement.keepsScales && table.columns.some(({ type }) => parseType(type).kind === "numeric")
       ? [{ name: { name: "KEEP_SCALES", at }, value: { type: "boolean", value: true, at }, at }]

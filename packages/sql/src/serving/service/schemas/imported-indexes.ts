@@ -5,7 +5,7 @@ import type { Identifier } from "../../../common/parser/tree.ts";
 import { indexesMax, orderedOnlyReason } from "../../../engine/catalogue/indexes.ts";
 import { defineSearch } from "../../../engine/catalogue/search-indexes.ts";
 import { isIndexable } from "../../../language/postgresql/binding/condition-bounds.ts";
-import { spellingOfColumn } from "../../../language/postgresql/binding/sources.ts";
+import { indexedCollationOf, spellingOfColumn } from "../../../language/postgresql/binding/sources.ts";
 import { quoteName } from "../../../language/postgresql/parser/words.ts";
 import { printDocuments } from "../../../language/postgresql/text-search/search-index.ts";
 import { type DataSource, type IndexColumn, sortedKeyOf, type ViewIndex } from "../../../language/sources/source.ts";
@@ -82,7 +82,10 @@ function candidatesOf({ indexes = [], other_indexes: others = [] }: DefinedTable
     const definition = orderOf(columns, source);
     const isOfKey =
       typeof definition !== "string" &&
-      definition.columns?.every(({ name, isDescending }, at) => name.name === key[at] && !isDescending);
+      definition.columns?.every(({ name, isDescending }, at) => name.name === key[at] && !isDescending) &&
+      !source.columns.some(
+        (each) => key.slice(0, index.length).includes(each.name) && indexedCollationOf(each, source).collation,
+      );
     return isOfKey ? [] : [{ label: `on (${index.map(({ name }) => name).join(", ")})`, definition }];
   });
   return [...ordered, ...others.map((index) => ({ label: index.name, definition: definitionOf(index, source) }))];

@@ -54,6 +54,7 @@ interface Plan {
   readonly catalogue: Catalogue;
   readonly deferred: SessionTransaction["deferred"];
   readonly timeZone: string | undefined;
+  readonly hasOwnZone: boolean;
   readonly searchPath: string | undefined;
   readonly visible: CatalogueAndQueries;
   /** What `pg_sleep` has requested since the last rows. */
@@ -77,6 +78,7 @@ const delayMsMax = 2 ** 31 - 1;
 
 export class PreparedSelect implements PreparedStatement {
   readonly parameterTypes: readonly SqlType[];
+  readonly databaseZone: string | undefined;
   readonly columns: readonly QueryResultColumn[];
   readonly sources: PlannedStandardSelect["sources"];
   readonly #statement: StandardSelect;
@@ -87,6 +89,7 @@ export class PreparedSelect implements PreparedStatement {
   private constructor(statement: StandardSelect, context: PreparedSelectContext, plan: Plan) {
     this.parameterTypes = plan.parameters.types;
     this.columns = plan.select.fields.map(({ written, type, isKey }) => ({ name: written, type, isKey }));
+    this.databaseZone = plan.hasOwnZone ? undefined : plan.select.timeZone;
     this.sources = plan.select.sources;
     this.#statement = statement;
     this.#context = context;
@@ -236,12 +239,16 @@ export class PreparedSelect implements PreparedStatement {
     this.#idle.push(plan);
   }
 
-  #isCurrent({ expiresMs, catalogue, deferred, timeZone, searchPath }: Plan): boolean {
+  #isCurrent({ expiresMs, catalogue, deferred, timeZone, hasOwnZone, searchPath }: Plan): boolean {
     const { state, session, kafka } = this.#context;
     if (expiresMs !== undefined && expiresMs < kafka.cluster.world.clock.monotonicMs()) return false;
     if (searchPath !== session.properties.get("search_path")) return false;
     if (deferred !== stateOfSession(session).transaction?.deferred) return false;
-    return catalogue === state.catalogue && timeZone === timeZoneOf(session.properties);
+    return (
+      catalogue === state.catalogue &&
+      timeZone === timeZoneOf(session.properties) &&
+      hasOwnZone === session.properties.has("timezone")
+    );
   }
 
   /** Drivers keep the description of the rows, so it must stay valid. */
@@ -334,6 +341,7 @@ async function createPlan(
     deferred,
     visible,
     timeZone: plan.timeZone,
+    hasOwnZone: plan.hasOwnZone === true,
     searchPath: properties.get("search_path"),
     checkedMs: Number.NEGATIVE_INFINITY,
   };

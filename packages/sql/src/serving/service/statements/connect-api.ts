@@ -45,6 +45,8 @@ export interface ConnectorTable {
   /** The tables whose rows it has by INHERITS, at any depth. */
   readonly inherited_by?: readonly { readonly table: string; readonly topic: string }[];
   readonly row_security?: boolean;
+  /** By their columns, those that are not the database's. */
+  readonly collations?: Readonly<Record<string, string>>;
   /** For a table without a key: the statement that gives it one, if that is evident. */
   readonly key_statement?: string;
 }
@@ -67,6 +69,8 @@ export interface DatabaseLocale {
   readonly time_zone: string;
   /** As COLLATE names it. Null for the order of code points. */
   readonly collation: string | null;
+  /** The other settings that change results, by PostgreSQL's names in lower case. */
+  readonly settings?: Readonly<Record<string, string>>;
 }
 
 type ConnectorTables =
@@ -75,7 +79,6 @@ type ConnectorTables =
       readonly key_format: string;
       readonly value_format: string;
       readonly creates_topics: boolean;
-      /** Only PostgreSQL has one. */
       readonly locale?: DatabaseLocale;
       readonly tables: readonly ConnectorTable[];
       readonly other_relations?: readonly OtherRelation[];

@@ -124,7 +124,10 @@ function chooseRanges({ source, parts }: RowKey, values: KeyValues, { indexes }:
   const positionOf = ({ name }: IndexColumn): number =>
     parts.findIndex((part) => part.isExact && part.column?.name === name);
   const ofKey = { id: undefined, columns: sortedKeyOf(source).map((name) => ({ name, ...ascending })) };
-  const { id, columns } = [ofKey, ...indexes.filter(({ search }) => !search)]
+  const { id, columns } = [
+    ofKey,
+    ...indexes.filter(({ search, columns }) => !search && !columns.some((each) => each.collation?.isLoose)),
+  ]
     .map((each) => {
       const end = each.columns.findIndex((column) => positionOf(column) < 0);
       return { id: each.id, columns: end < 0 ? each.columns : each.columns.slice(0, end) };

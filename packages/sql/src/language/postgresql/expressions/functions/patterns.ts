@@ -3,16 +3,17 @@
 import { messageOf } from "@samsa/env";
 import { RE2JS } from "re2js";
 import { conditionError } from "../../../../common/parser/sql-state.ts";
+import { requireKeys, withCollationOf } from "../../../../common/values/collations/collated-types.ts";
 import { checkTextLength, checkValueSize } from "../../../../common/values/limits.ts";
-import type { SqlType } from "../../../../common/values/sql-type.ts";
+import type { Collation, SqlType } from "../../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../../common/values/sql-value.ts";
 import type { Overload } from "../../../expressions/calls/overload.ts";
 import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
 import { likeMatcher } from "../../../expressions/like.ts";
 import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
 import { constantOf, strict } from "../evaluation.ts";
-import { added, onlyPostgresql, prepared } from "../overloads.ts";
-import { lower } from "../texts.ts";
+import { added, bySettings, onlyPostgresql, prepared } from "../overloads.ts";
+import { caseRulesOf } from "../texts.ts";
 import { types } from "../types.ts";
 import { compileSimplePattern, isSimpleText } from "./simple-patterns.ts";
 
@@ -27,14 +28,30 @@ export function preparing<Result>(
   return cached;
 }
 
+/** As in MySQL, each character matches those that are equal to it. The first one that occurs stands for them all. */
+function foldingIn(collation: Collation, inCase: (text: string) => string, signs: string): (text: string) => string {
+  const keyOf = requireKeys(collation);
+  const [byKey, byCharacter] = [new Map<string, string>(), new Map(Array.from(signs, (sign) => [sign, sign]))];
+  const fold = (character: string): string => {
+    const key = String(keyOf(`${character}.`));
+    if (!byKey.has(key)) byKey.set(key, character);
+    byCharacter.set(character, byKey.get(key) as string);
+    return byKey.get(key) as string;
+  };
+  return (text) => Array.from(inCase(text), (character) => byCharacter.get(character) ?? fold(character)).join("");
+}
+
 export function like(
   operator: string,
   value: CompiledExpression,
   pattern: CompiledExpression,
   escapeSign = "\\",
+  caseRules?: string,
 ): CompiledExpression {
   if ([...escapeSign].length > 1) throw conditionError("invalid_escape_sequence", "ESCAPE requires one character.");
-  const fold = operator === "ILIKE" ? lower : (text: string) => text;
+  const { collation } = withCollationOf([value, pattern], types.text);
+  const inCase = operator === "ILIKE" ? caseRulesOf(caseRules).lower : (text: string) => text;
+  const fold = collation?.isLoose ? foldingIn(collation, inCase, `%_${escapeSign}`) : inCase;
   const matcherOf = preparing(pattern, (text) => {
     if (escapeSign !== "" && text.replaceAll(escapeSign + escapeSign, "\0").endsWith(escapeSign))
       throw conditionError("invalid_escape_sequence", "The pattern of LIKE cannot end with its escape character.");
@@ -166,15 +183,19 @@ function splitAtMatches({ general, text }: Search): string[] {
 }
 
 export const patternFunctions: readonly Overload[] = [
-  // The padding of a char(n) counts here.
-  ...onlyPostgresql(
-    ["LIKE", "ILIKE"].map((name) => prepared(name, "char text", (value, pattern) => like(name, value, pattern))),
-  ),
-  ...["LIKE", "ILIKE"].map((name) =>
-    prepared(name, "text text text?", (value, pattern, sign) =>
-      like(name, value, pattern, constantOf(sign)?.toString()),
+  ...bySettings(({ text_case: rules }) => [
+    // The padding of a char(n) counts here.
+    ...onlyPostgresql(
+      ["LIKE", "ILIKE"].map((name) =>
+        prepared(name, "char text", (value, pattern) => like(name, value, pattern, undefined, rules)),
+      ),
     ),
-  ),
+    ...["LIKE", "ILIKE"].map((name) =>
+      prepared(name, "text text text?", (value, pattern, sign) =>
+        like(name, value, pattern, constantOf(sign)?.toString(), rules),
+      ),
+    ),
+  ]),
   ...["~,regexp_like", "~*"].map((names) =>
     searching(
       names,

@@ -1,10 +1,11 @@
-/** Full-text search with the configurations `english`, which is the default, and `simple`. */
+/** Full-text search with the configurations `english` and `simple`. The default is that of the database, or `english`. */
 
 import { conditionError } from "../../../../common/parser/sql-state.ts";
 import { opaqueType, postgresqlTypes } from "../../../../common/values/postgresql-types.ts";
 import type { Argument, Overload } from "../../../expressions/calls/overload.ts";
 import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
 import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
+import { type DatabaseSettings, searchConfigurationOf } from "../../../settings/database-settings.ts";
 import { headlineOf } from "../../text-search/headline.ts";
 import { parseHeadlineOptions } from "../../text-search/headline-options.ts";
 import { findDictionary, findSearchConfiguration, type SearchConfiguration } from "../../text-search/lexemes.ts";
@@ -22,31 +23,39 @@ import { parseVector, printVector, readVector, vectorOfLexemes } from "../../tex
 import { compareStandard } from "../comparisons.ts";
 import { cast } from "../conversions.ts";
 import { strict } from "../evaluation.ts";
-import { added, onlyPostgresql, prepared, simple } from "../overloads.ts";
+import { added, bySettings, onlyPostgresql, prepared, simple } from "../overloads.ts";
 import { types } from "../types.ts";
 import { preparing } from "./patterns.ts";
 
 type Conversion = (text: string, configuration: SearchConfiguration) => string;
 
-const english = findSearchConfiguration("english");
-const byDefault = { ...compiledLiteral(types.text, "english"), type: types.text };
+const defaultOf = (database: DatabaseSettings): Argument => ({
+  ...compiledLiteral(types.text, searchConfigurationOf(database)),
+  type: types.text,
+});
 const toVector: Conversion = (text, lexemesOf) => printVector(vectorOfLexemes(lexemesOf(text)));
 const toPlainQuery: Conversion = (text, lexemesOf) => printSearchQuery(queryOfLexemes(lexemesOf(text), "&").query);
 
-function converting(name: string, result: "tsvector" | "tsquery", convert: Conversion): Overload[] {
+function converting(
+  name: string,
+  result: "tsvector" | "tsquery",
+  convert: Conversion,
+  database: DatabaseSettings,
+): Overload[] {
   const compile: Overload["compile"] = (configuration, value) => {
     // A query is mostly a parameter, which is the same for all rows.
     const converterOf = preparing(configuration, (given) => {
-      const found = findSearchConfiguration(given);
+      const found = findSearchConfiguration(given, database);
       return memoizeLast((text: string) => convert(text, found));
     });
     return strict(opaqueType(result), [value, configuration], (text: string, given: string) =>
       converterOf(given)(text),
     );
   };
-  return [prepared(name, "text text", compile), prepared(name, "text", (value) => compile(byDefault, value))].map(
-    (each) => ({ ...each, result }),
-  );
+  return [
+    prepared(name, "text text", compile),
+    prepared(name, "text", (value) => compile(defaultOf(database), value)),
+  ].map((each) => ({ ...each, result }));
 }
 
 function matching(document: CompiledExpression, search: CompiledExpression): CompiledExpression {
@@ -95,12 +104,13 @@ function ranking(name: string, rank: Rank): Overload[] {
 }
 
 function headline(
+  database: DatabaseSettings,
   configuration: CompiledExpression,
   document: CompiledExpression,
   search: CompiledExpression,
   options: CompiledExpression = compiledLiteral(types.text, ""),
 ): CompiledExpression {
-  const dictionaryOf = preparing(configuration, findDictionary);
+  const dictionaryOf = preparing(configuration, (name) => findDictionary(name, database));
   const queryOf = preparing(search, (text) => parseSearchQuery(text).query);
   const optionsOf = preparing(options, parseHeadlineOptions);
   return strict(
@@ -129,55 +139,74 @@ const lexemesIn = (vector: string): string[] => [...readVector(vector).keys()].s
 const withoutPositions = (lexemes: readonly string[]): string =>
   printVector(new Map(lexemes.map((each) => [each, []])));
 
-const inEnglish = (value: CompiledExpression, convert: Conversion): CompiledExpression =>
-  strict(types.text, [value], (text: string) => convert(text, english));
+function byDefault(value: CompiledExpression, convert: Conversion, database: DatabaseSettings): CompiledExpression {
+  const configuration = findSearchConfiguration(searchConfigurationOf(database), database);
+  return strict(types.text, [value], (text: string) => convert(text, configuration));
+}
 
-export const textSearchFunctions: readonly Overload[] = onlyPostgresql([
-  ...converting("to_tsvector", "tsvector", toVector),
-  ...converting("to_tsquery", "tsquery", (text, lexemesOf) =>
-    printSearchQuery(parseSearchQuery(text, lexemesOf).query),
-  ),
-  ...converting("plainto_tsquery", "tsquery", toPlainQuery),
-  ...converting("phraseto_tsquery", "tsquery", (text, lexemesOf) =>
-    printSearchQuery(queryOfLexemes(lexemesOf(text), "<").query),
-  ),
-  ...converting("websearch_to_tsquery", "tsquery", (text, lexemesOf) =>
-    printSearchQuery(parseWebSearch(text, lexemesOf).query),
-  ),
-  ...ranking("ts_rank", rankByFrequency),
-  ...ranking("ts_rank_cd", rankByCovers),
-  prepared("@@", '"tsvector" "tsquery"', matching),
-  prepared("@@", '"tsvector" text', matching),
-  prepared("@@", '"tsquery" "tsvector"', (search, document) => matching(document, search)),
-  prepared("@@", 'text "tsquery"', (text, search) => matching(inEnglish(text, toVector), search)),
-  prepared("@@", "text text", (text, words) => matching(inEnglish(text, toVector), inEnglish(words, toPlainQuery))),
-  simple("||", '"tsvector" "tsvector"', 0, (one: string, other: string) =>
-    printVector(parseVector(other, parseVector(one))),
-  ),
-  simple("setweight", '"tsvector" text', 0, (vector: string, weight: string) => {
-    if (/^[a-d]$/i.test(weight)) return printVector(parseVector(vector), weight.toUpperCase());
-    throw conditionError("invalid_parameter_value", "A weight is A, B, C or D.");
-  }),
-  simple("||", '"tsquery" "tsquery"', 0, (...texts: (string | undefined)[]) => texts.filter(Boolean).join(" | ")),
-  simple("&&", '"tsquery" "tsquery"', 0, (one: string, other: string) => joined("&", one, other, 0)),
-  simple("<->", '"tsquery" "tsquery"', 0, (one: string, other: string) => joined("<", one, other, 1)),
-  simple("!!", '"tsquery"', 0, (text: string) => {
-    const operand = parseSearchQuery(text).query;
-    return printSearchQuery(operand && { operator: "!", operand });
-  }),
-  simple("length", '"tsvector"', "integer", (vector: string) => readVector(vector).size),
-  ...added([
-    prepared("ts_headline", 'text text "tsquery" text?', headline),
-    prepared("ts_headline", 'text "tsquery" text?', (...values) =>
-      headline(byDefault, ...(values as [Argument, Argument])),
+export const textSearchFunctions: readonly Overload[] = bySettings((database) =>
+  onlyPostgresql([
+    ...converting("to_tsvector", "tsvector", toVector, database),
+    ...converting(
+      "to_tsquery",
+      "tsquery",
+      (text, lexemesOf) => printSearchQuery(parseSearchQuery(text, lexemesOf).query),
+      database,
     ),
-    prepared("ts_headline", "text text", (document, search) => headline(byDefault, document, search)),
-    simple("tsquery_phrase", '"tsquery" "tsquery"', 0, (one: string, other: string) => joined("<", one, other, 1)),
-    simple("tsquery_phrase", '"tsquery" "tsquery" integer', 0, (one: string, other: string, distance: number) =>
-      joined("<", one, other, distance),
+    ...converting("plainto_tsquery", "tsquery", toPlainQuery, database),
+    ...converting(
+      "phraseto_tsquery",
+      "tsquery",
+      (text, lexemesOf) => printSearchQuery(queryOfLexemes(lexemesOf(text), "<").query),
+      database,
     ),
-    simple("numnode", '"tsquery"', "integer", (text: string) => nodesOf(parseSearchQuery(text).query)),
-    simple("strip", '"tsvector"', 0, (vector: string) => withoutPositions(lexemesIn(vector))),
-    simple("tsvector_to_array", '"tsvector"', "text[]", lexemesIn),
+    ...converting(
+      "websearch_to_tsquery",
+      "tsquery",
+      (text, lexemesOf) => printSearchQuery(parseWebSearch(text, lexemesOf).query),
+      database,
+    ),
+    ...ranking("ts_rank", rankByFrequency),
+    ...ranking("ts_rank_cd", rankByCovers),
+    prepared("@@", '"tsvector" "tsquery"', matching),
+    prepared("@@", '"tsvector" text', matching),
+    prepared("@@", '"tsquery" "tsvector"', (search, document) => matching(document, search)),
+    prepared("@@", 'text "tsquery"', (text, search) => matching(byDefault(text, toVector, database), search)),
+    prepared("@@", "text text", (text, words) =>
+      matching(byDefault(text, toVector, database), byDefault(words, toPlainQuery, database)),
+    ),
+    simple("||", '"tsvector" "tsvector"', 0, (one: string, other: string) =>
+      printVector(parseVector(other, parseVector(one))),
+    ),
+    simple("setweight", '"tsvector" text', 0, (vector: string, weight: string) => {
+      if (/^[a-d]$/i.test(weight)) return printVector(parseVector(vector), weight.toUpperCase());
+      throw conditionError("invalid_parameter_value", "A weight is A, B, C or D.");
+    }),
+    simple("||", '"tsquery" "tsquery"', 0, (...texts: (string | undefined)[]) => texts.filter(Boolean).join(" | ")),
+    simple("&&", '"tsquery" "tsquery"', 0, (one: string, other: string) => joined("&", one, other, 0)),
+    simple("<->", '"tsquery" "tsquery"', 0, (one: string, other: string) => joined("<", one, other, 1)),
+    simple("!!", '"tsquery"', 0, (text: string) => {
+      const operand = parseSearchQuery(text).query;
+      return printSearchQuery(operand && { operator: "!", operand });
+    }),
+    simple("length", '"tsvector"', "integer", (vector: string) => readVector(vector).size),
+    ...added([
+      prepared("ts_headline", 'text text "tsquery" text?', (...values) =>
+        headline(database, ...(values as [Argument, Argument, Argument])),
+      ),
+      prepared("ts_headline", 'text "tsquery" text?', (...values) =>
+        headline(database, defaultOf(database), ...(values as [Argument, Argument])),
+      ),
+      prepared("ts_headline", "text text", (document, search) =>
+        headline(database, defaultOf(database), document, search),
+      ),
+      simple("tsquery_phrase", '"tsquery" "tsquery"', 0, (one: string, other: string) => joined("<", one, other, 1)),
+      simple("tsquery_phrase", '"tsquery" "tsquery" integer', 0, (one: string, other: string, distance: number) =>
+        joined("<", one, other, distance),
+      ),
+      simple("numnode", '"tsquery"', "integer", (text: string) => nodesOf(parseSearchQuery(text).query)),
+      simple("strip", '"tsvector"', 0, (vector: string) => withoutPositions(lexemesIn(vector))),
+      simple("tsvector_to_array", '"tsvector"', "text[]", lexemesIn),
+    ]),
   ]),
-]);
+);

@@ -8,8 +8,8 @@ import type { Argument, Overload } from "../../../expressions/calls/overload.ts"
 import { quoteName } from "../../parser/words.ts";
 import { cast } from "../conversions.ts";
 import { lenient, strict } from "../evaluation.ts";
-import { added, prepared, simple } from "../overloads.ts";
-import { lower, textOf } from "../texts.ts";
+import { added, bySettings, prepared, simple } from "../overloads.ts";
+import { caseRulesOf, textOf } from "../texts.ts";
 import { types } from "../types.ts";
 
 const surrogate = /[\ud800-\udfff]/;
@@ -18,12 +18,6 @@ const lengthOf = (text: string): number => (surrogate.test(text) ? [...text].len
 
 function slice(text: string, start: number, end?: number): string {
   return surrogate.test(text) ? [...text].slice(start, end).join("") : text.slice(start, end);
-}
-
-function upper(text: string): string {
-  const all = text.toUpperCase();
-  if (all.length === text.length) return all;
-  return Array.from(text, (each) => (each.toUpperCase().length === each.length ? each.toUpperCase() : each)).join("");
 }
 
 function substring(text: string, first: number, count = Number.POSITIVE_INFINITY): string {
@@ -139,9 +133,15 @@ export const textFunctions: readonly Overload[] = [
     typeof separator === "string" ? join(present(texts), separator) : null,
   ),
   onTexts("format", "text any*", format),
-  simple("lower", "text", "text", lower),
-  simple("upper", "text", "text", upper),
-  simple("initcap", "text", "text", (text: string) => lower(text).replaceAll(/(?<![\p{L}\p{N}])\p{L}/gu, upper)),
+  ...bySettings(({ text_case: name }) => {
+    const { lower, upper } = caseRulesOf(name);
+    const first = name === "ascii" ? /(?<![a-z\d])[a-z]/g : /(?<![\p{L}\p{N}])\p{L}/gu;
+    return [
+      simple("lower", "text", "text", lower),
+      simple("upper", "text", "text", upper),
+      simple("initcap", "text", "text", (text: string) => lower(text).replaceAll(first, upper)),
+    ];
+  }),
   simple("length,char_length,character_length", "text", "integer", lengthOf),
   simple("octet_length", "text", "integer", (text: string) => Buffer.byteLength(text)),
   simple("length,octet_length", "bytea", "integer", (bytes: Uint8Array) => bytes.length),
