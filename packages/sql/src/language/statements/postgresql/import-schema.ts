@@ -20,8 +20,8 @@ export interface ImportSchema extends SyntaxNode {
   readonly connector: Identifier;
   /** The schema of the tables here. Undefined if each keeps that of its database. */
   readonly into: string | undefined;
-  /** Whether a parent has the rows of the tables that inherit from it. Undefined if each table stays as it is. */
-  readonly inherits: boolean | undefined;
+  /** Whether a parent has the rows of the tables that inherit from it. */
+  readonly inherits: boolean;
   /** Whether its tables get KEEP_SCALES, which 0.11 cannot read. */
   readonly keepsScales: boolean;
   /** It precedes the name of each table. */
@@ -62,8 +62,7 @@ export function readImportSchema(reader: TokenReader): WithoutTextRange<ImportSc
       except,
       connector,
       into: keepsSchemas ? undefined : into,
-      // In the statements that 0.11 has accepted, a parent has only its own rows.
-      inherits: inheritance ? isTrue(reader, inheritance) : keepsSchemas || into !== "public" || undefined,
+      inherits: inheritance === undefined || isTrue(reader, inheritance),
       keepsScales: keepsSchemas || into !== "public",
       prefix: prefix?.value.value ?? "",
       ...(properties.length > 0 && { properties }),

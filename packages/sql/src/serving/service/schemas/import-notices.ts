@@ -43,12 +43,8 @@ export function inheritanceNotices(
   const topics = new Set(imported.map(({ table }) => table.topic));
   return imported.flatMap(({ table, name }) => {
     const old = catalogue.sources.get(name.name);
-    const [children, included] = [table.inherited_by ?? [], inheritedTopicsOf(table, statement, old)];
+    const [children, included] = [table.inherited_by ?? [], inheritedTopicsOf(table, statement)];
     const notices: string[] = [];
-    if (children.length > included.length && statement.inherits === undefined)
-      notices.push(
-        `${table.table} lacks the rows of ${listed(children.map((each) => each.table))}, which PostgreSQL includes by inheritance. Import it with OPTIONS (inheritance 'true').`,
-      );
     const missing = children.filter(
       ({ topic }) => included.includes(topic) && !topics.has(topic) && !findImportedTable(topic, catalogue),
     );

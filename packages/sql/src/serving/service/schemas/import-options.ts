@@ -55,12 +55,8 @@ export function withKeptProperties(create: CreateSource, old: DataSource | undef
 }
 
 /** The topics of the descendants whose rows the table gets. */
-export function inheritedTopicsOf(
-  table: DefinedTable,
-  { inherits }: ImportSchema,
-  old: DataSource | undefined,
-): string[] {
-  return (inherits ?? old?.inheritedBy) ? (table.inherited_by ?? []).map(({ topic }) => topic) : [];
+export function inheritedTopicsOf(table: DefinedTable, { inherits }: ImportSchema): string[] {
+  return inherits ? (table.inherited_by ?? []).map(({ topic }) => topic) : [];
 }
 
 /**
@@ -102,5 +98,5 @@ export function importedPropertiesOf(
     [table, ...ancestors].some((each) => qualifiedNamesOf(each, column).some((name) => given.includes(name)));
   const names = table.columns.map(({ name }) => name).filter(isOmitted);
   const withOmitted = omitted ? withList(kept, "OMIT_COLUMNS", names) : kept;
-  return withList(withOmitted, "INHERITED_BY", inheritedTopicsOf(table, statement, old));
+  return withList(withOmitted, "INHERITED_BY", inheritedTopicsOf(table, statement));
 }

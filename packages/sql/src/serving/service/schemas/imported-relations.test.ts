@@ -5,7 +5,7 @@ import { openImportService } from "../../../testing/open-import-service.ts";
 
 const importing = (options = ""): string =>
   `IMPORT FOREIGN SCHEMA public FROM SERVER shop${options && ` OPTIONS (${options})`}`;
-const inheriting = importing("inheritance 'true'");
+const inheriting = importing();
 
 function openPayments() {
   const shop = openImportService();
@@ -34,17 +34,12 @@ test("a parent has the rows of its descendants once each, and with ONLY its own"
   assert.equal(await sumOf("(SELECT 1 AS id) one LEFT JOIN payments USING (id)"), "[11]");
 });
 
-test("the import of 0.11 gives a parent only its own rows, and names the option", async () => {
+test("a parent has only its own rows if the import says so", async () => {
   const { run, sumOf } = openPayments();
-  assert.match(
-    await run(importing()),
-    /public.payments lacks the rows of public.recent, public.today, .*inheritance 'true'/,
-  );
-  assert.equal(await sumOf("payments"), "[1]");
-  await run(`${importing("keep_schemas 'true'")}; ${importing()}`);
-  assert.equal(await sumOf("payments"), "[111]");
   assert.equal(await run(importing("inheritance 'false'")), "");
   assert.equal(await sumOf("payments"), "[1]");
+  await run(importing());
+  assert.equal(await sumOf("payments"), "[111]");
 });
 
 test("a parent whose child is not imported can only be read with ONLY", async () => {

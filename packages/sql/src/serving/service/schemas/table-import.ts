@@ -92,9 +92,7 @@ function declare(
   const old = catalogue.sources.get(name.name);
   const flags = { isReplacing: true, isReadOnly: false, isIfNotExists: false };
   const ancestors = tables.flatMap((each) =>
-    inheritedTopicsOf(each.table, statement, catalogue.sources.get(each.name.name)).includes(table.topic)
-      ? each.table
-      : [],
+    inheritedTopicsOf(each.table, statement).includes(table.topic) ? each.table : [],
   );
   const properties = importedPropertiesOf(table, statement, old, ancestors);
   const create: CreateSource = { type: "create source", kind: "TABLE", ...flags, name, columns: [], properties, at };
