@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm test
       - run: npm run pack
@@ -34,7 +34,7 @@ jobs:
     runs-on: ubuntu-latest
     # The suites install packages of Debian 12 as root, and create namespaces.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     timeout-minutes: 90
     steps:
@@ -44,5 +44,12 @@ jobs:
         with:
           go-version-file: tests/interop/clients/go/go.mod
           cache: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run

@@ -15,7 +15,7 @@ jobs:
     runs-on: ubuntu-latest
     # The suites install packages of Debian 12 as root, and create namespaces.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     timeout-minutes: 360
     steps:
@@ -25,6 +25,13 @@ jobs:
         with:
           go-version-file: tests/interop/clients/go/go.mod
           cache: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - uses: mamba-org/setup-micromamba@v2
       # A step that has started may finish, and the passes must still be committed.
       - run: npm run rotation -- 270 --soaks

@@ -13,6 +13,7 @@ import { dirname, join } from "node:path";
 export const kafkaVersion = "4.3.1";
 /** For features that 4.3.1 does not have yet. */
 export const newerKafkaVersion = "4.4.0";
+const javaVersion = 25;
 export const flinkVersion = "2.2.1";
 /** The last release of Kafka 3, from which many users move. */
 export const olderKafkaVersion = "3.9.1";
@@ -106,6 +107,13 @@ function debian(command: string, packages: readonly string[]): void {
   if (!has(command)) throw new Error(`${command} is still missing after installing ${packages.join(" ")}`);
 }
 
+/** Debian 12 has no such JDK, so the machine must bring it. */
+function requireJdk(): void {
+  const { stdout } = spawnSync("javac", ["-version"], { encoding: "utf8" });
+  const major = Number(/^javac (\d+)/.exec(stdout ?? "")?.[1] ?? 0);
+  if (major < javaVersion) throw new Error(`The suites need a JDK ${javaVersion}, with java and javac on the PATH.`);
+}
+
 function aptInstall(packages: readonly string[]): void {
   const asRoot = process.getuid?.() === 0 ? [] : ["sudo", "-n"];
   const apt = (...args: string[]) => {
@@ -154,7 +162,7 @@ function copyJars(directory: string, project: string): void {
 
 /** Installs artifacts of one release of Apache Kafka, with all that they need, into `libs`. */
 function installJars(directory: string, artifacts: readonly string[], version: string): void {
-  debian("java", ["openjdk-17-jre-headless"]);
+  requireJdk();
   const libraries = join(directory, "libs");
   const dependencies = [
     ...artifacts.map((artifact) => dependency("org.apache.kafka", artifact, version)),
@@ -225,21 +233,20 @@ const hadoopClient = ["api", "runtime"].map((name) =>
 );
 
 function installSpark(): void {
-  debian("java", ["openjdk-17-jre-headless"]);
+  requireJdk();
   installPython(paths.sparkPython, "spark-requirements.txt");
   installLibraries(paths.sparkLibs, ["spark-runtime-4.1_2.13", "aws-bundle"].map(iceberg));
 }
 
 /** Creates a virtual environment with the packages of a file in `clients`. */
 function installPython(python: string, requirementsFile: string): void {
-  debian("python3", ["python3"]);
   const directory = dirname(dirname(python));
   const requirements = join(sourceDirectory, requirementsFile);
-  once(directory, readFileSync(requirements, "utf8"), () => {
-    if (spawnSync("python3", ["-m", "venv", directory]).status !== 0) {
-      aptInstall(["python3-venv"]);
-      sh("python3", ["-m", "venv", directory]);
-    }
+  // pyenv selects the version of `.python-version` only inside the repository.
+  const inRepository = { cwd: sourceDirectory };
+  const { stdout: version } = spawnSync("python3", ["--version"], { ...inRepository, encoding: "utf8" });
+  once(directory, version + readFileSync(requirements, "utf8"), () => {
+    sh("python3", ["-m", "venv", "--clear", directory], inRepository);
     sh(python, ["-m", "pip", "install", "-q", "-r", requirements]);
   });
 }
@@ -254,7 +261,7 @@ function digestOf(source: string): string {
 /** Compiles the programs that use Apache Kafka's client. */
 function installJavaClients(): void {
   installKafka();
-  debian("javac", ["openjdk-17-jdk-headless"]);
+  requireJdk();
   const source = join(sourceDirectory, "java");
   const files = readdirSync(source).map((name) => join(source, name));
   once(paths.javaClients, digestOf(source), () =>
@@ -393,7 +400,7 @@ function installIcebergCatalog(): void {
 
 /** Compiles the program in a folder of `clients` into the folder `libs`, which gets its dependencies. */
 function installJavaProgram(directory: string, name: string, dependencies: readonly string[]): void {
-  debian("javac", ["openjdk-17-jdk-headless"]);
+  requireJdk();
   const project = projectWith(dependencies);
   const source = join(sourceDirectory, name);
   once(directory, project + digestOf(source), () => {
