@@ -164,7 +164,7 @@ export async function fillLedPartitions(address: string, topic: string, partitio
   const connection = await openRawConnection(address);
   const records = batch(1, 100);
   const deadlineMs = performance.now() + leaderMsMax;
-  for (let left = partitions; left.length > 0; ) {
+  for (let left = partitions; left.length > 0;) {
     assert(performance.now() < deadlineMs, `${topic}: partition ${left[0]} has no leader after ${leaderMsMax} ms`);
     const topicData = [{ name: topic, partitionData: left.map((index) => ({ index, records })) }];
     const body = await connection.request(produceRequest, produceVersion, { acks: -1, timeoutMs: 60_000, topicData });

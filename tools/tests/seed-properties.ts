@@ -1,5 +1,5 @@
 /** Each test process loads this first, because fast-check would draw a new seed for each property. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { testSeed } from "../../packages/env/src/testing/seeds.ts";
 
 fc.configureGlobal({ seed: testSeed });

@@ -42,8 +42,8 @@ test("a test file that cannot be loaded fails the run", () => {
 });
 
 test("a property has the same values in each run, and others with SAMSA_FIRST_SEED", () => {
-  const step = bundle(`import fc from ${JSON.stringify(import.meta.resolve("fast-check"))};
-    test("a", () => { throw Error("values " + fc.sample(fc.nat(), 5)) })`);
+  const step = bundle(`import * as fc from ${JSON.stringify(import.meta.resolve("fast-check"))};
+    test("a", async () => { throw Error("values " + await fc.sample(fc.nat(), 5)) })`);
   const valuesOf = (seed: string) =>
     /values [\d,]+/.exec(run({ ...step, environment: { ...step.environment, SAMSA_FIRST_SEED: seed } }).stdout)?.[0];
   const [first, again, other] = ["1", "1", "2"].map(valuesOf);

@@ -66,7 +66,7 @@ function changesOf(records: readonly InputRecord[], warmUpCount: number): Change
 
 async function sendSteadily(kafka: Kafka, run: Run, dueCount: () => number): Promise<void> {
   await using producer = kafka.producer();
-  for (let sent = 0; sent < run.input.measured.length; ) {
+  for (let sent = 0; sent < run.input.measured.length;) {
     const due = run.input.measured.slice(sent, dueCount());
     await Promise.all([sendAll(producer, run, due), sleep(tickMs)]);
     sent += due.length;

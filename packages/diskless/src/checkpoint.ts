@@ -104,7 +104,7 @@ class PackWriter {
   /** Stops early if the file has been removed. */
   async copy(file: JournaledFile, from: number, to: number): Promise<FileExtent[]> {
     const extents: FileExtent[] = [];
-    for (let position = from; position < to && this.#options.tree.files.has(file.id); ) {
+    for (let position = from; position < to && this.#options.tree.files.has(file.id);) {
       const length = Math.min(to - position, checkpointPackBytesMax - this.#bytes);
       this.#parts.push(await this.#read(file, position, length));
       this.#name ??= this.#options.nextName();

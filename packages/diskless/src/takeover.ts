@@ -79,7 +79,7 @@ const listJournal = (store: JournalStore): Promise<ListedJournalObject[]> =>
 
 /** Resolves to the journal, whose last object is the new fence. */
 async function writeFence(store: JournalStore): Promise<ListedJournalObject[]> {
-  for (let entries = await listJournal(store); ; ) {
+  for (let entries = await listJournal(store); ;) {
     let fence = (entries.at(-1)?.number ?? 0) + 1;
     while (!(await store.untilAvailable(() => store.putNew(journalObjectKey(fence), fenceObjectContent)))) fence++;
     // This process may have been frozen, and have taken a number whose object was deleted meanwhile.

@@ -1,13 +1,13 @@
 /** Reference-counted buffers: reuse by size class, limits, poison, and assertions on wrong counts. */
 import assert from "node:assert";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createBufferPool } from "./buffer-pool.ts";
 import type { SharedBuffer } from "./shared-buffer.ts";
 
-test("a pooled buffer has exactly the requested length in every size class", () => {
+test("a pooled buffer has exactly the requested length in every size class", async () => {
   const pool = createBufferPool({ bytesMax: 1 << 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 80 << 20 }), (length) => {
       const shared = pool.take(length);
       assert.equal(shared.bytes.length, length);
@@ -96,9 +96,9 @@ test("the buffer pool can overwrite released buffers, so that a use after releas
   }
 });
 
-test("the buffer pool's counters balance after any sequence of take, retain and release", () => {
+test("the buffer pool's counters balance after any sequence of take, retain and release", async () => {
   const action = fc.record({ kind: fc.constantFrom("take", "retain", "release"), number: fc.nat(200_000) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(action, { maxLength: 200, size: "max" }), (actions) => {
       const pool = createBufferPool({ bytesMax: 300_000, poison: true });
       const owned: { shared: ReturnType<typeof pool.take>; owners: number; mark: number }[] = [];
@@ -138,10 +138,10 @@ test("a full pool reuses a buffer of up to twice the size instead of replacing i
   assert.deepEqual(sizes, [4096, 4096, 4096, 1024]);
 });
 
-test("large buffers of changing sizes need no new memory in a pool with a region, and never overlap", () => {
+test("large buffers of changing sizes need no new memory in a pool with a region, and never overlap", async () => {
   const regionBytes = 32 << 20;
   const anyUse = fc.record({ length: fc.integer({ min: 256 << 10, max: 4 << 20 }), place: fc.nat(2) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyUse, { maxLength: 100, size: "max" }), (uses) => {
       const pool = createBufferPool({ bytesMax: 0, regionBytes });
       const inUse = new Map<number, SharedBuffer>();

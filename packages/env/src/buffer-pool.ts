@@ -112,7 +112,7 @@ class ClassedBufferPool implements BufferPool {
 
   /** Frees the buffers that were unused for longest, because the sizes of an earlier load would displace today's. */
   #evictPooled(bytes: number): void {
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       let oldest: FreeList | undefined;
       for (const free of this.#free)
         if ((free.releasedAt[0] ?? Infinity) < (oldest?.releasedAt[0] ?? Infinity)) oldest = free;

@@ -5,7 +5,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { readRecords, recordBatch } from "@samsa/protocol/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { buildTestBatch, smallTestLogConfig, TestLog } from "./test-log.ts";
 
 interface ModelBatch {
@@ -233,7 +233,7 @@ for (const { name, ...options } of [
 ]) {
   test(`log reads match a reference model after random operations, ${name}`, async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer({ min: 1, max: 2 ** 31 }),
         fc.array(command, { maxLength: 25, size: "max" }),
         async (seed, commands) => {

@@ -98,12 +98,7 @@ export function emptyReadResult(error: number, cutShort?: ReadResult["cutShort"]
 
 /** ListOffsets' special timestamps, by name. */
 export type SpecialTimestamp =
-  | "latest"
-  | "earliest"
-  | "maxTimestamp"
-  | "earliestLocal"
-  | "latestTiered"
-  | "earliestPendingUpload";
+  "latest" | "earliest" | "maxTimestamp" | "earliestLocal" | "latestTiered" | "earliestPendingUpload";
 
 export interface OffsetForTimestampResult {
   readonly error: number;

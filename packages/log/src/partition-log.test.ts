@@ -3,7 +3,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch, compression, recordBatch } from "@samsa/protocol/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeProducerSnapshot } from "./producers/producer-snapshot.ts";
 import { buildTestBatch, smallTestLogConfig, TestLog } from "./test-log.ts";
 
@@ -111,7 +111,7 @@ test("no index exceeds its maximum size, and no segment is rolled long before it
     }),
   });
   await fc.assert(
-    fc.asyncProperty(options, async ({ segmentIndexBytes, indexIntervalBytes, turns }) => {
+    fc.property(options, async ({ segmentIndexBytes, indexIntervalBytes, turns }) => {
       const t = await TestLog.open({
         config: { ...smallTestLogConfig, segmentBytes: 1 << 20, segmentIndexBytes, indexIntervalBytes },
       });

@@ -222,7 +222,7 @@ export class TestLog {
   /** Returns the values of all records from `offset` on as "offset:value". */
   async values(offset = this.log.logStartOffset): Promise<string[]> {
     const values: string[] = [];
-    for (let next = offset; next < this.log.logEndOffset; ) {
+    for (let next = offset; next < this.log.logEndOffset;) {
       const result = await this.read({ offset: next });
       assert.strictEqual(result.error, 0);
       if (result.sizeInBytes === 0) break;

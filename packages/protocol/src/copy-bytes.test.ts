@@ -1,11 +1,11 @@
 /** Short and long copies write the same bytes to the same position, and change nothing else. */
 import assert from "node:assert";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { copyBytes } from "./copy-bytes.ts";
 
-test("copyBytes gives the same result as Buffer.copy for any length", () => {
-  fc.assert(
+test("copyBytes gives the same result as Buffer.copy for any length", async () => {
+  await fc.assert(
     // By default fast-check generates at most ten bytes.
     fc.property(
       fc.uint8Array({ minLength: 40, maxLength: 600, size: "max" }),

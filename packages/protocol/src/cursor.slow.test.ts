@@ -1,7 +1,7 @@
 /** Reader and Writer: encoding and decoding each type, its limits, invalid values, and large byte arrays. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Int64, int64FromHalves } from "./int64.ts";
 import { ProtocolError } from "./protocol-error.ts";
 import { Reader } from "./reader.ts";
@@ -73,8 +73,8 @@ test("Reader returns an int64 as a number if it is safe, and otherwise as a bigi
   }
 });
 
-test("any int64 is unchanged after Writer and Reader, as a number if it is safe and otherwise as a bigint", () => {
-  fc.assert(
+test("any int64 is unchanged after Writer and Reader, as a number if it is safe and otherwise as a bigint", async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (value) => {
       const bytes = Buffer.alloc(8);
       bytes.writeBigInt64BE(value);
@@ -131,12 +131,12 @@ test("Writer and Reader round-trip unsigned varints of up to 32 bits", () => {
   assert.throws(() => read("80").uvarint(), ProtocolError);
 });
 
-test("strings of any length and alphabet round-trip in compact and classic encoding", () => {
+test("strings of any length and alphabet round-trip in compact and classic encoding", async () => {
   const alphabets = [
     fc.string({ maxLength: 50, size: "max" }),
     fc.string({ unit: "binary", maxLength: 50, size: "max" }),
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(...alphabets), (text) => {
       const bytes = written((writer) => {
         writer.string(text);

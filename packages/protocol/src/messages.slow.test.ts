@@ -1,7 +1,7 @@
 /** Properties of every message in every version, compared with an encoder that interprets the schema. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type FieldSchema, isFieldInVersion, isTaggedInVersion, type MessageSchema } from "../generator/schema.ts";
 import { loadAllMessageCodecs, type SchemaAndCodec } from "../tools/all-codecs.ts";
 import { arbitraryMessage } from "../tools/arbitrary-messages.ts";
@@ -13,46 +13,46 @@ import { ProtocolError } from "./protocol-error.ts";
 const codecs = [...(await loadAllMessageCodecs()).values()];
 const strict = { refuseTrailing: true };
 
-function eachVersion(visit: (codec: SchemaAndCodec, version: number) => void): void {
+async function eachVersion(visit: (codec: SchemaAndCodec, version: number) => Promise<void>): Promise<void> {
   for (const each of codecs) {
     for (let version = each.schema.versions.lowest; version <= each.schema.versions.highest; version++) {
-      visit(each, version);
+      await visit(each, version);
     }
   }
 }
 
-test("random messages of every version are encoded according to their schema and round-trip", () => {
+test("random messages of every version are encoded according to their schema and round-trip", async () => {
   let versions = 0;
-  eachVersion(({ schema, codec }, version) => {
+  await eachVersion(async ({ schema, codec }, version) => {
     versions++;
     const property = fc.property(arbitraryMessage(schema, version), (message) => {
       const bytes = encodeMessage(codec, version, message);
       assert.equal(bytes.toString("hex"), encodeBySchema(schema, version, message).toString("hex"));
       assert.deepEqual(decodeMessage(codec, version, bytes, strict), message);
     });
-    fc.assert(property, { numRuns: 100 });
+    await fc.assert(property, { numRuns: 100 });
   });
   assert.ok(versions > 700, `${versions} versions`);
 });
 
-test("unknown tagged fields are skipped in every struct of every flexible version", () => {
+test("unknown tagged fields are skipped in every struct of every flexible version", async () => {
   const unknownTaggedFields = new Map([
     [1000, Buffer.alloc(0)],
     [1_000_000, Buffer.alloc(200, 1)],
   ]);
-  eachVersion(({ schema, codec }, version) => {
+  await eachVersion(async ({ schema, codec }, version) => {
     if (version < schema.flexibleFrom) return;
     const property = fc.property(arbitraryMessage(schema, version), (message) => {
       const bytes = encodeBySchema(schema, version, message, { unknownTaggedFields });
       assert.deepEqual(decodeMessage(codec, version, bytes, strict), message);
     });
-    fc.assert(property, { numRuns: 20 });
+    await fc.assert(property, { numRuns: 20 });
   });
 });
 
-test("a message truncated at any byte is rejected with a field path that starts with the message's name", () => {
-  eachVersion(({ schema, codec }, version) => {
-    const [message] = fc.sample(arbitraryMessage(schema, version), 1);
+test("a message truncated at any byte is rejected with a field path that starts with the message's name", async () => {
+  await eachVersion(async ({ schema, codec }, version) => {
+    const [message] = await fc.sample(arbitraryMessage(schema, version), { numRuns: 1 });
     const bytes = encodeMessage(codec, version, message ?? {});
     for (let length = 0; length < Math.min(bytes.length, 60); length++) {
       const cut = bytes.subarray(0, length);
@@ -73,9 +73,9 @@ test("encoding and decoding reject an unsupported message version", () => {
   }
 });
 
-test("a field that the message version lacks is dropped if it is ignorable, and otherwise rejected with its path", () => {
+test("a field that the message version lacks is dropped if it is ignorable, and otherwise rejected with its path", async () => {
   const counts = { dropped: 0, refused: 0 };
-  eachVersion(({ schema, codec }, version) => {
+  await eachVersion(async ({ schema, codec }, version) => {
     for (const field of schema.root.fields) {
       if (isFieldInVersion(field, version)) continue;
       const message = { [field.name]: somethingElse(field) };

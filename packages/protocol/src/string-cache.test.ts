@@ -1,7 +1,7 @@
 /** The cache of recent strings never returns a wrong one. */
 import assert from "node:assert";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cachedAsciiString, cachedStringLengthMax } from "./string-cache.ts";
 import { uuidFromBytes } from "./uuid.ts";
 
@@ -10,7 +10,7 @@ function textOf(text: string, before = 0): string | undefined {
   return cachedAsciiString(bytes, before, bytes.length - before - 1);
 }
 
-test("the string cache returns the string that the bytes encode, regardless of earlier reads", () => {
+test("the string cache returns the string that the bytes encode, regardless of earlier reads", async () => {
   const few = fc.string({ unit: fc.constantFrom("a", "b", "é", "0"), maxLength: 6 });
   const any = fc.string({ unit: "grapheme", maxLength: cachedStringLengthMax / 8, size: "max" });
   const long = fc.string({
@@ -20,7 +20,7 @@ test("the string cache returns the string that the bytes encode, regardless of e
     size: "max",
   });
   const texts = fc.array(fc.tuple(fc.oneof(few, any, long), fc.nat(3)), { maxLength: 40, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (list) => {
       for (const [text, before] of list) {
         const isAscii = Buffer.byteLength(text) === text.length;

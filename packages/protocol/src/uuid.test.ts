@@ -1,14 +1,14 @@
 /** Converting UUIDs between bytes and Kafka's 22 characters. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ProtocolError } from "./protocol-error.ts";
 import { randomUuid, uuidFromBytes, uuidToBytes, zeroUuid } from "./uuid.ts";
 
 const sixteen = fc.uint8Array({ minLength: 16, maxLength: 16 }).map((bytes) => Buffer.from(bytes));
 
-test("a UUID is formatted as URL-safe base64 without padding", () => {
-  fc.assert(
+test("a UUID is formatted as URL-safe base64 without padding", async () => {
+  await fc.assert(
     fc.property(sixteen, fc.nat(5), (bytes, before) => {
       const text = uuidFromBytes(Buffer.concat([Buffer.alloc(before), bytes]), before);
       assert.equal(text, bytes.toString("base64url"));
@@ -32,8 +32,8 @@ test("an invalid UUID string is rejected", () => {
   assert.throws(() => uuidToBytes("AAAAAAAAAAAAAAAAAAAA!A"), ProtocolError);
 });
 
-test("a random UUID is version 4 and does not start with a dash", () => {
-  fc.assert(
+test("a random UUID is version 4 and does not start with a dash", async () => {
+  await fc.assert(
     fc.property(sixteen, (random) => {
       const before = Buffer.from(random);
       const bytes = uuidToBytes(randomUuid(random));

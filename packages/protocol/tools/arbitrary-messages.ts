@@ -1,5 +1,5 @@
 /** Generates random messages for one version of a schema, for fast-check. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   type FieldSchema,
   type FieldType,

@@ -4,7 +4,7 @@
  * V8's: every block and function that it counts separately.
  */
 import { type Profiler, Session } from "node:inspector/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isFlexibleVersion } from "../generator/schema.ts";
 import { ProtocolError } from "../src/protocol-error.ts";
 import { Reader } from "../src/reader.ts";
@@ -33,9 +33,9 @@ function decode({ codec }: Pick<SchemaAndCodec, "codec">, version: number, bytes
   }
 }
 
-function decodeVersion(each: SchemaAndCodec, version: number): void {
+async function decodeVersion(each: SchemaAndCodec, version: number): Promise<void> {
   const { schema } = each;
-  for (const message of fc.sample(arbitraryMessage(schema, version), { numRuns: samplesPerVersion, seed })) {
+  for (const message of await fc.sample(arbitraryMessage(schema, version), { numRuns: samplesPerVersion, seed })) {
     const bytes = encodeBySchema(schema, version, message);
     decode(each, version, bytes);
     for (let cut = 0; cut < Math.min(cutBytesMax, bytes.length); cut++) decode(each, version, bytes.subarray(0, cut));
@@ -58,7 +58,7 @@ async function exercise(): Promise<void> {
   for (const each of codecs.values()) {
     decode(each, each.schema.versions.highest + 1, Buffer.alloc(0));
     for (let { lowest: version } = each.schema.versions; version <= each.schema.versions.highest; version++) {
-      decodeVersion(each, version);
+      await decodeVersion(each, version);
     }
   }
   const corpus = await loadFrameCorpus();

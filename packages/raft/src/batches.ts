@@ -68,7 +68,7 @@ export interface DecodedBatch<T> {
  * v2.
  */
 export function* iterateBatchBytePositions(bytes: Buffer): Generator<number> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = findBatchEndPosition(bytes, at);
     if (!recordBatch.isCrcValid(bytes, at))
       throw new ProtocolError("crc", `does not match the content of the batch at position ${at}`);

@@ -41,7 +41,7 @@ export async function* readControlRecordsFromLog(
   startOffset: number,
   directory: string,
 ): AsyncGenerator<{ offset: number; record: ControlRecord }> {
-  for (let nextOffset = startOffset; nextOffset < log.endOffset; ) {
+  for (let nextOffset = startOffset; nextOffset < log.endOffset;) {
     const batches = await read(log, nextOffset);
     const found = withErrorLocation(`${directory}: the batch at offset ${nextOffset}`, () =>
       [...iterateBatchBytePositions(batches)].map((at) => ({

@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { FileSystemError, silentLogger } from "@samsa/env";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { appendQueueBytesMax } from "./append-pipeline.ts";
 import { batchBytesMax, buildControlBatch, decodeBatch, iterateBatchBytePositions } from "./batches.ts";
 import { readBootstrapCheckpoint } from "./bootstrap-checkpoint.ts";
@@ -578,7 +578,7 @@ test("Raft listeners see the same records through crashes, snapshots and restart
     { weight: 1, arbitrary: fc.record({ type: fc.constant("clean" as const) }) },
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(action, { maxLength: 40, size: "max" }), async (actions) => {
+    fc.property(fc.array(action, { maxLength: 40, size: "max" }), async (actions) => {
       const memory = new InMemoryTestWorld();
       let current = await run(memory, new InMemoryReplicatedLog(memory), {
         retention: { retentionBytes: 0, retentionMs: -1 },

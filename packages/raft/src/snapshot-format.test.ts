@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { ProtocolError } from "@samsa/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { buildControlBatch, decodeBatch, iterateBatchBytePositions } from "./batches.ts";
 import type { VoterSet } from "./core/voter-set.ts";
 import { decodeSnapshot, decodeSnapshotTimestamp, encodeSnapshot } from "./snapshot-format.ts";
@@ -71,12 +71,12 @@ test("the first batch of a dynamic quorum's log has the same bytes as Kafka's", 
   assert.deepEqual(buildControlBatch(position, controlRecords), log.subarray(0, second));
 });
 
-test("Raft snapshots of any size decode to the records that were encoded", () => {
+test("Raft snapshots of any size decode to the records that were encoded", async () => {
   const record = fc
     .oneof(fc.integer({ min: 1, max: 300 }), fc.constant(600_000))
     .map((length) => Buffer.alloc(length, length));
   const batches = fc.array(fc.array(record, { maxLength: 5 }), { maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(batches, (given) => {
       const head = { epoch: 3, lastContainedLogTimestampMs: 5, kraftVersion: 0, voters: undefined };
       const parts = [...encodeSnapshot(head, given, bytesSerde, () => 9)];

@@ -63,7 +63,7 @@ export class InMemoryTestWorld {
    * grows with the number of snapshots that a cleaning checks.
    */
   async settle(): Promise<void> {
-    for (let idleRounds = 0; idleRounds < 500; ) {
+    for (let idleRounds = 0; idleRounds < 500;) {
       const task = this.#tasks.shift();
       task?.();
       idleRounds = task === undefined ? idleRounds + 1 : 0;

@@ -3,4 +3,4 @@
  * Amazon RDS, which mysql2 only loads for a named TLS profile.
  */
 export const glob = undefined;
-export default undefined;
+export default null;

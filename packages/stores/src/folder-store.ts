@@ -114,7 +114,7 @@ export class FolderStore implements ObjectStore {
         const path = this.#path(key);
         await this.#removeIfExists(path);
         // What a crash has left behind.
-        for (let number = 1; await this.#removeIfExists(unfinishedPath(path, number)); ) number++;
+        for (let number = 1; await this.#removeIfExists(unfinishedPath(path, number));) number++;
       }
     });
   }

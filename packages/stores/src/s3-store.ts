@@ -119,7 +119,7 @@ export class S3Store implements ObjectStore {
   }
 
   async *list(prefix: string): AsyncIterable<StoredObject> {
-    for (let token: string | undefined = ""; token !== undefined; ) {
+    for (let token: string | undefined = ""; token !== undefined;) {
       const more = token === "" ? {} : { "continuation-token": token };
       const query = { "list-type": "2", prefix, ...more };
       const xml: string = (await this.#requests.send({ method: "GET", key: "", query })).body.toString();

@@ -234,7 +234,7 @@ test("listeners share max.connections, and an inter-broker connection evicts the
   ];
   await served(idlest);
   const { clock } = world;
-  for (const sinceMs = clock.monotonicMs(); clock.monotonicMs() === sinceMs; ) await nextTurn();
+  for (const sinceMs = clock.monotonicMs(); clock.monotonicMs() === sinceMs;) await nextTurn();
   await served(busier);
   const response = served(waits);
   const between = await connect(world, brokers.port);

@@ -5,7 +5,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { createBufferPool, type SharedBuffer } from "@samsa/env";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createSharedReadBuffer, FrameReader, preallocatedFrameBytesMax } from "./frame-reader.ts";
 
 interface Outcome {
@@ -65,8 +65,8 @@ const bodySize = fc.oneof(
   { weight: 1, arbitrary: fc.constant(2 * preallocatedFrameBytesMax + 1) },
 );
 
-test("FrameReader gives the same frames however the stream is split, and leaks no buffer", () => {
-  fc.assert(
+test("FrameReader gives the same frames however the stream is split, and leaks no buffer", async () => {
+  await fc.assert(
     fc.property(
       fc.array(bodySize, { maxLength: 12, size: "max" }),
       fc.array(fc.integer({ min: 1, max: 100_000 }), { minLength: 1, maxLength: 20, size: "max" }),
@@ -117,7 +117,7 @@ function receiverInto(frames: SharedBuffer[], refusedBecause: string[], refuseAt
 }
 
 function fill(reader: FrameReader, stream: Buffer): void {
-  for (let at = 0; at < stream.length; ) {
+  for (let at = 0; at < stream.length;) {
     const count = stream.copy(reader.buffer(), 0, at);
     at += count;
     reader.received(count);

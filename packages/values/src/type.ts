@@ -122,14 +122,7 @@ export interface Field {
 }
 
 export type Value =
-  | null
-  | boolean
-  | number
-  | bigint
-  | string
-  | Uint8Array
-  | readonly Value[]
-  | ReadonlyMap<Value, Value>;
+  null | boolean | number | bigint | string | Uint8Array | readonly Value[] | ReadonlyMap<Value, Value>;
 
 export const isNestedType = (type: Type): type is NestedType =>
   type.kind === "list" || type.kind === "map" || type.kind === "struct" || type.kind === "union";

@@ -46,7 +46,7 @@ test("the timers of a web page fire between the synchronous handlers of a backlo
     const counts = [0];
     setInterval(() => counts.push(0), 1);
     await kafkaOfPage.consumer({ topics: "backlog", from: "earliest", until: "end" }).run(() => {
-      for (const endMs = performance.now() + 10; performance.now() < endMs; );
+      for (const endMs = performance.now() + 10; performance.now() < endMs;);
       counts.push((counts.pop() ?? 0) + 1);
     });
     await kafkaOfPage.close();

@@ -103,7 +103,7 @@ test("scrolling from the newest record to the oldest and back shows every record
   for (const direction of [-1, 1]) {
     seen.clear();
     // A row may appear a moment after the list was scrolled.
-    for (let still = 0, before = -1; still < 20; ) {
+    for (let still = 0, before = -1; still < 20;) {
       await look();
       still = seen.size === before ? still + 1 : 0;
       before = seen.size;

@@ -249,7 +249,7 @@ export class DiskPartition {
     const found: { id: number; baseOffset: number }[] = [];
     const { checks } = this.#around;
     const { logStartOffset, logEndOffset } = this.log;
-    for (let next = logStartOffset; next < logEndOffset; ) {
+    for (let next = logStartOffset; next < logEndOffset;) {
       const result = await this.#read(next, readBytesMax, logEndOffset);
       const batches = result.error === 0 ? batchesIn(result) : [];
       result.release();

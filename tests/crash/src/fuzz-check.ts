@@ -81,12 +81,12 @@ async function readAll(connection: RawConnection, partition: Partition, mayBeCor
   const start = await listOffset(connection, partition, earliest);
   const end = await listOffset(connection, partition, latest);
   if (start.errorCode !== 0 || end.errorCode !== 0) return;
-  for (let next = start.offset; next < end.offset; ) {
+  for (let next = start.offset; next < end.offset;) {
     const { errorCode, records } = await fetch(connection, partition, next, fetchBytesMax);
     // An error is a valid response.
     if (errorCode !== 0 || records.length === 0) return;
     const before = next;
-    for (let at = 0; at + 12 <= records.length && at + recordBatch.sizeInBytes(records, at) <= records.length; ) {
+    for (let at = 0; at + 12 <= records.length && at + recordBatch.sizeInBytes(records, at) <= records.length;) {
       const isValid = recordBatch.magic(records, at) === 2 && recordBatch.isCrcValid(records, at);
       if (!isValid && next >= mayBeCorruptBelow)
         throw new FuzzError(

@@ -142,7 +142,7 @@ export class JournalPartition {
 /** By offset, with holes. */
 async function readValues(log: PartitionLog): Promise<string[]> {
   const values: string[] = [];
-  for (let offset = log.logStartOffset; offset < log.logEndOffset; ) {
+  for (let offset = log.logStartOffset; offset < log.logEndOffset;) {
     const request = { offset, bytesMax: 1 << 20, minOneBatch: true, upTo: log.logEndOffset };
     const batches = await new Promise<Buffer>((resolve) =>
       log.read(request, (result) => {

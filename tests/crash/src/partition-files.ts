@@ -63,7 +63,7 @@ interface BytesOf {
 function batchesOfFile({ path, bytes }: BytesOf, baseOffset: number, hasHoles: boolean): Map<number, BatchAt> {
   const batches = new Map<number, BatchAt>();
   let nextOffset = baseOffset;
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const size = bytes.length - at < 12 ? Number.POSITIVE_INFINITY : recordBatch.sizeInBytes(bytes, at);
     if (size > bytes.length - at)
       throw new LedgerError(`${path}: ${bytes.length - at} bytes at ${at} are no whole batch`);

@@ -33,7 +33,7 @@ type Outcomes = Map<string, boolean>;
  * continues.
  */
 async function transact(bootstrap: string, id: number, outcomes: Outcomes, random: Random, isOver: () => boolean) {
-  for (let next = 0; !isOver(); ) {
+  for (let next = 0; !isOver();) {
     const connection = await openRawConnection(bootstrap).catch(() => undefined);
     const isGone = { current: connection === undefined };
     void connection?.closed.then(() => {
@@ -62,7 +62,7 @@ async function transact(bootstrap: string, id: number, outcomes: Outcomes, rando
 /** Returns the records that a read_committed consumer gets, once no transaction is open. */
 async function committed(connection: RawConnection, partition: number): Promise<string[]> {
   const names: string[] = [];
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const response = await fetch(connection, { topic, partition }, offset, fetchBytes, { readCommitted: true });
     if (offset === response.highWatermark) return names;
     const aborted = response.aborted.map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));

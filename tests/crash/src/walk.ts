@@ -81,7 +81,7 @@ async function walkKeyed(
 ): Promise<Walked> {
   const end = await logEndOffset(connection, partition);
   const read: { offset: number; id: number }[] = [];
-  for (let at = 0; at < end; ) {
+  for (let at = 0; at < end;) {
     const { errorCode, records } = await fetch(connection, partition, at, walkBytesMax);
     if (errorCode !== 0) throw new LedgerError(`${ledger.name}: fetch at ${at}: error ${errorCode}`);
     const batches = batchesOf(records);

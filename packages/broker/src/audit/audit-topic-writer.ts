@@ -74,7 +74,7 @@ export class AuditTopicWriter {
   }
 
   async #writeQueued(): Promise<void> {
-    for (let failures = 0; this.#queue.length > 0; ) {
+    for (let failures = 0; this.#queue.length > 0;) {
       try {
         await this.#writeBatch();
         this.#reportOmitted();

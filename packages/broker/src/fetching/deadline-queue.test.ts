@@ -2,7 +2,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import type { Clock } from "@samsa/env";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DeadlineQueue, type DeadlineQueueEntry } from "./deadline-queue.ts";
 
 interface Timer {
@@ -62,8 +62,8 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant("go on" as const), amount: fc.integer({ min: 0, max: 20 }) }),
 );
 
-test("a waiting fetch's deadline fires on time, unless it was removed", () => {
-  fc.assert(
+test("a waiting fetch's deadline fires on time, unless it was removed", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 80, size: "max" }), (steps) => {
       const clock = new TestClock();
       const model = new Map<number, DeadlineQueueEntry<number>>();

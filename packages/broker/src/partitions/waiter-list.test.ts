@@ -2,12 +2,12 @@
 import assert from "node:assert";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { WaiterList, type WaiterListEntry } from "./waiter-list.ts";
 
-test("a WaiterList notifies exactly the waiters that were not removed, after random additions and removals", () => {
+test("a WaiterList notifies exactly the waiters that were not removed, after random additions and removals", async () => {
   const steps = fc.array(fc.oneof(fc.constant("add" as const), fc.nat({ max: 20 })), { maxLength: 60, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const waiters = new WaiterList<number>();
       const model = new Map<number, WaiterListEntry<number>>();

@@ -128,7 +128,7 @@ export class RemoteLogMetadataTopic {
    */
   async writeWithRetries(partition: TieredPartition, record: RemoteLogRecord): Promise<void> {
     const { clock, requestTimeoutMs } = this.#options;
-    for (const dueMs = clock.monotonicMs() + requestTimeoutMs; ; ) {
+    for (const dueMs = clock.monotonicMs() + requestTimeoutMs; ;) {
       try {
         return await this.write(partition, record);
       } catch (error) {

@@ -121,7 +121,7 @@ async function latestRecords({ from, to, read }: Source, slice: TimeSlice): Prom
     if (sizeInBytes > schemasBytesMax)
       throw new Error(`${schemasTopic} exceeds the limit of ${schemasBytesMax} bytes of schemas`);
   };
-  for (let offset = from; offset < to; ) {
+  for (let offset = from; offset < to;) {
     const batches = await read(offset);
     if (batches.length === 0) throw new Error(`${schemasTopic} has no record at offset ${offset}`);
     for (let at = 0; at < batches.length; at += recordBatch.sizeInBytes(batches, at)) {

@@ -51,7 +51,7 @@ export class TestProducers {
   }
 
   async #writePlainly(producerId: number): Promise<void> {
-    for (let sequence = 0; !this.#isOver; ) {
+    for (let sequence = 0; !this.#isOver;) {
       sequence += (await this.#write({ producerId, producerEpoch: 0, baseSequence: sequence })).length;
       await this.#pause(60);
     }

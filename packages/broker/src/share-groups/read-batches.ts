@@ -14,7 +14,7 @@ export interface ShareFetchBatch extends OffsetRange {
 export function splitIntoBatches(parts: readonly Buffer[]): ShareFetchBatch[] {
   const batches: ShareFetchBatch[] = [];
   for (const part of parts)
-    for (let at = 0; at < part.length; ) {
+    for (let at = 0; at < part.length;) {
       const end = at + recordBatch.sizeInBytes(part, at);
       batches.push({ part, at, end, first: recordBatch.baseOffset(part, at), last: recordBatch.lastOffset(part, at) });
       at = end;

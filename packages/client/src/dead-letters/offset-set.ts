@@ -36,7 +36,7 @@ export class OffsetSet {
 
   #firstEndingFrom(offset: number): number {
     let low = 0;
-    for (let high = this.#ranges.length; low < high; ) {
+    for (let high = this.#ranges.length; low < high;) {
       const middle = (low + high) >>> 1;
       if ((this.#ranges[middle] as OffsetRange)[1] < offset) low = middle + 1;
       else high = middle;

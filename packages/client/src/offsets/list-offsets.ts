@@ -54,8 +54,7 @@ export interface ListOffsetsOptions {
 }
 
 export type ListOffsetsResult =
-  | (TopicPartitionOffset & LogPosition)
-  | (TopicPartition & { readonly error: KafkaError });
+  (TopicPartitionOffset & LogPosition) | (TopicPartition & { readonly error: KafkaError });
 
 /** Like `listOffsetsForTimestamp`, but sends only one request to the partitions' leader. Rejects if the whole request fails. */
 export async function sendListOffsets(

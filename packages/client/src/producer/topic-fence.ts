@@ -120,7 +120,7 @@ export class TopicFence {
       const found = await describeTopic(cluster, topic, deadline);
       const partitions = found.partitions.map(({ partition }) => ({ topic, partition }));
       // The first epoch has nobody to fence.
-      for (let needsMarkers = identity.producerEpoch > 0; needsMarkers; ) {
+      for (let needsMarkers = identity.producerEpoch > 0; needsMarkers;) {
         await requests.addPartitions(partitions, { deadline, check() {} });
         await requests.end(false, false, deadline);
         // The coordinator gives the next epoch only when all markers are written.

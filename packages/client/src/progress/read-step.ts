@@ -30,7 +30,7 @@ export async function* readStep(
   options: ReadStepOptions,
 ): AsyncGenerator<StepRecord[]> {
   const takenBefore: number[] = [];
-  for (let ends: readonly number[] | undefined = firstEnds; ends !== undefined; ) {
+  for (let ends: readonly number[] | undefined = firstEnds; ends !== undefined;) {
     for (const [partition, start] of starts.entries())
       for await (const records of readPartition(
         partition,
@@ -61,7 +61,7 @@ async function* readPartition(
   const how = { topicId, bytesMax: fetchBytesMax, isReadCommitted: true, isDurable: true };
   let list: StepRecord[] = [];
   let listBytes = 0;
-  for (let offset = start, end = stepEnd; offset < end; ) {
+  for (let offset = start, end = stepEnd; offset < end;) {
     const deadline = new Deadline(cluster.world.clock, fetchTimeoutMs, signal);
     const { bytes, records, lastStableOffset } = await fetchOnce(
       cluster,

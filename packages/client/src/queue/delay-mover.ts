@@ -173,7 +173,7 @@ export class DelayMover {
     const isOwned = (): boolean => this.#levels.get(partition) === level;
     const readMs = world.clock.monotonicMs();
     for (const { timestamp } of records) level.brokerAheadMs = Math.max(level.brokerAheadMs, timestamp - readMs);
-    for (let left = records; left[0] !== undefined; ) {
+    for (let left = records; left[0] !== undefined;) {
       if (!isOwned()) return false;
       const nowMs = world.clock.nowMs();
       const brokerMs = world.clock.monotonicMs() + level.brokerAheadMs;

@@ -62,7 +62,7 @@ export class JobWriter {
    * rejects. A job from another producer may have no room for the headers; it then becomes dead.
    */
   async writeCopy(copy: JobToWrite, isWanted: () => boolean, toDead = false): Promise<boolean> {
-    for (let job = copy, isDead = toDead; isWanted(); ) {
+    for (let job = copy, isDead = toDead; isWanted();) {
       try {
         await this.write(job, isDead);
         return true;

@@ -198,7 +198,7 @@ export class ReplayedTopic<Record = ReplayedRecord> {
         }
         for await (const part of source.read(signal)) {
           for (const each of part.atOnce ?? []) if (!signal.aborted) this.#replay(each, 0, undefined);
-          for (let next = 0; !signal.aborted; ) {
+          for (let next = 0; !signal.aborted;) {
             const paused = this.#replay(part, next, this.#options.pacer);
             if (paused === undefined) break;
             next = paused.index;

@@ -58,7 +58,7 @@ export class InterruptedBackups {
     const end = { endOffset: last.object.endOffset, lastBatch: last.lastBatch };
     const byName = new Map(linked.map((each) => [nameOf(each.object), each]));
     const objects: BackupDataObject[] = [];
-    for (let each = last; ; ) {
+    for (let each = last; ;) {
       objects.push(each.object);
       if (each.previousCrc === noObject) return { ...end, startOffset: each.fromOffset, objects: objects.reverse() };
       const name = `${each.fromOffset}.${each.previousCrc}`;

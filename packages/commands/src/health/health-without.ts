@@ -26,7 +26,7 @@ export async function checkNodesCanStop(
   const { wait = 0, erase } = options;
   const endMs = wait === true ? Number.POSITIVE_INFINITY : clock.monotonicMs() + wait * 1000;
   let check = await checkOnce(kafka, nodeIds, options);
-  for (let shown = ""; check.obstacles.some(({ isPermanent }) => !isPermanent) && clock.monotonicMs() < endMs; ) {
+  for (let shown = ""; check.obstacles.some(({ isPermanent }) => !isPermanent) && clock.monotonicMs() < endMs;) {
     const reasons = check.obstacles.flatMap(({ isPermanent, reason }) => (isPermanent ? [] : reason)).join(" ");
     if (reasons !== shown) terminal.writeMessage(`Waiting: ${reasons}`);
     shown = reasons;

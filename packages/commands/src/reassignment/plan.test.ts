@@ -1,7 +1,7 @@
 /** Plans respect the constraints, balance what can be balanced, and copy no more than necessary. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { BrokerWithRack, PartitionReplicas } from "./placement.ts";
 import { planReassignment } from "./plan.ts";
 
@@ -48,8 +48,8 @@ const copiedOf = (partitions: readonly PartitionReplicas[], planned: readonly Pa
     0,
   );
 
-test("a balancing plan makes brokers differ by at most one replica and one leader, and moves the fewest replicas", () => {
-  fc.assert(
+test("a balancing plan makes brokers differ by at most one replica and one leader, and moves the fewest replicas", async () => {
+  await fc.assert(
     fc.property(clusters({ racks: 0 }), (cluster) => {
       const { brokers, partitions } = cluster;
       const planned = after(partitions, planReassignment(partitions, { brokers, isBalancing: true }));
@@ -81,9 +81,9 @@ test("a balancing plan makes brokers differ by at most one replica and one leade
   );
 });
 
-test("a balancing reassignment plan spreads replicas evenly over racks and brokers", () => {
+test("a balancing reassignment plan spreads replicas evenly over racks and brokers", async () => {
   for (const racks of [2, 3])
-    fc.assert(
+    await fc.assert(
       fc.property(clusters({ racks }), (cluster) => {
         const { brokers, partitions } = cluster;
         const planned = after(partitions, planReassignment(partitions, { brokers, isBalancing: true }));
@@ -118,8 +118,8 @@ test("a balancing reassignment plan spreads replicas evenly over racks and broke
     );
 });
 
-test("a plan that removes a broker moves only that broker's replicas, and spreads them over the other brokers", () => {
-  fc.assert(
+test("a plan that removes a broker moves only that broker's replicas, and spreads them over the other brokers", async () => {
+  await fc.assert(
     fc.property(clusters({ racks: 0 }), (cluster) => {
       const [removed, ...brokers] = cluster.brokers;
       const partitions = cluster.partitions.filter(({ replicas }) => replicas.length <= brokers.length);
@@ -132,8 +132,8 @@ test("a plan that removes a broker moves only that broker's replicas, and spread
   );
 });
 
-test("a plan that raises or lowers the replication factor keeps the existing replicas", () => {
-  fc.assert(
+test("a plan that raises or lowers the replication factor keeps the existing replicas", async () => {
+  await fc.assert(
     fc.property(clusters({ racks: 0 }), fc.nat(), ({ brokers, partitions }, pick) => {
       const replicationFactor = 1 + (pick % brokers.length);
       const planned = after(

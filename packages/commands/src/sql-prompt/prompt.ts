@@ -45,7 +45,7 @@ export async function runSqlPrompt({ keyboard, service, session, screen }: Promp
       return false;
     }
   };
-  for (let isLeaving = false; !session.hasQuit; ) {
+  for (let isLeaving = false; !session.hasQuit;) {
     const typed = await editor.next(
       (session.dialect.hasPsqlCommands ? (["samsa=> ", "samsa-> "] as const) : (["sql> ", "   > "] as const))[
         reader.isInside ? 1 : 0

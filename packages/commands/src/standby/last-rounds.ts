@@ -54,7 +54,7 @@ export async function refuseOtherSource({ source, standby, options }: Link): Pro
 
 /** Repeats rounds while they make progress. Rejects if something stands in the way of a promotion without loss. */
 async function completeRound(terminal: Terminal, link: Link, follower: Follower): Promise<Round> {
-  for (let deadline = link.source.deadline(); ; ) {
+  for (let deadline = link.source.deadline(); ;) {
     const round = await follower.round();
     const reading = applicationGroups(round)
       .filter(({ hasMembers }) => hasMembers)

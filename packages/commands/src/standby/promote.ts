@@ -201,7 +201,7 @@ async function pauseConnectors(client: BackupClient, topic: TopicMetadata): Prom
 async function* batchesOf(client: BackupClient, topic: string): AsyncGenerator<Buffer> {
   const partition = { topic, partition: 0 };
   const [start] = requireAllSucceeded(await client.admin.records.offsets([partition], "earliest"));
-  for (let offset = start?.offset ?? 0; ; ) {
+  for (let offset = start?.offset ?? 0; ;) {
     const options = { deadline: client.deadline(), isReadCommitted: false, bytesMax: fetchBytes };
     const { bytes } = await fetchOnce(client.cluster, { ...partition, offset }, options);
     const last = [...iterateStoredBatches(bytes)].at(-1);

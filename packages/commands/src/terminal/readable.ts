@@ -35,7 +35,7 @@ function escaped(character: string): string {
 export function escapeBytesForTerminal(bytes: Buffer): string {
   if (isUtf8(bytes)) return escapeControlCharacters(bytes.toString());
   const parts: string[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const character = bytes.subarray(at, at + lengthOf(bytes[at] ?? 0));
     const isWhole = isUtf8(character);
     parts.push(isWhole ? escapeControlCharacters(character.toString()) : `\\x${bytes.toString("hex", at, at + 1)}`);

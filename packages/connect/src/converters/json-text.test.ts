@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { toRawJsonNumber } from "@samsa/values";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Schema } from "../connector/index.ts";
 import { logicalTypeNames, timestampSchema } from "../connector/values/logical-names.ts";
 import { estimateValueBytes, shareStruct } from "../connector/values/value-bytes.ts";
@@ -62,10 +62,10 @@ function outcomeOf(print: () => string | undefined): unknown {
   }
 }
 
-test("the JSON printer has the text and the errors of the general encoder, for random schemas and values", () => {
+test("the JSON printer has the text and the errors of the general encoder, for random schemas and values", async () => {
   const cases = structs(2).chain(({ schema, values }) => fc.tuple(fc.constant(schema), fc.array(values)));
   const rules = fc.record({ decimals: fc.constantFrom("BASE64", "NUMERIC"), replacesNull: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(cases, rules, ([schema, values], { decimals, replacesNull }) => {
       const print = createJsonPrinter(schema, { decimals, replacesNull });
       for (const value of values)

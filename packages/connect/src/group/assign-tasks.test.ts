@@ -1,7 +1,7 @@
 /** Tasks are shared out evenly, each to one worker, and only those move that have to. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { assignTasks, type OwnedTasks, type TaskNumbersByConnector } from "./assign-tasks.ts";
 
 type Shares = ReadonlyMap<string, TaskNumbersByConnector>;
@@ -58,12 +58,12 @@ test("if two Connect workers claim a task, the worker with the later assignment 
   assert.deepEqual([sizeOf(shares.get("woken")), sizeOf(shares.get("rightful"))], [0, 1]);
 });
 
-test("as workers join and leave, each task has one worker, assignments are balanced and few tasks move", () => {
+test("as workers join and leave, each task has one worker, assignments are balanced and few tasks move", async () => {
   const change = fc.record({
     workers: fc.uniqueArray(fc.constantFrom<string[]>("a", "b", "c", "d", "e"), { minLength: 1 }),
     counts: fc.dictionary(fc.constantFrom("orders", "rows", "files", "__proto__"), fc.nat(9)),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { minLength: 1, maxLength: 6 }), (changes) => {
       let before: Shares = new Map();
       for (const [index, { workers, counts: given }] of changes.entries()) {

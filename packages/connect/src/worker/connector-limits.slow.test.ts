@@ -42,7 +42,7 @@ test(`large records pass through the file, mirror, HTTP, webhook and S3 connecto
   const folder = mkdtempSync(join(tmpdir(), "samsa-large-"));
   context.after(() => rmSync(folder, { recursive: true }));
   const expected: string[] = [];
-  for (let bytes = 0; bytes < totalBytes; ) {
+  for (let bytes = 0; bytes < totalBytes;) {
     const line = JSON.stringify({ id: expected.length, text: "x".repeat(random.integer(recordBytesMax - 100)) });
     appendFileSync(join(folder, "in.jsonl"), `${line}\n`);
     expected.push(digest(line));

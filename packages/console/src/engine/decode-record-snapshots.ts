@@ -10,7 +10,7 @@ const inflatedBytesMax = 1_048_576;
 /** Decodes all complete batches. A corrupt batch is returned with whatever can still be decoded. */
 export function decodeRecordSnapshots(bytes: Buffer): RecordSnapshot[] {
   const records: RecordSnapshot[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = tried(() => findBatchEndPosition(bytes, at));
     if (end === undefined) break;
     tried(() => addRecords(bytes, at, records));

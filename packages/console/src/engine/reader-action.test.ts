@@ -1,7 +1,7 @@
 /** Actions survive a round trip through the URL, and invalid ones in a URL are ignored. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeUserActions, encodeUserActions } from "./reader-action.ts";
 import { SimulationSession } from "./session.ts";
 
@@ -14,8 +14,8 @@ const action = fc.record(
   { noNullPrototype: true },
 );
 
-test("the introduction's user actions survive a round trip through the URL", () => {
-  fc.assert(
+test("the introduction's user actions survive a round trip through the URL", async () => {
+  await fc.assert(
     fc.property(fc.array(action), (actions) => {
       const text = encodeUserActions(actions);
       assert.match(text, /^[\w.~%!'()*-]*$/);

@@ -5,7 +5,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { classicGroupHeartbeat as classicHeartbeat } from "../classic-protocol/heartbeat.ts";
 import { joinGroup } from "../classic-protocol/join-group.ts";
 import { leaveGroup } from "../classic-protocol/leave-group.ts";
@@ -230,7 +230,7 @@ const step = fc.tuple(fc.constantFrom(...beats, ...names), fc.nat(4));
 
 test("in a consumer group no partition has two owners, and each partition has an owner once the group is stable", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: stepsMax, size: "max" }), async (walk) => {
+    fc.property(fc.array(step, { maxLength: stepsMax, size: "max" }), async (walk) => {
       const world = new World();
       world.grow();
       await world.bed.pass();

@@ -5,7 +5,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { zeroUuid } from "@samsa/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { classicGroupHeartbeat } from "../classic-protocol/heartbeat.ts";
 import { joinGroup } from "../classic-protocol/join-group.ts";
 import { leaveGroup } from "../classic-protocol/leave-group.ts";
@@ -232,7 +232,7 @@ const step = fc.oneof(
 
 test("random group requests all get a response, groups without live members become empty, and a replay restores the state", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 60, size: "max" }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 60, size: "max" }), async (steps) => {
       const world = new World();
       await world.bed.pass();
       world.bed.setTopics({ orders: 2 });

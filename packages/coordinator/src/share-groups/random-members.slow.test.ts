@@ -6,7 +6,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import { ShareGroupRequests } from "../group-coordinator/share-group-requests.ts";
 import { type GroupRecord, groupRecordSerde } from "../groups/group-record.ts";
@@ -144,7 +144,7 @@ const step = fc.tuple(fc.constantFrom(...beats, ...names), fc.nat(memberIds.leng
 
 test("a share group assigns only initialized partitions, and assigns every initialized partition once the group is stable", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: stepsMax, size: "max" }), async (walk) => {
+    fc.property(fc.array(step, { maxLength: stepsMax, size: "max" }), async (walk) => {
       const world = new World();
       world.grow();
       await world.bed.pass();

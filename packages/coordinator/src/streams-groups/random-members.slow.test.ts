@@ -6,7 +6,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { errorCode } from "@samsa/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import { type GroupRecord, groupRecordSerde } from "../groups/group-record.ts";
 import type { GroupSettings } from "../groups/group-settings.ts";
@@ -156,7 +156,7 @@ const step = fc.tuple(fc.constantFrom(...beats, ...names), fc.nat(processes.leng
 
 test("in a streams group no active task has two owners, and tasks are balanced once the group is stable", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: stepsMax, size: "max" }), async (walk) => {
+    fc.property(fc.array(step, { maxLength: stepsMax, size: "max" }), async (walk) => {
       const world = new World();
       world.grow();
       await world.bed.pass();

@@ -6,7 +6,7 @@ import net from "node:net";
 import os from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { File, FileSystemError } from "../file-system.ts";
 import { silentLogger } from "../logger.ts";
 import { createRealWorld } from "./world.ts";
@@ -117,7 +117,7 @@ test("concurrent calls on a file run in the order they were made", async () => {
     length: fc.integer({ min: 1, max: 200_000 }),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 20, size: "max" }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 20, size: "max" }), async (steps) => {
       const file = await files.open(freshPath(), "write");
       let model = Buffer.alloc(0);
       const finished = steps.map(async ({ kind, position, length }, index) => {

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import net from "node:net";
 import { networkInterfaces } from "node:os";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { silentLogger } from "../logger.ts";
 import type { Connection, ConnectionOwner, Listener } from "../network.ts";
 import { RealNetwork } from "./network.ts";
@@ -102,7 +102,7 @@ for (const reading of ["fast", "copying"] as const) {
     const sizes = fc.array(fc.integer({ min: 0, max: 70_000 }), { maxLength: 30, size: "max" });
     const buffers = fc.array(fc.integer({ min: 1, max: 40_000 }), { minLength: 1, maxLength: 8 });
     await fc.assert(
-      fc.asyncProperty(sizes, buffers, async (partSizes, bufferSizes) => {
+      fc.property(sizes, buffers, async (partSizes, bufferSizes) => {
         const { listener, server } = await accepting(network);
         let sent = 0;
         server.bufferBytes = () => bufferSizes[sent++ % bufferSizes.length] ?? 1;

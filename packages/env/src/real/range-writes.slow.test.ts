@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { type TestContext, test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { FileRange } from "../file-system.ts";
 import { silentLogger } from "../logger.ts";
 import type { BufferOrFileRange, Connection } from "../network.ts";
@@ -74,7 +74,7 @@ test("random socket writes of buffers and file ranges arrive complete and in ord
   const { range } = fileOf(context);
   const length = fc.oneof(fc.integer({ min: 1, max: 9000 }), fc.integer({ min: 1, max: 3 * megabyte }));
   const part = fc.record({ isRange: fc.boolean(), position: fc.nat(20 * megabyte), length });
-  const property = fc.asyncProperty(fc.array(fc.array(part, { maxLength: 4 }), { maxLength: 5 }), async (writes) => {
+  const property = fc.property(fc.array(fc.array(part, { maxLength: 4 }), { maxLength: 5 }), async (writes) => {
     const { connection, events, write, readAll, closed } = await connected();
     const bytesOf = ({ position, length }: { position: number; length: number }) =>
       content.subarray(position, position + length);

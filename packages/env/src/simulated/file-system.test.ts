@@ -4,7 +4,7 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { File, FileSystemError } from "../file-system.ts";
 import type { World } from "../world.ts";
 import { createSimulation, type Simulation } from "./index.ts";
@@ -105,7 +105,7 @@ test("simulated files are read, written and truncated, synchronously and on the 
 test("concurrent calls on a simulated file keep their order under any latency", async () => {
   const step = fc.record({ position: fc.nat(50), length: fc.integer({ min: 1, max: 50 }), isWrite: fc.boolean() });
   await fc.assert(
-    fc.asyncProperty(fc.nat(), fc.array(step, { maxLength: 30, size: "max" }), async (seed, steps) => {
+    fc.property(fc.nat(), fc.array(step, { maxLength: 30, size: "max" }), async (seed, steps) => {
       const { simulation, world, settle } = oneHost(seed);
       simulation.files("host").conditions.slowProbability = 0.3;
       const file = await settle(world.files.open("/file", "write"));
@@ -338,7 +338,7 @@ test("in a simulated crash, synced content survives, and each unsynced byte is e
     { weight: 1, arbitrary: fc.record({ kind: fc.constant("crash"), at: fc.nat(5), length: fc.constant(0) }) },
   );
   await fc.assert(
-    fc.asyncProperty(fc.nat(), fc.array(step, { maxLength: 25, size: "max" }), async (seed, steps) => {
+    fc.property(fc.nat(), fc.array(step, { maxLength: 25, size: "max" }), async (seed, steps) => {
       const { simulation, settle } = oneHost(seed);
       const model = new FileModel();
       let file = simulation.world("host").files.openNow("/file", "write");
@@ -377,7 +377,7 @@ test("a simulated crash reverts a directory listing to some state at or after it
     to: name,
   });
   await fc.assert(
-    fc.asyncProperty(fc.nat(), fc.array(step, { maxLength: 15, size: "max" }), async (seed, steps) => {
+    fc.property(fc.nat(), fc.array(step, { maxLength: 15, size: "max" }), async (seed, steps) => {
       const { simulation, world, settle } = oneHost(seed);
       const { files } = world;
       await settle(files.makeDirectory("/d"));

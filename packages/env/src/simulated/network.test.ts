@@ -1,7 +1,7 @@
 /** Simulated hosts satisfy the invariants of the network interface, and every fault occurs. */
 import assert from "node:assert";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Connection, ConnectionOwner, Listener } from "../network.ts";
 import { createSimulation, type Simulation } from "./index.ts";
 
@@ -91,7 +91,7 @@ test("a simulated connection delivers all bytes in order for any buffer size, wi
     delayProbability: fc.constantFrom(0, 0.3),
   });
   await fc.assert(
-    fc.asyncProperty(sizes, shape, async (partSizes, { seed, bufferBytes, ...conditions }) => {
+    fc.property(sizes, shape, async (partSizes, { seed, bufferBytes, ...conditions }) => {
       const { simulation, server, client, connection, run } = await connected({ seed });
       Object.assign(simulation.network.conditions, conditions);
       server.bufferBytes = bufferBytes;

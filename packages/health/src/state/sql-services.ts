@@ -109,7 +109,7 @@ async function readEntries(
   const [first] = await kafka.admin().records.offsets([log], timestamp, deadline.remaining);
   if (first?.error !== undefined) throw first.error;
   const values = new Map<string, unknown>();
-  for (let offset = first?.offset ?? -1; offset >= 0; ) {
+  for (let offset = first?.offset ?? -1; offset >= 0;) {
     const options = { deadline, isReadCommitted: false, bytesMax: fetchBytes };
     const { bytes, records } = await fetchOnce(cluster, { ...log, offset }, options);
     if (bytes.length === 0) break;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseJson, printJson } from "@samsa/values";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeJsonValue } from "../values/json-values.ts";
 import type { DecodedRecord } from "./decoded-record.ts";
 import { type EvolvedColumns, evolveColumns, initialColumns, tableColumnsMax } from "./schema-evolution.ts";
@@ -100,10 +100,10 @@ test("a value that is nested too deeply to serialize is stored as text in the Ic
   assert.deepEqual(valuesIn(rows, "b"), [null, 1]);
 });
 
-test("a record can be reconstructed from its table row", () => {
+test("a record can be reconstructed from its table row", async () => {
   const name = fc.oneof(fc.constantFrom("a", "A", "b", "kafka_key", "__proto__"), fc.string({ maxLength: 3 }));
   const record = fc.dictionary(name, fc.jsonValue({ maxDepth: 2 }), { maxKeys: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(record, { minLength: 1, maxLength: 8 }), (records) => {
       const { rows } = written(records.map((value) => JSON.stringify(value)));
       for (const [row, value] of records.entries()) {

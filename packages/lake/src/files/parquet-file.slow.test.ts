@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 import { parseType } from "@samsa/values";
 import { arbitraryValue } from "@samsa/values/testing";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parquetMetadata, parquetReadObjects } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import type { Cell, Column } from "../columns/column.ts";
@@ -116,11 +116,11 @@ test("a Parquet string column has lower and upper bounds in UTF-8 order, unless 
 
 const columnOf = (type: string) => new NestedSchemaEvolution([], 0).column("c", parseType(type));
 
-test("nested Parquet values with nulls and empty lists at each level round-trip", () => {
+test("nested Parquet values with nulls and empty lists at each level round-trip", async () => {
   const text =
     "struct<a list<struct<b list<float32>,c uuid>>,d map<string,map<int64,boolean>>,e timestamp,f decimal(30,2)>";
   const column = columnOf(text);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.option(arbitraryValue(parseType(text)))), (values) => {
       assert.deepEqual(readParquet(written([column], [values]).bytes, [column]), [values]);
     }),

@@ -54,7 +54,7 @@ export class FileMetadataStore implements TableMetadataStore {
     const isCurrent = known !== undefined && known.number >= hint && (await this.#isStored(known));
     let last = isCurrent ? known : await this.#read(hint > 0 ? hint : (known?.number ?? 0));
     last ??= await this.#newestByList();
-    for (let next = await this.#read((last?.number ?? 0) + 1); next !== undefined; ) {
+    for (let next = await this.#read((last?.number ?? 0) + 1); next !== undefined;) {
       last = next;
       next = await this.#read(last.number + 1);
     }

@@ -230,7 +230,7 @@ export class TableWriter {
 
   async #catchUpOnce(): Promise<void> {
     const run: Run = { ranges: undefined, emptyReads: 0 };
-    for (let conflicts = 0; !this.#isClosed; ) {
+    for (let conflicts = 0; !this.#isClosed;) {
       try {
         if (await this.#exclusively(() => this.#appendMissing(run))) return;
         conflicts = 0;

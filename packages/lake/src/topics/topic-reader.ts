@@ -255,7 +255,7 @@ export class TopicReader {
     const bytesAtOnce = Math.min(requestBytes.max, Math.max(requestBytes.min, share.bytes));
     let position = from;
     let gapEnd: number | undefined;
-    for (let rows = 0, bytes = 0; ; ) {
+    for (let rows = 0, bytes = 0; ;) {
       const { offset, leaderEpoch } = position;
       const isApplied = offset < (appliedOffsets?.get(partition) ?? 0);
       const response = await this.#fetch(partition, position, { bytesMax: bytesAtOnce, isApplied });

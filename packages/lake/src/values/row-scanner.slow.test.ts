@@ -1,7 +1,7 @@
 /** Scanning a record's bytes gives the same row as decoding it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { MemoryTable, type SentRecord } from "../testing/memory-table.ts";
 
 /** `¿` stands for a byte that is not UTF-8. */
@@ -50,7 +50,7 @@ test("the Iceberg writer's fast path for JSON gives the same rows and columns as
     { listedColumns: "at timestamptz, address struct<city string>" },
   );
   await fc.assert(
-    fc.asyncProperty(options, fc.array(record, { minLength: 100, maxLength: 100 }), async (settings, records) => {
+    fc.property(options, fc.array(record, { minLength: 100, maxLength: 100 }), async (settings, records) => {
       const results = [];
       for (const scans of [true, false]) {
         const table = new MemoryTable({ ...settings, scans });

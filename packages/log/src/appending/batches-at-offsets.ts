@@ -24,7 +24,7 @@ export function validateBatchesWithOffsets(
   const batches: Append[] = [];
   let nextOffset = endOffset;
   try {
-    for (let at = 0; at < records.length; ) {
+    for (let at = 0; at < records.length;) {
       const isOld = records.length - at >= legacyMessageBytesMin && recordBatch.magic(records, at) < 2;
       const end = isOld ? endOfOldMessage(records, at) : findBatchEndPosition(records, at);
       if (!isOld && !recordBatch.isCrcValid(records, at)) return errorCode.CORRUPT_MESSAGE;

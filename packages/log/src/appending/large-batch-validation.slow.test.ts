@@ -9,7 +9,7 @@ import { createBufferPool, silentLogger, type ThreadPool } from "@samsa/env";
 import { ThreadShares } from "@samsa/env/thread-shares";
 import { errorCode } from "@samsa/protocol";
 import { buildRecordBatch, compression, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { MemoryBudgetPause, ThreadPoolPause } from "../batches/large-batch.ts";
 import { defaultLogConfig, type LogConfig } from "../log-config.ts";
 import { buildTestBatch, createFrozenClock } from "../test-log.ts";
@@ -141,7 +141,7 @@ const anyBatch = fc
     }),
   );
 
-test("incremental batch validation gives the same result as validation in one call, for valid and corrupt batches", () => {
+test("incremental batch validation gives the same result as validation in one call, for valid and corrupt batches", async () => {
   const property = fc.property(
     anyBatch,
     anyConfig,
@@ -158,7 +158,7 @@ test("incremental batch validation gives the same result as validation in one ca
       assert.deepStrictEqual(outcome, short);
     },
   );
-  fc.assert(property, { numRuns: 1000 });
+  await fc.assert(property, { numRuns: 1000 });
 });
 
 test("append validation accepts large batches of every codec, and yields to the event loop meanwhile", () => {

@@ -5,7 +5,7 @@ import { createBufferPool } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import { compression, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { MemoryBudget } from "../long-work/memory-budget.ts";
 import { TurnBudget } from "../long-work/turn-budget.ts";
 import { buildTestBatch, createCollectingLogger, createFrozenClock, smallTestLogConfig, TestLog } from "../test-log.ts";
@@ -121,32 +121,28 @@ test("appends of all sizes and codecs complete in order under any delays", async
     sizeInBytes: fc.constantFrom(1, 1000, 60_000, 70_000, 500_000, 3_000_000),
     isDamaged: fc.boolean(),
   });
-  const property = fc.asyncProperty(
-    fc.array(anyAppend, { maxLength: 12, size: "max" }),
-    fc.nat(),
-    async (appends, seed) => {
-      const t = await TestLog.open({ config, seed });
-      const results: [number, number, number][] = [];
-      const started = appends.map(async ({ codec, sizeInBytes, isDamaged }, index) => {
-        const batch = buildTestBatch({ values: [`${index} `.padEnd(sizeInBytes, "x")], compression: codec });
-        if (isDamaged) batch.fill(0xee, recordBatchHeaderBytes, recordBatchHeaderBytes + 9);
-        recordBatch.setCrc(batch, 0, recordBatch.computeCrc(batch, 0));
-        const { error, baseOffset } = await t.start(batch);
-        results.push([index, error, baseOffset]);
-      });
-      await t.settle(Promise.all(started));
-      let offset = 0;
-      const expected = appends.map(({ isDamaged }, index) => [
-        index,
-        isDamaged ? errorCode.INVALID_RECORD : 0,
-        isDamaged ? -1 : offset++,
-      ]);
-      assert.deepStrictEqual(results, expected);
-      assert.strictEqual(t.log.logEndOffset, offset);
-      await t.settle(t.log.close());
-      assert.strictEqual(t.pool.outstanding, 0);
-    },
-  );
+  const property = fc.property(fc.array(anyAppend, { maxLength: 12, size: "max" }), fc.nat(), async (appends, seed) => {
+    const t = await TestLog.open({ config, seed });
+    const results: [number, number, number][] = [];
+    const started = appends.map(async ({ codec, sizeInBytes, isDamaged }, index) => {
+      const batch = buildTestBatch({ values: [`${index} `.padEnd(sizeInBytes, "x")], compression: codec });
+      if (isDamaged) batch.fill(0xee, recordBatchHeaderBytes, recordBatchHeaderBytes + 9);
+      recordBatch.setCrc(batch, 0, recordBatch.computeCrc(batch, 0));
+      const { error, baseOffset } = await t.start(batch);
+      results.push([index, error, baseOffset]);
+    });
+    await t.settle(Promise.all(started));
+    let offset = 0;
+    const expected = appends.map(({ isDamaged }, index) => [
+      index,
+      isDamaged ? errorCode.INVALID_RECORD : 0,
+      isDamaged ? -1 : offset++,
+    ]);
+    assert.deepStrictEqual(results, expected);
+    assert.strictEqual(t.log.logEndOffset, offset);
+    await t.settle(t.log.close());
+    assert.strictEqual(t.pool.outstanding, 0);
+  });
   await fc.assert(property, { numRuns: 60 });
 });
 

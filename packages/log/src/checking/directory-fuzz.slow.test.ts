@@ -8,7 +8,7 @@ import { test } from "node:test";
 import type { World } from "@samsa/env";
 import { createBufferPool, createSimulation, type Simulation } from "@samsa/env/simulated";
 import { buildControlBatch, recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LogDirectoryError } from "../files/meta-properties.ts";
 import type { PartitionLog } from "../partition-log.ts";
 import type { AppendOrigin, AppendResult, ReadResult } from "../partition-log-api.ts";
@@ -52,7 +52,7 @@ const damage: fc.Arbitrary<Damage> = fc.record({
 
 function batchPosition(log: Buffer, fraction: number): number {
   const positions: number[] = [];
-  for (let at = 0; at + recordBatchHeaderBytes <= log.length; ) {
+  for (let at = 0; at + recordBatchHeaderBytes <= log.length;) {
     positions.push(at);
     at += Math.max(recordBatchHeaderBytes, recordBatch.sizeInBytes(log, at));
   }
@@ -183,7 +183,7 @@ class Directory {
 
   /** Reads everything from the log start offset, until a read fails. */
   async serve(log: PartitionLog, check: (part: Buffer, at: number) => void): Promise<void> {
-    for (let next = log.logStartOffset; next < log.logEndOffset; ) {
+    for (let next = log.logStartOffset; next < log.logEndOffset;) {
       const request = { offset: next, bytesMax: 2000, minOneBatch: true, upTo: log.logEndOffset, includeAborted: true };
       const result = await this.settle(new Promise<ReadResult>((resolve) => log.read(request, resolve)));
       if (result.error !== 0 || result.sizeInBytes === 0) {
@@ -204,7 +204,7 @@ class Directory {
 for (const isClean of [false, true]) {
   test(`a fuzzed log directory is loaded or rejected cleanly after ${isClean ? "a clean" : "an unclean"} shutdown`, async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer({ min: 1, max: 2 ** 31 }),
         fc.array(damage, { minLength: 1, maxLength: 3 }),
         async (seed, damages) => {
@@ -251,7 +251,7 @@ for (const isClean of [false, true]) {
 test("with fuzzed indexes, a read from any offset returns its batch or fails", async () => {
   const damages = fc.array(fc.tuple(damage, fc.constantFrom(".index", "index")), { minLength: 1, maxLength: 3 });
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 1, max: 2 ** 31 }), fc.boolean(), damages, async (seed, isClean, changes) => {
+    fc.property(fc.integer({ min: 1, max: 2 ** 31 }), fc.boolean(), damages, async (seed, isClean, changes) => {
       const t = new Directory(seed);
       await t.fill(isClean);
       for (const [each, suffix] of changes) await t.damage(each, suffix);

@@ -54,7 +54,7 @@ export async function scrubPartition(state: PartitionLogState, tools: ScrubConte
   // While the log is being restarted it briefly has no segments.
   let segment: LogSegment | undefined = state.segments.at(0);
   const transactions = new TransactionScrub();
-  for (let attempt = 1; segment !== undefined; ) {
+  for (let attempt = 1; segment !== undefined;) {
     const { baseOffset, sizeInBytes }: LogSegment = segment;
     const isThrough: boolean = await new SegmentScrub(state, segment, tools, transactions).run();
     // Batches that were appended meanwhile are not read.

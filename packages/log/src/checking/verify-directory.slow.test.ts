@@ -7,7 +7,7 @@ import { test } from "node:test";
 import type { World } from "@samsa/env";
 import { createBufferPool, createSimulation, type Simulation } from "@samsa/env/simulated";
 import { buildControlBatch, recordBatch } from "@samsa/protocol/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { PartitionLog } from "../partition-log.ts";
 import type { AppendOrigin, AppendResult } from "../partition-log-api.ts";
 import { LogStore } from "../store/log-store.ts";
@@ -144,7 +144,7 @@ test("log verification reports each flipped bit that a CRC covers, with the posi
   const directory = await Directory.stopped();
   const paths = await directory.files(".log");
   await fc.assert(
-    fc.asyncProperty(fc.nat(), fc.nat(), fc.nat(), fc.integer({ min: 0, max: 7 }), async (file, batch, byte, bit) => {
+    fc.property(fc.nat(), fc.nat(), fc.nat(), fc.integer({ min: 0, max: 7 }), async (file, batch, byte, bit) => {
       const path = paths[file % (paths.length - 1)] ?? "";
       const content = await directory.read(path);
       const positions = positionsIn(content);
@@ -178,7 +178,7 @@ test("log verification names the file of each flipped bit in an index, a produce
   const filled = paths.filter((path) => (contents.get(path)?.length ?? 0) > 0);
   assert(filled.some((path) => path.endsWith(".txnindex")) && filled.some((path) => path.endsWith(".snapshot")));
   await fc.assert(
-    fc.asyncProperty(fc.nat(), fc.nat(), fc.integer({ min: 0, max: 7 }), async (file, byte, bit) => {
+    fc.property(fc.nat(), fc.nat(), fc.integer({ min: 0, max: 7 }), async (file, byte, bit) => {
       const path = filled[file % filled.length] ?? "";
       const content = contents.get(path) ?? Buffer.alloc(0);
       const at = byte % content.length;

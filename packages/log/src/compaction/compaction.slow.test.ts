@@ -8,7 +8,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { sleep } from "@samsa/env";
 import { buildControlBatch, buildRecordBatch, compression, readRecords, recordBatch } from "@samsa/protocol/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { LogConfig } from "../log-config.ts";
 import { ByteRateThrottle } from "../long-work/throttle.ts";
 import { buildTestBatch, smallTestLogConfig, TestLog } from "../test-log.ts";
@@ -51,7 +51,7 @@ interface SeenRecord {
 async function committed(t: TestLog): Promise<SeenRecord[]> {
   const seen: SeenRecord[] = [];
   let lastOffset = -1;
-  for (let next = t.log.logStartOffset; next < t.log.lastStableOffset; ) {
+  for (let next = t.log.logStartOffset; next < t.log.lastStableOffset;) {
     const result = await t.read({ offset: next, upTo: t.log.lastStableOffset, includeAborted: true, bytesMax: 700 });
     assert.strictEqual(result.error, 0);
     if (result.sizeInBytes === 0) break;
@@ -463,7 +463,7 @@ class Model {
 for (const isSlow of [false, true]) {
   test(`log reads match a reference model after random appends and compactions${isSlow ? ", on a slow disk" : ""}`, async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer({ min: 1, max: 2 ** 31 }),
         fc.array(step, { minLength: 10, maxLength: 60, size: "max" }),
         async (seed, steps) => {

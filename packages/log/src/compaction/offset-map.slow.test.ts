@@ -1,13 +1,13 @@
 /** The offset map compared with a Map of the keys. */
 import assert from "node:assert";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { OffsetMap } from "./offset-map.ts";
 
 const seed = Buffer.from("0123456789abcdef", "hex");
 
-test("OffsetMap returns the latest offset of each key while the map grows", () => {
-  fc.assert(
+test("OffsetMap returns the latest offset of each key while the map grows", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.uint8Array({ maxLength: 12, size: "max" }), fc.integer({ min: 0, max: 2 ** 52 }))),
       (puts) => {

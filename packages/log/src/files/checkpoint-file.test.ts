@@ -1,7 +1,7 @@
 /** Checkpoint files in Kafka's format; invalid ones are rejected. */
 import assert from "node:assert";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   CheckpointFormatError,
   formatEpochEntries,
@@ -10,10 +10,10 @@ import {
   parsePartitionOffsets,
 } from "./checkpoint-file.ts";
 
-test("checkpoint files round-trip through format and parse", () => {
+test("checkpoint files round-trip through format and parse", async () => {
   const parts = { topic: fc.stringMatching(/^[A-Za-z0-9._-]{1,30}$/), partition: fc.nat(), offset: fc.maxSafeNat() };
   const entry = fc.record(parts, { noNullPrototype: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry), (entries) => {
       assert.deepStrictEqual(parsePartitionOffsets(formatPartitionOffsets(entries)), entries);
     }),

@@ -74,7 +74,7 @@ export function* readFrames(file: File): Generator<Buffer> {
   const fileBytes = file.sizeNow();
   const header = Buffer.alloc(frameHeaderBytes);
   let generation: Buffer | undefined;
-  for (let position = 0; file.readNow(header, position) === frameHeaderBytes; ) {
+  for (let position = 0; file.readNow(header, position) === frameHeaderBytes;) {
     generation ??= Buffer.from(header.subarray(generationAt));
     const size = header.readUInt32BE(sizeAt);
     if (!generation.equals(header.subarray(generationAt))) return;
@@ -90,7 +90,7 @@ export function* readFrames(file: File): Generator<Buffer> {
 }
 
 export function* readEntries(frame: Buffer): Generator<JournalEntry & { readonly batches: Buffer }> {
-  for (let at = frameHeaderBytes; at < frame.length; ) {
+  for (let at = frameHeaderBytes; at < frame.length;) {
     const sizeInBytes = frame.readUInt32BE(at + 13);
     const batchesAt = at + entryHeaderBytes + frame.readUInt16BE(at + 17);
     yield {

@@ -91,7 +91,7 @@ export class TurnBudget {
     const waiting = this.#waiting;
     const work = { resume, dueAtBytes: this.totalBytes + requestBytes };
     let low = 0;
-    for (let high = waiting.length; low < high; ) {
+    for (let high = waiting.length; low < high;) {
       const middle = (low + high) >>> 1;
       if ((waiting[middle] as WaitingWork).dueAtBytes <= work.dueAtBytes) low = middle + 1;
       else high = middle;

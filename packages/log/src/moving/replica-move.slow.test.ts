@@ -5,7 +5,7 @@ import { type BufferPool, type FileSystemError, sleep, type World } from "@samsa
 import { createBufferPool, createSimulation, type Simulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import { readRecords, recordBatch } from "@samsa/protocol/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { defaultCleanerConfig } from "../compaction/log-cleaner.ts";
 import type { LogConfig } from "../log-config.ts";
 import type { PartitionLog } from "../partition-log.ts";
@@ -136,7 +136,7 @@ class MovingStore {
   async values(): Promise<string[]> {
     const { log } = this;
     const values: string[] = [];
-    for (let next = log.logStartOffset; next < log.logEndOffset; ) {
+    for (let next = log.logStartOffset; next < log.logEndOffset;) {
       const result = await this.settle(
         new Promise<ReadResult>((resolve) =>
           log.read({ offset: next, bytesMax: 1 << 20, minOneBatch: true, upTo: log.logEndOffset }, resolve),
@@ -1204,7 +1204,7 @@ const rewrittenDuringMove: Step[] = [
 
 test("no acknowledged record is lost through random replica moves, shutdowns, kills and power failures", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 1, max: 1_000_000 }), steps, async (seed, all) => {
+    fc.property(fc.integer({ min: 1, max: 1_000_000 }), steps, async (seed, all) => {
       const t = new MovingStore(seed);
       await t.open();
       await t.create();

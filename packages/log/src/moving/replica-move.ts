@@ -222,7 +222,7 @@ export class ReplicaMove {
   /** Returns the number of bytes copied. */
   async #copyToEnd(): Promise<number> {
     const { copyLimit, reserve } = this.#options;
-    for (let copied = 0; ; ) {
+    for (let copied = 0; ;) {
       this.#checkStopped();
       const bytes = await copyLimit.run(() => this.#copyPiece());
       if (bytes === undefined) return copied;

@@ -38,7 +38,7 @@ export function unpackProducer(producerId: number, packed: string): ProducerEntr
   entry.lastTimestamp = lastTimestamp;
   entry.epoch = numbers.next();
   entry.coordinatorEpoch = numbers.next();
-  for (let lastSequence = 0, lastOffset = 0; !numbers.isAtEnd; ) {
+  for (let lastSequence = 0, lastOffset = 0; !numbers.isAtEnd;) {
     lastSequence += numbers.next();
     lastOffset += numbers.next();
     entry.keep({ lastSequence, lastOffset, offsetDelta: numbers.next(), timestamp: lastTimestamp + numbers.next() });

@@ -90,7 +90,7 @@ export class ProducerBudget {
   }
 
   async #evict(table: ProducerTable, idleMs: number, slice: TimeSlice): Promise<void> {
-    for (let count = evictionsPerStepMax; count === evictionsPerStepMax; ) {
+    for (let count = evictionsPerStepMax; count === evictionsPerStepMax;) {
       const excess = this.#entries - (this.#limitBytes * evictionEndShare) / entryBytes;
       count = table.evict(this.#clock.nowMs() - idleMs, Math.min(excess, evictionsPerStepMax));
       this.#evicted += count;

@@ -1,12 +1,12 @@
 /** A batch is checked against the queued batches as if they were written, however many there are. */
 import assert from "node:assert";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { buildTestBatch } from "../test-log.ts";
 import type { ProducerStateUpdate } from "./producer-entry.ts";
 import { ProducerState } from "./producer-state.ts";
 
-test("a producer state with queued batches decides like one that has committed them", () => {
+test("a producer state with queued batches decides like one that has committed them", async () => {
   const anyBatch = fc.record({
     producerId: fc.nat(2),
     raisesEpoch: fc.nat(15).map((number) => number === 0),
@@ -14,7 +14,7 @@ test("a producer state with queued batches decides like one that has committed t
     commits: fc.constantFrom(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 2, 100),
   });
   let longest = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyBatch, { maxLength: 80, size: "max" }), (batches) => {
       const [state, model] = [new ProducerState(), new ProducerState()];
       const queued: ProducerStateUpdate[] = [];

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { SimulatedFileRange } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
 import { buildControlBatch } from "@samsa/protocol/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { LogConfig } from "../log-config.ts";
 import { ByteRateThrottle } from "../long-work/throttle.ts";
 import type { ReadResult } from "../partition-log-api.ts";
@@ -75,7 +75,7 @@ const step = fc.record({
 test("zero-copy reads keep the right bytes while segments are rolled, truncated, compacted and deleted", async () => {
   let ranges = 0;
   const setup = fc.record({ seed: fc.nat(), isSlow: fc.boolean(), interval: fc.constantFrom(0, 256, 4096, 1 << 20) });
-  const property = fc.asyncProperty(setup, fc.array(step, { maxLength: 6 }), async ({ interval, ...world }, steps) => {
+  const property = fc.property(setup, fc.array(step, { maxLength: 6 }), async ({ interval, ...world }, steps) => {
     const config = { ...smallTestLogConfig, segmentBytes: 10_000, indexIntervalBytes: interval, cleanupCompact: true };
     const t = await opened(config, world);
     const offsetAt = (at: number) =>

@@ -175,7 +175,7 @@ async function firstIn(
   // The log cannot be closed during the search.
   segment.log.pin();
   try {
-    for (let from = await startPosition(state, segment, entry); ; ) {
+    for (let from = await startPosition(state, segment, entry); ;) {
       let found: TimestampedOffset | undefined;
       let long: SharedBuffer | undefined;
       const scan = await scanBatches(context.pool, segment.log, { from, to: segment.sizeInBytes }, (b, at) => {

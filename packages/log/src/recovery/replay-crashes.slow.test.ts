@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { completed, sleep } from "@samsa/env";
 import { recordBatch } from "@samsa/protocol/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { defaultCleanerConfig } from "../compaction/log-cleaner.ts";
 import type { PartitionLog } from "../partition-log.ts";
 import type { AppendResult, ReadResult } from "../partition-log-api.ts";
@@ -271,7 +271,7 @@ const life: fc.Arbitrary<Life> = fc.record({
 
 test("after random histories, also with an earlier release in between, a start from the replay point equals a full scan", async () => {
   const histories = fc.array(life, { minLength: 2, maxLength: 4 });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.integer({ min: 1, max: 2 ** 30 }),
     histories,
     fc.boolean(),

@@ -723,7 +723,7 @@ for (const size of [100, 900, 2500]) {
 /** Returns the number of readable records, from the start. */
 async function recordsIn(t: TestStore, log: PartitionLog): Promise<number> {
   let count = 0;
-  for (let offset = 0; offset < log.logEndOffset; ) {
+  for (let offset = 0; offset < log.logEndOffset;) {
     const request = { offset, bytesMax: 1 << 20, minOneBatch: true, upTo: log.logEndOffset };
     const result = await t.settle(new Promise<ReadResult>((resolve) => log.read(request, resolve)));
     assert.strictEqual(result.error, errorCode.NONE);

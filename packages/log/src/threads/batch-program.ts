@@ -40,7 +40,7 @@ export const batchProgram: WorkerProgram<BatchRequest, BatchResponse> = {
 function summarize(batches: Buffer): number[] {
   const numbers: number[] = [];
   const options = { decompressedBytesMax: jobDecompressedBytesMax, requireKeys: true };
-  for (let at = 0, total = 0; at < batches.length && total < jobDecompressedBytesMax; ) {
+  for (let at = 0, total = 0; at < batches.length && total < jobDecompressedBytesMax;) {
     const batch = batches.subarray(at, at + recordBatch.sizeInBytes(batches, at));
     if (!recordBatch.isCrcValid(batch, 0) || declaredContentBytes(batch) > jobDecompressedBytesMax) break;
     const walk = validateRecords(batch, 0, options);

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { createRealWorld, silentLogger, type ThreadPool } from "@samsa/env";
 import { errorCode, ProtocolError } from "@samsa/protocol";
 import { compress, compression, recordBatch } from "@samsa/protocol/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { LogConfig } from "../log-config.ts";
 import { buildTestBatch, smallTestLogConfig, TestLog } from "../test-log.ts";
 import { BatchThreads } from "./batch-threads.ts";
@@ -60,23 +60,19 @@ async function appendAll(batches: readonly Buffer[], config: LogConfig, seed: nu
 
 test("valid and invalid batches get the same errors and offsets with worker threads as without", async () => {
   const errors = new Set<number>();
-  const property = fc.asyncProperty(
-    fc.array(anyBatch, { maxLength: 15, size: "max" }),
-    fc.nat(),
-    async (batches, seed) => {
-      const config = {
-        ...smallTestLogConfig,
-        segmentBytes: 1 << 22,
-        cleanupCompact: seed % 2 === 0,
-        maxDecompressedMessageBytes: seed % 3 === 0 ? 1000 : 1 << 20,
-        messageTimestampAfterMaxMs: hourMs,
-      };
-      const expected = await appendAll(batches, config, seed, () => false);
-      let count = 0;
-      assert.deepStrictEqual(await appendAll(batches, config, seed, () => ++count % 5 !== 0), expected);
-      for (const { error } of expected.results) errors.add(error);
-    },
-  );
+  const property = fc.property(fc.array(anyBatch, { maxLength: 15, size: "max" }), fc.nat(), async (batches, seed) => {
+    const config = {
+      ...smallTestLogConfig,
+      segmentBytes: 1 << 22,
+      cleanupCompact: seed % 2 === 0,
+      maxDecompressedMessageBytes: seed % 3 === 0 ? 1000 : 1 << 20,
+      messageTimestampAfterMaxMs: hourMs,
+    };
+    const expected = await appendAll(batches, config, seed, () => false);
+    let count = 0;
+    assert.deepStrictEqual(await appendAll(batches, config, seed, () => ++count % 5 !== 0), expected);
+    for (const { error } of expected.results) errors.add(error);
+  });
   await fc.assert(property, { numRuns: 40 });
   assert(jobsRun > 40, `${jobsRun} jobs`);
   const { NONE, CORRUPT_MESSAGE, INVALID_RECORD, INVALID_TIMESTAMP } = errorCode;

@@ -9,12 +9,7 @@ import type { BrokerLoad, ClusterLoad, PartitionLoad } from "./cluster-load.ts";
 
 /** Why a partition is changed, by priority. */
 export type MoveReason =
-  | "lost-broker"
-  | "too-few-replicas"
-  | "spread"
-  | "disk-space"
-  | "replica-balance"
-  | "leader-balance";
+  "lost-broker" | "too-few-replicas" | "spread" | "disk-space" | "replica-balance" | "leader-balance";
 
 export interface PartitionMove {
   readonly topic: string;

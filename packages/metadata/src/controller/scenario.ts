@@ -13,10 +13,7 @@ import { incrementalAlterConfigsRequest } from "@samsa/protocol/messages/increme
 import { incrementalAlterConfigsResponse } from "@samsa/protocol/messages/incremental-alter-configs-response";
 
 export type RecordedControllerApiName =
-  | "createTopics"
-  | "createPartitions"
-  | "deleteTopics"
-  | "incrementalAlterConfigs";
+  "createTopics" | "createPartitions" | "deleteTopics" | "incrementalAlterConfigs";
 
 export interface RecordedControllerExchange {
   /** A sentence about what the step shows. */

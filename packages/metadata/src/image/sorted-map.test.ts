@@ -1,12 +1,12 @@
 /** The persistent sorted map behaves as a sorted Map, and old versions never change. */
 import assert from "node:assert";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SortedMap } from "./sorted-map.ts";
 
-test("SortedMap matches a plain sorted map after random changes, and the old version is unchanged", () => {
+test("SortedMap matches a plain sorted map after random changes, and the old version is unchanged", async () => {
   const change = fc.tuple(fc.integer({ min: 0, max: 400 }), fc.option(fc.nat(), { nil: undefined }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(change, { maxLength: 200, size: "max" }), { maxLength: 8 }), (rounds) => {
       let map = SortedMap.empty<number, number>();
       const model = new Map<number, number>();

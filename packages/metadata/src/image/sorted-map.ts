@@ -68,7 +68,7 @@ export class SortedMap<K extends string | number, V> {
     const leaves: Leaf<K, V>[] = [];
     let size = this.size;
     let copied = 0;
-    for (let next = 0; next < sorted.length; ) {
+    for (let next = 0; next < sorted.length;) {
       const at = this.#leafIndex(sorted[next]?.[0] as K);
       for (; copied < at; copied++) leaves.push(this.leaves[copied] as Leaf<K, V>);
       const start = next;

@@ -2,7 +2,7 @@
 import assert from "node:assert";
 import test from "node:test";
 import { silentLogger } from "@samsa/env";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   buildBrokerHeartbeat,
   buildBrokerRegistration,
@@ -146,7 +146,7 @@ function snapshotOf(image: MetadataImage): MetadataRecord[] {
 
 test("the live metadata image equals a replay of the whole log, and a replay from a snapshot", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(command, { maxLength: 60, size: "max" }), fc.nat(), async (commands, cut) => {
+    fc.property(fc.array(command, { maxLength: 60, size: "max" }), fc.nat(), async (commands, cut) => {
       const bed = createControllerTestBed({ idleIntervalMsMax: 3000 });
       const loader = new MetadataLoader(silentLogger);
       for (const batch of bed.raft.batches) loader.handleCommit(batch);

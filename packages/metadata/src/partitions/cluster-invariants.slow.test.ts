@@ -5,7 +5,7 @@
 import assert from "node:assert";
 import test from "node:test";
 import { errorCode } from "@samsa/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   alterIsr,
   buildBrokerRegistration,
@@ -202,7 +202,7 @@ const step: fc.Arbitrary<readonly [string, Step]> = fc.oneof(
 test("partition leaders are live and have all committed records while brokers fail and return", async () => {
   const steps = fc.array(step, { minLength: 5, maxLength: 40, size: "max" });
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 1, max: 3 }), steps, async (minInSyncReplicas, taken) => {
+    fc.property(fc.integer({ min: 1, max: 3 }), steps, async (minInSyncReplicas, taken) => {
       const cluster = new Cluster(minInSyncReplicas);
       await cluster.begin();
       for (const [, take] of taken) {

@@ -1,7 +1,7 @@
 /** Leaders, ISR and ELR after brokers join and leave. */
 import assert from "node:assert";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { applyPartitionChange, noLeader, type PartitionImage } from "../image/partition-image.ts";
 import { buildPartitionChange } from "./partition-change.ts";
 import { decideUncleanElection, type ReplicaStatus } from "./unclean-election.ts";
@@ -88,9 +88,9 @@ test("only an unclean election elects a replica that is in neither the ISR nor t
   assert.deepStrictEqual([unclean.leader, unclean.isr, unclean.leaderRecoveryState], [2, [2], 1]);
 });
 
-test("after random partition changes the leader is live and in sync, ISR and ELR are disjoint, and epochs grow", () => {
+test("after random partition changes the leader is live and in sync, ISR and ELR are disjoint, and epochs grow", async () => {
   const subset = fc.subarray([1, 2, 3]);
-  fc.assert(
+  await fc.assert(
     fc.property(
       subset,
       fc.array(fc.record({ live: subset, unclean: fc.boolean(), minInSyncReplicas: fc.integer({ min: 1, max: 3 }) }), {

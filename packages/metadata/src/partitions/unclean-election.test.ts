@@ -1,7 +1,7 @@
 /** The choice of a leader without a clean candidate. */
 import assert from "node:assert";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decideUncleanElection, type ReplicaStatus, type UncleanElection } from "./unclean-election.ts";
 
 type Replica = readonly [lastEpoch: number, endOffset: number] | Exclude<ReplicaStatus["state"], "reported">;
@@ -65,9 +65,9 @@ test("beside brokers that report no logs, the default leader is replaced only by
   assert.strictEqual(decide([empty, "unknown"]), 2);
 });
 
-test("among any reported logs with epochs, no other one is more complete than the elected one", () => {
+test("among any reported logs with epochs, no other one is more complete than the elected one", async () => {
   const logs = fc.array(fc.tuple(fc.nat(3), fc.nat(5)), { minLength: 1, maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(logs, (all) => {
       const best = all.toSorted((a, b) => b[0] - a[0] || b[1] - a[1])[0];
       assert.deepStrictEqual(all[Number(decide(all)) - 1], best);

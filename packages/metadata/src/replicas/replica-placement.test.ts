@@ -1,7 +1,7 @@
 /** Replicas are spread over racks and brokers, and impossible requests are refused. */
 import assert from "node:assert";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { seededRandom } from "../controller/controller-test-bed.ts";
 import { placeReplicas } from "./replica-placement.ts";
 
@@ -12,8 +12,8 @@ const broker = fc.record({
 });
 const brokers = fc.uniqueArray(broker, { selector: ({ id }) => id, minLength: 1, maxLength: 12 });
 
-test("replica placement never repeats a broker or picks a fenced leader, and prefers a rack's live brokers", () => {
-  fc.assert(
+test("replica placement never repeats a broker or picks a fenced leader, and prefers a rack's live brokers", async () => {
+  await fc.assert(
     fc.property(brokers, fc.integer({ min: 1, max: 40 }), fc.nat(), fc.nat(), (cluster, partitions, pick, seed) => {
       const replicationFactor = 1 + (pick % cluster.length);
       const placed = placeReplicas(cluster, { partitions, replicationFactor }, seededRandom(seed));

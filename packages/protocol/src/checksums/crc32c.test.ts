@@ -2,7 +2,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { crc32 } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { crc32c, crc32cRange } from "#crc32c";
 import { crc32Range, crc32c as tableCrc32c } from "./crc32c-table.ts";
 
@@ -14,7 +14,7 @@ test("CRC-32C and CRC-32 give their standard check values", () => {
   assert.strictEqual(crc32Range(check, 0, check.length), 0xcbf43926);
 });
 
-test("native and table-based CRC-32C agree on any bytes, range and seed", () => {
+test("native and table-based CRC-32C agree on any bytes, range and seed", async () => {
   const property = fc.property(
     fc.uint8Array({ maxLength: 2000, size: "max" }),
     fc.nat(1999),
@@ -26,7 +26,7 @@ test("native and table-based CRC-32C agree on any bytes, range and seed", () => 
       assert.strictEqual(crc32Range(bytes, from, bytes.length), crc32(bytes.subarray(from)));
     },
   );
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test("a CRC seeded with the CRC of a prefix equals the CRC of the whole input", () => {

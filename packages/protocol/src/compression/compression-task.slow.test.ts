@@ -5,7 +5,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { createZstdCompress, gzipSync, zstdCompressSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ProtocolError } from "../protocol-error.ts";
 import {
   buildRecordBatch,
@@ -68,7 +68,7 @@ function elsewhere(work: CompressionTask<Buffer>): Promise<Buffer | string> {
 for (const [name, codec] of testCompressionCodecs) {
   if (codec !== compression.GZIP && codec !== compression.ZSTD) continue;
   test(`${name} decompression gives the same bytes in one call and on the thread pool`, async () => {
-    const property = fc.asyncProperty(anyBytes, anyDamage, async (bytes, damage) => {
+    const property = fc.property(anyBytes, anyDamage, async (bytes, damage) => {
       const stored = damaged(compress(codec, undefined, [bytes]), damage);
       const atOnce = outcomeOf(() => decompress(codec, stored, { bytesMax }));
       assert.deepStrictEqual(await elsewhere(createDecompressionTask(codec, stored, bytesMax)), atOnce);
@@ -84,7 +84,7 @@ for (const [name, codec] of testCompressionCodecs) {
 for (const [name, codec] of testCompressionCodecs) {
   if (codec === compression.NONE) continue;
   test(`${name} compression gives the same result in one call, in steps and on the thread pool`, async () => {
-    const property = fc.asyncProperty(anyBytes, async (bytes) => {
+    const property = fc.property(anyBytes, async (bytes) => {
       const work = createCompressionTask(codec, undefined, bytes);
       let compressed: Buffer | string | undefined;
       if ("start" in work) compressed = await elsewhere(work);
@@ -129,7 +129,7 @@ test("zstd output never exceeds the bound computed from its headers, with and wi
       stream.write(bytes.subarray(0, bytes.length >> 1));
       stream.end(bytes.subarray(bytes.length >> 1));
     });
-  const property = fc.asyncProperty(anyBytes, async (bytes) => {
+  const property = fc.property(anyBytes, async (bytes) => {
     const sized = zstdCompressSync(bytes, { pledgedSrcSize: bytes.length });
     assert.strictEqual(zstdContentBytesMax(sized), bytes.length);
     const unsized = await streamed(bytes);
@@ -179,7 +179,7 @@ test("every compression codec distinguishes output over the size limit from malf
   }
 });
 
-test("validating records in steps gives the same result as in one call", () => {
+test("validating records in steps gives the same result as in one call", async () => {
   const property = fc.property(
     arbitraryRecords,
     anyDamage,
@@ -204,15 +204,15 @@ test("validating records in steps gives the same result as in one call", () => {
       }
     },
   );
-  fc.assert(property, { numRuns: 1000 });
+  await fc.assert(property, { numRuns: 1000 });
 });
 
-test("the declared size of lz4 is an upper limit, and that of snappy is exact", () => {
+test("the declared size of lz4 is an upper limit, and that of snappy is exact", async () => {
   const property = fc.property(anyBytes, (bytes) => {
     const declared = (codec: 2 | 3) => declaredDecompressedBytes(codec, compress(codec, undefined, [bytes]));
     assert(declared(compression.LZ4)! >= bytes.length);
     assert.strictEqual(declared(compression.SNAPPY), bytes.length);
     assert.strictEqual(declaredDecompressedBytes(compression.SNAPPY, native.snappyCompressBlock(bytes)), bytes.length);
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });

@@ -5,7 +5,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { constants, gzipSync, zstdCompressSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import lz4 from "lz4-napi";
 import snappy from "snappy";
 import { ProtocolError } from "../protocol-error.ts";
@@ -37,13 +37,13 @@ function refused(call: () => unknown): void {
 }
 
 for (const [name, codec] of testCompressionCodecs) {
-  test(`the ${name} codec round-trips any bytes, up to exactly the size limit`, () => {
+  test(`the ${name} codec round-trips any bytes, up to exactly the size limit`, async () => {
     const property = fc.property(anyBytes, (bytes) => {
       const compressed = compress(codec, undefined, [bytes.subarray(0, 10), bytes.subarray(10)]);
       assert(decompress(codec, compressed, { bytesMax: bytes.length }).equals(bytes));
       if (bytes.length > 0) refused(() => decompress(codec, compressed, { bytesMax: bytes.length - 1 }));
     });
-    fc.assert(property, { numRuns: 60 });
+    await fc.assert(property, { numRuns: 60 });
   });
 
   test(`truncated ${name} data is rejected`, () => {
@@ -205,7 +205,7 @@ test("XXH32 gives the known hashes for the empty input and for a reference input
   assert.strictEqual(xxHash32(known, 0, known.length), 0xe2293b2f);
 });
 
-test("the native and browser compression codecs read each other's output", () => {
+test("the native and browser compression codecs read each other's output", async () => {
   const property = fc.property(anyBytes, (bytes) => {
     const limit = bytes.length;
     for (const level of [1, 6, 9]) assert(browser.gunzip(native.gzip(bytes, level), limit).equals(bytes));
@@ -230,10 +230,10 @@ test("the native and browser compression codecs read each other's output", () =>
     refused(() => browser.gunzip(native.gzip(bytes, 6), limit - 1));
     refused(() => browser.zstdDecompress(browser.zstdCompress(bytes, 3), limit - 1));
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });
 
-test("the browser zstd decoder reads native output of all levels and header types", () => {
+test("the browser zstd decoder reads native output of all levels and header types", async () => {
   const skippable = Buffer.from("502a4d1804000000aabbccdd", "hex");
   const stored = browser.zstdCompress(text, 3);
   assert(browser.zstdDecompress(Buffer.concat([skippable, stored, skippable]), bytesMax).equals(text));
@@ -251,7 +251,7 @@ test("the browser zstd decoder reads native output of all levels and header type
       refused(() => browser.zstdDecompress(Buffer.concat(frames), whole.length - 1));
     },
   );
-  fc.assert(property, { numRuns: 100 });
+  await fc.assert(property, { numRuns: 100 });
 });
 
 test("the browser zstd decoder allocates no more than the blocks can contain, whatever size a frame declares", () => {
@@ -270,7 +270,7 @@ test("the browser zstd decoder stops at the limit in a frame of 13 GB without a 
   assert.throws(() => browser.zstdDecompress(bomb, mebibyte), /decompresses to more than/);
 });
 
-test("the browser decompressors reject corrupt data with ProtocolError", () => {
+test("the browser decompressors reject corrupt data with ProtocolError", async () => {
   const short = text.subarray(0, 2000);
   const streams: [Buffer, (bytes: Buffer) => Buffer][] = [
     [native.gzip(short, 9), (bytes) => browser.gunzip(bytes, 5000)],
@@ -298,6 +298,6 @@ test("the browser decompressors reject corrupt data with ProtocolError", () => {
         }
       },
     );
-    fc.assert(property, { numRuns: 1000 });
+    await fc.assert(property, { numRuns: 1000 });
   }
 });

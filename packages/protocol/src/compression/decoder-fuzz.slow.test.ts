@@ -27,7 +27,7 @@ function below(bound: number): number {
 function content(): Buffer {
   const bytes = Buffer.alloc(below(2 ** (4 + below(11))));
   const isSkewed = below(2) === 0;
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = Math.min(bytes.length, at + 1 + below(2 ** below(10)));
     const distance = below(2) * below(Math.min(at + 1, 2 ** below(15)));
     for (; at < end; at++)

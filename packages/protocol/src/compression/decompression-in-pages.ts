@@ -35,7 +35,7 @@ export function loadCodecs({ responses }: FetchResponseBatches): Promise<unknown
 }
 
 function hasCompressed(records: Buffer): boolean {
-  for (let at = 0; at + magicAt + 7 <= records.length; ) {
+  for (let at = 0; at + magicAt + 7 <= records.length;) {
     // A batch has two bytes of attributes behind its CRC, and a message of the old formats has one behind the magic.
     const attributes = records[at + magicAt + ((records[at + magicAt] as number) >= 2 ? 6 : 1)] as number;
     if ((attributes & codecBits) !== 0) return true;

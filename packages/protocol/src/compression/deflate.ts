@@ -66,7 +66,7 @@ export class DeflateDecoder {
   }
 
   run(): Buffer {
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       isLast = this.#take(1) === 1;
       const kind = this.#take(2);
       if (kind === 0) this.#stored();

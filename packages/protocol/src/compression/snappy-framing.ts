@@ -65,7 +65,7 @@ export function decodeSnappy(input: Buffer, bytesMax: number): Buffer {
 /** Returns the sum of the sizes that the blocks claim. Throws ProtocolError. */
 export function snappyContentBytes(input: Buffer, bytesMax: number): number {
   let total = 0;
-  for (const block = new BlockCursor(input); block.next(); ) {
+  for (const block = new BlockCursor(input); block.next();) {
     total += block.contentBytes;
     if (total > bytesMax) throw decompressedSizeError("snappy", bytesMax);
     if (block.contentBytes > (block.end - block.at) * inflationMax)

@@ -40,7 +40,7 @@ interface Frame {
 export function zstdContentBytesMax(bytes: Buffer): number | undefined {
   let total = 0;
   let headers = 0;
-  for (let at = 0; at < bytes.length && total < Number.POSITIVE_INFINITY; ) {
+  for (let at = 0; at < bytes.length && total < Number.POSITIVE_INFINITY;) {
     const frame = readZstdFrame(bytes, at, headersMax - headers);
     if (frame === undefined || frame.end > bytes.length) return undefined;
     if ((frame.claimedBytes ?? 0) > frame.blockBytesMax) return undefined;
@@ -94,7 +94,7 @@ function contentSize(bytes: Buffer, at: number, sizeBytes: number): number | und
 function blocksFrom(bytes: Buffer, start: number, headersLeft: number): Frame | undefined {
   let total = 0;
   let headers = 0;
-  for (let at = start; bytes.length - at >= blockHeaderBytes; ) {
+  for (let at = start; bytes.length - at >= blockHeaderBytes;) {
     if (headers++ === headersLeft) return tooMany(at);
     const head = bytes.readUIntLE(at, blockHeaderBytes);
     const kind = (head >>> 1) & 3;

@@ -18,7 +18,7 @@ const windowPowerMin = 10;
 export function zstdDecompress(bytes: Buffer, bytesMax: number, _expectedBytes?: number): Buffer {
   const contents: Buffer[] = [];
   let left = bytesMax;
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const frame = readZstdFrame(bytes, at, Number.POSITIVE_INFINITY);
     if (frame === undefined || frame.end > bytes.length)
       throw malformedCompressedDataError("zstd", "the stream is truncated");

@@ -61,7 +61,7 @@ function withoutCompression({ compression: _, ...message }: ShallowMessage): Leg
 
 function shallowMessages(bytes: Buffer): ShallowMessage[] {
   const messages: ShallowMessage[] = [];
-  for (let at = 0; bytes.length - at >= overheadBytes; ) {
+  for (let at = 0; bytes.length - at >= overheadBytes;) {
     const size = bytes.readInt32BE(at + 8);
     if (size < messageBytesMin) throw wrong(at, `invalid message size ${size}`);
     const end = at + overheadBytes + size;

@@ -1,7 +1,7 @@
 /** A batch written record by record equals one that is built at once. */
 import assert from "node:assert";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { buildRecordBatch } from "./build-record-batch.ts";
 import { compression } from "./record-batch.ts";
 import { RecordBatchWriter, type WritableValue } from "./record-batch-writer.ts";
@@ -27,8 +27,8 @@ function bytesOf(value: WritableValue): Buffer | null {
   return value === null ? null : Buffer.from(value as string);
 }
 
-test("RecordBatchWriter writes the same batch as buildRecordBatch", () => {
-  fc.assert(
+test("RecordBatchWriter writes the same batch as buildRecordBatch", async () => {
+  await fc.assert(
     fc.property(records, fc.constantFrom(compression.NONE, compression.GZIP), (given, codec) => {
       const writer = new RecordBatchWriter(100);
       for (const { timestamp, key, value, headers } of given) writer.append(timestamp, key, value, headers);

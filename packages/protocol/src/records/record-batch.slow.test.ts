@@ -1,7 +1,7 @@
 /** Headers, encoding and decoding. Batches written by Kafka itself are in kafka-batches.test.ts. */
 import assert from "node:assert";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ProtocolError } from "../protocol-error.ts";
 import {
   buildRecordBatch,
@@ -19,7 +19,7 @@ const options = { decompressedBytesMax: 1_000_000 };
 const oneRecord = [{ timestamp: 1, key: null, value: Buffer.from("value") }];
 
 for (const [name, codec] of testCompressionCodecs) {
-  test(`a built record batch decodes to its records: ${name}`, () => {
+  test(`a built record batch decodes to its records: ${name}`, async () => {
     const property = fc.property(arbitraryRecords, fc.nat(1e15), (records, baseOffset) => {
       const b = buildRecordBatch({ records, baseOffset, compression: codec });
       assert.strictEqual(findBatchEndPosition(b, 0), b.length);
@@ -31,7 +31,7 @@ for (const [name, codec] of testCompressionCodecs) {
       }));
       assert.deepStrictEqual(readRecords(b, 0, options), expected);
     });
-    fc.assert(property, { numRuns: 200 });
+    await fc.assert(property, { numRuns: 200 });
   });
 }
 

@@ -1,7 +1,7 @@
 /** Validating a client's batch: the results for valid batches, and every kind of error. */
 import assert from "node:assert";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Int64 } from "../int64.ts";
 import {
   buildRecordBatch,
@@ -54,7 +54,7 @@ function range(timestamps: readonly Int64[]): [Int64, Int64] {
 }
 
 for (const [name, codec] of testCompressionCodecs) {
-  test(`validateRecords returns the count and timestamps of any valid batch: ${name}`, () => {
+  test(`validateRecords returns the count and timestamps of any valid batch: ${name}`, async () => {
     const property = fc.property(arbitraryRecords, (records) => {
       const walk = validateRecords(buildRecordBatch({ records, compression: codec }), 0, options);
       assert.strictEqual(walk.error, undefined, walk.message);
@@ -65,7 +65,7 @@ for (const [name, codec] of testCompressionCodecs) {
       assert.strictEqual(walk.offsetDeltaOfMaxTimestamp, highest === -1 ? -1 : timestamps.indexOf(highest));
       assert.strictEqual(walk.minTimestamp, lowest);
     });
-    fc.assert(property, { numRuns: 200 });
+    await fc.assert(property, { numRuns: 200 });
   });
 }
 

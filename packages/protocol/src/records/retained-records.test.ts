@@ -4,7 +4,7 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { buildRecordBatch } from "./build-record-batch.ts";
 import { type Compression, compression, recordBatch } from "./record-batch.ts";
 import { forEachRecord, readRecords } from "./record-view.ts";
@@ -22,9 +22,9 @@ const record = fc.record({
   headers: fc.array(fc.record({ key: fc.string({ maxLength: 10 }), value: bytes }), { maxLength: 2 }),
 });
 
-test("records retained by compaction are read back unchanged", () => {
+test("records retained by compaction are read back unchanged", async () => {
   const retained = new CompactedBatchBuilder();
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(record, fc.boolean()), { minLength: 1, maxLength: 20, size: "max" }),
       fc.constantFrom(...Object.values(compression)),

@@ -14,7 +14,7 @@ const legacyMessageBytesMin = 26;
 
 /** Ends before the first batch that is incomplete. Throws ProtocolError for an offset beyond 2^53. */
 export function* iterateStoredBatches(log: Buffer): Generator<StoredBatch> {
-  for (let at = 0; log.length - at >= legacyMessageBytesMin; ) {
+  for (let at = 0; log.length - at >= legacyMessageBytesMin;) {
     const size = recordBatch.sizeInBytes(log, at);
     const isLegacy = recordBatch.magic(log, at) < 2;
     if (size < (isLegacy ? legacyMessageBytesMin : recordBatchHeaderBytes) || size > log.length - at) return;

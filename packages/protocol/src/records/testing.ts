@@ -1,5 +1,5 @@
 /** Arbitrary batches for this package's tests. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { RecordToWrite } from "./build-record-batch.ts";
 import { type Compression, compression } from "./record-batch.ts";
 

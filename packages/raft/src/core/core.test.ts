@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describeQuorum } from "./describe.ts";
 import type { ElectionState } from "./election-state.ts";
 import type { RaftEffect, RaftInput, RaftState, RaftStepContext } from "./state.ts";
@@ -179,7 +179,7 @@ class Replica {
   }
 }
 
-test("Raft keeps its epochs, high watermark and committed records through appends, syncs, crashes and restarts", () => {
+test("Raft keeps its epochs, high watermark and committed records through appends, syncs, crashes and restarts", async () => {
   const action = fc.oneof(
     {
       weight: 4,
@@ -202,7 +202,7 @@ test("Raft keeps its epochs, high watermark and committed records through append
     { weight: 1, arbitrary: fc.record({ type: fc.constant("resign" as const) }) },
   );
   let commits = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(action, { maxLength: 60, size: "max" }), (actions) => {
       const replica = new Replica();
       replica.start();

@@ -41,7 +41,7 @@ export class FakeSchemasTopic {
       open: ends,
       ends,
       async *read(signal) {
-        for (let next = 0; !signal.aborted; ) {
+        for (let next = 0; !signal.aborted;) {
           const records = topic.#records.filter(({ offset }) => offset >= next);
           next = topic.#end;
           yield { partition: 0, records: records.map((record) => ({ ...record, partition: 0 })), nextOffset: next };

@@ -29,7 +29,7 @@ export async function splitFirstLine(
 ): Promise<{ readonly line: Buffer; readonly rest: AsyncIterable<Buffer> }> {
   const begun: Buffer[] = [];
   let after: Buffer | undefined;
-  for (let begunBytes = 0; after === undefined; ) {
+  for (let begunBytes = 0; after === undefined;) {
     const { done, value: bytes } = await body.next();
     if (done) break;
     const end = bytes.indexOf(lineFeed);

@@ -82,7 +82,7 @@ export async function readEvents(
   take: (events: readonly (readonly Frame[])[], bytes: number) => boolean,
 ): Promise<void> {
   const [reader, decoder] = [body.getReader(), new TextDecoder()];
-  for (let rest = ""; ; ) {
+  for (let rest = ""; ;) {
     const { value } = await reader.read();
     if (value === undefined) throw new Error("The server has closed the connection.");
     const lines = decoder.decode(value, { stream: true }).split("\n");

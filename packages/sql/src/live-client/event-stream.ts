@@ -241,7 +241,7 @@ function* textsOfEvent(frames: readonly EncodedFrame[]): Generator<string, void,
 function editsOf(before: readonly string[], rows: readonly string[]): string[] {
   let positions: Map<string, number> | undefined;
   const edits: string[] = [];
-  for (let at = 0; at < rows.length; ) {
+  for (let at = 0; at < rows.length;) {
     if (edits.length === searchesMax) positions = firstPositionsOf(before);
     const from = positions ? (positions.get(rows[at] as string) ?? -1) : before.indexOf(rows[at] as string);
     let count = 1;

@@ -253,7 +253,7 @@ async function readRequest({ body }: Request): Promise<LiveRequest> {
   const [reader, decoder] = [body?.getReader(), new TextDecoder()];
   let text = "";
   try {
-    for (let bytes = 0; bytes <= bodyBytesMax; ) {
+    for (let bytes = 0; bytes <= bodyBytesMax;) {
       const chunk: Uint8Array | undefined = (await reader?.read())?.value;
       if (chunk === undefined) return decodeRequest(JSON.parse(text));
       bytes += chunk.length;

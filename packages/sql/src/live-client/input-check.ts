@@ -39,7 +39,7 @@ export class InputCheck {
     } else if (++this.#changes >= changesBeforeCheck + checkRenders) this.#report(JSON.parse(before), JSON.parse(key));
     else if (this.#changes >= changesBeforeCheck) {
       const startMs = Date.now();
-      for (let reads = 0; reads < clockReadsMax && Date.now() === startMs; ) reads++;
+      for (let reads = 0; reads < clockReadsMax && Date.now() === startMs;) reads++;
       this.#render();
     }
   }

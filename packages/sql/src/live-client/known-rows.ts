@@ -36,7 +36,7 @@ export function editsOfKnownRows({ hashes, blockRows }: KnownRows, rows: readonl
     at + blockRows > rows.length ? undefined : starts.get(hashAt(at));
   const edits: string[] = [];
   let hasRun = false;
-  for (let at = 0; at < rows.length; ) {
+  for (let at = 0; at < rows.length;) {
     const from = startAt(at);
     let count = from === undefined ? 1 : blockRows;
     while (from !== undefined && startAt(at + count) === from + count) count += blockRows;

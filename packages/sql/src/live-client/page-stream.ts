@@ -25,8 +25,7 @@ type EncodedQuery = LiveQuery<unknown>["encoded"];
 
 /** The page's `caughtUp`: it gets the frame `waiting` first, unless the wait is over by then, and later `fresh`. */
 type FreshWait =
-  | { readonly name: "none" | "requested" | "announced" }
-  | { readonly name: "over"; readonly fresh: readonly Failure[] };
+  { readonly name: "none" | "requested" | "announced" } | { readonly name: "over"; readonly fresh: readonly Failure[] };
 
 const transitions: Transitions<FreshWait["name"]> = {
   none: ["requested"],

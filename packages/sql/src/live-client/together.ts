@@ -179,7 +179,7 @@ function remember({ newest: result, history }: Member): void {
 
 /** Returns -1 if there is none. */
 function commonEpochOf(members: readonly Member[]): number {
-  for (let epoch = Number.POSITIVE_INFINITY; ; ) {
+  for (let epoch = Number.POSITIVE_INFINITY; ;) {
     const lastUpTo = ({ history }: Member): number =>
       Math.max(-1, ...history.map(({ epochs: [from, to] }) => (from <= epoch ? Math.min(to, epoch) : -1)));
     const common = Math.min(...members.map(lastUpTo));

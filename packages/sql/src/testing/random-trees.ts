@@ -1,5 +1,6 @@
 /** Random syntax trees for property tests. All positions are 0, since there is no text. */
-import fc, { type Arbitrary } from "fast-check";
+import type { Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import type { ColumnDefinition } from "../common/parser/columns.ts";
 import type { DataType } from "../common/parser/data-types.ts";
 import type { Expression, InfixOperator } from "../common/parser/expression-tree.ts";

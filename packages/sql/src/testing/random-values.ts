@@ -1,5 +1,6 @@
 /** Random values of each type, for property tests. */
-import fc, { type Arbitrary } from "fast-check";
+import type { Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import type { SqlValue } from "../common/values/sql-value.ts";
 
 const wholeNumber = fc.oneof(

@@ -375,7 +375,7 @@ export class ApplicationInstance implements AssignmentListener<AssignedTask> {
     let nextTimerMs = Number.POSITIVE_INFINITY;
     this.#nextTimerMs = 0;
     const turns = this.#currentTurns();
-    for (let idleTurns = 0; idleTurns < turns.length; ) {
+    for (let idleTurns = 0; idleTurns < turns.length;) {
       const turn = turns[this.#turnCount++ % turns.length] as TaskTurn;
       const isIdle = !turn.process(endMs);
       for (const task of turn.tasks) nextTimerMs = Math.min(nextTimerMs, task.runTimers() ?? nextTimerMs);

@@ -18,7 +18,7 @@ test("an at-least-once application processes a record once although it takes lon
   const builder = new Builder(texts);
   const work = (value: string): string => {
     calls.push(value);
-    for (const endMs = performance.now() + 1.2 * sessionMs; performance.now() < endMs; );
+    for (const endMs = performance.now() + 1.2 * sessionMs; performance.now() < endMs;);
     return value;
   };
   builder.stream<string, string>("in").mapValues(work, { value: text }).to("out");

@@ -74,9 +74,7 @@ type OuterJoiner<Key, Value, Other, Result> = (
 
 type Joinable<Key, RowKey, Other> = Stream<Key, Other> | Table<Key, Other> | GlobalTable<RowKey, Other>;
 type JoinOptions<Key, Value, RowKey, Result> =
-  | TableJoinOptions<Key, Result>
-  | StreamJoinOptions<Key, Result>
-  | LookupOptions<Key, Value, RowKey, Result>;
+  TableJoinOptions<Key, Result> | StreamJoinOptions<Key, Result> | LookupOptions<Key, Value, RowKey, Result>;
 
 /** A stream of records. `builder.stream()` creates it. */
 export class Stream<Key, Value> {

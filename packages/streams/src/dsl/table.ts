@@ -35,8 +35,7 @@ type OuterJoiner<Value, Other, Result> = (value: Value | null, other: Other | nu
 
 /** Without `on`, the tables are joined by their keys. */
 type JoinOptions<Key, Value, ForeignKey, Result> =
-  | Materialized<Key, Result>
-  | ForeignKeyJoinOptions<Key, Value, ForeignKey, Result>;
+  Materialized<Key, Result> | ForeignKeyJoinOptions<Key, Value, ForeignKey, Result>;
 
 /** The latest value of each key, and its updates. `builder.table()` creates it. */
 export class Table<Key, Value> {

@@ -8,7 +8,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
 import { ProtocolError } from "@samsa/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as formats from "./index.ts";
 
 interface Format<Value> {
@@ -168,11 +168,11 @@ for (const [name, { encode, decode, values }] of Object.entries(table) as [strin
     }
   });
 
-  test(`values encoded in the streams format ${name} decode to the same values`, () => {
-    fc.assert(fc.property(values, (value) => assert.deepEqual(readable(decode(encode(value))), readable(value))));
+  test(`values encoded in the streams format ${name} decode to the same values`, async () => {
+    await fc.assert(fc.property(values, (value) => assert.deepEqual(readable(decode(encode(value))), readable(value))));
   });
 
-  test(`corrupt bytes in the streams format ${name} either decode or throw a ProtocolError`, () => {
+  test(`corrupt bytes in the streams format ${name} either decode or throw a ProtocolError`, async () => {
     const anyBytes = fc.oneof(
       bytes,
       fc.tuple(values, fc.nat(), fc.nat(255), fc.integer({ min: -3, max: 20 })).map(([value, at, byte, cut]) => {
@@ -181,7 +181,7 @@ for (const [name, { encode, decode, values }] of Object.entries(table) as [strin
       }),
     );
     let refused = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(anyBytes, (bad) => {
         try {
           decode(bad);

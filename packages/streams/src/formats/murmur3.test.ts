@@ -1,7 +1,7 @@
 /** The hash against Kafka 4.3.1's `Murmur3.hash128`, and its arithmetic against BigInt's. */
 import assert from "node:assert/strict";
 import test from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { murmur3 } from "./murmur3.ts";
 import { MutableUint64 } from "./mutable-uint64.ts";
 
@@ -32,9 +32,9 @@ function unsigned(word: MutableUint64): bigint {
   return BigInt.asUintN(64, (BigInt(word.high) << 32n) | BigInt(word.low >>> 0));
 }
 
-test("MutableUint64 adds, multiplies and rotates like a native 64-bit integer", () => {
+test("MutableUint64 adds, multiplies and rotates like a native 64-bit integer", async () => {
   const word = fc.record({ high: fc.integer(), low: fc.integer() });
-  fc.assert(
+  await fc.assert(
     fc.property(word, word, fc.integer({ min: 1, max: 31 }), (a, b, bits) => {
       const [first, second] = [unsigned(new MutableUint64(a.high, a.low)), unsigned(new MutableUint64(b.high, b.low))];
       const result = (change: (changed: MutableUint64) => void): bigint => {

@@ -100,7 +100,7 @@ test("100 concurrent remote readers download each byte from the object store abo
 test("a sequential reader's remote records are prefetched in few object store requests", async () => {
   const { fetch, loaded } = openReader();
   let waits = 0;
-  for (let offset = batches - 300; offset < batches; ) {
+  for (let offset = batches - 300; offset < batches;) {
     const { next, hasWaited } = await fetch(offset);
     if (hasWaited) waits++;
     offset = next;

@@ -198,7 +198,7 @@ export class RemoteReader {
   async #loadAll(partition: RemotePartition, request: ReadRequest, first: PendingCacheLoad): Promise<void> {
     const segmentId = partition.remote.at(request.offset, partition.log)?.id;
     let retries = 0;
-    for (let missing: unknown = first; missing instanceof PendingCacheLoad && !this.#isClosed; ) {
+    for (let missing: unknown = first; missing instanceof PendingCacheLoad && !this.#isClosed;) {
       try {
         await missing.load();
         missing = this.#attempt(partition, request);
@@ -289,7 +289,7 @@ export class RemoteReader {
   #preloadAfter(partition: RemotePartition, current: RemoteSegment, bytesMax: number): void {
     const { log, remote } = partition;
     let { endOffset } = current;
-    for (let left = bytesMax; left > 0 && this.#options.cache.hasSpareLoads; ) {
+    for (let left = bytesMax; left > 0 && this.#options.cache.hasSpareLoads;) {
       const next = remote.at(endOffset + 1, log);
       if (next === undefined || next.endOffset <= endOffset || next.startOffset >= log.localStartOffset) return;
       if (next.sizeInBytes > 0) void new RemoteSegmentReader(this.#options, partition, next).preload(left);

@@ -15,7 +15,7 @@ const blockBytes = 512;
 export function readTieredFixtureFiles(): Map<string, Buffer> {
   const archive = gunzipSync(readFileSync(join(testdata, "apache-kafka.tar.gz")));
   const files = new Map<string, Buffer>();
-  for (let at = 0; at + blockBytes <= archive.length; ) {
+  for (let at = 0; at + blockBytes <= archive.length;) {
     const text = (from: number, length: number): string =>
       archive.toString("utf8", at + from, at + from + length).replace(/\0.*$/s, "");
     const name = text(0, 100);

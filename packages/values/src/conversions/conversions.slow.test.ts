@@ -1,7 +1,7 @@
 /** Decoding, converting and encoding: a value arrives equal, or is unconvertible. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   createConverter,
   createDecoder,
@@ -40,15 +40,15 @@ function withEncodings(type: Type): Type[] {
   );
 }
 
-const samples = (type: Type, values: readonly Value[]): Value[] => [
+const samples = async (type: Type, values: readonly Value[]): Promise<Value[]> => [
   ...values,
-  ...fc.sample(arbitraryValue(type), { seed: 1, numRuns: 40 }),
+  ...(await fc.sample(arbitraryValue(type), { seed: 1, numRuns: 40 })),
 ];
 
-test("extreme and random values of each type round-trip through JSON in every encoding", () => {
+test("extreme and random values of each type round-trip through JSON in every encoding", async () => {
   for (const { type, values } of boundaryValueSets) {
     for (const encoded of withEncodings(type)) {
-      for (const value of samples(type, values)) {
+      for (const value of await samples(type, values)) {
         const json = printJson(createEncoder(encoded)(value));
         assert.deepEqual(shown(createDecoder(encoded)(parseExactJson(json))), value, `${printType(encoded)} ${json}`);
       }
@@ -56,7 +56,7 @@ test("extreme and random values of each type round-trip through JSON in every en
   }
 });
 
-test("a conversion between any two scalar types either reports that the value does not fit, or is reversible", () => {
+test("a conversion between any two scalar types either reports that the value does not fit, or is reversible", async () => {
   const scalars = boundaryValueSets.filter(({ type }) => !isNestedType(type) && type.kind !== "json");
   let converted = 0;
   for (const { type: from, values } of scalars) {
@@ -70,7 +70,7 @@ test("a conversion between any two scalar types either reports that the value do
         from.kind === "numeric"
       )
         continue;
-      for (const value of samples(from, values)) {
+      for (const value of await samples(from, values)) {
         const result = createConverter(from, to)(value);
         if (result instanceof UnconvertibleValue) continue;
         const back = shown(createConverter(to, from)(result));

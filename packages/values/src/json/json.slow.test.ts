@@ -1,7 +1,7 @@
 /** The scanner, and parsing and printing without losses. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { JsonScanner, parseExactJson, parseJson, parseLosslessJson, printDiagnosticJson, printJson } from "../index.ts";
 
 const outcome = (parse: () => unknown): unknown => {
@@ -12,12 +12,12 @@ const outcome = (parse: () => unknown): unknown => {
   }
 };
 
-test("JsonScanner accepts and rejects the same texts as JSON.parse", () => {
+test("JsonScanner accepts and rejects the same texts as JSON.parse", async () => {
   const insert = fc.constantFrom("", ...'"\\,:{}[]0-.e+ un\n\u0001é');
   const damaged = fc
     .tuple(fc.json({ stringUnit: "binary" }), fc.nat(60), fc.nat(1), insert)
     .map(([text, at, cut, added]) => (text.slice(0, at) + added + text.slice(at + cut)).toWellFormed());
-  fc.assert(
+  await fc.assert(
     fc.property(damaged, (text) => {
       const expected = outcome(() => JSON.parse(text));
       const reparsed = () => JSON.parse(printJson(parseExactJson(Buffer.from(text))));
@@ -30,9 +30,9 @@ test("JsonScanner accepts and rejects the same texts as JSON.parse", () => {
   );
 });
 
-test("parseExactJson keeps the text of every number", () => {
+test("parseExactJson keeps the text of every number", async () => {
   const number = fc.stringMatching(/^-?(0|[1-9]\d{0,22})(\.[0-9]{1,9}|\.0{1,9}[0-9])?([eE][+-]?\d{1,3})?$/);
-  fc.assert(
+  await fc.assert(
     fc.property(number, (text) => assert.equal(printJson(parseExactJson(`[${text}]`)), `[${text}]`)),
     { numRuns: 5_000 },
   );
@@ -87,12 +87,12 @@ test("parseLosslessJson returns a RawJsonNumber only where a double would be pri
   assert.deepEqual(plain, [12.3, 1000, 0.1 + 0.2, 9007199254740993n]);
 });
 
-test("parseLosslessJson returns the same result for a string and for its UTF-8 bytes", () => {
+test("parseLosslessJson returns the same result for a string and for its UTF-8 bytes", async () => {
   const numbers = ["9007199254740993", "-1234567890.123456789012e2", "01234567890123456", "1234567890123456", "1e400"];
   const pieces = fc.constantFrom(...numbers, ...numbers, ...'[[]]{}""\\:,, ', '"__proto__":', '"\\u00001"', '"a":');
   const result = (json: string | Buffer) => outcome(() => printJson([parseLosslessJson(json)]));
   const texts = fc.array(pieces, { maxLength: 6 }).map((parts) => parts.join(""));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.constantFrom("?", "[?]", '["?"]', "{?}", '{"a":?}', "{ ? :1}"), (inner, outer) => {
       const text = outer.replace("?", inner);
       assert.deepEqual(result(text), result(Buffer.from(text)));

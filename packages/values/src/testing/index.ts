@@ -1,5 +1,5 @@
 /** Extreme and random values of each type, for the tests of everything that carries values. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatDecimal, powerOfTen } from "../scalars/decimals.ts";
 import { type Integer, integerRanges, normalizeInteger } from "../scalars/integers.ts";
 import type { IntegerKind, Type, Value } from "../type.ts";

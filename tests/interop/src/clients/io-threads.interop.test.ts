@@ -91,7 +91,7 @@ const retriesOf = (stored: StoredBatch): StoredBatch[] => Array.from({ length: r
 async function retryUntilBusy(round: readonly StoredBatch[], batchesMin: number): Promise<number> {
   const connection = await openRawConnection(setup.bootstrap);
   try {
-    for (const deadlineMs = Date.now() + busyTimeoutMs; Date.now() < deadlineMs; ) {
+    for (const deadlineMs = Date.now() + busyTimeoutMs; Date.now() < deadlineMs;) {
       const countBefore = await batchesOnThreads();
       const retries = round.map(({ topic, batch }) => produce(connection, topic, batch));
       assert.deepEqual(new Set(await Promise.all(retries)), new Set([0]));

@@ -170,7 +170,7 @@ async function endOffset(topic: string, isolationLevel: 0 | 1): Promise<number> 
  */
 async function sendUntilWithinTransaction(from: number): Promise<number> {
   const untilMs = Date.now() + deadlineMs;
-  for (let sent = from; sent < clicks.length; ) {
+  for (let sent = from; sent < clicks.length;) {
     const before = await endOffset("placed", 0);
     await send("clicks", clicks.slice(sent, sent + portion));
     sent += portion;

@@ -11,7 +11,7 @@ import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { testSeed as seed } from "@samsa/env/seeds";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Sql } from "postgres";
 import { PostgresServer } from "./postgres-server.ts";
 import { RedisAndSearchSinks } from "./redis-and-search-sinks.ts";
@@ -166,7 +166,7 @@ test("sinks keep an exact copy of a PostgreSQL database under random connector s
   context.after(() => admin.end({ timeout: 0 }).then(() => server.close()));
   await admin.unsafe("CREATE ROLE reader LOGIN REPLICATION");
   const worker = await (await openConnectFixture(context)).startSamsa();
-  for (const [index, setup] of fc.sample(setups, { seed, numRuns: setupCount }).entries()) {
+  for (const [index, setup] of (await fc.sample(setups, { seed, numRuns: setupCount })).entries()) {
     context.diagnostic(JSON.stringify({ ...setup, steps: undefined }));
     for (const name of [`shop${index}`, `shop${index}_copy`]) await admin.unsafe(`CREATE DATABASE ${name}`);
     await copy({ server, others, worker }, `shop${index}`, setup);

@@ -79,7 +79,7 @@ export class RedisAndSearchSinks {
   async documentsInSearch<Document>(table: string, sortedBy = "id"): Promise<Document[]> {
     const rows: Document[] = [];
     await fetch(`${this.searchUrl}/${table}/_refresh`, { method: "POST" });
-    for (let after: unknown[] | undefined; ; ) {
+    for (let after: unknown[] | undefined; ;) {
       const response = await fetch(`${this.searchUrl}/${table}/_search`, {
         method: "POST",
         headers: { "content-type": "application/json" },

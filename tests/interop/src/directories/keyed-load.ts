@@ -70,7 +70,7 @@ export class KeyedLoad {
   }
 
   async #fillKeyed(connection: RawConnection): Promise<void> {
-    for (let bytes = 0; bytes < this.#size.bytes.keyed; ) {
+    for (let bytes = 0; bytes < this.#size.bytes.keyed;) {
       const producer = this.#random(3) === 0 ? { producerId: 50 + this.#random(3) } : {};
       bytes += await this.#send(connection, { topic: "keyed", countMax: 200, ...producer });
     }
@@ -80,7 +80,7 @@ export class KeyedLoad {
     const open = new Set<number>();
     const end = (producerId: number): Promise<unknown> =>
       endTransaction(connection, `${this.#topicPrefix}transactional`, producerId, this.#random(2) === 0);
-    for (let bytes = 0; bytes < this.#size.bytes.transactional; ) {
+    for (let bytes = 0; bytes < this.#size.bytes.transactional;) {
       const producerId = this.#pick(transactionalProducers);
       const isTransactional = producerId !== plainProducer;
       bytes += await this.#send(connection, { topic: "transactional", countMax: 120, producerId, isTransactional });
@@ -92,7 +92,7 @@ export class KeyedLoad {
   }
 
   async #fillCodecs(connection: RawConnection): Promise<void> {
-    for (let bytes = 0; bytes < this.#size.bytes.codecs; ) {
+    for (let bytes = 0; bytes < this.#size.bytes.codecs;) {
       const compression = this.#pick([0, 1, 2, 3, 4] as const);
       bytes += await this.#send(connection, { topic: "codecs", countMax: 300, compression });
     }

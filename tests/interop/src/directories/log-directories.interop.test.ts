@@ -238,7 +238,7 @@ test("AssignReplicasToDirs gets the same responses as on Apache Kafka", async ()
 /** Numbered lines, `loadBytes` in total. */
 function* lines(): Generator<string> {
   const filler = "the quick brown fox jumps over the lazy dog ".repeat(40);
-  for (let bytes = 0, index = 0; bytes < loadBytes; ) {
+  for (let bytes = 0, index = 0; bytes < loadBytes;) {
     let chunk = "";
     for (let each = 0; each < linesPerChunk; each++)
       chunk += `${index++} ${filler.slice(0, 50 + ((index * 77) % 1500))}\n`;

@@ -163,7 +163,7 @@ test(`a diskless node loses no acknowledged record in ${kills} kills and ${twins
       { name: "stock", configs: { ...configs, "cleanup.policy": "compact" } },
     ]);
   const load = new Load(kafka);
-  for (let left = { kills, twins }; left.kills + left.twins > 0; ) {
+  for (let left = { kills, twins }; left.kills + left.twins > 0;) {
     await load.advanced();
     const old = node;
     if (randomInt(left.kills + left.twins) < left.kills) {

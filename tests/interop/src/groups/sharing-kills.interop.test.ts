@@ -79,7 +79,7 @@ class Workers {
 
 /** Waits until the group has no lag: each record was accepted or archived. */
 async function nothingIsLeft(admin: Admin): Promise<void> {
-  for (const endMs = Date.now() + 90_000; ; ) {
+  for (const endMs = Date.now() + 90_000; ;) {
     const offsets = await admin.shareGroups.offsets(group);
     const isDone = offsets.every((each) => each.error === undefined && each.lag === 0);
     if (offsets.length === partitions && isDone) return;

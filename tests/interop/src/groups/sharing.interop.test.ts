@@ -79,7 +79,7 @@ async function verify(name: string, clients: readonly ShareConsumerClient[], cou
   try {
     // All members must be there before the first record: a late one would take over records of others, with one more
     // delivery.
-    for (const end = Date.now() + 90_000; ; ) {
+    for (const end = Date.now() + 90_000; ;) {
       const shares = await partitionsPerMember(setup.bootstrap, group).catch(() => []);
       if (shares.length === members.length && shares.every((share) => share > 0)) break;
       assert(Date.now() < end && !members.some(({ hasGivenUp }) => hasGivenUp), `${shares}\n${members.join("\n──\n")}`);

@@ -88,7 +88,7 @@ test("a client re-authenticates before its session expires, without errors", asy
   });
   const producer = kafka.producer();
   const sent = [];
-  for (const startedMs = performance.now(); performance.now() - startedMs < 3 * loginMsMax; )
+  for (const startedMs = performance.now(); performance.now() - startedMs < 3 * loginMsMax;)
     sent.push((await producer.send("renewed", { value: "1" })).offset);
   assert.deepEqual(sent, [...sent.keys()]);
 });

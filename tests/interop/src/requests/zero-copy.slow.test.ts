@@ -8,7 +8,7 @@ import { fetchRequest } from "@samsa/protocol/messages/fetch-request";
 import { fetchResponse } from "@samsa/protocol/messages/fetch-response";
 import { produceRequest } from "@samsa/protocol/messages/produce-request";
 import { buildRecordBatch } from "@samsa/protocol/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type RunningNode, startNode } from "samsa";
 import { openRawConnection } from "./raw-connection.ts";
 
@@ -49,19 +49,14 @@ test("fetches with random offsets and limits return the same bytes with and with
   const target = fc.record({ fetchOffset: fc.nat(batches - 1), partitionMaxBytes: fc.nat(2_000_000) });
   const limits = fc.record({ maxBytes: fc.nat(4_000_000), isolationLevel: fc.nat(1) });
   const version = fc.constantFrom(4, 11, 12);
-  const property = fc.asyncProperty(
-    fc.tuple(target, target, target),
-    limits,
-    version,
-    async (targets, limits, version) => {
-      const topics = [{ topic: "t", partitions: targets.map((each, partition) => ({ ...each, partition })) }];
-      const request = { ...limits, minBytes: 1, maxWaitMs: 0, topics };
-      const [sent, copied] = await Promise.all(connections.map((each) => each.request(fetchRequest, version, request)));
-      assert(sent !== undefined && copied !== undefined && sent.equals(copied));
-      for (const { records } of decodeMessage(fetchResponse, version, sent).responses[0]?.partitions ?? [])
-        recordBytes += records?.length ?? 0;
-    },
-  );
+  const property = fc.property(fc.tuple(target, target, target), limits, version, async (targets, limits, version) => {
+    const topics = [{ topic: "t", partitions: targets.map((each, partition) => ({ ...each, partition })) }];
+    const request = { ...limits, minBytes: 1, maxWaitMs: 0, topics };
+    const [sent, copied] = await Promise.all(connections.map((each) => each.request(fetchRequest, version, request)));
+    assert(sent !== undefined && copied !== undefined && sent.equals(copied));
+    for (const { records } of decodeMessage(fetchResponse, version, sent).responses[0]?.partitions ?? [])
+      recordBytes += records?.length ?? 0;
+  });
   // Records are copied until the finished segments are synced.
   await context.waitFor(
     async () => {

@@ -64,7 +64,7 @@ test("a time travel query returns no record written after its snapshot, and pyic
   assert.deepEqual(await count(), [[2]]);
   // The catalog dates the commits of the last ten seconds back.
   const earlier = () => count(`AT (TIMESTAMP => epoch_ms(${betweenMs}))`);
-  for (const endMs = Date.now() + 60_000; String(await earlier()) !== "1" && Date.now() < endMs; ) await sleep(500);
+  for (const endMs = Date.now() + 60_000; String(await earlier()) !== "1" && Date.now() < endMs;) await sleep(500);
   assert.deepEqual(await earlier(), [[1]]);
   const sql = 'SELECT sum("data_file.record_count")::INT FROM iceberg';
   assert.deepEqual(await readers.query({ engine: "pyiceberg", catalog, table: "history", entries: true, sql }), [[2]]);
@@ -150,7 +150,7 @@ test("a table with --latest has exactly the newest row of each key, also when fi
     if (visits % 5 === 0) assert.deepEqual(await byPyiceberg(), expected());
   }
   const state = () => fixture.shown("customers");
-  for (const endMs = Date.now() + 60_000; (await state()).files > 20 && Date.now() < endMs; ) await sleep(200);
+  for (const endMs = Date.now() + 60_000; (await state()).files > 20 && Date.now() < endMs;) await sleep(200);
   const { files, rows, isLatest } = await state();
   assert(files <= 20);
   assert.deepEqual([rows, isLatest], [latest.size, true]);
@@ -187,7 +187,7 @@ test("rows that DuckDB deletes stay deleted when files are merged", async () => 
     sum += n;
     assert.deepEqual(await query(all), [[n < 9 ? n : n - 1, sum]]);
   }
-  for (const endMs = Date.now() + 60_000; (await files()) > 5 && Date.now() < endMs; ) await sleep(200);
+  for (const endMs = Date.now() + 60_000; (await files()) > 5 && Date.now() < endMs;) await sleep(200);
   assert((await files()) <= 5);
   assert.deepEqual(await query(all), [[17, sum]]);
   const sql = "SELECT count(*)::INT, sum(n)::INT FROM iceberg";

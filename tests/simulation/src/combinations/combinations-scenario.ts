@@ -205,7 +205,7 @@ class CombinationsScenario {
       (await kafka.admin().records.offsets([{ topic, partition }], at))[0]?.offset ?? Number.NaN;
     const [start, end] = [await offsetAt("earliest"), await offsetAt("latest")];
     const fetched: CommittedRecord[] = [];
-    for (let offset = start; offset < end; ) {
+    for (let offset = start; offset < end;) {
       const options = {
         deadline: new Deadline(kafka.cluster.world.clock, 30_000),
         isReadCommitted: true,

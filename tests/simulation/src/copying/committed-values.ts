@@ -13,7 +13,7 @@ const fetchBytesMax = 1_048_576;
 /** Reads the whole partition. Returns undefined while it has an open transaction, which hides later records. */
 export async function committedValues(client: Client, topic: string, partition: number): Promise<string[] | undefined> {
   const values: string[] = [];
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const next = await client.request(
       copyApis.fetch,
       () => ({

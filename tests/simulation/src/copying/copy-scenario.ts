@@ -251,7 +251,7 @@ class CopyScenario {
 
   async #untilCopied(client: Client): Promise<void> {
     const startedMs = this.#simulation.nowMs;
-    for (let left = partitions; left > 0; ) {
+    for (let left = partitions; left > 0;) {
       assert(this.#simulation.nowMs - startedMs < copiedMsMax, `everything is copied: ${left} partitions are not`);
       await this.#sleep(200);
       const topics = [{ name: input, partitionIndexes: Array.from({ length: partitions }, (_, index) => index) }];

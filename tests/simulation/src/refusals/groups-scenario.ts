@@ -148,7 +148,7 @@ class RefusedGroups {
       onRevoked: (partitions) => stage.logger.info(`${host} ends ${partitions.map(({ partition }) => partition)}`),
     });
     this.#closeAtTheEnd(() => void stage.watch(`close of ${host}`, consumer.close()));
-    for (let isClosed = false; !isClosed; ) {
+    for (let isClosed = false; !isClosed;) {
       try {
         for await (const { partition, offset, value } of consumer) this.#see(partition, offset, value);
         isClosed = true;

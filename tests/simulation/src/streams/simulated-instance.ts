@@ -84,7 +84,7 @@ export class SimulatedInstance {
     assert(application !== undefined);
     const view: View<string, number> = { store: totalsStore };
     const rows = application.read(view);
-    for (let isReady = false; !isReady; ) {
+    for (let isReady = false; !isReady;) {
       isReady = application.hasRows(view);
       for (const [word, total] of totals) {
         try {

@@ -122,7 +122,7 @@ export class TieredCluster {
       }
     })();
     // Late objects add up, so the timeout only applies to a reader that makes no progress.
-    for (let before = -1; before < read.length && read.length < ledger.length; ) {
+    for (let before = -1; before < read.length && read.length < ledger.length;) {
       before = read.length;
       await Promise.race([reading, this.sleep(waitMsMax)]);
     }

@@ -39,7 +39,7 @@ export class Counter {
 
   /** Ends a few steps after a checkpoint. */
   async countBeyondCheckpoint(host = "one"): Promise<void> {
-    for (const before = await this.changelogEnd(); before === (await this.changelogEnd()); ) await this.count(1, host);
+    for (const before = await this.changelogEnd(); before === (await this.changelogEnd());) await this.count(1, host);
     await this.count(2, host);
     const end = await this.changelogEnd();
     await this.count(3, host);

@@ -24,7 +24,7 @@ async function play<Result>(
       try {
         const statement = await servers.on("sql").prepare(text, session);
         const rows: unknown[] = statement.columns ? [statement.columns.map(({ name }) => name)] : [];
-        for (const batches = statement.run(values, new AbortController()); ; ) {
+        for (const batches = statement.run(values, new AbortController()); ;) {
           const { done, value } = await batches.next();
           if (done) return [value, ...rows].join(" | ");
           rows.push(...value);

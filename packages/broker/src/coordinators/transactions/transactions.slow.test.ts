@@ -18,7 +18,7 @@ async function clientOf({ connect }: TestNode, version: 1 | 2): Promise<TestTran
 async function committed({ connect }: TestNode, count: number): Promise<string[]> {
   const client = await connect();
   const values: string[] = [];
-  for (let fetchOffset = 0; values.length < count; ) {
+  for (let fetchOffset = 0; values.length < count;) {
     const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }];
     const request = { maxWaitMs: 1000, minBytes: 1, maxBytes: 1 << 20, isolationLevel: 1, sessionEpoch: -1 };
     const topics = [{ topic: "t", topicId: zeroUuid, partitions }];

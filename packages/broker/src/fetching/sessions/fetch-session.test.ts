@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import { errorCode } from "@samsa/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { HostedPartition, PartitionWaiter } from "../../partitions/partition.ts";
 import { WaiterList, type WaiterListEntry } from "../../partitions/waiter-list.ts";
 import type { CachedPartitionState, RequestedFetchPartition } from "./fetch-session.ts";
@@ -336,8 +336,8 @@ function happen(client: Client, event: typeof change extends fc.Arbitrary<infer 
   else changed.setError(event.error);
 }
 
-test("a fetch session that reads only changed partitions returns the same responses as a session that reads all partitions", () => {
-  fc.assert(
+test("a fetch session that reads only changed partitions returns the same responses as a session that reads all partitions", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.oneof(change, fetching), { minLength: 5, maxLength: 60, size: "max" }), (events) => {
       const client = new Client();
       const everything = new Everything();

@@ -88,7 +88,7 @@ export class DeadLetterQueueWriter {
       const refusal = this.#refusalOf(given) ?? (await this.#createTopic(given.topic));
       if (refusal !== undefined) throw new Error(refusal);
       await this.#removeInheritedRetention(given);
-      for (let first = given.first; first <= given.last; ) {
+      for (let first = given.first; first <= given.last;) {
         const letters = await this.#lettersFrom(delivery, first);
         await this.#sendAll(delivery, letters);
         first += letters.length;

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AcquiredRecords } from "./acquired-records.ts";
 import type { OffsetRange } from "./record-state-ranges.ts";
 import {
@@ -145,35 +145,35 @@ function run(chance: readonly number[], make: Make): void {
 }
 
 const chance = fc.array(fc.nat({ max: 9999 }), { minLength: 7, maxLength: 1500, size: "max" });
-const outcome = (make: Make) =>
-  fc.check(
+const check = (make: Make) =>
+  fc.assert(
     fc.property(chance, (drawn) => run(drawn, make)),
     { numRuns: 100 },
   );
 
-test("in random operations on a share partition, no record is lost, delivered too often or locked forever", () => {
-  const { failed, errorInstance, counterexample } = outcome(() => new SharePartition(() => settings, 0));
-  assert(!failed, `${errorInstance} ${counterexample}`);
+test("in random operations on a share partition, no record is lost, delivered too often or locked forever", async () => {
+  await check(() => new SharePartition(() => settings, 0));
 });
 
-test("the share partition's invariant check detects a lock that never expires, a lowered delivery count and a skipped record", () => {
-  const caught = (make: Make, message: RegExp) => assert.match(`${outcome(make).errorInstance}`, message);
+test("the share partition's invariant check detects a lock that never expires, a lowered delivery count and a skipped record", async () => {
+  const caught = (make: Make, message: RegExp) =>
+    assert.rejects(check(make), ({ cause }: Error) => message.test(String(cause)));
   class EndlessLocks extends SharePartition {
     override endLocks(): RecordStateChange[] {
       return [];
     }
   }
-  caught(() => new EndlessLocks(() => settings, 0), /is held for ever/);
+  await caught(() => new EndlessLocks(() => settings, 0), /is held for ever/);
   class ForgettingRelease extends SharePartition {
     override acquire(request: AcquireRecordsRequest): AcquiredRecords[] {
       return super.acquire(request).map((range) => ({ ...range, deliveryCount: Math.max(1, range.deliveryCount - 1) }));
     }
   }
-  caught(() => new ForgettingRelease(() => settings, 0), /deliveries of/);
+  await caught(() => new ForgettingRelease(() => settings, 0), /deliveries of/);
   class HastyStart extends SharePartition {
     override get start(): number {
       return Math.min(this.end, super.start + 1);
     }
   }
-  caught(() => new HastyStart(() => settings, 0), /was passed by/);
+  await caught(() => new HastyStart(() => settings, 0), /was passed by/);
 });

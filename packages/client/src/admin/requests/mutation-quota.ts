@@ -38,7 +38,7 @@ export async function sendWithinQuota<Topic extends { readonly name: string }, R
   const finished: Result[] = [];
   let deadline = requests.deadline(options);
   let pending = topics;
-  for (let waitedMs = 0; ; ) {
+  for (let waitedMs = 0; ;) {
     const { throttleTimeMs, results } = await send(pending, deadline);
     const throttled = new Set(results.filter(isThrottled).map(({ name }) => name));
     const waitMs = Math.max(throttleTimeMs, waitMsMin);

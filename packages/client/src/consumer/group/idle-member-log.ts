@@ -56,7 +56,7 @@ export class IdleMemberLog {
 
   /** Never rejects. */
   async #check(member: { readonly identity: GroupIdentity }, signal: AbortSignal): Promise<void> {
-    for (let isSettled = false; !isSettled; ) {
+    for (let isSettled = false; !isSettled;) {
       await sleep(this.#cluster.world.clock, logAfterMs, { signal, background: true });
       if (signal.aborted) return;
       isSettled = await this.#explain(member.identity, signal).catch((error: unknown) => !isTemporary(error));

@@ -18,8 +18,7 @@ const defaultRetentionMs = 86_400_000;
  * From `sinceMs` on, by the wall clock, the deletions that it lacks were kept for `delete.retention.ms`.
  */
 export type ReaderPhase =
-  | { readonly name: "empty" }
-  | { readonly name: "loading" | "following"; readonly sinceMs: number };
+  { readonly name: "empty" } | { readonly name: "loading" | "following"; readonly sinceMs: number };
 
 export interface DeletionWatchOptions {
   readonly topic: string;

@@ -115,7 +115,7 @@ export class PartitionProgress {
   /** A binary search, because any number of finished records can follow a slow one. */
   #findUnfinished(offset: number): Begun | undefined {
     let low = 0;
-    for (let high = this.#begun.length; low < high; ) {
+    for (let high = this.#begun.length; low < high;) {
       const middle = (low + high) >>> 1;
       if ((this.#begun[middle] as Begun).offset < offset) low = middle + 1;
       else high = middle;

@@ -21,12 +21,7 @@ export type Partitioner = (choice: PartitionChoice) => number | undefined;
 
 /** The partitioners of other clients, which put a key into the same partition as these do. */
 export type PartitionerName =
-  | "kafkajs"
-  | "kafkajs-legacy"
-  | "consistent_random"
-  | "consistent"
-  | "murmur2_random"
-  | "platformatic";
+  "kafkajs" | "kafkajs-legacy" | "consistent_random" | "consistent" | "murmur2_random" | "platformatic";
 
 /**
  * The partitioners of other clients, so that keys stay on their partitions when a service switches clients. Records

@@ -249,7 +249,7 @@ export class RecordAccumulator {
   }
 
   #appendWaiting(): void {
-    for (let hasAppended = true; hasAppended; ) {
+    for (let hasAppended = true; hasAppended;) {
       hasAppended = false;
       for (const queue of this.#crowded) {
         for (let turn = 0; turn < recordsInTurn && this.#hasRoom(queue); turn++) {

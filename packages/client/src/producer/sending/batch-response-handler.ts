@@ -203,7 +203,7 @@ export class BatchResponseHandler {
     const sentByMs = cluster.world.clock.monotonicMs() - settings.deliveryTimeoutMs + responseMs;
     const first = (): ProducerBatch | undefined => queue.waiting[0] ?? queue.open;
     if (queue.inFlight.length > 0)
-      for (let next = first(); next?.order === undefined && next !== undefined && next.oldestMs <= sentByMs; ) {
+      for (let next = first(); next?.order === undefined && next !== undefined && next.oldestMs <= sentByMs;) {
         this.#expireIn(queue, next, sentByMs);
         next = next.isSettled ? first() : undefined;
       }

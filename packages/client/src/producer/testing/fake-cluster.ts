@@ -20,12 +20,7 @@ import { type AppendResult, FakePartition, parseReceivedBatch, type ReceivedBatc
  * refused as invalid. With `storedWithError` the batch is in the log, and its response is this error code.
  */
 export type BatchFault =
-  | "stored"
-  | "request lost"
-  | "response lost"
-  | number
-  | readonly number[]
-  | { readonly storedWithError: number };
+  "stored" | "request lost" | "response lost" | number | readonly number[] | { readonly storedWithError: number };
 
 /** The fate of a whole request. Meanwhile the broker reads nothing more from the connection. */
 export interface RequestFault {

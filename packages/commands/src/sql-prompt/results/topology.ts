@@ -26,7 +26,7 @@ export function drawTopology(description: string, room: number): string | undefi
     if (first.before.length === 0 && first.after.length === 0) ways.push(wrapped([first.shown], room));
     for (const next of first.after) {
       const way = [first];
-      for (let node = nodes.get(next); node !== undefined && !way.includes(node); ) {
+      for (let node = nodes.get(next); node !== undefined && !way.includes(node);) {
         way.push(node);
         node = isJunction(node) ? undefined : nodes.get(node.after[0] ?? "");
       }

@@ -312,7 +312,7 @@ export class FileReader {
     if (warning !== undefined) this.#reportMalformed(warning);
     const layout = this.#format === "csv" ? await this.#skipHeader(file, path, mayEnd) : undefined;
     if (this.#format === "csv" && layout === undefined) return;
-    for (let chunks = 1; this.position < size && !this.#context.signal.aborted; ) {
+    for (let chunks = 1; this.position < size && !this.#context.signal.aborted;) {
       const read = await this.#text(file, path, this.#at, chunks);
       const ends = endsIn(read.text, layout, recordsMax);
       const isLast = ends.length === 0;

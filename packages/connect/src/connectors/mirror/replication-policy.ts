@@ -61,7 +61,7 @@ export class ReplicationPolicy {
   isFromTarget(topic: string): boolean {
     if (this.#keepsName(topic)) return false;
     const { separator, target } = this.#options;
-    for (let rest = topic; ; ) {
+    for (let rest = topic; ;) {
       const end = rest.indexOf(separator);
       if (end <= 0) return false;
       if (rest.slice(0, end) === target) return true;

@@ -33,7 +33,7 @@ const scripted = source({
         return (position) => position >= end;
       },
     });
-    for (let position = Number(context.offset?.position ?? 0); ; ) {
+    for (let position = Number(context.offset?.position ?? 0); ;) {
       while (position === logs.get(name)?.length) await context.sleep(5);
       const entry = logs.get(name)?.[position++];
       if (entry === ";") {
@@ -53,7 +53,7 @@ const once = source({
     const topicOf = (table: string): string => `${name}.${table}`;
     await announceSnapshot?.({ topicPrefix: name, topicOf, isNew: context.offset === undefined });
     if (unreachable.has(name)) throw new ConfigurationRefused("The database is gone.");
-    for (let position = Number(context.offset?.position ?? 0); ; ) {
+    for (let position = Number(context.offset?.position ?? 0); ;) {
       while (position === logs.get(name)?.length) await context.sleep(5);
       const entry = logs.get(name)?.[position++];
       if (entry === ";") return;

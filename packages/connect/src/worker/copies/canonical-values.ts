@@ -110,7 +110,7 @@ function ofJson({ form, side, isJsonParsed }: Notation): Canonicalizer {
   return (value) => {
     let document = side === "source" ? parseIfJson(value) : value;
     if (form === "hash" || !isJsonParsed)
-      for (let outer: unknown; outer !== document && typeof document === "string"; )
+      for (let outer: unknown; outer !== document && typeof document === "string";)
         [outer, document] = [document, parseIfJson(document)];
     // A document has only one null.
     return document === null ? null : documentText(document);

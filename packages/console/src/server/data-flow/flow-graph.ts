@@ -1,15 +1,7 @@
 /** The data flow of a cluster as a directed graph, and the selection of a part that fits into a picture. */
 
 export type DataFlowNodeKind =
-  | "connector"
-  | "topic"
-  | "query"
-  | "view"
-  | "stored"
-  | "application"
-  | "group"
-  | "table"
-  | "queue";
+  "connector" | "topic" | "query" | "view" | "stored" | "application" | "group" | "table" | "queue";
 
 export interface DataFlowNodeProblem {
   readonly severity: "failure" | "warning";

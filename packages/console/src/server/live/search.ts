@@ -58,7 +58,7 @@ export const search = defineLiveFeed({
     const matches = await searchNewestFirst(reader, input, { query, countMax: foundMax, turns, keep });
     const total = matches.left;
     let count = 0;
-    for (let isDone = false; !isDone && !signal.aborted; ) {
+    for (let isDone = false; !isDone && !signal.aborted;) {
       await matches.search();
       const found = matches.take(foundMax - count);
       count += found.length;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compression } from "@samsa/protocol/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FakePartition, FakeReader } from "../testing/fake-log.ts";
 import { arbitraryLogEvent } from "../testing/log-steps.ts";
 import { countRecordsBetween } from "./count-consumable-records.ts";
@@ -11,27 +11,20 @@ test("the console counts a group's lag in consumable records, and says when the 
   const offset = fc.nat(80);
   const log = fc.array(arbitraryLogEvent, { maxLength: 15, size: "max" });
   await fc.assert(
-    fc.asyncProperty(
-      log,
-      offset,
-      offset,
-      offset,
-      fc.integer({ min: 1, max: 600 }),
-      async (steps, start, a, b, size) => {
-        const partition = new FakePartition(0, steps);
-        partition.grow(steps.length);
-        partition.start = Math.min(start, partition.end);
-        const [from, to] = [Math.min(a, b), Math.min(Math.max(a, b), partition.highWatermark)];
-        const { records, isExact } = await countRecordsBetween(new FakeReader([partition], size, false), 0, {
-          from,
-          to,
-        });
-        const readable = partition.readable.filter((record) => record.offset >= from && record.offset < to).length;
-        if (isExact) assert.equal(records, readable);
-        else assert(records >= readable);
-        assert.equal(isExact, to <= Math.max(from, partition.end));
-      },
-    ),
+    fc.property(log, offset, offset, offset, fc.integer({ min: 1, max: 600 }), async (steps, start, a, b, size) => {
+      const partition = new FakePartition(0, steps);
+      partition.grow(steps.length);
+      partition.start = Math.min(start, partition.end);
+      const [from, to] = [Math.min(a, b), Math.min(Math.max(a, b), partition.highWatermark)];
+      const { records, isExact } = await countRecordsBetween(new FakeReader([partition], size, false), 0, {
+        from,
+        to,
+      });
+      const readable = partition.readable.filter((record) => record.offset >= from && record.offset < to).length;
+      if (isExact) assert.equal(records, readable);
+      else assert(records >= readable);
+      assert.equal(isExact, to <= Math.max(from, partition.end));
+    }),
     { numRuns: 500 },
   );
 });

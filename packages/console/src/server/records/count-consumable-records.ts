@@ -44,7 +44,7 @@ export async function countRecordsBetween(
   const until = Math.min(to, end);
   let position = Math.max(from, start);
   let records = 0;
-  for (let bytesLeft = bytesMax; position < until && bytesLeft > 0; ) {
+  for (let bytesLeft = bytesMax; position < until && bytesLeft > 0;) {
     const reading = await reader.read(partition, position, Math.min(bytesLeft, responseBytesMax));
     // The last records of a log may all be compacted away.
     if (reading === undefined || reading.bytes.length === 0) position = until;

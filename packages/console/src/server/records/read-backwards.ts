@@ -43,11 +43,11 @@ export async function* readPartitionBackwards(options: BackwardReadOptions): Asy
   const { reader, partition, from: start, end, bytesMax } = options;
   let length = firstRangeOffsets;
   let recordBytes = recordBytesGuess;
-  for (let high = end; high > start; ) {
+  for (let high = end; high > start;) {
     let low = Math.max(start, high - length);
     let time: number | undefined;
     let bytes = 0;
-    for (let at = low; at < high; ) {
+    for (let at = low; at < high;) {
       const requestedBytes = fetchBytesMin + Math.ceil((high - at) * recordBytes);
       const reading = await reader.read(partition, at, Math.min(requestedBytes, bytesMax));
       const first = bytes === 0 && reading !== undefined ? beginningOf(reading.bytes) : undefined;

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compression } from "@samsa/protocol/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type FakeLogEvent, FakePartition, FakeReader, type FakeRecord } from "../testing/fake-log.ts";
 import { arbitraryLogEvent } from "../testing/log-steps.ts";
 import { openRecordSources } from "./open-record-sources.ts";
@@ -85,7 +85,7 @@ test("paging through records in both directions matches what a consumer reads, d
       }
     }
   };
-  await fc.assert(fc.asyncProperty(logs, moves, fc.integer({ min: 1, max: 600 }), fc.boolean(), walk), {
+  await fc.assert(fc.property(logs, moves, fc.integer({ min: 1, max: 600 }), fc.boolean(), walk), {
     numRuns: 500,
   });
 });

@@ -93,7 +93,7 @@ async function findInBatch(
     if (namesSchema || (hasTexts && query.texts.every((text) => isIn(view, text))))
       candidates.push({ record: recordOf(view, isAppendTime), namesSchema });
   };
-  for (let isOver = false; !isOver; ) {
+  for (let isOver = false; !isOver;) {
     isOver = visitRecords(batches, at, bytes, bytes.length, cursor, recordsAtOnce, visit);
     await takeMatches(candidates.splice(0), query, found);
     if (!isOver && turns.isOver) await turns.pause();

@@ -1,7 +1,7 @@
 /** Finds text in bytes, including text that JSON has escaped. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compileTextPattern } from "./text-pattern.ts";
 
 const isFound = (text: string, written: string | Buffer, matchCase = false): boolean =>
@@ -37,10 +37,10 @@ test("a text search ignores white space around JSON punctuation", () => {
   assert(!isFound('"ab"', '"a b"'));
 });
 
-test("a text search finds a random string both in plain text and JSON-escaped", () => {
+test("a text search finds a random string both in plain text and JSON-escaped", async () => {
   const unit = fc.constantFrom(...'aBkéÉßŉİıK\\"/\n\t\0\u2028😀{}$.*[日');
   const text = fc.string({ unit, minLength: 1, maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, fc.boolean(), (expected, before, matchCase) => {
       assert(isFound(expected, `${before}${expected}!`, matchCase));
       assert(isFound(expected, JSON.stringify({ before, expected }), matchCase));

@@ -1,6 +1,6 @@
 /** For tests with random logs: the events of a partition. */
 import { compression } from "@samsa/protocol/records";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { FakeLogEvent } from "./fake-log.ts";
 
 const records = fc.array(

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { randomUuid } from "@samsa/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Assignment } from "../../groups/assignment.ts";
 import type { Assignor, GroupToAssign, MemberToAssign } from "./assignor.ts";
 import { rangeAssignor } from "./range-assignor.ts";
@@ -74,8 +74,8 @@ function assertWhole(group: GroupToAssign, assignments: ReadonlyMap<string, Assi
 }
 
 for (const [name, assign] of Object.entries(assignors)) {
-  test(`the ${name} assignor gives every partition to exactly one member that subscribes to its topic`, () => {
-    fc.assert(
+  test(`the ${name} assignor gives every partition to exactly one member that subscribes to its topic`, async () => {
+    await fc.assert(
       fc.property(membersOf, countsOf, (joined, partitionCounts) => {
         const counts = Object.fromEntries(topicIds.map((id, index) => [id, partitionCounts[index] as number]));
         const first = groupOf(
@@ -97,8 +97,8 @@ for (const [name, assign] of Object.entries(assignors)) {
   });
 }
 
-test("the uniform assignor gives members partition counts that differ by at most one, and moves no more partitions than needed", () => {
-  fc.assert(
+test("the uniform assignor gives members partition counts that differ by at most one, and moves no more partitions than needed", async () => {
+  await fc.assert(
     fc.property(membersOf, countsOf, fc.nat(), (joined, partitionCounts, leaving) => {
       const counts = Object.fromEntries(topicIds.map((id, index) => [id, partitionCounts[index] as number]));
       const readAll = joined.map((one) => ({ ...one, topicIds: new Set(topicIds), assigned: new Map() }));

@@ -49,7 +49,7 @@ export function resolveTopicRegexes(
 
 function searchOn(state: GroupCoordinatorState, lookUp: LookUp, comparisons: Iterator<number>): void {
   state.services.schedule(keyOf(lookUp.groupId), 0, () => {
-    for (let parts = 0; parts < partsPerTurn; ) {
+    for (let parts = 0; parts < partsPerTurn;) {
       const { done, value } = comparisons.next();
       if (done) return resolved(state, lookUp);
       parts += value;

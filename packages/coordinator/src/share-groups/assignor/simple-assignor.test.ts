@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { randomUuid } from "@samsa/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Assignment, emptyAssignment } from "../../groups/assignment.ts";
 import { assignWithSimpleAssignor, type ShareMemberToAssign } from "./simple-assignor.ts";
 
@@ -61,8 +61,8 @@ function assertServed(assignments: ReadonlyMap<string, Assignment>, counts: Read
   }
 }
 
-test("the share group assignor is balanced and covers all partitions, also when members leave and topics grow", () => {
-  fc.assert(
+test("the share group assignor is balanced and covers all partitions, also when members leave and topics grow", async () => {
+  await fc.assert(
     fc.property(memberIds, countsOf, fc.nat(), fc.nat(12), (ids, counts, leaving, growth) => {
       const joined = ids.map((id) => ({ id, topicIds: new Set(topicIds), assigned: emptyAssignment }));
       const first = assign(joined, counts);

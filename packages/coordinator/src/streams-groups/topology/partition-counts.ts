@@ -60,7 +60,7 @@ function repartitionCounts(
   );
   const isOpen = ({ repartitionSinkTopics }: Subtopology) => repartitionSinkTopics.some((topic) => !counts.has(topic));
   // A sub-topology may read topics that another one writes, so each round uses the counts from the last.
-  for (let open = subtopologies.filter(isOpen); open.length > 0; ) {
+  for (let open = subtopologies.filter(isOpen); open.length > 0;) {
     for (const { sourceTopics, repartitionSourceTopics, repartitionSinkTopics } of open) {
       const known = [
         ...repartitionSourceTopics.flatMap(({ name }) => counts.get(name) ?? []),

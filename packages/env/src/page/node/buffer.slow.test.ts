@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Buffer as NodeBuffer } from "node:buffer";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Buffer as PageBuffer } from "./buffer.ts";
 
 type AnyBuffer = typeof NodeBuffer;
@@ -17,7 +17,7 @@ function isSame(call: (Type: AnyBuffer) => unknown): void {
   assert.deepEqual(found, expected);
 }
 
-test("the browser Buffer writes and reads strings in each encoding", () => {
+test("the browser Buffer writes and reads strings in each encoding", async () => {
   const property = fc.property(fc.string({ unit: "binary" }), fc.uint8Array(), (text, bytes) => {
     isSame((Type) => Type.from(text));
     isSame((Type) => Type.from(text, "utf16le"));
@@ -32,11 +32,11 @@ test("the browser Buffer writes and reads strings in each encoding", () => {
       return [target.write(text, 3), [...target]];
     });
   });
-  fc.assert(property);
+  await fc.assert(property);
   isSame((Type) => Type.from("\ufeffa").toString());
 });
 
-test("the browser Buffer writes and reads big-endian and little-endian numbers", () => {
+test("the browser Buffer writes and reads big-endian and little-endian numbers", async () => {
   const numbers = {
     Int8: fc.integer({ min: -128, max: 127 }),
     UInt8: fc.nat(255),
@@ -57,7 +57,7 @@ test("the browser Buffer writes and reads big-endian and little-endian numbers",
           return [bytes[`read${name}${order}`]?.(1), [...(bytes as unknown as Buffer)]];
         }),
       );
-      fc.assert(property, { numRuns: 20 });
+      await fc.assert(property, { numRuns: 20 });
     }
   isSame((Type) => {
     const bytes = Type.alloc(8);
@@ -66,7 +66,7 @@ test("the browser Buffer writes and reads big-endian and little-endian numbers",
   });
 });
 
-test("the browser Buffer copies, concatenates and compares bytes, and a subarray shares memory", () => {
+test("the browser Buffer copies, concatenates and compares bytes, and a subarray shares memory", async () => {
   const property = fc.property(fc.uint8Array(), fc.uint8Array(), fc.nat(12), (a, b, at) => {
     isSame((Type) => Type.concat([Type.from(a), Type.from(b)]));
     isSame((Type) => Type.concat([a, b], at));
@@ -76,7 +76,7 @@ test("the browser Buffer copies, concatenates and compares bytes, and a subarray
       return [Type.from(a).copy(target, at, Math.min(1, a.length)), [...target]];
     });
   });
-  fc.assert(property);
+  await fc.assert(property);
   isSame((Type) => {
     const whole = Type.from([1, 2, 3, 4]);
     whole.subarray(1, 3)[0] = 9;

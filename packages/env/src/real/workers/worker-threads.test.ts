@@ -96,7 +96,7 @@ test("a busy process with several cores offloads work as soon as a thread has st
   const { workers, run, pass } = open(context);
   const hasCores = availableParallelism() > 1;
   workers.shouldOffload(1e7);
-  for (const start = process.cpuUsage(); process.cpuUsage(start).user < 70_000; );
+  for (const start = process.cpuUsage(); process.cpuUsage(start).user < 70_000;);
   pass(100);
   assert.deepEqual([workers.shouldOffload(1), workers.threadCount], [false, hasCores ? 1 : 0]);
   await run("echo", "a");

@@ -16,8 +16,7 @@ export interface ConfigNameAndType {
 export type ConfigValue = boolean | number | bigint | string | readonly string[] | null;
 
 export type ConfigParseResult =
-  | { readonly value: ConfigValue; readonly error?: undefined }
-  | { readonly value?: undefined; readonly error: string };
+  { readonly value: ConfigValue; readonly error?: undefined } | { readonly value?: undefined; readonly error: string };
 
 /** Kafka's message for an invalid value. */
 export function formatInvalidConfigValueError(name: string, value: string, reason: string): string {

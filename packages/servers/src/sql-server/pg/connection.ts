@@ -121,7 +121,7 @@ export class Connection {
   }
 
   async #split(text: string): Promise<readonly { start: number; end: number }[]> {
-    for (const steps = splitStatements(text); ; ) {
+    for (const steps = splitStatements(text); ;) {
       const step = steps.next();
       if (step.done) return step.value;
       if (this.#isTurnOver) await this.#endTurn();

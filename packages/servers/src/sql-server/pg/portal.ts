@@ -57,7 +57,7 @@ export class Portal {
       this.#run ??= prepared.run(this.#values, { signal, onNotice, onChange, input });
       if (prepared.copy?.direction === "out")
         return this.#complete(await sendCopyData(this.#run, prepared.copy, channel, signal), undefined);
-      for (let sent = 0; sent < rowsMax; ) {
+      for (let sent = 0; sent < rowsMax;) {
         if (channel.isFull) await channel.drain();
         signal.throwIfAborted();
         if (this.#sentOfBatch === this.#batch.length) {

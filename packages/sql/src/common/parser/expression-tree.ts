@@ -52,11 +52,7 @@ export type InfixOperator = "OR" | "AND" | "=" | "<>" | "<" | "<=" | ">" | ">=" 
 
 /** `IS NULL`, `BETWEEN`, `LIKE` and `IN`. `IS NOT NULL` and `NOT IN` are a NOT around them. */
 export type PredicateExpression =
-  | IsNullPredicate
-  | IsDistinctPredicate
-  | BetweenPredicate
-  | LikePredicate
-  | InPredicate;
+  IsNullPredicate | IsDistinctPredicate | BetweenPredicate | LikePredicate | InPredicate;
 
 export interface IsNullPredicate extends SyntaxNode {
   readonly type: "is null";

@@ -55,7 +55,7 @@ function endOf(pattern: RegExp, text: string, start: number): number {
 }
 
 function behindBlanks(text: string, start: number, { nestsComments }: Dialect): number {
-  for (let at = start; ; ) {
+  for (let at = start; ;) {
     const end =
       nestsComments && text.startsWith("/*", at) ? endOfNestedComment(text, at) : endOf(blankOrComment, text, at);
     if (end === at) return at;

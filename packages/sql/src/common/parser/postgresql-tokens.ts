@@ -25,7 +25,7 @@ export function tryReadPostgresqlToken(text: string, start: number): Token | und
 
 function readEscapedText(text: string, start: number): Token {
   let value = "";
-  for (let end = start + 2; ; ) {
+  for (let end = start + 2; ;) {
     const match = matchFrom(escapeOrQuote, text, end);
     if (match === null) throw new SqlError(text, start, "the closing ' is missing");
     value += text.slice(end, match.index);
@@ -50,7 +50,7 @@ function decodeEscape(code: string): string | undefined {
 
 export function endOfNestedComment(text: string, start: number): number {
   let end = start + 2;
-  for (let depth = 1; depth > 0; ) {
+  for (let depth = 1; depth > 0;) {
     const match = matchFrom(/\/\*|\*\//g, text, end);
     if (match === null) throw new SqlError(text, start, "this comment is not closed");
     depth += match[0] === "/*" ? 1 : -1;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { formatDecimal, normalizeInteger } from "@samsa/values";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { bigintOperators } from "./bigints.ts";
 import { divideRounded, parseDecimal, type RoundingMode } from "./decimals.ts";
 
@@ -19,7 +19,7 @@ const anyBigint = fc
   )
   .chain((value) => fc.constantFrom(value, BigInt.asIntN(64, -value)));
 
-test("BIGINT arithmetic wraps at 64 bits, and equal values have one representation", () => {
+test("BIGINT arithmetic wraps at 64 bits, and equal values have one representation", async () => {
   const exact = {
     "+": (left: bigint, right: bigint) => left + right,
     "-": (left: bigint, right: bigint) => left - right,
@@ -36,17 +36,17 @@ test("BIGINT arithmetic wraps at 64 bits, and equal values have one representati
     assert(!Object.is(result, -0));
     assert.equal(typeof result, expected >= -(2n ** 53n) + 1n && expected < 2n ** 53n ? "number" : "bigint");
   });
-  fc.assert(property, settings);
+  await fc.assert(property, settings);
 });
 
-test("decimals round-trip through strings without losing digits", () => {
+test("decimals round-trip through strings without losing digits", async () => {
   const property = fc.property(fc.bigInt({ min: -(10n ** 40n), max: 10n ** 40n }), fc.nat(50), (digits, scale) => {
     assert.deepEqual(parseDecimal(formatDecimal(digits, scale)), { digits, scale });
   });
-  fc.assert(property, settings);
+  await fc.assert(property, settings);
 });
 
-test("each decimal rounding mode rounds to the adjacent integer in its direction", () => {
+test("each decimal rounding mode rounds to the adjacent integer in its direction", async () => {
   const small = fc.bigInt({ min: -60n, max: 60n });
   const roundings = fc.constantFrom<RoundingMode[]>("half up", "half towards positive", "down", "floor", "ceiling");
   const property = fc.property(roundings, small, small, (rounding, dividend, divisor) => {
@@ -61,5 +61,5 @@ test("each decimal rounding mode rounds to the adjacent integer in its direction
     };
     assert.equal(Number(divideRounded(dividend, divisor, rounding)), expected[rounding] + 0);
   });
-  fc.assert(property, settings);
+  await fc.assert(property, settings);
 });

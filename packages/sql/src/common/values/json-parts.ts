@@ -64,7 +64,7 @@ export function compactJson(json: string): string {
 /** The texts between the separators of the outermost array or object. */
 function partsOf(json: string): readonly string[] {
   const parts: string[] = [];
-  for (let start = 1; start < json.length; ) {
+  for (let start = 1; start < json.length;) {
     const end = separatorFrom(json, start);
     const part = json.slice(start, end).trim();
     if (part !== "") parts.push(part);

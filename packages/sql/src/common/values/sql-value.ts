@@ -20,14 +20,7 @@
  * PostgreSQL's types have the values of their kinds: see variant-values.ts, microseconds.ts and intervals.ts.
  */
 export type SqlValue =
-  | null
-  | boolean
-  | number
-  | bigint
-  | string
-  | Uint8Array
-  | readonly SqlValue[]
-  | ReadonlyMap<SqlValue, SqlValue>;
+  null | boolean | number | bigint | string | Uint8Array | readonly SqlValue[] | ReadonlyMap<SqlValue, SqlValue>;
 
 /** The values of all columns, in order. */
 export type Row = readonly SqlValue[];

@@ -15,7 +15,7 @@ export function splitDrop(drop: DropSource, before: Catalogue, options: ApplySta
   if (others === undefined) return [drop];
   const ordered: DropSource[] = [];
   let catalogue = before;
-  for (let open = [first.name, ...others].map((name): DropSource => ({ ...first, name })); open.length > 0; ) {
+  for (let open = [first.name, ...others].map((name): DropSource => ({ ...first, name })); open.length > 0;) {
     const refused = new Map<DropSource, StatementError>();
     for (const each of open) {
       // CASCADE has dropped it, or the statement names it twice.

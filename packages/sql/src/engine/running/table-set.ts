@@ -138,7 +138,7 @@ export class TableSet {
   async #keepRunning(): Promise<void> {
     const { admin, logger, world } = this.#environment;
     const [{ clock }, { signal }] = [world, this.#closing];
-    for (let restarts = 0; !signal.aborted; ) {
+    for (let restarts = 0; !signal.aborted;) {
       const startedMs = clock.monotonicMs();
       try {
         await this.#run();

@@ -25,7 +25,7 @@ const takeoverMs = { poll: 500, max: 15_000 };
 /** Resolves after the abort, and never rejects. */
 export async function balanceViews(options: ViewBalancerOptions): Promise<void> {
   const { kafka, logger, signal } = options;
-  for (let checks = 0; ; ) {
+  for (let checks = 0; ;) {
     await sleep(kafka.cluster.world.clock, checkIntervalMs, { signal });
     if (signal.aborted) return;
     try {

@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
-import fc, { type Arbitrary } from "fast-check";
+import type { Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { StatementError } from "../../common/statement-error.ts";
 import { resolveType } from "../../common/values/resolve-type.ts";
 import { formatSqlType, type SqlType } from "../../common/values/sql-type.ts";
@@ -135,7 +136,7 @@ function isOfType(value: SqlValue, type: SqlType): boolean {
   }
 }
 
-test("a random expression either fails to compile or evaluates to values of its declared type", () => {
+test("a random expression either fails to compile or evaluates to values of its declared type", async () => {
   const rows = [columns.map(({ value }) => value), columns.map(() => null)];
   let compiled = 0;
   const context = {
@@ -155,6 +156,6 @@ test("a random expression either fails to compile or evaluates to values of its 
       if (!(error instanceof StatementError) && (error as Error).name !== "Error") throw error;
     }
   });
-  fc.assert(property, { numRuns: 2_000 });
+  await fc.assert(property, { numRuns: 2_000 });
   assert(compiled > 400, `${compiled} of them can be compiled`);
 });

@@ -1,7 +1,7 @@
 /** LIKE compared with regular expressions, and its time with patterns that cause backtracking elsewhere. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { LikePredicate } from "../../common/parser/expression-tree.ts";
 import { varcharType } from "../../common/values/sql-type.ts";
 import { compiledLiteral } from "./compiled.ts";
@@ -21,14 +21,14 @@ function isLike(text: string, pattern: string): boolean {
   );
 }
 
-test("LIKE matches the same strings as the equivalent regular expression", () => {
+test("LIKE matches the same strings as the equivalent regular expression", async () => {
   const texts = fc.string({ unit: fc.constantFrom("a", "b", "😀", "\n"), maxLength: 10 });
   const patterns = fc.string({ unit: fc.constantFrom("a", "b", "😀", "%", "_"), maxLength: 8 });
   const property = fc.property(texts, patterns, (text, pattern) => {
     const expected = new RegExp(`^${pattern.replaceAll("%", ".*").replaceAll("_", ".")}$`, "su").test(text);
     assert.equal(isLike(text, pattern), expected);
   });
-  fc.assert(property, { numRuns: 3_000 });
+  await fc.assert(property, { numRuns: 3_000 });
 });
 
 test("LIKE does not backtrack exponentially on a pattern with many wildcards that almost matches", () => {

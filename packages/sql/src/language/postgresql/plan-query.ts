@@ -117,7 +117,7 @@ class OtherSettings extends Error {
 /** FROM is bound first, so little is repeated for the settings of its tables. */
 export function planStandardQuery(given: QueryToPlan, context: PlanContext, kind: QueryKind): StandardPlan {
   const numbering = kind === "pull" || kind === "live" ? {} : "refused";
-  for (let database: DatabaseSettings | undefined; ; )
+  for (let database: DatabaseSettings | undefined; ;)
     try {
       return planWithSettings(given, { ...withDatabase(context, database), numbering }, kind);
     } catch (error) {

@@ -165,8 +165,7 @@ export interface FormerField extends FormatColumn {
 export type SourceColumnRole = "key" | "value" | "headers" | "computed" | { readonly header: string };
 
 export type KeyWindow =
-  | { readonly type: "TUMBLING" | "HOPPING"; readonly sizeMs: number }
-  | { readonly type: "SESSION" };
+  { readonly type: "TUMBLING" | "HOPPING"; readonly sizeMs: number } | { readonly type: "SESSION" };
 
 export interface TimestampColumn {
   readonly column: string;

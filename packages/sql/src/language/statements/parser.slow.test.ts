@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   chainedOperatorsMax,
   nestingDepthMax,
@@ -39,17 +39,17 @@ function errorOf(text: string): SqlError | undefined {
   }
 }
 
-test("a random syntax tree round-trips through printing and parsing", () => {
+test("a random syntax tree round-trips through printing and parsing", async () => {
   const property = fc.property(arbitraryStatement, (tree) => {
     const printed = printStatement(tree);
     const read = parseOne(printed);
     assert.deepEqual(withoutRanges(read), withoutRanges(tree), printed);
     assert.equal(printStatement(read), printed);
   });
-  fc.assert(property, { numRuns: 2_000 });
+  await fc.assert(property, { numRuns: 2_000 });
 });
 
-test("a corrupted SQL statement either parses or fails with a position in its text", () => {
+test("a corrupted SQL statement either parses or fails with a position in its text", async () => {
   const pieces = fc.constantFrom(
     "",
     "'",
@@ -84,7 +84,7 @@ test("a corrupted SQL statement either parses or fails with a position in its te
     const line = text.split("\n")[error.line - 1];
     assert(line !== undefined && error.column >= 1 && error.column <= line.length + 1, error.message);
   });
-  fc.assert(property, { numRuns: 2_000 });
+  await fc.assert(property, { numRuns: 2_000 });
 });
 
 test("each syntax tree node has its position in the statement text", () => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { setImmediate } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createElement } from "react";
 import { renderToString } from "react-dom/server";
 import { connectLive, connectSql } from "../clients.ts";
@@ -61,7 +61,7 @@ function openPage<Handler extends LiveHandler<unknown>>(t: TestContext, handler:
   return page;
 }
 
-test("exact JSON returns each value as it was, also a string that looks like a tagged one", () => {
+test("exact JSON returns each value as it was, also a string that looks like a tagged one", async () => {
   const { value } = fc.letrec((tie) => ({
     value: fc.oneof(
       fc.constantFrom(null, true, "\0", "\0n1", "\0\0D", '"\\u0000n1', -0, Number.NaN),
@@ -73,7 +73,7 @@ test("exact JSON returns each value as it was, also a string that looks like a t
       fc.record({ "\0n1": tie("value") }, { noNullPrototype: true }),
     ),
   }));
-  fc.assert(fc.property(value, (each) => assert.deepEqual(parseExact(stringifyExact(each)), each)));
+  await fc.assert(fc.property(value, (each) => assert.deepEqual(parseExact(stringifyExact(each)), each)));
 });
 
 test("a Date with microseconds equals a plain one, and loses them when it is set to another time", () => {

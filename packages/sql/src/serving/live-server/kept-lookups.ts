@@ -86,5 +86,5 @@ export class KeptLookups {
 
 function appendEntries({ batches }: Lookup, entries: StoreEntry[]): void {
   const end = batches === "" ? 0 : 1 + reader.bytes.latin1Write(batches, 1, batches.length);
-  for (reader.at = 1; reader.at < end; ) entries.push(...(reader.value() as readonly StoreEntry[]));
+  for (reader.at = 1; reader.at < end;) entries.push(...(reader.value() as readonly StoreEntry[]));
 }

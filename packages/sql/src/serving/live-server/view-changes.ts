@@ -37,7 +37,7 @@ export async function* followChanges(
     become(state.name === "loading" ? { name: "refused" } : { name: "failed", error }),
   );
   try {
-    for (let sent: readonly Row[] = []; ; ) {
+    for (let sent: readonly Row[] = []; ;) {
       await arrival.promise;
       arrival = Promise.withResolvers();
       if (signal.aborted || state.name === "refused") return signal.aborted;

@@ -1,7 +1,7 @@
 /** Values in a template are always literals, never SQL. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { printStatement } from "../../language/statements/print-statement.ts";
 import { parseStatements } from "../../language/statements/read-statements.ts";
 import { type Parameter, parseSqlTemplate } from "../../language/statements/template.ts";
@@ -22,8 +22,8 @@ test("the SQL template converts each type of parameter to a literal", () => {
   assert.equal(written`SELECT ${new Date(0)} FROM b`, "SELECT '1970-01-01T00:00:00.000Z' FROM B");
 });
 
-test("a string parameter of the SQL template is always one literal, so it cannot inject SQL", () => {
-  fc.assert(
+test("a string parameter of the SQL template is always one literal, so it cannot inject SQL", async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: "binary" }), (value) => {
       const [statement] = parseStatements(written`SELECT a FROM b WHERE c = ${value}`);
       assert(statement?.type === "select" && statement.where?.type === "infix");

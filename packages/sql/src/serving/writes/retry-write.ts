@@ -32,7 +32,7 @@ export async function retryWrite<Result>(
 ): Promise<Result> {
   let deadline: Deadline | undefined;
   let previous: OwnerChanged | ReadOutdated | undefined;
-  for (let changes = 0; ; )
+  for (let changes = 0; ;)
     try {
       return await attempt(previous);
     } catch (error) {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultUnavailablePlaceholder, JsonScanner, parseType } from "@samsa/values";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { postgresqlDialect } from "../../common/dialects.ts";
 import { newRow } from "../../common/values/new-row.ts";
 import { parseFormatColumns } from "../../testing/parse-columns.ts";
@@ -99,10 +99,10 @@ function eventReader(
 /** White space at the start needs the general path. */
 const withSpace = (json: Buffer): Buffer => Buffer.concat([Buffer.from(" "), json]);
 
-test("the fast path for change events has the rows, losses and fits of the general one", () => {
+test("the fast path for change events has the rows, losses and fits of the general one", async () => {
   const [names, anyValues] = [Object.keys(samples), Object.values(samples).flat()];
-  for (const numbers of fc.sample(fc.infiniteStream(fc.noBias(fc.nat())), { seed: 1, numRuns: 200 })) {
-    const below = (limit: number): number => numbers.next().value % limit;
+  for (const numbers of await fc.sample(fc.iterator(fc.noBias(fc.nat())), { seed: 1, numRuns: 200 })) {
+    const below = (limit: number): number => (numbers.next().value ?? 0) % limit;
     const pick = <Item>(items: readonly Item[]): Item => items[below(items.length)] as Item;
     const written = [pick(["uuid", pick(names)]), pick(names), pick(names)];
     const columns = written.map((type, index) => ({

@@ -1,7 +1,7 @@
 /** DELIMITED lines, quoted as in ksqlDB: keys are compared by their bytes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { parseFormatColumns } from "../../testing/parse-columns.ts";
 import { createRowFormat } from "./create-format.ts";
@@ -49,10 +49,10 @@ test("DELIMITED quotes the same values as ksqlDB", () => {
   assert.equal(delimited("a INT").write(null), null);
 });
 
-test("DELIMITED round-trips random rows", () => {
+test("DELIMITED round-trips random rows", async () => {
   const text = fc.string({ unit: fc.constantFrom("a", "é", '"', ",", ";", "\t", " ", "\n", "\r", "#"), minLength: 1 });
   const delimiter = fc.constantFrom(",", ";", "TAB", "SPACE", "a", "#");
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, fc.integer(), delimiter, (first, second, number, delimiter) => {
       const { read, write } = delimited("a STRING, b INT, c STRING", delimiter);
       assert.deepEqual(read(String(write(first, number, second))), [first, number, second]);

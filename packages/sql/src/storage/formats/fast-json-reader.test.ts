@@ -1,7 +1,7 @@
 /** The fast path for common rows returns the same as the general one, and leaves everything else to it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
 import { parseFormatColumns } from "../../testing/parse-columns.ts";
@@ -53,9 +53,9 @@ const row = fc
   )
   .map(([fields, comma, end]) => `{${fields.join(comma)}${end}`);
 
-test("the JSON fast path returns the same rows as the general parser", () => {
+test("the JSON fast path returns the same rows as the general parser", async () => {
   let plain = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(row, (json) => {
       const values: SqlValue[] = [];
       if (!readPlain(Buffer.from(json), values, 0)) return;

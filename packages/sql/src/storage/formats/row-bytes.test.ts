@@ -1,15 +1,15 @@
 /** Rows survive a round trip, the format of existing stores never changes, and corrupt bytes throw an Error. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { arbitraryRow } from "../../testing/random-values.ts";
 import { rowValueType } from "./row-bytes.ts";
 
 const encode = (row: Row) => Buffer.from(rowValueType.encode(row));
 
-test("the binary row encoding round-trips, and equal rows have equal bytes", () => {
-  fc.assert(
+test("the binary row encoding round-trips, and equal rows have equal bytes", async () => {
+  await fc.assert(
     fc.property(arbitraryRow, (row) => {
       const bytes = encode(row);
       assert.deepStrictEqual(rowValueType.decode(bytes), row);
@@ -59,9 +59,9 @@ test("the binary row encoding stays compatible with previously stored rows", () 
     assert.deepEqual(rowValueType.decode(Buffer.from(bytes)), [index, `row ${index}`, "x".repeat(index % 100)]);
 });
 
-test("decoding a corrupt binary row throws an Error", () => {
+test("decoding a corrupt binary row throws an Error", async () => {
   let refused = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryRow, fc.nat(), fc.nat(255), (row, position, byte) => {
       const bytes = encode(row);
       assert.throws(() => rowValueType.decode(bytes.subarray(0, position % bytes.length)), Error);

@@ -75,7 +75,7 @@ export class ChangeSet {
       (one): ChangeGroup => ({ row: one.row, key: keyOf(one.row), changes: [one] }),
     );
     const groups: ChangeGroup[] = [];
-    for (let index = 0; index < sorted.length; ) {
+    for (let index = 0; index < sorted.length;) {
       const group = sorted[index++] as ChangeGroup;
       while (index < sorted.length && (sorted[index] as ChangeGroup).key === group.key)
         group.changes.push((sorted[index++] as ChangeGroup).changes[0] as Change);

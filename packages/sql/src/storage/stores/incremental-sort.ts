@@ -32,7 +32,7 @@ export function* sortIncrementally<Item, Result extends Keyed>(
 
 /** For lists that a buffer limits. */
 export function sortAtOnce<Item, Result extends Keyed>(items: readonly Item[], map: (item: Item) => Result): Result[] {
-  for (const work = sortIncrementally(items, map); ; ) {
+  for (const work = sortIncrementally(items, map); ;) {
     const { done, value } = work.next();
     if (done) return value;
   }
@@ -55,7 +55,7 @@ function* sortByRadix(all: Keyed[], start: number, end: number, known: number, p
     if ((index + 1) % itemsPerYield === 0) yield;
   }
   numbers.sort();
-  for (let index = 0, tieStart = start; index < part.length; ) {
+  for (let index = 0, tieStart = start; index < part.length;) {
     const number = numbers[index] as number;
     const digits = Math.floor(number / radix.max);
     all[start + index++] = part[number - digits * radix.max] as Keyed;
@@ -71,7 +71,7 @@ function sharedLength(items: readonly Keyed[], known: number): number {
   let length = first.length;
   for (const { key } of items) {
     const end = Math.min(length, key.length);
-    for (length = known; length < end && key.charCodeAt(length) === first.charCodeAt(length); ) length++;
+    for (length = known; length < end && key.charCodeAt(length) === first.charCodeAt(length);) length++;
     if (length === known) break;
   }
   return length;

@@ -112,7 +112,7 @@ export class Page {
     if (keys.length === 0 && storedBytes > 0) write(storeKeyOf(this.upTo), null);
     const isSparse = keys.length > entriesPerChangeMax * this.#changes;
     const bytesMax = Math.min(pageBytes.max, isSparse ? Math.max(pageBytes.min, 0.55 * storedBytes) : pageBytes.max);
-    for (let index = 0, bound = this.after; index < keys.length; ) {
+    for (let index = 0, bound = this.after; index < keys.length;) {
       out.truncate(0);
       out.byte(rowBytesVersion);
       writeKey(bound);

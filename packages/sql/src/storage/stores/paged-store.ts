@@ -68,7 +68,7 @@ export class PagedStore implements OperatorStore {
 
   *scan(first: string, last: string = first): Generator<StoreEntry, void, undefined> {
     const end = last + afterAllKeys;
-    for (let page = this.#seek(first); ; ) {
+    for (let page = this.#seek(first); ;) {
       const key = page.keys[this.#index];
       if ((key ?? page.upTo) >= end) return;
       if (key === undefined) page = this.#seek(`${page.upTo}\0`);
@@ -130,7 +130,7 @@ export class PagedStore implements OperatorStore {
   #turnTo(key: string): Page {
     const pages = this.#pages;
     let low = 0;
-    for (let high = pages.length; low < high; ) {
+    for (let high = pages.length; low < high;) {
       const middle = (low + high) >>> 1;
       if ((pages[middle] as Page).upTo < key) low = middle + 1;
       else high = middle;

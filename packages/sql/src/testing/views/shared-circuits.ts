@@ -91,13 +91,13 @@ export class SharedCircuits {
     const barrier = {
       sources: new Map(Array.from(this.#sources.values(), ({ topic }) => [topic, [this.#step]])),
     } as unknown as Barrier;
-    for (const reading = new Set(this.views.values()); reading.size > 0; ) {
+    for (const reading = new Set(this.views.values()); reading.size > 0;) {
       for (const view of reading) {
         if (view.result?.needsClearing) await view.run(view.clearUndoLog());
         await view.readTables(barrier);
         await view.flush();
         if (view.hasBacklog) continue;
-        for (let afterKey: string | undefined = ""; afterKey !== undefined; )
+        for (let afterKey: string | undefined = ""; afterKey !== undefined;)
           afterKey = await view.run(view.publish(afterKey));
         view.result?.published();
         reading.delete(view);

@@ -73,8 +73,7 @@ const commitMsMax = 60_000;
 
 /** Throws if the application must end. Undefined: any rejected result ends it. */
 type RefusalHandler =
-  | ((step: string, source: TopicRecord | undefined, cause: unknown, topic: string) => void)
-  | undefined;
+  ((step: string, source: TopicRecord | undefined, cause: unknown, topic: string) => void) | undefined;
 
 export function createAtLeastOnceProducer(kafka: Kafka, handleRefusal: RefusalHandler): StreamsProducer {
   return new PlainOutput(kafka, handleRefusal);

@@ -166,7 +166,7 @@ export class PartitionTailers {
   #applySome(): boolean {
     const endMs = this.clock.monotonicMs() + sliceMs;
     for (const follower of this.#followers.values())
-      for (let hasMore = true; this.#hasRoom(follower) && hasMore; ) {
+      for (let hasMore = true; this.#hasRoom(follower) && hasMore;) {
         hasMore = follower.applySome(recordsBetweenLooks);
         if (hasMore && this.clock.monotonicMs() > endMs) {
           this.#reader.wake();

@@ -136,7 +136,7 @@ export class WholeInputs {
     const input = this.#next();
     if (input === undefined) return false;
     this.#input = input;
-    for (let count = 0; count < runLength && !isFull() && this.#processNext(input); ) count++;
+    for (let count = 0; count < runLength && !isFull() && this.#processNext(input);) count++;
     input.quietSinceMs = this.#parts.kafka.cluster.world.clock.monotonicMs();
     input.state.isDraining = !input.isAtEnd;
     this.#input = undefined;

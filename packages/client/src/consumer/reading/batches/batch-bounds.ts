@@ -81,7 +81,7 @@ export function findOriginalBatchCrc(records: Buffer, offset: number): number | 
 export function logPositionAfterBatches(records: Buffer, from: LogPosition): LogPosition {
   let { offset, leaderEpoch } = from;
   try {
-    for (let at = 0; isCompleteBatch(records, at); ) {
+    for (let at = 0; isCompleteBatch(records, at);) {
       const next = batchEndPosition(records, at);
       offset = Math.max(offset, lastOffsetOfBatch(records, at) + 1);
       leaderEpoch = isLegacyMessage(records, at) ? -1 : recordBatch.partitionLeaderEpoch(records, at);

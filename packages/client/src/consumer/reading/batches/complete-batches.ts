@@ -65,7 +65,7 @@ export function* iterateCompleteBatches(
   aborted: readonly AbortedTransaction[],
 ): Generator<BatchLocation> {
   const readable = new ReadableBatchFilter(aborted);
-  for (let at = 0; at < records.length && isCompleteBatch(records, at); ) {
+  for (let at = 0; at < records.length && isCompleteBatch(records, at);) {
     const end = batchEndPosition(records, at);
     const isOld = isLegacyMessage(records, at);
     const isReadable = isOld || readable.has(records, at);

@@ -34,7 +34,7 @@ export class OffsetSyncWriter {
     copies: readonly SourceRecord[],
   ): SourceRecord[] {
     const watched = [...copies];
-    for (let start = 0; start < records.length; ) {
+    for (let start = 0; start < records.length;) {
       const first = records[start]?.offset ?? 0;
       let end = start;
       while (end + 1 < records.length && end + 1 - start < this.#options.lengthMax) {

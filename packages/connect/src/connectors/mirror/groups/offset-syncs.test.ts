@@ -1,16 +1,16 @@
 /** Offsets of groups are translated exactly within runs, and never beyond a record that was not read. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { OffsetSyncStore } from "./offset-syncs.ts";
 
-test("translated group offsets skip no record, and repeat no record within a contiguous range", () => {
+test("translated group offsets skip no record, and repeat no record within a contiguous range", async () => {
   const steps = fc.array(fc.record({ gap: fc.nat(2), markers: fc.nat(2), length: fc.integer({ min: 1, max: 4 }) }), {
     minLength: 1,
     maxLength: 20,
     size: "max",
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.boolean(), (runs, hasSince) => {
       const syncs = new OffsetSyncStore();
       /** The offsets of each record in both clusters. */

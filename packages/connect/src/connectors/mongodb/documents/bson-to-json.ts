@@ -78,7 +78,7 @@ function textOf(bytes: Buffer, start: number, end: number): string {
 
 /** The fields of a document or the items of an array, in their order. */
 export function* readBsonFields(document: Buffer): Generator<[name: string, value: BsonValue]> {
-  for (let at = 4; at < document.length - 1; ) {
+  for (let at = 4; at < document.length - 1;) {
     const type = document.readUInt8(at);
     const start = document.indexOf(0, at + 1) + 1;
     const end = start + sizeOf(type, document, start);

@@ -236,7 +236,7 @@ export class MongoReplicaSet {
     let cursor: Document | undefined;
     const collectionOf = ({ ns }: Document): string => ns.slice(database.length + 1);
     try {
-      for (cursor = await run(command); ; ) {
+      for (cursor = await run(command); ;) {
         yield {
           documents: cursor.firstBatch ?? cursor.nextBatch,
           token: cursor.postBatchResumeToken,

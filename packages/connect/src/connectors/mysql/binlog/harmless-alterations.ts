@@ -52,6 +52,6 @@ function outlinesOf(words: readonly string[]): string[] | undefined {
     .map((word) => word || "?")
     .join(" ")
     .replace(/^(NOWAIT|WAIT \d+) /, "");
-  for (let earlier = ""; earlier !== outline; ) [earlier, outline] = [outline, outline.replaceAll(/\([^()]*\)/g, "#")];
+  for (let earlier = ""; earlier !== outline;) [earlier, outline] = [outline, outline.replaceAll(/\([^()]*\)/g, "#")];
   return outline.replace(/ PARTITION \S+( , \S+)+/, " PARTITION ?").split(" , ");
 }

@@ -107,7 +107,7 @@ export class WalChangeReader {
   async *#batches(): AsyncGenerator<ChangeBatch> {
     if (this.#options.isSurveyDue())
       yield { records: [], position: this.position, newestChangeMs: undefined, needsSurvey: true };
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const { records, rest } = await this.#options.pending.take();
       isLast = rest === undefined;
       yield this.#batchUpTo(rest ?? this.#received, records);

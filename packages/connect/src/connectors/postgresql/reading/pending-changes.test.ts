@@ -54,7 +54,7 @@ async function batchesOf(updates: number, valueBytes: number): Promise<{ ids: un
     buffer.add(shapes[id % 2] as PostgresTableMapping, update, { transactionId: 1 } as ChangeOrigin, start);
   }
   const batches = [];
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     const { records, rest } = await buffer.take();
     batches.push({ ids: records, restAt: (rest?.partial as { changes: number } | undefined)?.changes });
     isLast = rest === undefined;

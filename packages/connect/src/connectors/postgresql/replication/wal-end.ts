@@ -22,7 +22,7 @@ export async function readCommittedWalEnd(
 ): Promise<bigint> {
   const { inserted, flushed, delayMs } = await readPositions(database);
   let end = flushed;
-  for (let waitedMs = 0; end < inserted && waitedMs < 3 * delayMs; ) {
+  for (let waitedMs = 0; end < inserted && waitedMs < 3 * delayMs;) {
     const pauseMs = Math.min(delayMs, Math.max(firstPauseMs, 3 * waitedMs));
     if (isUrgent && waitedMs === Math.min(delayMs, firstPauseMs) && (await flush(database))) return inserted;
     await sleep(pauseMs);

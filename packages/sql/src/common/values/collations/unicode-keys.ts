@@ -130,7 +130,7 @@ export class UnicodeKeys {
 
   #unitsOf(text: string): Unit[] {
     const units: Unit[] = [];
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       const code = text.codePointAt(at) as number;
       const own = code > 0xffff ? 2 : 1;
       let length = this.#isUnit(text, at) ? 1 : Math.min(this.#contractions.get(code) ?? own, text.length - at);

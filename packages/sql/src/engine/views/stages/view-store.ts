@@ -31,7 +31,7 @@ export class ViewStore {
   }
 
   *range(): Generator<readonly [Buffer, ValueAndTimestamp<Row>], void, undefined> {
-    for (let from = "\0"; from < afterAllKeys; ) {
+    for (let from = "\0"; from < afterAllKeys;) {
       const page = Page.read(this.#rows, from);
       for (let index = page.indexOf(from); index < page.keys.length; index++)
         yield [keyBytes(page.keys[index] as string), currentResult(page.valueAt(index))];

@@ -85,7 +85,7 @@ class Table {
   async read(records: readonly TableRecord[], crashes = (): boolean => false, first = 0): Promise<number> {
     const { circuit } = this;
     let position = first;
-    for (let at = first; !crashes(); ) {
+    for (let at = first; !crashes();) {
       while (at < records.length && !circuit.isFull() && !circuit.hasBacklog)
         circuit.addRecord(records[at++] as TableRecord, 1);
       await this.commit(at === records.length);

@@ -374,7 +374,7 @@ export class TableReader {
     ranges: readonly (readonly [first: string, end: string, step: number])[],
   ): Generator<Row[]> {
     for (const [first, end, step] of ranges)
-      for (let next: string | undefined = first; next !== undefined && next < end; ) {
+      for (let next: string | undefined = first; next !== undefined && next < end;) {
         const rows: Row[] = [];
         const visit = (entry: Row): void => {
           const row = rowOf(entry);

@@ -180,7 +180,7 @@ export class ResultIndexes {
     for (const id of this.#wanted.keys()) if (!this.#states.has(id)) this.#setState(id, [id, "building", rowsPrefix]);
     // Views and statements wait for ordered indexes, so a search index begins its round again after them.
     if (this.#build?.index.search !== undefined && this.lacksOrderedIndex) this.close();
-    for (let bytes = 0; bytes < bulkLoad.sliceBytes; ) {
+    for (let bytes = 0; bytes < bulkLoad.sliceBytes;) {
       this.#build ??= this.#nextBuild();
       const build = this.#build;
       if (build === undefined) return;

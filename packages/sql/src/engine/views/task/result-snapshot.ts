@@ -100,7 +100,7 @@ export class ResultSnapshot {
     let [layers, batch, length] = [this.#layers(index), [] as StoreEntry[], Math.max(1, Math.min(count, batchLength))];
     let reads = 0;
     for (const range of isBackward ? ranges.toReversed() : ranges)
-      for (let rest: KeyRange | undefined = range; rest !== undefined; ) {
+      for (let rest: KeyRange | undefined = range; rest !== undefined;) {
         const key = this.#readPart(layers, rest, isBackward, length, batch);
         rest = key === undefined ? undefined : rangeBeyond(range, key, isBackward);
         if (rest === undefined && batch.length < length && ++reads % batchLength > 0) continue;
@@ -117,7 +117,7 @@ export class ResultSnapshot {
     let [layers, rows, length] = [this.#layers(index), [] as Row[], Math.max(1, Math.min(count, batchLength))];
     let [reads, lastKey] = [0, ""];
     for (const range of isBackward ? ranges.toReversed() : ranges)
-      for (let rest: KeyRange | undefined = range; rest !== undefined; ) {
+      for (let rest: KeyRange | undefined = range; rest !== undefined;) {
         const key = this.#decodePart(layers, rest, isBackward, length, decoder, rows);
         rest = key === undefined ? undefined : rangeBeyond(range, key, isBackward);
         lastKey = key ?? range[isBackward ? 0 : 1];

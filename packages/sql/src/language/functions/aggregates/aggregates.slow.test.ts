@@ -1,7 +1,7 @@
 /** Aggregate functions: adding rows, subtracting them again, and merging two sessions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatSqlType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { compileTestAggregate } from "../../../testing/call-aggregate.ts";
@@ -103,11 +103,11 @@ const overTables = ["COUNT(*)", "COUNT(v)", "SUM(v)", "AVG(v)", "STDDEV_SAMP(v)"
 const onlyOverStreams = ["MAX(v)", "COLLECT_SET(v)", "TOPK(v, 2)", "TOPKDISTINCT(v, 2)", "LATEST_BY_OFFSET(v)"];
 const numbers = fc.array(fc.option(fc.integer({ min: -20, max: 20 })), { maxLength: 8 });
 
-test("subtracting a row from an aggregate function restores its previous result", () => {
+test("subtracting a row from an aggregate function restores its previous result", async () => {
   const calls = [...overTables, "COLLECT_LIST(v)", "HISTOGRAM(CAST(v AS STRING))"].map((text) =>
     compileTestAggregate(text, "v INT"),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...calls), numbers, numbers, ({ add, subtract, result }, kept, gone) => {
       const state = subtract(column(...gone), add(column(...gone), add(column(...kept))));
       assertSimilar(result(state), result(add(column(...kept))));
@@ -118,11 +118,11 @@ test("subtracting a row from an aggregate function restores its previous result"
     assert(!compileTestAggregate(text, "v INT").canSubtract, `${text} is refused over tables`);
 });
 
-test("merging the aggregates of two session windows equals aggregating all their rows", () => {
+test("merging the aggregates of two session windows equals aggregating all their rows", async () => {
   const calls = [...overTables, ...onlyOverStreams, "COUNT_DISTINCT(v)", "EARLIEST_BY_OFFSET(v, 3)"].map((text) =>
     compileTestAggregate(text, "v INT"),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...calls), numbers, numbers, ({ add, merge, result }, first, second) => {
       const apart = merge(add(column(...first)), add(column(...second)));
       assertSimilar(result(apart), result(add(column(...first, ...second))));

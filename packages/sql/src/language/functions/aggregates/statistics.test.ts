@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { compileTestAggregate } from "../../../testing/call-aggregate.ts";
 
@@ -16,10 +16,10 @@ function assertClose(actual: SqlValue, expected: SqlValue): void {
   assert.ok(Math.abs(Number(actual) / Number(expected) - 1) < 3e-12, `${actual} is not ${expected}`);
 }
 
-test("variance and correlation keep nothing of subtracted rows, whatever their magnitude", () => {
+test("variance and correlation keep nothing of subtracted rows, whatever their magnitude", async () => {
   const value = fc.oneof(fc.double(), fc.double({ min: -100, max: 100 }), fc.constantFrom(0, 19.99, 1e6, 0.01));
   const rows = fc.array(fc.tuple(value, value), { maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(variance, correlation), rows, rows, ({ add, subtract, result }, kept, gone) => {
       assertClose(result(subtract(gone, add(kept, add(gone)))), result(add(kept)));
     }),

@@ -76,7 +76,7 @@ function firstChange(stateAt: StateAt, nowMs: number, motion: Motion, guesses: r
   const anyMs = bisect(stateAt, nowMs - setbackMs, horizonMs, guesses);
   if (setbackMs === 0 || anyMs > horizonMs) return anyMs;
   const state = stateAt(nowMs);
-  for (let startMs = Math.max(nowMs, anyMs - setbackMs); startMs <= anyMs + setbackMs; ) {
+  for (let startMs = Math.max(nowMs, anyMs - setbackMs); startMs <= anyMs + setbackMs;) {
     if (stateAt(startMs) !== state) return startMs;
     const endMs = floorTo(startMs, gridMs) + gridMs;
     if (stateAt(endMs - 1) !== state) return bisect(stateAt, startMs, endMs - 1, [anyMs - 1, anyMs]);

@@ -31,7 +31,7 @@ export function createCollation(locale: string): (text: string) => readonly numb
   let bytes = 0;
   return (text) => {
     const key: number[] = [];
-    for (let level = root; key.length < levelsMax && bytes < collatedBytesMax; ) {
+    for (let level = root; key.length < levelsMax && bytes < collatedBytesMax;) {
       const end = level.first + level.entries.size;
       let [low, high] = [level.first, end];
       while (low < high) {

@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { RE2JS } from "re2js";
 import { chainedOperatorsMax } from "../../../common/parser/limits.ts";
 import { resolveType } from "../../../common/values/resolve-type.ts";
@@ -93,13 +93,13 @@ test("columns without an alias have PostgreSQL's names", () => {
   );
 });
 
-test("a simple pattern has the matches of RE2, and no pattern that backtracks far is simple", () => {
+test("a simple pattern has the matches of RE2, and no pattern that backtracks far is simple", async () => {
   const tokens = String.raw`a b - . \d \. [^a] [a-b1-] [\d&?] [^\]] a* .* [^b]+ (a) (.+) ([^&]*) () ^ $ | b?`.split(
     " ",
   );
   const patterns = fc.string({ unit: fc.constantFrom(...tokens), maxLength: 4 });
   const texts = fc.array(fc.string({ unit: fc.constantFrom(..."aab1&-.]\né😀") }));
-  fc.assert(
+  await fc.assert(
     fc.property(patterns, texts, (pattern, all) => {
       const simple = compileSimplePattern(pattern);
       fc.pre(simple !== undefined);

@@ -117,7 +117,7 @@ const operatorLengthMax = 63;
 /** The tokens of the next operator in the dialect `postgresql`. The lexer cannot join them, since `>>` also ends two types. */
 function operatorSigns(reader: TokenReader): string[] {
   const signs: string[] = [];
-  for (let end = reader.next.start; reader.dialect.hasCustomOperators && signs.length < operatorLengthMax; ) {
+  for (let end = reader.next.start; reader.dialect.hasCustomOperators && signs.length < operatorLengthMax;) {
     const token = reader.peek(signs.length);
     if (token.kind !== "symbol" || token.start !== end || !/^[-+*/<>=~!@#%^&|?]/.test(token.value)) break;
     signs.push(token.value);

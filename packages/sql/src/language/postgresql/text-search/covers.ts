@@ -18,7 +18,7 @@ export function* likelyCovers(
   spend: Spend,
 ): Generator<readonly [number, number], void, undefined> {
   const needed = placesOf(vector, query, spend) ?? [];
-  for (let from = 0; needed.length > 0; ) {
+  for (let from = 0; needed.length > 0;) {
     spend(needed.length);
     let [first, last] = [Number.POSITIVE_INFINITY, 0];
     for (const { ends } of needed) last = Math.max(last, ends[countBelow(ends, from)] ?? Number.POSITIVE_INFINITY);
@@ -55,7 +55,7 @@ const sorted = (positions: number[]): number[] => [...new Set(positions)].sort((
 /** The positions ascend. */
 export function countBelow(positions: readonly number[], bound: number): number {
   let low = 0;
-  for (let high = positions.length; low < high; ) {
+  for (let high = positions.length; low < high;) {
     const middle = (low + high) >>> 1;
     if ((positions[middle] as number) < bound) low = middle + 1;
     else high = middle;

@@ -172,7 +172,7 @@ class Headline {
 
   /** A long cover has several, which each begin and end with a matching word. */
   *#piecesOf(cover: Span): Generator<Piece, void, undefined> {
-    for (let { first } = cover; first <= cover.last; ) {
+    for (let { first } = cover; first <= cover.last;) {
       while (first < cover.last && !this.#isHit(first)) first++;
       const counted = { first, last: this.#endOfWords(first, this.#options.MaxWords, cover.last) };
       const cut = Math.min(counted.last + 1, cover.last);

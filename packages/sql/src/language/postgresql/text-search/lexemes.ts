@@ -41,7 +41,7 @@ const plainWordPattern = /[a-z]{1,64}(?=[,.!?]?(?: |$))/y;
 
 function tokensOf(text: string): string[] {
   const tokens: string[] = [];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     while (text[at] === " ") at++;
     plainWordPattern.lastIndex = tokenPattern.lastIndex = at;
     if (plainWordPattern.test(text)) {

@@ -13,8 +13,7 @@ export type TermKind = "lexemes" | "trigrams";
 
 /** `and` without parts is true for all rows, and `or` without parts for none. */
 export type TermCondition<Leaf = NeededTerm> =
-  | Leaf
-  | { readonly type: "and" | "or"; readonly parts: readonly TermCondition<Leaf>[] };
+  Leaf | { readonly type: "and" | "or"; readonly parts: readonly TermCondition<Leaf>[] };
 
 export interface NeededTerm {
   readonly type: "term" | "prefix";

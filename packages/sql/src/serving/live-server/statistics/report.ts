@@ -47,13 +47,7 @@ export interface MeasuredStatement extends Omit<LiveStatement, "kind"> {
 
 /** A change's `delayMs` is its `sourceDelayMs`, its `waitMs` for a run, and that run's `runMs`. */
 export type Measurement =
-  | "firstResultMs"
-  | "delayMs"
-  | "sourceDelayMs"
-  | "waitMs"
-  | "runMs"
-  | "rowsRead"
-  | "rowsReturned";
+  "firstResultMs" | "delayMs" | "sourceDelayMs" | "waitMs" | "runMs" | "rowsRead" | "rowsReturned";
 
 export interface Spread {
   readonly median: number;

@@ -213,7 +213,7 @@ export class PostingLists {
     const end = prefix + afterAllKeys;
     const [keys, common] = [new Set<string>(), [] as IndexedTerm[]];
     const termOf = (key: string): string => key.slice(0, key.indexOf("\0", prefix.length) + 1);
-    for (let first = prefix; common.length < prefixReads.countMax; ) {
+    for (let first = prefix; common.length < prefixReads.countMax;) {
       const entries = yield* this.#read({ ...requestFor(index, [[first, end]]), count: prefixReads.entries });
       const term = entries.length < prefixReads.entries ? undefined : termOf(entries.at(-1) as string);
       for (const key of entries) if (termOf(key) !== term) keys.add(key.slice(termOf(key).length));

@@ -29,8 +29,7 @@ type ReadRanges = (request: RangeRequest) => RowBatches;
 
 /** The search beside an ordered index. */
 type Race =
-  | { readonly state: "running"; readonly rest: KeyRange; readonly lead: number }
-  | { readonly state: "won" | "lost" };
+  { readonly state: "running"; readonly rest: KeyRange; readonly lead: number } | { readonly state: "won" | "lost" };
 
 /** The entries that an ordered index has for the rows of a search. */
 interface FoundEntries {
@@ -96,7 +95,7 @@ class SearchedRanges {
       this.#store.prefetch ? batchLengths.remote : 1,
     );
     for (const [first, end] of isBackward ? ranges.toReversed() : ranges)
-      for (let range: KeyRange | undefined = [first.slice(1), end.slice(1)]; range !== undefined; ) {
+      for (let range: KeyRange | undefined = [first.slice(1), end.slice(1)]; range !== undefined;) {
         const found: FoundKeys | undefined = yield* this.#lists.find(this.#postings, { range, isBackward, count });
         if (found === undefined) {
           yield* this.#read({ ...request, ranges: [[rowsPrefix + range[0], rowsPrefix + range[1]]] });
@@ -158,7 +157,7 @@ class SearchedRanges {
     this.#entries.set(index, { keys, rowKeys });
     const within = ranges.flatMap(([first, end]) => keys.slice(lowerBound(keys, first, 0), lowerBound(keys, end, 0)));
     if (isBackward) within.reverse();
-    for (let length = Math.min(count ?? batchLengths.max, batchLengths.max); within.length > 0; ) {
+    for (let length = Math.min(count ?? batchLengths.max, batchLengths.max); within.length > 0;) {
       const ordered = within.splice(0, length).map((key) => rowKeys.get(key) as string);
       const entries = new Map(yield* this.#lookUp(ordered.toSorted()));
       yield ordered.map((key) => this.#store.rowOf([rowsPrefix + key, entries.get(rowsPrefix + key) as Row]));

@@ -61,7 +61,7 @@ async function* runOnOperators(plan: PlannedStandardSelect, read: ScanReader, co
   const scans = reads.wholeScans.length === 0 ? undefined : scanWhole(reads, runner, read);
   let position = 0;
   try {
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const scanned = scans && (await scans.next()).value;
       if (context.signal.aborted) return;
       isLast = scanned === undefined;

@@ -53,7 +53,7 @@ export class RangeRace {
   *read(ordered: RowBatches, filtered: RowBatches, again: RowBatches, count: number): RowBatches {
     try {
       const { isProbablyNarrow } = this.#filter;
-      for (let [lead, total] = [isProbablyNarrow ? filterLeadRows : 0, 0]; ; ) {
+      for (let [lead, total] = [isProbablyNarrow ? filterLeadRows : 0, 0]; ;) {
         const isFiltered = lead > 0;
         const { done, value: rows } = (isFiltered ? filtered : ordered).next();
         if (done && !isFiltered) return;

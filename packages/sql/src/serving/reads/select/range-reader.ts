@@ -239,7 +239,7 @@ export class RangeReader {
   #insert(cursor: Cursor, cursors: Cursor[]): void {
     const row = nextRowOf(cursor);
     let low = 0;
-    for (let high = cursors.length; low < high; ) {
+    for (let high = cursors.length; low < high;) {
       const middle = (low + high) >>> 1;
       if (compareRows(nextRowOf(cursors[middle] as Cursor), row, this.#feed.orderedBy) >= 0) low = middle + 1;
       else high = middle;

@@ -131,7 +131,7 @@ async function awaitCommonEpoch(
   };
   const pin = (steps: Steps | undefined): Steps | undefined =>
     steps && reads.map((read, index) => read.pin(steps[index])).every(Boolean) ? steps : undefined;
-  for (const restoring = within(isForwarded ? 0 : restoreWaitMsMax); ; ) {
+  for (const restoring = within(isForwarded ? 0 : restoreWaitMsMax); ;) {
     // A store that has moved on is quicker to wait for than its topic is to read.
     let steps = await epochs.until(() => pin(fitting()), within(briefMs));
     if (steps === undefined) {

@@ -12,6 +12,4 @@ export interface AppliedChange {
 
 /** A change is reported before it begins. `progress` says what is waited for. */
 export type ApplyEvent =
-  | { readonly change: AppliedChange }
-  | { readonly progress: string }
-  | { readonly warning: string };
+  { readonly change: AppliedChange } | { readonly progress: string } | { readonly warning: string };

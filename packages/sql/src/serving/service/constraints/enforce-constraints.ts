@@ -146,7 +146,7 @@ export async function verifyClaims(claims: readonly Claim[], enforcement: Enforc
   const { user, pending } = enforcement;
   for (const claim of claims) {
     const work = verifyClaim(claim);
-    for (let next = work.next(); !next.done; ) {
+    for (let next = work.next(); !next.done;) {
       const request = next.value;
       const { source } = request.key;
       if (user !== undefined) await requirePermissions(user, { reads: [source.topic] });

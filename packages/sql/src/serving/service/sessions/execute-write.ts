@@ -315,7 +315,7 @@ async function computeRows(
   };
   const work = run();
   const slice = new TimeSlice(clock, foregroundSliceMs);
-  for (let next = work.next(); ; ) {
+  for (let next = work.next(); ;) {
     if (next.done) return next.value;
     const rows: Row[] = [];
     if (next.value !== undefined)

@@ -15,7 +15,7 @@ function sort(items: readonly (readonly [key: string, text: string])[], file: Me
     sorter.add(key, [text], tag);
     if (sorter.isFull) Array.from(sorter.spill());
   }
-  for (const work = sorter.finish(); ; ) {
+  for (const work = sorter.finish(); ;) {
     const { done, value } = work.next();
     if (done) return value;
   }
@@ -46,7 +46,7 @@ test("a sort spills each byte once, and merges with less than 40 KB of memory fo
   for (const runs of [2, 20]) {
     const file = new MemoryFile();
     const items = Array.from({ length: 200 * runs }, () => [`${random.integer(1e9)}`, "v".repeat(1000)] as const);
-    for (const sorted = sort(items, file); sorted.entry !== undefined; ) sorted.advance();
+    for (const sorted = sort(items, file); sorted.entry !== undefined;) sorted.advance();
     assert(file.size > 1000 * items.length && file.size < 1030 * items.length, `${file.size} bytes`);
     const memory = [...file.readInto].reduce((sum, { byteLength }) => sum + byteLength, 0);
     assert(memory < 40_000 * (runs + 1), `${memory} bytes for ${runs} runs`);

@@ -71,7 +71,7 @@ for (const [keyLength, valueLength] of [
       for (const range of [[first, last] as const, ["", "\xff"] as const])
         for (const isBackward of [false, true]) {
           const taken: StoreEntry[] = [];
-          for (let rest: KeyRange | undefined = range; rest !== undefined; ) {
+          for (let rest: KeyRange | undefined = range; rest !== undefined;) {
             const { entries, lastKey }: TakenEntries = store.take(rest, isBackward, 300);
             taken.push(...entries);
             rest = lastKey === undefined ? undefined : rangeBeyond(range, lastKey, isBackward);

@@ -92,7 +92,7 @@ export class LsmStore implements OperatorStore {
   *scan(first: string, last: string = first): Generator<StoreEntry, void, undefined> {
     const cursor = this.#cursor;
     const end = last + afterAllKeys;
-    for (let entry = cursor.open(first, end, 1); entry !== undefined; ) {
+    for (let entry = cursor.open(first, end, 1); entry !== undefined;) {
       const { key, value } = entry;
       const { moves } = cursor;
       yield [key, value];
@@ -150,7 +150,7 @@ export class LsmStore implements OperatorStore {
   *clear(first: string, last: string = first): Work {
     const cursor = this.#cursor;
     const end = last + afterAllKeys;
-    for (let entry = cursor.open(first, end, 1); entry !== undefined; ) {
+    for (let entry = cursor.open(first, end, 1); entry !== undefined;) {
       for (let count = 0; entry !== undefined && count < clearedPerYield; count++, this.#size--)
         entry = cursor.deleteAndNext();
       const key = entry?.key;
@@ -184,7 +184,7 @@ export class LsmStore implements OperatorStore {
     const { shards, bounds } = this.#tree;
     let budget = mergeBudgetOf(blocks.reduce((sum, { bytes }) => sum + bytes.length, 0));
     this.#rows.timestamp = this.timestamp;
-    for (let [own, rest] = [blocks, blocks]; rest[0] !== undefined; ) {
+    for (let [own, rest] = [blocks, blocks]; rest[0] !== undefined;) {
       const at = lowerBound(bounds, rest[0].entryAt(0, new Entry()).key, 0);
       [own, rest] = splitBlocks(rest, bounds[at] as string);
       const shard = shards[at] as Shard;

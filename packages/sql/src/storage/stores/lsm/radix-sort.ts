@@ -36,7 +36,7 @@ class RadixSort {
   /** Returns false at the end. */
   sortSome(): boolean {
     const parts = this.#parts;
-    for (let count = 0; count < entriesPerYield && parts.length > 0; ) {
+    for (let count = 0; count < entriesPerYield && parts.length > 0;) {
       const known = parts.pop() as number;
       const end = parts.pop() as number;
       const first = parts.pop() as number;
@@ -70,8 +70,7 @@ class RadixSort {
     for (let index = first + 1; index < end && length > known; index++) {
       const other = this.#keyAt(index, this.#other);
       const lengthMax = Math.min(length, other.keyLength);
-      for (length = known; length < lengthMax && bytes[keyStart + length] === bytes[other.keyStart + length]; )
-        length++;
+      for (length = known; length < lengthMax && bytes[keyStart + length] === bytes[other.keyStart + length];) length++;
     }
     return length;
   }

@@ -83,7 +83,7 @@ class Balance {
 
   /** Moves partitions away from members that have at least two more than another possible reader. */
   settle(): ReadonlyMap<string, Placement> {
-    for (let hasMoved = true; hasMoved; ) {
+    for (let hasMoved = true; hasMoved;) {
       hasMoved = false;
       for (const placement of this.#placements.values()) {
         const other = this.#leastLoaded(placement.partition);

@@ -4,8 +4,7 @@ import { callApi } from "../../api.ts";
 import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
 
 export type QueueChange =
-  | { readonly action: "redrive" | "empty" }
-  | { readonly action: "retry" | "discard"; readonly id: string };
+  { readonly action: "redrive" | "empty" } | { readonly action: "retry" | "discard"; readonly id: string };
 
 interface QueueDialogProps {
   readonly name: string;

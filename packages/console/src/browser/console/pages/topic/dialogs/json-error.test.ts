@@ -1,7 +1,7 @@
 /** A syntax error is found where there is one, and exactly when `JSON.parse` finds one too. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { findJsonError } from "./json-error.ts";
 
 test("a JSON syntax error is reported with its position and reason", () => {
@@ -22,7 +22,7 @@ test("a JSON syntax error is reported with its position and reason", () => {
   }
 });
 
-test("a JSON syntax error is reported exactly when JSON.parse rejects the text", () => {
+test("a JSON syntax error is reported exactly when JSON.parse rejects the text", async () => {
   const isJson = (text: string): boolean => {
     try {
       JSON.parse(text);
@@ -35,7 +35,7 @@ test("a JSON syntax error is reported exactly when JSON.parse rejects the text",
     unit: fc.constantFrom(...'{}[]:,"\\a0-1.eE+ \n\tu/', "true", "null", '"x"'),
     maxLength: 8,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.json(), fc.nat(30), fc.nat(3), signs, (json, at, removed, added) => {
       assert.equal(findJsonError(json), undefined);
       const changed = json.slice(0, at) + added + json.slice(at + removed);

@@ -30,7 +30,7 @@ export function findJsonError(text: string): JsonSyntaxError | undefined {
   const open: ("{" | "[")[] = [];
   let expected: Expected = "value";
   const afterValue = (): Expected => (open.length === 0 ? "end" : "next");
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     space.lastIndex = at;
     space.test(text);
     at = space.lastIndex;

@@ -29,7 +29,7 @@ export function decodeTextParts(bytes: Uint8Array): MarkedTextSpan[] {
   const addText = (end: number): void => {
     if (end > start) parts.push(...markControlCharacters(decoder.decode(bytes.subarray(start, end))));
   };
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = sequenceLength(bytes, at);
     if (length === 0) {
       addText(at);
