@@ -2,6 +2,7 @@
 
 import type { Random } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
+import { parseExact } from "../../live-client/exact-json.ts";
 import { createRowEncoder } from "../../serving/live-server/encode-rows.ts";
 import { queryFinalRows } from "../final-rows.ts";
 import { openTestService, runStatements } from "../open-test-service.ts";
@@ -100,7 +101,8 @@ function randomRow(random: Random, table: TableName, id: number): object {
 
 /** Equal for equal results of a live query and of PostgreSQL's driver. */
 export function resultText({ isOrdered }: CaseQuery, rows: readonly (readonly unknown[])[]): string {
-  const textOf = (value: unknown): unknown => (value === null ? null : String(Object(value).valueOf()));
+  const decoded = (value: unknown): unknown => (typeof value === "string" ? parseExact(JSON.stringify(value)) : value);
+  const textOf = (value: unknown): unknown => (value === null ? null : String(Object(decoded(value)).valueOf()));
   const lines = rows.map((row) => JSON.stringify(row.map(textOf)));
   return (isOrdered ? lines : lines.sort()).join();
 }
