@@ -34,6 +34,11 @@ test("a view of an earlier import keeps its order, and a new one has that of the
   assert.deepEqual(await planFile(importAll), []);
 });
 
+test("a subquery among the arguments of a call brings the settings of its table", async () => {
+  const { select } = await openShop(american);
+  assert.equal(await select("SELECT concat((SELECT max(name) FROM people), '!')"), '["Zoe!"]');
+});
+
 test("a second import changes nothing, unless a setting has changed", async () => {
   const { run, service, setLocale } = await openShop(american, { name: "C" });
   const people = () => service.catalogue.sources.get("PEOPLE");

@@ -104,29 +104,29 @@ const tablesMax = 200;
 const hashedTextLengthMax = 120;
 const shownTextLengthMax = 120;
 
-/** Ends the binding at a table whose database has other settings than were assumed. */
-class OtherSettings extends Error {
-  readonly database: DatabaseSettings | undefined;
+/** The settings of the tables that the binder has met so far. */
+interface FoundSettings {
+  database: DatabaseSettings | undefined;
+}
 
-  constructor(database: DatabaseSettings | undefined) {
-    super("The query must be planned with other settings.");
-    this.database = database;
+/**
+ * The binding starts again at each table whose database has other settings than were assumed. FROM is bound first, so
+ * little is repeated. The error that ends a try tells nothing, because the binder of a call can wrap or catch it.
+ */
+export function planStandardQuery(given: QueryToPlan, context: PlanContext, kind: QueryKind): StandardPlan {
+  const numbering = kind === "pull" || kind === "live" ? {} : "refused";
+  for (const found: FoundSettings = { database: undefined }; ;) {
+    const assumed = found.database;
+    try {
+      const plan = planWithSettings(given, { ...withDatabase(context, assumed), numbering }, kind, found);
+      if (found.database === assumed) return plan;
+    } catch (error) {
+      if (found.database === assumed) throw error;
+    }
   }
 }
 
-/** FROM is bound first, so little is repeated for the settings of its tables. */
-export function planStandardQuery(given: QueryToPlan, context: PlanContext, kind: QueryKind): StandardPlan {
-  const numbering = kind === "pull" || kind === "live" ? {} : "refused";
-  for (let database: DatabaseSettings | undefined; ;)
-    try {
-      return planWithSettings(given, { ...withDatabase(context, database), numbering }, kind);
-    } catch (error) {
-      if (!(error instanceof OtherSettings)) throw error;
-      database = error.database;
-    }
-}
-
-function planWithSettings(given: QueryToPlan, plan: PlanContext, kind: QueryKind): StandardPlan {
+function planWithSettings(given: QueryToPlan, plan: PlanContext, kind: QueryKind, found: FoundSettings): StandardPlan {
   const { query, emit } = given;
   const sources = new Set<DataSource>();
   const plainViews = new Set<PlainView>();
@@ -158,7 +158,9 @@ function planWithSettings(given: QueryToPlan, plan: PlanContext, kind: QueryKind
         );
       if (source !== undefined) sources.add(source);
       const database = dialectOf(plan).hasCollations ? mergeSettings(plan.database, source?.database) : undefined;
-      if (database !== plan.database) throw new OtherSettings(database);
+      if (database === plan.database) return;
+      found.database = database;
+      throw new Error("The query must be planned with other settings.");
     },
   };
   const bound = bindQuery(query, context);
