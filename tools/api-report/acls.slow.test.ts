@@ -135,12 +135,12 @@ async function startSqlServer(context: TestContext, user: string, service: strin
 
 type SqlServer = Awaited<ReturnType<typeof startSqlServer>>;
 
-/** Uses what 0.10 could do. The names of all topics begin with `prefix`. */
+/** Uses what 0.10 could do, which had no stored tables. The names of all topics begin with `prefix`. */
 async function checkViews(context: TestContext, prefix: string, [one, other]: readonly [SqlServer, SqlServer]) {
   const [orders, total, stages, clicks, counts] = ["orders", "total", "stages", "clicks", "counts"].map(
     (name) => prefix + name,
   );
-  await one.execute(`CREATE TABLE ${orders} (id serial PRIMARY KEY, cents int) WITH (PARTITIONS = 2);
+  await one.execute(`CREATE TABLE ${orders} (id serial PRIMARY KEY, cents int) WITH (PARTITIONS = 2, STORED = false);
     CREATE MATERIALIZED VIEW ${total} AS SELECT sum(cents) AS cents FROM ${orders};
     CREATE MATERIALIZED VIEW ${stages} WITH (TASKS = 2) AS SELECT cents, count(*) AS n FROM ${orders} GROUP BY 1;
     CREATE INDEX ON ${total} (cents);
@@ -204,6 +204,11 @@ describe("with the released ACLs", { concurrency: 2 }, () => {
       // Without logins, the server's user also creates and describes the topics of statements.
       const start = () => startSqlServer(context, user, prefix, user === "narrow" ? "authentication.method=NONE" : "");
       const servers = await Promise.all([start(), start()]);
+      if (user !== "sql")
+        await assert.rejects(
+          servers[0].execute(`CREATE TABLE ${prefix}refused (id int PRIMARY KEY);`),
+          /cannot be stored, because the server's own user lacks/,
+        );
       await checkViews(context, prefix, servers);
       if (user === "sql") await checkStoredTable(prefix, servers[1]);
     });

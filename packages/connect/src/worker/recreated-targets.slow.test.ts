@@ -155,7 +155,11 @@ const subjects: Readonly<Record<string, (name: string) => Promise<Subject>>> = {
   },
   async s3(name) {
     const config = { topics: name, url: "archive", "flush.size": "2", "rotate.schedule.interval.ms": "1" };
-    return { config, ...(await topicIn(opened.kafka, name)), delivered: () => archived(name) };
+    return {
+      config: { ...config, "format.output.fields": "value" },
+      ...(await topicIn(opened.kafka, name)),
+      delivered: () => archived(name),
+    };
   },
   async webhook(name) {
     const spare = createServer();

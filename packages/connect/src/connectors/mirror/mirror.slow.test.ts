@@ -159,7 +159,8 @@ test("mirroring a cluster into itself is refused", async () => {
 
 test("a pattern does not copy the configurations of connectors, and their name does", async () => {
   await using producer = kafka.producer();
-  for (const topic of ["connect-configs", "connect-status", "connect-four"]) await producer.send(topic, { value: "1" });
+  for (const topic of ["connect-configs", "connect-status", "connect-four"])
+    await producer.send(topic, { key: "key", value: "1" });
   await opened.worker.configure("services", {
     "source.cluster.bootstrap.servers": old.bootstrapServers,
     ...fastMirrorSettings,
