@@ -54,7 +54,7 @@ export async function runQueuesBench(isShort: boolean): Promise<void> {
   const rounds = await measureInTurns(participants, isShort);
   const rows = rowsOf(rounds, { rate: "jobs/s", cpu: "CPU-µs/job of client and server" });
   const pages = durabilities.map(({ heading, appendfsync }) => {
-    const title = `BullMQ 6.9.0 on Redis with \`appendfsync ${appendfsync}\``;
+    const title = `BullMQ 6.9.14 on Redis with \`appendfsync ${appendfsync}\``;
     const own = asSamsa(rounds, `samsa, syncs: ${appendfsync}`);
     const { markdown } = printComparison("queues", own, rows, { key: `bullmq, syncs: ${appendfsync}`, title });
     return `## ${heading}\n\n${markdown}`;

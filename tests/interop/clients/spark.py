@@ -1,4 +1,4 @@
-"""Runs SQL in Spark, with Samsa's catalog as `samsa`. Arguments: the catalog's URL, and the folder with Iceberg's jars.
+"""Runs SQL in Spark, with Samsa's catalog as `samsa`. Arguments: the catalog's URL, the folder of Iceberg's jars, and a JDK.
 
 Each line of the input is a JSON request, {"sql": "SELECT …"}, and each gets a line with the answer.
 """
@@ -12,7 +12,8 @@ os.environ.update(SPARK_LOCAL_IP="127.0.0.1", AWS_EC2_METADATA_DISABLED="true", 
 
 from pyspark.sql import SparkSession
 
-_, catalog, jars = sys.argv
+_, catalog, jars, java_home = sys.argv
+os.environ["JAVA_HOME"] = java_home
 settings = {
     "spark.driver.extraClassPath": ":".join(glob.glob(f"{jars}/*.jar")),
     "spark.driver.host": "127.0.0.1",

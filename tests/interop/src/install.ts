@@ -42,6 +42,7 @@ export const paths = {
   tpchPython: join(cacheDirectory, "tpch", "bin", "python"),
   tablesPython: join(cacheDirectory, "tables", "bin", "python"),
   sparkPython: join(cacheDirectory, "spark", "bin", "python"),
+  sparkJava: join(cacheDirectory, "spark-java"),
   sparkLibs: join(cacheDirectory, "spark-iceberg", "libs"),
   franz: join(cacheDirectory, "franz", "franz"),
   s3Server: join(cacheDirectory, "versitygw", "versitygw"),
@@ -156,6 +157,8 @@ function projectWith(dependencies: readonly string[]): string {
 /** Copies the project's dependencies, and what they need, into the folder `libs` of the directory. */
 function copyJars(directory: string, project: string): void {
   writeFileSync(join(directory, "pom.xml"), project);
+  // The jars of earlier versions would stay on the class path.
+  rmSync(join(directory, "libs"), { recursive: true, force: true });
   const output = `-DoutputDirectory=${join(directory, "libs")}`;
   sh("mvn", ["-q", "-B", "-f", "pom.xml", "dependency:copy-dependencies", output], { cwd: directory });
 }
@@ -166,7 +169,7 @@ function installJars(directory: string, artifacts: readonly string[], version: s
   const libraries = join(directory, "libs");
   const dependencies = [
     ...artifacts.map((artifact) => dependency("org.apache.kafka", artifact, version)),
-    ...["log4j-core", "log4j-slf4j-impl"].map((artifact) => dependency("org.apache.logging.log4j", artifact, "2.24.3")),
+    ...["log4j-core", "log4j-slf4j-impl"].map((artifact) => dependency("org.apache.logging.log4j", artifact, "2.26.1")),
   ];
   const project = projectWith(dependencies);
   once(directory, project, () => {
@@ -229,11 +232,12 @@ function installDebezium(): void {
 
 const iceberg = (artifact: string): string => dependency("org.apache.iceberg", `iceberg-${artifact}`, "1.12.0");
 const hadoopClient = ["api", "runtime"].map((name) =>
-  dependency("org.apache.hadoop", `hadoop-client-${name}`, "3.4.1"),
+  dependency("org.apache.hadoop", `hadoop-client-${name}`, "3.5.0"),
 );
 
+/** Iceberg has no runtime for a later Spark than 4.1, which does not run on Java 25. */
 function installSpark(): void {
-  requireJdk();
+  installConda(paths.sparkJava, ["openjdk==21.0.10"]);
   installPython(paths.sparkPython, "spark-requirements.txt");
   installLibraries(paths.sparkLibs, ["spark-runtime-4.1_2.13", "aws-bundle"].map(iceberg));
 }
@@ -320,7 +324,7 @@ function installOrms(): void {
   });
 }
 
-const jdbcDriver = dependency("org.postgresql", "postgresql", "42.7.8");
+const jdbcDriver = dependency("org.postgresql", "postgresql", "42.7.15");
 
 function installPostgresTools(): void {
   installPython(paths.toolsPython, "tools/requirements.txt");
@@ -355,16 +359,16 @@ function installStreamsTestDriver(): void {
 
 /** PostgreSQL in WebAssembly. */
 function installPostgres(): void {
-  const artifact = "@electric-sql/pglite@0.6.3";
+  const artifact = "@electric-sql/pglite@0.6.4";
   once(paths.postgres, artifact, () => sh("npm", ["install", "--silent", "--prefix", paths.postgres, artifact]));
 }
 
 /** OpenSearch as a Java library, and a program that starts it. */
 function installSearch(): void {
   installJavaProgram(paths.search, "search", [
-    dependency("org.opensearch", "opensearch", "2.19.6"),
-    dependency("org.opensearch.plugin", "transport-netty4-client", "2.19.6"),
-    dependency("org.apache.logging.log4j", "log4j-core", "2.25.4"),
+    dependency("org.opensearch", "opensearch", "2.19.7"),
+    dependency("org.opensearch.plugin", "transport-netty4-client", "2.19.7"),
+    dependency("org.apache.logging.log4j", "log4j-core", "2.26.1"),
   ]);
 }
 
@@ -393,8 +397,8 @@ function installIcebergCatalog(): void {
     dependency("org.apache.iceberg", "iceberg-open-api", version, "test-fixtures"),
     ...hadoopClient,
     dependency("org.eclipse.jetty", "jetty-servlet", "11.0.26"),
-    dependency("org.xerial", "sqlite-jdbc", "3.50.3.0"),
-    dependency("org.slf4j", "slf4j-simple", "2.0.17"),
+    dependency("org.xerial", "sqlite-jdbc", "3.54.1.0"),
+    dependency("org.slf4j", "slf4j-simple", "2.0.20"),
   ]);
 }
 
@@ -419,7 +423,7 @@ function installRegistryClients(): void {
 }
 
 function installBullMq(): void {
-  const packages = ["bullmq@6.9.0", "ioredis@6.2.0"];
+  const packages = ["bullmq@6.9.14", "ioredis@6.2.0"];
   const options = ["install", "--silent", "--ignore-scripts", "--no-audit", "--prefix", paths.bullmq];
   once(paths.bullmq, packages.join(), () => sh("npm", [...options, ...packages]));
 }

@@ -52,7 +52,7 @@ def use_duckdb():
         "SELECT count(*) FROM shop.totals",
         "SELECT name, sum(total) FROM shop.customers JOIN shop.orders ON customer = name GROUP BY name ORDER BY name",
         "SELECT * FROM postgres_query('shop', 'SELECT max(customer) FROM totals')",
-        f"SELECT count(*) FROM postgres_scan('{url}', 'public', 'orders')",
+        "SELECT count(*) FROM shop.public.orders",
     ]:
         print(database.execute(query).fetchall())
 

@@ -32,7 +32,8 @@ export function openReaders(): TableReaders {
 
 /** The catalog is called `samsa`. */
 export function openSpark(catalog: string): TableReaders<Pick<TableQuery, "sql">> {
-  return openProgram(paths.sparkPython, [join(programs, "spark.py"), catalog, paths.sparkLibs]);
+  const javaHome = join(paths.sparkJava, "lib", "jvm");
+  return openProgram(paths.sparkPython, [join(programs, "spark.py"), catalog, paths.sparkLibs, javaHome]);
 }
 
 function openProgram<Query>(python: string, args: readonly string[]): TableReaders<Query> {
