@@ -80,6 +80,20 @@ test("a collation without sort keys sorts a SELECT, and is refused in a view", a
   await run("CREATE MATERIALIZED VIEW v AS SELECT name, count(*) FROM people GROUP BY name");
 });
 
+test("of two columns of MySQL, the larger character set decides, and then a binary collation", async () => {
+  const query = "SELECT count(*) FROM people WHERE name = translate(id, 'abc', 'baa') || 'nn'";
+  for (const [id, name, count] of [
+    ["latin1_bin", "utf8mb4_0900_ai_ci", "[2]"],
+    ["utf8mb4_unicode_ci", "utf8mb3_bin", "[2]"],
+    ["utf8mb4_bin", "utf8mb4_0900_ai_ci", "[1]"],
+  ] as const) {
+    const { select } = await openShop(undefined, { id, name });
+    assert.equal(await select(query), count, id);
+  }
+  const { select } = await openShop(undefined, { id: "utf8mb4_unicode_ci", name: "utf8mb4_0900_ai_ci" });
+  await assert.rejects(select(query), /utf8mb4_0900_ai_ci or utf8mb4_unicode_ci/);
+});
+
 test("only what depends on an unsupported setting is refused", async () => {
   const settings = { default_text_search_config: "german", datestyle: "German, DMY", transform_null_equals: "on" };
   const { select } = await openShop(

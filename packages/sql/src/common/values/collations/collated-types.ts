@@ -3,7 +3,7 @@
 import { conditionError } from "../../parser/sql-state.ts";
 import { mapScalarSqlTypes } from "../postgresql-types.ts";
 import { type Collation, type CollationOrigin, collationOrigins, type SqlType } from "../sql-type.ts";
-import { codePointCollation, ignoringPadding } from "./collations.ts";
+import { codePointCollation, ignoringPadding, prevailingInMysql } from "./collations.ts";
 
 export const isCollatable = ({ kind, variant = "varchar", name }: SqlType): boolean =>
   kind === "VARCHAR" && (variant === "varchar" || variant === "char" || (variant === "opaque" && name === "citext"));
@@ -36,6 +36,11 @@ export const collatedPartOf = (type: SqlType): SqlType => (type.kind === "ARRAY"
 const isSameCollation = (one: Collation, other: Collation): boolean =>
   (one.version ?? one.name) === (other.version ?? other.name);
 
+const conflictOf = (one: Collation, other: Collation): Collation => ({
+  name: `${one.name} or ${other.name}`,
+  isLoose: one.isLoose === true || other.isLoose === true,
+});
+
 /** A text that is computed from others has their collation. If two columns differ, only a comparison fails. */
 export function withCollationOf(values: readonly { readonly type: SqlType | null }[], type: SqlType): SqlType {
   let [found, rank]: [Collation | undefined, number] = [undefined, -1];
@@ -47,7 +52,7 @@ export function withCollationOf(values: readonly { readonly type: SqlType | null
     else if (isSameCollation(found, collation)) continue;
     else if (collationOrigin === "COLLATE")
       throw conditionError("collation_mismatch", "The texts have different collations.");
-    else found = { name: `${found.name} or ${collation.name}`, isLoose: found.isLoose || collation.isLoose === true };
+    else found = prevailingInMysql(found, collation) ?? conflictOf(found, collation);
   }
   return found === undefined || collatedPartOf(type).kind !== "VARCHAR"
     ? type

@@ -62,6 +62,19 @@ function mysqlRulesOf(name: string): Rules | undefined {
   return rules && (/_0900_|_nopad_/.test(name) ? rules : ignoringPadding(rules));
 }
 
+/** Each has all characters of those before it. */
+const mysqlCharacterSets = [/^ascii_\w+$/, /^latin1_\w+$/, /^utf8(?:mb3)?_\w+$/, /^utf8mb4_\w+$/];
+
+/** Of two columns, MySQL takes the collation of the larger character set, or else a binary one. Otherwise it fails. */
+export function prevailingInMysql(one: Collation, other: Collation): Collation | undefined {
+  const rankOf = ({ name }: Collation): number => {
+    const set = mysqlCharacterSets.findIndex((pattern) => pattern.test(name));
+    return set < 0 ? Number.NaN : 2 * set + Number(name.endsWith("_bin"));
+  };
+  const difference = rankOf(one) - rankOf(other);
+  return difference > 0 ? one : difference < 0 ? other : undefined;
+}
+
 function unpaddedMysqlRulesOf(name: string): Rules | undefined {
   const byCharacter = (version: string, keyOf: (text: string) => string): Rules => ({
     version,
