@@ -41,6 +41,7 @@ export class BinlogServer {
   readonly #directory: string;
   readonly #version: string | undefined;
   readonly #settings: object;
+  #env: Record<string, string> = {};
   #daemon: Daemon | undefined;
 
   private constructor(port: number, directory: string, version: string | undefined, own: object) {
@@ -51,12 +52,17 @@ export class BinlogServer {
     this.#settings = { ...settings, ...ofMysql, ...own };
   }
 
-  /** `own`: further options of the server. `version`: that of MySQL. */
-  static async start(own: object = {}, version = mysqlVersion): Promise<BinlogServer> {
+  /** `own`: further options of the server. `version`: that of MySQL. `env`: further variables of its process. */
+  static async start(
+    own: object = {},
+    version = mysqlVersion,
+    env: Record<string, string> = {},
+  ): Promise<BinlogServer> {
     const [port = 0] = await freePorts(1);
     const directory = mkdtempSync(join(tmpdir(), "samsa-binlog-"));
     if (isRoot && version === undefined) chownSync(directory, idOf("-u"), idOf("-g"));
     const server = new BinlogServer(port, directory, version, own);
+    server.#env = env;
     const [program, ...options] =
       version === undefined
         ? ["mariadb-install-db", "--auth-root-authentication-method=normal", "--skip-test-db"]
@@ -99,7 +105,7 @@ export class BinlogServer {
       ...options,
     ];
     const program = this.#version === undefined ? "mariadbd" : mysqld(this.#version);
-    this.#daemon = startDaemon(program, args, { cwd: this.#directory });
+    this.#daemon = startDaemon(program, args, { cwd: this.#directory, env: this.#env });
     await this.#daemon.printed(/ready for connections/);
   }
 

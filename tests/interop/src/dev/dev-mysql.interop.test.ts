@@ -1,11 +1,11 @@
 /** `samsa dev` with MySQL or MariaDB, whose URL has the scheme `mysql` for both, as in Prisma. */
 import { after, test } from "node:test";
-import { BinlogServer } from "../connect/binlog-server.ts";
+import { BinlogServer, mysqlVersion } from "../connect/binlog-server.ts";
 import { eventuallyEquals } from "../connect/conditions.ts";
 import { compareRandomQueries, randomRows } from "./collated-queries.ts";
 import { DevProject, follow } from "./dev-project.ts";
 
-const server = await BinlogServer.start();
+const server = await BinlogServer.start({}, mysqlVersion, { TZ: "America/Chicago" });
 const admin = await server.connect();
 after(async () => {
   await admin.end();
@@ -26,6 +26,9 @@ test("a project goes live, and follows a migration and a dropped database", asyn
   await admin.query("ALTER TABLE shop.Task ADD place int DEFAULT 7");
   await project.printed(/Changed: Task has the new column place/);
   await eventuallyEquals(tasks.state, [{ id: 3, title: "Mow", place: 7 }]);
+  // The server has the zone of its system, and names only CST or CDT.
+  using times = follow(project.db.live`SELECT timestamptz '2026-07-01 12:00Z'::text AS at FROM "Task"`);
+  await eventuallyEquals(times.state, [{ at: "2026-07-01 07:00:00-05" }]);
   await admin.query("DROP DATABASE shop");
   await project.printed(/dropped table Task/);
   await admin.query(seed("Rake"));
