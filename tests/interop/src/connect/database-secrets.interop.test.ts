@@ -58,6 +58,18 @@ cases.set(
   },
 );
 
+cases.set("the children of a table lack its excluded columns, also later ones", async (create, { kafka }) => {
+  const shop = await create(`${users} CREATE TABLE admins (PRIMARY KEY (id)) INHERITS (users);
+    INSERT INTO admins VALUES (3, 'Cy', 's3cret')`);
+  await shop.configure(withoutHash);
+  await arrives(kafka, shop, /Cy/, "admins");
+  await shop.sql.unsafe("ALTER TABLE users RENAME hash TO digest; INSERT INTO admins VALUES (4, 'Di', 's3cret')");
+  await arrives(kafka, shop, /Di/, "admins");
+  await shop.sql.unsafe(`CREATE TABLE owners (note text, PRIMARY KEY (id)) INHERITS (admins);
+    INSERT INTO owners VALUES (5, 'Ed', 's3cret', 'own')`);
+  await arrives(kafka, shop, /Ed.*own/, "owners");
+});
+
 cases.set(
   "an excluded table stays excluded after a rename, unless it replaces one that is read",
   async (create, { kafka }) => {

@@ -40,6 +40,17 @@ test("a column with a position stays excluded under any name, also in a renamed 
   assert.equal(start(secret).survey("id:1 age:2 other:4", "s.accounts", 8), "id age other");
 });
 
+test("an inherited column has the exclusions of its parents, unless the include list names it", () => {
+  const isCopied = (excluded: readonly string[], included: readonly string[]): boolean => {
+    const { exclusions } = createStarter()(excluded, included);
+    exclusions.note("s.admins", [{ name: "hash", position: 1, inheritedFrom: ["s.staff", "s.users"] }], 8);
+    return exclusions.isIncluded("s.admins", "hash");
+  };
+  assert.equal(isCopied(secret, []), false);
+  assert.equal(isCopied(secret, [".*", "s.admins.hash"]), true);
+  assert.equal(isCopied([], ["s.admins..*"]), true);
+});
+
 test("without positions, a new column is left out if it may be the excluded one", () => {
   for (const [after, written] of [
     ["id digest name", "id name"],

@@ -16,9 +16,11 @@ export interface NotedColumn {
   readonly name: string;
   /** It survives a rename. MySQL has none. */
   readonly position?: number;
+  /** The tables from which it is inherited, at any depth. */
+  readonly inheritedFrom?: readonly string[] | null;
 }
 
-interface KnownColumn extends NotedColumn {
+interface KnownColumn extends Pick<NotedColumn, "name" | "position"> {
   /** The full name for which the lists leave it out. */
   readonly as?: string;
 }
@@ -85,8 +87,10 @@ export class ColumnExclusions {
     const own = this.#tables.get(table);
     if (!this.#hasLists && own === undefined) return;
     const earlier = this.#findEarlier(table, given, id);
-    const columns = given.map(({ name, position }, at): KnownColumn => {
-      const as = this.#exclusionOf(table, name, earlier && findOrigin(earlier, given, at, id));
+    const columns = given.map(({ name, position, inheritedFrom }, at): KnownColumn => {
+      const as =
+        this.#inheritedExclusionOf(table, name, inheritedFrom ?? []) ??
+        this.#exclusionOf(table, name, earlier && findOrigin(earlier, given, at, id));
       return { name, ...(position !== undefined && { position }), ...(as !== undefined && { as }) };
     });
     const former = [...(earlier?.columns ?? []), ...(earlier?.former ?? [])]
@@ -120,6 +124,13 @@ export class ColumnExclusions {
       other.columns.some(({ as }) => as !== undefined && this.#isExcluded(as)) &&
       other.columns.every(({ name }, at) => name === columns[at]?.name);
     return renamed ?? own ?? [...(this.#stored.tables?.values() ?? [])].find(isOriginal);
+  }
+
+  /** The rows of a child are also those of its parents, so it lacks the columns that they exclude. */
+  #inheritedExclusionOf(table: string, name: string, parents: readonly string[]): string | undefined {
+    if (isNamedIn(this.#options.config["column.include.list"], `${table}.${name}`)) return undefined;
+    const formerNameIn = (parent: string) => this.#tables.get(parent)?.columns.find((each) => each.name === name)?.as;
+    return parents.flatMap((parent) => [`${parent}.${name}`, formerNameIn(parent) ?? []].flat()).find(this.#isExcluded);
   }
 
   /** `origin`: the name for which the column was left out before. */

@@ -89,6 +89,8 @@ export interface CatalogColumn {
   readonly isInDeferrableKey: boolean;
   /** It is part of the index of `REPLICA IDENTITY USING INDEX`. */
   readonly isInIdentityIndex: boolean;
+  /** The tables from which it has this column by INHERITS, at any depth. */
+  readonly inheritedFrom?: readonly string[] | null;
 }
 
 /** "schema.table", as the settings have it. */
@@ -141,6 +143,14 @@ const descendants = `CASE WHEN c.relhassubclass AND c.relkind = 'r' THEN (
     SELECT coalesce(json_agg(json_build_object('schema', s.nspname, 'table', d.relname) ORDER BY s.nspname, d.relname), '[]')
       FROM tree JOIN pg_class d ON d.oid = tree.inhrelid JOIN pg_namespace s ON s.oid = d.relnamespace
      WHERE d.relpersistence <> 't') END`;
+
+const inheritedFrom = `CASE WHEN a.attinhcount > 0 AND pg_partition_root(a.attrelid) IS NULL THEN (
+    WITH RECURSIVE tree AS (
+         SELECT inhparent FROM pg_inherits WHERE inhrelid = a.attrelid
+          UNION SELECT i.inhparent FROM pg_inherits i JOIN tree ON i.inhrelid = tree.inhparent)
+    SELECT json_agg(s.nspname || '.' || p.relname ORDER BY s.nspname, p.relname)
+      FROM tree JOIN pg_class p ON p.oid = tree.inhparent JOIN pg_namespace s ON s.oid = p.relnamespace
+      JOIN pg_attribute o ON o.attrelid = p.oid AND o.attname = a.attname) END`;
 
 const deniedColumns = `CASE WHEN NOT c.relispartition AND NOT has_table_privilege(c.oid, 'SELECT') THEN (
     SELECT coalesce(json_agg(json_build_object('name', attname, 'isKey', EXISTS (SELECT FROM pg_index i WHERE indrelid = c.oid
@@ -278,7 +288,8 @@ export function listColumns(database: Queries, tableIds: readonly number[]): Pro
               ELSE (a.attrelid, a.attname) IN (SELECT COALESCE(pg_partition_root(attrelid)::oid, 0), attname
                                                  FROM pg_attribute WHERE atthasmissing) END AS "isFilled",
             a.xmin::text AS version, ${isIn("indisprimary AND NOT indimmediate")} AS "isInDeferrableKey",
-            ${isIn("indisprimary")} AS "isPrimaryKey", ${isIn("indisreplident")} AS "isInIdentityIndex"
+            ${isIn("indisprimary")} AS "isPrimaryKey", ${isIn("indisreplident")} AS "isInIdentityIndex",
+            ${inheritedFrom} AS "inheritedFrom"
        FROM pg_attribute a LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
       WHERE a.attrelid = ANY(string_to_array($1, ',')::oid[]) AND a.attnum > 0 AND NOT a.attisdropped
       ORDER BY a.attrelid, a.attnum`,
