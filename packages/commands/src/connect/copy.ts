@@ -1,6 +1,7 @@
 /** `samsa connect copy`: creates a source with `profile=copy` and its sinks, and waits for the snapshot. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { formatCount } from "@samsa/health";
+import { type OwnedProblem, type ProblemCode, problemsPath } from "@samsa/health/problems";
 import { type Command, Option } from "commander";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
@@ -14,7 +15,7 @@ import {
   type WorkerOpener,
   WorkerResponseError,
 } from "./connect-service.ts";
-import { connectorFailureReasons, mostSevereConnectorState } from "./connector-state.ts";
+import { mostSevereConnectorState } from "./connector-state.ts";
 import { formatConnectorTable } from "./connector-table.ts";
 import { type PlannedConnector, planCopy, withStoredSettings } from "./copy-plan.ts";
 import { connectorsNamed, waitForSnapshot } from "./snapshot-wait.ts";
@@ -28,6 +29,8 @@ interface CopyOptions {
 
 const pollIntervalMs = 1000;
 const sinkStartPollsMax = 10;
+/** With these problems a connector runs, but its copy lacks rows. */
+const codesOfLostRows: readonly ProblemCode[] = ["rows-refused", "table-failed"];
 
 export function defineCopyCommand(command: Command, terminal: Terminal, open: WorkerOpener): void {
   command
@@ -80,7 +83,10 @@ export function defineCopyCommand(command: Command, terminal: Terminal, open: Wo
       const tables = wait ? await waitForSnapshot(service, name, terminal) : undefined;
       if (tables !== undefined) await subscribeSinks(service, names.slice(1));
       const connectors = await connectorsNamed(service, names);
-      const lacksRows = connectors.flatMap(connectorFailureReasons).some((each) => each.includes("(rows-refused)"));
+      const problems = await service.request<readonly OwnedProblem[]>("GET", problemsPath);
+      const lacksRows = problems.some(
+        ({ owner, code }) => names.includes(owner.name) && codesOfLostRows.includes(code),
+      );
       const done =
         tables === undefined || lacksRows
           ? ""

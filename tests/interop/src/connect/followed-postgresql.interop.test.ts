@@ -62,6 +62,7 @@ test("a table whose view prevents a longer value waits alone, fails verify, and 
   await untilStatus("shop-postgresql", /public.orders waits.*view report/);
   await inPostgres("shop", "INSERT INTO users VALUES (2)");
   await assert.rejects(samsa("connect", "verify", "shop"), /granted .* equal\n.*orders .* failed\n.*users .* equal\n/);
+  await assert.rejects(copyShop(), /public.orders waits/);
   await inPostgres("copy", "DROP VIEW report");
   await untilCopyHas("SELECT s FROM orders ORDER BY 1", ["a", "longer"]);
   await untilHealthy("shop-postgresql");
