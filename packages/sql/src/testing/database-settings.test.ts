@@ -94,6 +94,24 @@ test("of two columns of MySQL, the larger character set decides, and then a bina
   await assert.rejects(select(query), /utf8mb4_0900_ai_ci or utf8mb4_unicode_ci/);
 });
 
+test("an ENUM of MySQL is sorted by its labels, and is a text in all else", async () => {
+  const { run, select, insert, service } = await openShop(undefined, {
+    name: 'utf8mb4_0900_as_cs ["Zoe","ANN","ann"]',
+  });
+  await run("CREATE MATERIALIZED VIEW v AS SELECT name, count(*) FROM people GROUP BY name");
+  for (const from of ["people", "v", "people GROUP BY name", "(SELECT DISTINCT name FROM people) AS t"])
+    assert.equal(await select(`SELECT name FROM ${from} ORDER BY name`), '["Zoe"] ["ANN"] ["ann"]', from);
+  for (const order of ["name::text", "name || ''", 'name COLLATE "en-x-icu"'])
+    assert.equal(await select(`SELECT name FROM people ORDER BY ${order}`), '["ann"] ["ANN"] ["Zoe"]', order);
+  assert.equal(
+    await select("SELECT max(name), count(*) FILTER (WHERE name > 'b'), string_agg(id, '' ORDER BY name) FROM people"),
+    '["Zoe",1,"acb"]',
+  );
+  insert("public.people", { id: "d", name: "Bo" });
+  await select("SELECT id FROM people ORDER BY name");
+  assert.match(JSON.stringify(service.problems), /declared without 'Bo'/);
+});
+
 test("only what depends on an unsupported setting is refused", async () => {
   const settings = { default_text_search_config: "german", datestyle: "German, DMY", transform_null_equals: "on" };
   const { select } = await openShop(

@@ -29,6 +29,12 @@ test("a project goes live, and follows a migration and a dropped database", asyn
   // The server has the zone of its system, and names only CST or CDT.
   using times = follow(project.db.live`SELECT timestamptz '2026-07-01 12:00Z'::text AS at FROM "Task"`);
   await eventuallyEquals(times.state, [{ at: "2026-07-01 07:00:00-05" }]);
+  await admin.query(
+    "ALTER TABLE shop.Task ADD urgency enum('low', 'high'); INSERT INTO shop.Task VALUES (1, 'a', 1, 'high'), (2, 'b', 2, 'low')",
+  );
+  await project.printed(/Changed: Task has the new column urgency/);
+  using ranked = follow(project.db.live`SELECT id FROM "Task" ORDER BY urgency`);
+  await eventuallyEquals(ranked.state, [{ id: 2 }, { id: 1 }, { id: 3 }]);
   await admin.query("DROP DATABASE shop");
   await project.printed(/dropped table Task/);
   await admin.query(seed("Rake"));

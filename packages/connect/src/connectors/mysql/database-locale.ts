@@ -2,6 +2,7 @@
 import { memoize } from "../../connector/memoize.ts";
 import type { DatabaseLocale } from "../../connector/rows/comparable.ts";
 import type { TableName } from "./binlog/statements.ts";
+import { labelsIn } from "./catalog.ts";
 import type { MysqlDatabase } from "./database.ts";
 
 /** Each column of a text names its own collation. */
@@ -51,14 +52,20 @@ async function readSystemZone(server: MysqlDatabase, abbreviation: string): Prom
   return found ?? `SYSTEM (${abbreviation.replace(/[SD]?T$/, "T")})`;
 }
 
+/** The labels of an ENUM follow its collation, because ORDER BY takes their order. */
 export async function readCollations(
   server: MysqlDatabase,
   { database, table }: TableName,
 ): Promise<Record<string, string>> {
   const columns = await server.query(
-    `SELECT COLUMN_NAME, COLLATION_NAME FROM information_schema.COLUMNS
+    `SELECT COLUMN_NAME, COLLATION_NAME, COLUMN_TYPE FROM information_schema.COLUMNS
       WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? AND COLLATION_NAME IS NOT NULL ORDER BY ORDINAL_POSITION`,
     [database, table],
   );
-  return Object.fromEntries(columns.map((each) => [String(each.COLUMN_NAME), String(each.COLLATION_NAME)]));
+  return Object.fromEntries(
+    columns.map(({ COLUMN_NAME: name, COLLATION_NAME: collation, COLUMN_TYPE: type }) => {
+      const labels = String(type).startsWith("enum(") ? ` ${JSON.stringify(labelsIn(String(type)))}` : "";
+      return [String(name), `${collation}${labels}`];
+    }),
+  );
 }

@@ -180,8 +180,12 @@ function defineView(create: CreateView, plan: StandardPlan, topic: string): Data
   const collations = new Map(
     fields.flatMap(({ name, collation }) => (collation ? [[name.toUpperCase(), collation.name]] : [])),
   );
+  const labels = new Map(
+    fields.flatMap(({ name, column }) => (column.labels ? [[name.toUpperCase(), column.labels]] : [])),
+  );
   const source: DataSource = {
     ...(collations.size > 0 && { collations }),
+    ...(labels.size > 0 && { labels }),
     ...((plan.database ?? collations.size > 0) && { database: { collation: "C", ...plan.database } }),
     name: create.name.name,
     kind: "TABLE",

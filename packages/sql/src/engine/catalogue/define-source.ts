@@ -83,7 +83,12 @@ export function defineSource(
     ...(given.keepsScales && { keepsScales: true }),
     ...((given.database ?? given.collations) && { database: { collation: "C", ...given.database } }),
     ...(given.collations && {
-      collations: new Map(Object.entries(given.collations).map(([column, own]) => [column.toUpperCase(), own])),
+      collations: new Map(Object.entries(given.collations).map(([column, own]) => [column.toUpperCase(), own.name])),
+      labels: new Map(
+        Object.entries(given.collations).flatMap(([column, { labels }]) =>
+          labels ? [[column.toUpperCase(), labels]] : [],
+        ),
+      ),
     }),
     ...(kind === "TABLE" &&
       (properties.retentionMs ?? properties.cleanupPolicy) !== undefined && { hasStatedCleanup: true }),

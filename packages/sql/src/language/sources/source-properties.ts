@@ -12,6 +12,12 @@ import type { ProtobufNullRepresentation } from "../../storage/formats/typed/gen
 import type { DatabaseSettings } from "../settings/database-settings.ts";
 import type { KeyWindow } from "./source.ts";
 
+interface ColumnCollation {
+  readonly name: string;
+  /** Those of an ENUM of MySQL. */
+  readonly labels?: readonly string[];
+}
+
 export interface SourceProperties {
   readonly topic?: string;
   readonly partitions?: number;
@@ -46,7 +52,7 @@ export interface SourceProperties {
   readonly keepsScales?: boolean;
   readonly ignoresRowSecurity?: boolean;
   readonly database?: DatabaseSettings;
-  readonly collations?: Readonly<Record<string, string>>;
+  readonly collations?: Readonly<Record<string, ColumnCollation>>;
 }
 
 type Reader = (property: WithClauseProperty) => Partial<SourceProperties>;
@@ -84,7 +90,7 @@ const readers: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ["KEEP_SCALES", (property) => ({ keepsScales: booleanOf(property) })],
   ["IGNORE_ROW_SECURITY", (property) => ({ ignoresRowSecurity: booleanOf(property) })],
   ["DATABASE_SETTINGS", (property) => ({ database: textsOf(property) })],
-  ["COLLATIONS", (property) => ({ collations: textsOf(property) })],
+  ["COLLATIONS", (property) => ({ collations: collationsOf(property) })],
   ["INHERITED_BY", (property) => ({ inheritedBy: splitNames(textOf(property)) })],
 ]);
 
@@ -204,6 +210,19 @@ function textsOf(property: WithClauseProperty): Readonly<Record<string, string>>
     // Refused below.
   }
   throw new StatementError(property.value, `${property.name.name} must be a JSON object whose values are texts.`);
+}
+
+/** Labels follow the name, as in `utf8mb4_bin ["low","high"]`. */
+function collationsOf(property: WithClauseProperty): Readonly<Record<string, ColumnCollation>> {
+  const collationOf = (text: string): ColumnCollation => {
+    const [, name = text, labels] = /^(\w+) (\[".*"\])$/s.exec(text) ?? [];
+    try {
+      return labels === undefined ? { name } : { name, labels: JSON.parse(labels) };
+    } catch {
+      throw new StatementError(property.value, `The labels after ${name} must be a JSON array of texts.`);
+    }
+  };
+  return Object.fromEntries(Object.entries(textsOf(property)).map(([column, text]) => [column, collationOf(text)]));
 }
 
 /** Column names in strings are also case-insensitive unless they are in backticks. */

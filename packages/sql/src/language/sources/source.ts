@@ -42,6 +42,8 @@ export interface DataSource {
   readonly database?: DatabaseSettings;
   /** By the names of the columns in upper case, the collations that are not that of the database. */
   readonly collations?: ReadonlyMap<string, string>;
+  /** By the same names, the labels of MySQL's ENUM columns. */
+  readonly labels?: ReadonlyMap<string, readonly string[]>;
   /** KEEP_SCALES: see `scaledColumnsOf`. */
   readonly keepsScales?: true;
   /** The source has an envelope, or is the result of a query over such a source, directly or not. */

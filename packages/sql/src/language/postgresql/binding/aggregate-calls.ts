@@ -41,7 +41,7 @@ import {
   tupleType,
   withoutRow,
 } from "../relations/scalar.ts";
-import { keyScalar, sortableScalar } from "./comparable.ts";
+import { keyScalar, sortableScalar, sortingScalar } from "./comparable.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 
 type Bound = TypedAccumulator & { readonly value: Scalar };
@@ -237,7 +237,7 @@ function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
     ? given.map((each) => keyScalar(call, each, "order")).filter((key) => !given.includes(key))
     : [];
   const sortValues = [
-    ...orderBy.map(({ value }) => keyScalar(value, binder.bind(value), "order")),
+    ...orderBy.map(({ value }) => sortingScalar(value, binder.bind(value))),
     ...ties.map(({ column }) => columnScalar(column)),
     ...distinctKeys,
   ];

@@ -97,6 +97,16 @@ export function keyScalar(node: SyntaxNode, value: Scalar, use: ComparisonUse): 
   };
 }
 
+/** The key of an item of ORDER BY. MySQL stores an invalid value of an ENUM as an empty text, and sorts that first. */
+export function sortingScalar(node: SyntaxNode, value: Scalar): Scalar {
+  const { name, labels } = value.column ?? {};
+  if (name === undefined || labels === undefined) return keyScalar(node, value, "order");
+  const type: SqlType = { kind: "VARCHAR", variant: "enum", isExact: true, name, labels: ["", ...labels] };
+  // A view stores the positions, so its fingerprint has the labels.
+  const text = `${value.text} ENUM ${JSON.stringify(labels)}`;
+  return { ...keyScalar(node, { ...value, type }, "order"), text, label: labelOf(value) };
+}
+
 /** The keys of both sides of a comparison. */
 export function comparedScalars(
   node: SyntaxNode,

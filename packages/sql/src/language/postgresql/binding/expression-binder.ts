@@ -43,7 +43,7 @@ import { ConditionFolder } from "../rules/fold-condition.ts";
 import { restrictDisjunction } from "../rules/restrict-disjunction.ts";
 import { branchesMax } from "../rules/split-disjunction.ts";
 import { isAggregateCall } from "./aggregate-calls.ts";
-import { comparedScalars, keyFunctionOf, keyScalar } from "./comparable.ts";
+import { comparedScalars, keyFunctionOf, sortingScalar } from "./comparable.ts";
 import { conditionBounds, hasStableCalls } from "./condition-bounds.ts";
 import { isGroupingCall } from "./groups.ts";
 import { findOuterAggregates } from "./outer-aggregates.ts";
@@ -148,7 +148,7 @@ export class ExpressionBinder {
   /** Returns a column whose values sort as those of the given one do in its type. */
   sortKeyOf(node: SyntaxNode, column: Column): Column {
     this.context.plan.observer?.sort(node, column.type);
-    return this.add(keyScalar(node, this.#scalarOf(column), "order"));
+    return this.add(sortingScalar(node, this.#scalarOf(column)));
   }
 
   #scalarOf(column: Column): Scalar {

@@ -87,9 +87,10 @@ export function bindSelect(
       if (groupingSets !== undefined) grouped.set(value, column);
       return column;
     });
-    // A primary key has one spelling in its own collation, and stands for its table's other columns.
+    // An ENUM has one spelling in its own collation. So has a primary key, which stands for its table's other columns.
     const exact = from.fields
       .flatMap(({ tableKey = [] }) => (isSubset(tableKey, columns) ? tableKey : []))
+      .concat(columns.filter(({ labels }) => labels))
       .filter(({ type }) => type.collation?.isLoose);
     const [relation, keys] = groupingSets
       ? [binder.relation, columns]

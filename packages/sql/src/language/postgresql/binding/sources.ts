@@ -33,10 +33,11 @@ export function bindSource(name: Identifier, { plan, kind, countTable, scales }:
   const writtenOf = (own: string): string => spellingOfColumn(source, own);
   const layout = relationOfSource(source, source.name).columns;
   const columns = new Map(
-    layout.map((each): [string, Column] => [
-      each.name,
-      { name: writtenOf(each.name), type: withZone(collatedTypeOf(each, source, plan), zoneOfSession(plan)) },
-    ]),
+    layout.map((each): [string, Column] => {
+      const type = withZone(collatedTypeOf(each, source, plan), zoneOfSession(plan));
+      const labels = plan.database && source.labels?.get(each.name.toUpperCase());
+      return [each.name, { name: writtenOf(each.name), type, ...(labels && { labels }) }];
+    }),
   );
   const columnOf = (own: string): Column => columns.get(own) as Column;
   const windowNames = source.window === undefined ? [] : windowColumnNames;

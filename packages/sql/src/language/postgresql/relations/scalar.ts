@@ -24,6 +24,8 @@ export interface Column {
   readonly definition?: Scalar;
   /** Set for the start of a tumbling or hopping window. Each of the two determines the other. */
   readonly windowEnd?: Column;
+  /** Set for an ENUM of MySQL. ORDER BY sorts the column itself by these labels, and all else takes it for a text. */
+  readonly labels?: readonly string[] | undefined;
 }
 
 /** Returns the position of a column in the rows of a node. */
