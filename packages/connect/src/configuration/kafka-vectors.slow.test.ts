@@ -107,6 +107,7 @@ function comparable(result: unknown, given: Case): unknown {
  */
 const reasons: Readonly<Record<string, RegExp>> = {
   "Cast ignores spaces, and turns an empty cell into null": /^{"transform":"Cast.*"a":"( 7 )?"}/,
+  "hh without AM or PM reads 12 as noon": /"format":"yyyy-MM-dd hh:mm:ss".* 12:/,
   "Cast prints lists and structs as JSON": /"spec":"a:string".*\t"error"/,
   "Cast prints a decimal without an exponent": /"spec":"a:string".*E-8/,
   "Cast gives a whole value a schema": /"spec":"\w+"},"value":{"schema":null/,

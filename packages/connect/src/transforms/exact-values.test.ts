@@ -41,6 +41,12 @@ for (const [settings, given, expected] of [
   [time("yyyy-MM-dd"), "2024-01-02T10:00:00", /goes on after the date format/],
   [time("yyyy-MM-dd", "string"), "2024-01-02T10:00:00", "2024-01-02"],
   [time("YYYY-MM-dd"), "2024-06-15", Date.UTC(2024, 5, 15)],
+  [time("YYYY-MM-DD"), "2024-06-15", Date.UTC(2024, 5, 15)],
+  [time("yyyy-mm-dd"), "2024-06-15", Date.UTC(2024, 5, 15)],
+  [time("yyyy-MM-dd hh:mm"), "2024-06-15 12:30", Date.UTC(2024, 5, 15, 12, 30)],
+  [time("yyyy-MM-dd hh:mm a"), "2024-06-15 12:30 AM", Date.UTC(2024, 5, 15, 0, 30)],
+  [time("yyyy-DD"), "2024-32", Date.UTC(2024, 1, 1)],
+  [time("YYYY-MM-DD mm", "string"), Date.UTC(2024, 5, 15, 0, 7), "2024-06-15 07"],
   [time("YYYY-MM-dd", "string"), Date.UTC(2024, 11, 30), "2024-12-30"],
 ] as const)
   test(`${Object.values(settings).join(" ")} of ${given} gives ${expected}`, () => {

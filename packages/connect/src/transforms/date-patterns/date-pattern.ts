@@ -22,8 +22,7 @@ const letters = "GyYMLwWDdFEuaHkKhmsSzZX";
 export function parseDatePattern(pattern: string): DatePattern {
   const invalid = (reason: string): Error => new Error(`${pattern} is not a date format: ${reason}.`);
   const parts: (DatePatternField | string)[] = [];
-  // Java's `YYYY-MM-dd` reads no month and day, and prints the next year in the last days of December.
-  const hasWeek = pattern.replaceAll(/'[^']*'/g, "").includes("w");
+  const unquoted = pattern.replaceAll(/'[^']*'/g, "");
   for (const match of pattern.matchAll(/([A-Za-z])\1*|''|'((?:[^']|'')*)'|./gs)) {
     const [text, letter, quoted] = match;
     if (text === "'") throw invalid("a quote is not closed");
@@ -34,9 +33,8 @@ export function parseDatePattern(pattern: string): DatePattern {
     else {
       const count = text.length;
       const isFraction = letter === "S" && (count > 3 || /s'?[.,]'?$/.test(pattern.slice(0, match.index)));
-      // `uu` and `uuuu` are the years of java.time. A single `u` is the day of the week.
       parts.push({
-        letter: (letter === "u" && count > 1) || (letter === "Y" && !hasWeek) ? "y" : letter,
+        letter: meantLetterOf(letter, count, unquoted),
         count,
         isFraction,
         countsFrom2000: text === "uu",
@@ -44,6 +42,16 @@ export function parseDatePattern(pattern: string): DatePattern {
     }
   }
   return parts;
+}
+
+/** Other libraries write `YYYY-MM-DD` or `yyyy-mm-dd`, by which Java reads each date as one of January or December. */
+function meantLetterOf(letter: string, count: number, pattern: string): string {
+  const hasSmallMonth = pattern.includes("m") && /[yY]/.test(pattern) && !/[MLHhKk]/.test(pattern);
+  const hasMonth = hasSmallMonth || /[ML]/.test(pattern);
+  // `uu` and `uuuu` are the years of java.time. A single `u` is the day of the week.
+  if ((letter === "u" && count > 1) || (letter === "Y" && !pattern.includes("w"))) return "y";
+  if (letter === "D" && count <= 2 && !pattern.includes("d") && hasMonth) return "d";
+  return letter === "m" && hasSmallMonth ? "M" : letter;
 }
 
 export function isNumeric(part: DatePattern[number] | undefined): boolean {

@@ -29,6 +29,7 @@ export function parseTime(text: string, pattern: DatePattern, nowMs: number, ign
   const fields: Fields = new Map();
   let rest = text;
   let shortYearLetter: string | undefined;
+  const hasHalfOfDay = pattern.some((part) => typeof part !== "string" && part.letter === "a");
   for (const [index, part] of pattern.entries()) {
     const width = fixedWidthOf(rest, pattern, index);
     if (typeof part !== "string") rest = rest.replace(/^[ \t]+/, "");
@@ -38,6 +39,8 @@ export function parseTime(text: string, pattern: DatePattern, nowMs: number, ign
       throw new Error(`${text.slice(0, 100)} does not match the date format at character ${position}.`);
     }
     if (typeof part !== "string") fields.set(sameField[part.letter] ?? part.letter, read[0]);
+    // 12 is 0 only beside AM or PM. Without them, Java reads 13:30 as it stands, but 12:30 as half past midnight.
+    if (typeof part !== "string" && part.letter === "h" && hasHalfOfDay && read[0] === 12) fields.set("K", 0);
     if (typeof part !== "string" && isShortYear(part, rest.slice(0, read[1]))) shortYearLetter = part.letter;
     rest = rest.slice(read[1]);
   }
@@ -102,7 +105,7 @@ function fieldIn(text: string, field: DatePatternField, width: number | undefine
   const [digits] = (letter === "y" ? /^(?:-?\d+|\+\d{5,})/ : /^-?\d+/).exec(text.slice(0, width)) ?? [];
   if (digits === undefined) return undefined;
   let value = Number(isFraction ? digits.slice(0, 3).padEnd(3, "0") : digits);
-  if ((letter === "h" && value === 12) || (letter === "k" && value === 24)) value = 0;
+  if (letter === "k" && value === 24) value = 0;
   if (field.countsFrom2000 && /^\d\d$/.test(digits)) value += 2000;
   if (isShortYear(field, digits)) {
     const earliest = dateOfEpochDay(Math.floor(nowMs / dayMs)).year - 80;
