@@ -77,6 +77,8 @@ export const connectSuites: readonly Suite[] = [
       { name: "mariadb-kills", needs: ["mariadb"], file: "binlog-kills" },
       { name: "mariadb-setups", needs: ["mariadb"], file: "binlog-setups" },
       { name: "mariadb-secrets", needs: ["mariadb"], file: "binlog-secrets" },
+      { name: "mariadb-cascades", needs: ["mariadb"], file: "binlog-cascades" },
+      ...onMysql("cascades", "binlog-cascades"),
       ...onMysql("secrets", "binlog-secrets"),
       { name: "debezium-mariadb", needs: ["debezium", "mariadb"], file: "debezium-binlog" },
       ...onMysql("kills", "binlog-kills"),

@@ -1,7 +1,7 @@
 /** The tables as they are now, as far as the user may see them. */
 import type { IndexedColumn } from "../../connector/rows/comparable.ts";
 import { type CharacterSet, type CharacterSets, loadCharsetDecoder } from "./binlog/character-sets.ts";
-import { parseBinlogStatement, type TableName } from "./binlog/statements.ts";
+import type { TableName } from "./binlog/statements.ts";
 import type { MysqlDatabase } from "./database.ts";
 import type { Row } from "./records/change-records.ts";
 import type { MysqlColumn } from "./records/table-mapping.ts";
@@ -90,7 +90,8 @@ export async function readColumnsOfTables(
         own.length === 1 ? own[0]?.table : row.TABLE_NAME,
       );
     const found = await byTable(
-      `SELECT TABLE_NAME, COLUMN_NAME, DATA_TYPE, COLUMN_TYPE, IS_NULLABLE, COLUMN_KEY, CHARACTER_SET_NAME
+      `SELECT TABLE_NAME, COLUMN_NAME, DATA_TYPE, COLUMN_TYPE, IS_NULLABLE, COLUMN_KEY, CHARACTER_SET_NAME,
+              COLLATION_NAME, GENERATION_EXPRESSION, EXTRA
          FROM information_schema.COLUMNS WHERE ${where} ORDER BY ORDINAL_POSITION`,
     );
     const parts = await byTable(
@@ -119,6 +120,9 @@ function columnsOf(server: MysqlDatabase, found: readonly Row[], parts: readonly
       COLUMN_TYPE: type,
       IS_NULLABLE: isNullable,
       CHARACTER_SET_NAME: characterSet,
+      COLLATION_NAME: collation,
+      GENERATION_EXPRESSION: generation,
+      EXTRA: extra,
     }) => ({
       name: String(name),
       type: {
@@ -127,6 +131,10 @@ function columnsOf(server: MysqlDatabase, found: readonly Row[], parts: readonly
       },
       isNullable: isNullable === "YES",
       isUcs2: characterSet === "ucs2",
+      isInvisible: String(extra).includes("INVISIBLE"),
+      isLoggedAsBytes: server.flavor === "mariadb" && loggedTypes.has(String(base)),
+      collation: collation ? String(collation) : undefined,
+      generation: generation ? String(generation) : undefined,
       keyPosition: Number(key?.find((part) => part.COLUMN_NAME === name)?.SEQ_IN_INDEX ?? 0) - 1,
     }),
   );
@@ -197,30 +205,6 @@ export async function isDefinitionHidden(server: MysqlDatabase, table: TableName
 export function labelsIn(type: string): readonly string[] {
   if (!/^(?:enum|set)\(/.test(type)) return [];
   return Array.from(type.matchAll(/'((?:[^']|'')*)'/g), ([, label = ""]) => label.replaceAll("''", "'"));
-}
-
-/** Since MySQL 9.6, the server executes and logs the actions of foreign keys by default. */
-export const areCascadesInBinlog = async (server: MysqlDatabase): Promise<boolean> =>
-  (await server.variable("innodb_native_foreign_keys")) === "OFF";
-
-/** The tables whose rows a foreign key changes, unless the binlog has such changes. */
-export async function readCascadeTargetTables(
-  server: MysqlDatabase,
-  isRead: (table: TableName) => boolean,
-): Promise<readonly TableName[]> {
-  if (await areCascadesInBinlog(server)) return [];
-  // MariaDB hides REFERENTIAL_CONSTRAINTS, which has the actions, from users who only have SELECT.
-  const found = await server.query(
-    `SELECT DISTINCT TABLE_SCHEMA, TABLE_NAME FROM information_schema.KEY_COLUMN_USAGE
-      WHERE REFERENCED_TABLE_NAME IS NOT NULL ORDER BY 1, 2`,
-  );
-  const cascading: TableName[] = [];
-  for (const row of found) {
-    const table = { database: String(row.TABLE_SCHEMA), table: String(row.TABLE_NAME) };
-    const creation = parseBinlogStatement(isRead(table) ? await server.definition(table) : "", "", server.flavor);
-    if (creation.type === "create" && creation.hasCascade) cascading.push(table);
-  }
-  return cascading;
 }
 
 /**

@@ -136,6 +136,13 @@ export class MysqlDatabase implements AsyncDisposable {
     return rows;
   }
 
+  /** Runs a prepared statement, whose numbers come in binary. */
+  async execute(sql: string): Promise<readonly Row[]> {
+    const [rows] = await rejectIfSilent(this.#connection.promise().execute<RowDataPacket[]>(sql), this.#silenceProbe());
+    this.#connection.unprepare(sql);
+    return rows;
+  }
+
   #silenceProbe(): SilenceProbe | undefined {
     const [clock, connection] = [this.clock, this.#connection];
     const isExecuting = async (): Promise<boolean> => {
@@ -254,14 +261,22 @@ export class MysqlDatabase implements AsyncDisposable {
   }
 
   /** All rows of a table, with values in the types that `createColumnCodec` reads. */
-  async *rows(name: TableName, columns: readonly MysqlColumn[], clauses = ""): AsyncGenerator<Row, void, undefined> {
-    const binary = new Set(columns.filter(({ type }) => binaryType.test(type.text)).map((column) => column.name));
-    const ucs2 = new Set(columns.filter(({ isUcs2 }) => isUcs2).map((column) => column.name));
+  rows(name: TableName, columns: readonly MysqlColumn[], clauses = ""): AsyncGenerator<Row, void, undefined> {
     // An asterisk would omit invisible columns.
     const list = columns.map((column) => `${selected(column)} AS ${quoted(column.name)}`).join(", ");
+    return this.rowsOf(`SELECT ${list} FROM ${quoteQualifiedName(name)}${clauses}`, columns);
+  }
+
+  /** Like `rows`, for a statement that returns the columns. */
+  async *rowsOf(sql: string, columns: readonly MysqlColumn[]): AsyncGenerator<Row, void, undefined> {
+    const binary = new Set(columns.filter(({ type }) => binaryType.test(type.text)).map((column) => column.name));
+    const ucs2 = new Set(columns.filter(({ isUcs2 }) => isUcs2).map((column) => column.name));
+    // The stream of a query does not notice that its connection has ended, or that it had ended before.
+    const ended = Promise.withResolvers<Error>();
+    this.#connection.on("error", ended.resolve);
     const stream = this.#connection
       .query({
-        sql: `SELECT ${list} FROM ${quoteQualifiedName(name)}${clauses}`,
+        sql,
         typeCast: (field) =>
           binary.has(field.name)
             ? field.buffer()
@@ -270,9 +285,7 @@ export class MysqlDatabase implements AsyncDisposable {
               : field.string("utf8"),
       })
       .stream({ highWaterMark: waitingRowsMax });
-    // The stream of a query does not notice that its connection has ended.
-    const fail = (error: Error): void => void stream.destroy(error);
-    this.#connection.on("error", fail);
+    void ended.promise.then((error) => stream.destroy(error));
     const probe = this.#silenceProbe();
     const rows: AsyncIterator<Row, void> = stream[Symbol.asyncIterator]();
     try {
@@ -284,7 +297,7 @@ export class MysqlDatabase implements AsyncDisposable {
       }
     } finally {
       stream.destroy();
-      this.#connection.off("error", fail);
+      this.#connection.off("error", ended.resolve);
     }
   }
 

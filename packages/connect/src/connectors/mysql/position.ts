@@ -51,6 +51,10 @@ export interface MysqlSourcePosition extends BinlogPosition {
   readonly outdatedColumns?: Readonly<Record<string, readonly string[]>>;
   /** The tables whose next snapshot begins with a truncate record, because their keys have changed. */
   readonly rekeyed?: readonly string[];
+  /** The tables whose next snapshot ends with deletions for the rows that it lacks. */
+  readonly replaced?: readonly string[];
+  /** The topics have the changes of foreign keys. Debezium and earlier versions leave them out. */
+  readonly hasCascades?: boolean;
   /** The primary key up to which the rows are written, in a table of `begun` or for the request with this id. */
   readonly lastKey?:
     | { readonly table: string; readonly values: readonly string[]; readonly request?: string }
@@ -93,6 +97,8 @@ export function sourceOffsetToBinlogPosition(offset: SourceOffset | undefined): 
     ...(typeof offset.samsa_last_key === "string" && { lastKey: JSON.parse(offset.samsa_last_key) }),
     ...(typeof offset.samsa_outdated === "string" && { outdatedColumns: JSON.parse(offset.samsa_outdated) }),
     ...(offset.samsa_rekeyed !== undefined && { rekeyed: listIn<string>(offset.samsa_rekeyed) }),
+    ...(offset.samsa_replaced !== undefined && { replaced: listIn<string>(offset.samsa_replaced) }),
+    ...(offset.samsa_cascades === true && { hasCascades: true }),
   };
   return { position, isForeign, isInSnapshot };
 }
@@ -125,6 +131,8 @@ export function binlogPositionToSourceOffset(position: MysqlSourcePosition, time
       samsa_outdated: JSON.stringify(position.outdatedColumns),
     }),
     ...(position.rekeyed?.length ? { samsa_rekeyed: JSON.stringify(position.rekeyed) } : {}),
+    ...(position.replaced?.length ? { samsa_replaced: JSON.stringify(position.replaced) } : {}),
+    ...(position.hasCascades ? { samsa_cascades: true } : {}),
     ...(position.lastKey?.request || begun.includes(position.lastKey?.table ?? "")
       ? { samsa_last_key: JSON.stringify(position.lastKey) }
       : {}),

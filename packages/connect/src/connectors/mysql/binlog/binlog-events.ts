@@ -23,6 +23,16 @@ export interface TransactionOrigin {
   readonly threadId: number | null;
 }
 
+export interface RowsEventContent {
+  readonly type: "rows";
+  readonly table: BinlogTable;
+  readonly changes: readonly ChangedRow[];
+  /** The rows lack columns, because binlog_row_image was not FULL. */
+  readonly isPartial: boolean;
+  /** With foreign_key_checks=0, foreign keys change no rows. */
+  readonly hasForeignKeyChecks: boolean;
+}
+
 type Content =
   | { readonly type: "harmless" | "commit" | "prepare" }
   | { readonly type: "unknown"; readonly code: number }
@@ -38,13 +48,7 @@ type Content =
   /** `problem` continues "Rows of TABLE". */
   | { readonly type: "undecodable"; readonly table: TableName; readonly problem: string }
   | { readonly type: "statement"; readonly statement: BinlogStatement }
-  /** `isPartial`: the rows lack columns, because binlog_row_image was not FULL. */
-  | {
-      readonly type: "rows";
-      readonly table: BinlogTable;
-      readonly changes: readonly ChangedRow[];
-      readonly isPartial: boolean;
-    };
+  | RowsEventContent;
 
 /** `end`: the position behind the event. Newer servers write 0 within a transaction. */
 export type BinlogEvent = Content & { readonly end: number; readonly timestampMs: number };
@@ -53,6 +57,8 @@ export type BinlogEvent = Content & { readonly end: number; readonly timestampMs
 export const [codeAt, bodyAt] = [5, 20];
 const flagsAt = 18;
 const threadSpecificFlag = 4;
+/** In the body of a rows event. */
+const [rowsFlagsAt, noForeignKeyChecksFlag] = [6, 2];
 
 /** The codes are those of MariaDB's `Log_event_type`. */
 const harmlessCodes: ReadonlySet<number> = new Set(
@@ -132,7 +138,7 @@ export class BinlogEventDecoder {
         this.#learn(event as TableMapEvent, body);
         return { type: "harmless" };
       default:
-        if (isRowsEventType(code)) return this.#rowsOf(code, event as unknown as RowsEvent);
+        if (isRowsEventType(code)) return this.#rowsOf(code, event as unknown as RowsEvent, body);
         return harmlessCodes.has(code) ? { type: "harmless" } : { type: "unknown", code };
     }
   }
@@ -143,7 +149,7 @@ export class BinlogEventDecoder {
     else this.#maps.set(event.tableId, new BinlogTableMap(event, body, this.#characterSets, this.#flavor));
   }
 
-  #rowsOf(code: number, event: RowsEvent): Content {
+  #rowsOf(code: number, event: RowsEvent, body: Buffer): Content {
     const map = this.#maps.get(event.tableId);
     if (map === undefined)
       throw new Error(`The binlog has rows for the table id ${event.tableId}, but no table map event for it.`);
@@ -155,7 +161,8 @@ export class BinlogEventDecoder {
     });
     const { columns_present_bitmap: first, columns_present_bitmap2: second = first, numberOfColumns } = event;
     const isPartial = !hasAllBits(first, numberOfColumns) || !hasAllBits(second, numberOfColumns);
-    return { type: "rows", table: map.table, changes, isPartial };
+    const hasForeignKeyChecks = (body.readUInt16LE(rowsFlagsAt) & noForeignKeyChecksFlag) === 0;
+    return { type: "rows", table: map.table, changes, isPartial, hasForeignKeyChecks };
   }
 }
 

@@ -1,7 +1,7 @@
 /** A statement counts as keeping the rows of its tables only if its form is listed. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseBinlogStatement } from "./statements.ts";
+import { parseBinlogStatement, parseForeignKeys } from "./statements.ts";
 
 /** The tables whose rows the statement may change. */
 function changedTables(sql: string): string[] {
@@ -96,4 +96,31 @@ test("comments, spaces and names end where the server ends them", () => {
   assert.deepEqual(changedTables("ALTER TABLE t ADD a int --\n NOT NULL"), ["t"]);
   assert.deepEqual(changedTables("ALTER TABLE t RENAME = u"), ["t", "u"]);
   assert.deepEqual(changedTables("UPDATE order.t SET a = 1"), ["t"]);
+});
+
+test("a table's definition has its foreign keys with their actions", () => {
+  const definition = `CREATE TABLE "c" (
+    "foreign" int COMMENT 'FOREIGN KEY (a) REFERENCES b (c) ON DELETE CASCADE',
+    PRIMARY KEY ("z" DESC, "x"), KEY "short" ("x", "y,"(3)), UNIQUE KEY "k" ("x", "y,", "z"),
+    CONSTRAINT "a" FOREIGN KEY ("x", "y,") REFERENCES "other"."p" ("a", "b") ON DELETE SET NULL ON UPDATE CASCADE,
+    CONSTRAINT "b" FOREIGN KEY ("z") REFERENCES "c" ("id") ON DELETE NO ACTION ON UPDATE SET NULL
+  )`.replaceAll('"', "`");
+  assert.deepEqual(parseForeignKeys(definition, "shop"), [
+    {
+      index: "k",
+      columns: ["x", "y,"],
+      parent: { database: "other", table: "p" },
+      parentColumns: ["a", "b"],
+      onDelete: "set null",
+      onUpdate: "cascade",
+    },
+    {
+      index: "PRIMARY",
+      columns: ["z"],
+      parent: { database: "shop", table: "c" },
+      parentColumns: ["id"],
+      onDelete: undefined,
+      onUpdate: "set null",
+    },
+  ]);
 });

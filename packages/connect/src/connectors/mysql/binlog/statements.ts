@@ -18,6 +18,7 @@ export interface TableAlteration {
   /** It can remove rows, or give them other keys. */
   readonly mayRemoveRows: boolean;
   readonly hasCascade: boolean;
+  readonly mayDropForeignKey: boolean;
   /** In upper case. */
   readonly columns: Readonly<Record<"ADD" | "DROP", readonly string[]>>;
 }
@@ -50,6 +51,19 @@ export type BinlogStatement =
   /** `targets`: those of `tables` that are new names. */
   | { readonly type: "dropOrRename"; readonly tables: readonly TableName[]; readonly targets: readonly TableName[] };
 
+/** InnoDB takes the other actions as RESTRICT. */
+type ForeignKeyAction = "cascade" | "set null" | undefined;
+
+export interface ForeignKeyClause {
+  /** The name of an index that begins with its columns. */
+  readonly index: string;
+  readonly columns: readonly string[];
+  readonly parent: TableName;
+  readonly parentColumns: readonly string[];
+  readonly onDelete: ForeignKeyAction;
+  readonly onUpdate: ForeignKeyAction;
+}
+
 const words = (text: string): ReadonlySet<string> => new Set(text.split(" "));
 
 /** Statements that begin with one of these change no rows. */
@@ -68,6 +82,34 @@ const unknown: BinlogStatement = { type: "unknown" };
 /** `database`: the session's default. */
 export function parseBinlogStatement(sql: string, database: string, flavor: MysqlServerFlavor): BinlogStatement {
   return statementOf(new Tokens(tokensOf(sql, flavor), database));
+}
+
+/** `definition`: the result of SHOW CREATE TABLE for a table of that database. */
+export function parseForeignKeys(definition: string, database: string): ForeignKeyClause[] {
+  const tokens = new Tokens(tokensOf(definition, "mysql"), database);
+  const clauses: ForeignKeyClause[] = [];
+  const actionOn = (event: string): ForeignKeyAction => {
+    if (!tokens.skip("ON", event)) return undefined;
+    if (tokens.skip("CASCADE")) return "cascade";
+    if (tokens.skip("SET", "NULL")) return "set null";
+    tokens.skipAll(words("RESTRICT NO ACTION SET DEFAULT"));
+    return undefined;
+  };
+  const indexes = new Map<string, readonly string[]>();
+  while (!tokens.hasEnded) {
+    if (tokens.skip("PRIMARY", "KEY")) indexes.set("PRIMARY", tokens.columnList());
+    else if (tokens.skip("KEY")) indexes.set(tokens.text(), tokens.columnList());
+    if (!tokens.skip("FOREIGN", "KEY")) {
+      tokens.word();
+      continue;
+    }
+    const columns = tokens.columnList();
+    const [index = ""] = [...indexes].find(([, own]) => columns.every((name, at) => name === own[at])) ?? [];
+    tokens.skip("REFERENCES");
+    const [parent, parentColumns] = [tokens.table(), tokens.columnList()];
+    clauses.push({ index, columns, parent, parentColumns, onDelete: actionOn("DELETE"), onUpdate: actionOn("UPDATE") });
+  }
+  return clauses;
 }
 
 /** The binlog has a statement in the character set of its client, and it is decoded as UTF-8. */
@@ -132,6 +174,7 @@ function rebuilding(tables: readonly TableName[], keepsRows: boolean): TableAlte
     keepsOtherColumns: keepsRows,
     mayRemoveRows: !keepsRows,
     hasCascade: false,
+    mayDropForeignKey: false,
     columns: { ADD: [], DROP: [] },
   };
 }
@@ -213,6 +256,7 @@ function alteration(tokens: Tokens): BinlogStatement {
     keepsOtherColumns: !isIgnoring && !renamesColumn && fillsOnlyNewColumns(actions),
     mayRemoveRows: isIgnoring || actions.some((word) => /^(?:PARTITION|PRIMARY|TABLESPACE|ENGINE)$/.test(word)),
     hasCascade,
+    mayDropForeignKey: /\bDROP (?:FOREIGN|CONSTRAINT)\b/.test(actions.join(" ")),
     columns,
   };
 }
@@ -329,6 +373,19 @@ class Tokens {
     const tables = [this.table()];
     while (this.skip(",")) tables.push(this.table());
     return tables;
+  }
+
+  /** The names in parentheses, up to the first one of which an index has only a prefix. */
+  columnList(): string[] {
+    const names: string[] = [];
+    while (this.skip(names.length === 0 ? "(" : ",")) {
+      const name = this.text();
+      if (this.isNext("(")) return names;
+      names.push(name);
+      this.skip("DESC");
+    }
+    this.skip(")");
+    return names;
   }
 
   /** Does not skip them. */

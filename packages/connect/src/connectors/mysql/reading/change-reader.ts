@@ -7,6 +7,7 @@
 
 import { createProblem } from "@samsa/health/problems";
 import { ConfigurationRefused, type SnapshotRequest } from "../../../connector/index.ts";
+import type { RowsEventContent } from "../binlog/binlog-events.ts";
 import type {
   CommittedTransaction,
   CommittedTransactionReader,
@@ -21,13 +22,8 @@ import {
   type TableName,
 } from "../binlog/statements.ts";
 import type { BinlogTable } from "../binlog/table-map.ts";
-import {
-  areCascadesInBinlog,
-  fullTableName,
-  hasUnstableGeneratedColumn,
-  readCatalogColumns,
-  readCatalogTables,
-} from "../catalog.ts";
+import type { CascadedChange } from "../cascades/cascade-finder.ts";
+import { fullTableName, hasUnstableGeneratedColumn, readCatalogColumns, readCatalogTables } from "../catalog.ts";
 import { hasGtidsMissingFrom } from "../gtids.ts";
 import { type BinlogPosition, isAtOrAfterPosition, isSameBinlogPosition, resetOffsetsHint } from "../position.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
@@ -44,6 +40,7 @@ const requestPollMs = 500;
 const postponeMs = 10_000;
 /** So many transactions are read between two batches of a snapshot. */
 const waitingStepsMax = 2000;
+const noChanges: readonly CascadedChange[] = [];
 const betweenTransactions = { rows: 0, gtidOfRows: undefined, events: undefined, forDebezium: undefined };
 
 export interface SourceServerInfo {
@@ -153,10 +150,13 @@ export class BinlogChangeReader {
     const transaction = await this.#transactions.next();
     if (transaction !== undefined) {
       this.#checkResumed(transaction.gtid);
+      await reading.cascades.beginTransaction(this.#transactions.position);
       yield* this.#transaction(transaction);
     }
     const within = transaction === undefined ? {} : betweenTransactions;
     reading.position = { ...reading.position, ...this.#transactions.position, ...within };
+    await reading.cascades.advance(!this.#transactions.hasWaiting);
+    if (reading.position.replaced?.length) this.haveTablesChanged = true;
     await this.#lag.report(transaction === undefined && !this.#transactions.hasWaiting);
     const { fill } = reading.records;
     // Also after events between transactions, which may have been waiting at the end of the last one.
@@ -210,29 +210,51 @@ export class BinlogChangeReader {
       // A rollback does not undo a statement on a table without transactions.
       if (event.type === "statement") yield* this.#statement(event.statement, each);
       if (event.type === "unknown") throw unknownBinlogEventError(event, each);
-      if (event.type === "undecodable" && !each.isUndone && each.number >= firstEvent && reading.isRead(event.table))
-        throw new ConfigurationRefused(
-          `Rows of ${fullTableName(event.table)} in ${transactionOf(each)} ${event.problem}. ${resetOffsetsHint}`,
-        );
+      if (event.type === "undecodable" && !each.isUndone && each.number >= firstEvent) {
+        if (reading.isRead(event.table))
+          throw new ConfigurationRefused(
+            `Rows of ${fullTableName(event.table)} in ${transactionOf(each)} ${event.problem}. ${resetOffsetsHint}`,
+          );
+        await reading.cascades.noteUnknownRows(event.table);
+      }
       if (event.type !== "rows") continue;
-      const { table, changes, isPartial } = event;
+      const { changes } = event;
       const skipped = each.number < firstEvent ? changes.length : Math.min(toSkip, changes.length);
       if (each.number >= firstEvent) toSkip -= skipped;
-      const shape = each.isUndone || skipped === changes.length ? null : yield* this.#shapeOf(table);
-      if (shape !== null && !this.#isInSnapshot(shape)) {
-        if (isPartial) throw wrongFormat(`Rows of ${fullTableName(table)} lack columns`, "binlog_row_image=FULL", each);
-        for (const [row, { before, after }] of changes.entries()) {
-          if (row < skipped) continue;
-          reading.records.add(shape, before, after, this.#originOf(each, row));
-          if (reading.records.fill < 1 && row < changes.length - 1) continue;
-          const forDebezium = each.writer && !each.isPrepared ? { event: each.number, row: row + 1 } : undefined;
-          const within = { rows: rows + row + 1, gtidOfRows: gtid, events: undefined, forDebezium };
-          reading.position = { ...reading.position, ...within };
-          if (reading.records.fill >= 1) yield reading.batch();
-        }
-      }
+      if (!each.isUndone && skipped < changes.length) yield* this.#rows(event, each, { gtid, rows, skipped });
       rows += changes.length;
       reading.context.report({ newestChangeMs: event.timestampMs });
+    }
+  }
+
+  /** `rows`: those of the transaction before this event. `skipped`: those of this event that are already written. */
+  async *#rows(
+    event: RowsEventContent,
+    at: TransactionEvent,
+    { gtid, rows, skipped }: { readonly gtid: string; readonly rows: number; readonly skipped: number },
+  ): SourceBatches {
+    const reading = this.#reading;
+    const { table, changes, isPartial } = event;
+    const shape = yield* this.#shapeOf(table);
+    const isWritten = shape !== null && !this.#isInSnapshot(shape);
+    if (isWritten && isPartial)
+      throw wrongFormat(`Rows of ${fullTableName(table)} lack columns`, "binlog_row_image=FULL", at);
+    const mayCascade = await reading.cascades.beginEvent(event);
+    if (!isWritten && !mayCascade) return;
+    for (const [row, change] of changes.entries()) {
+      if (row < skipped) continue;
+      const origin = this.#originOf(at, row);
+      const cascaded = mayCascade ? await reading.cascades.follow(event, change) : noChanges;
+      if (cascaded.length > 0)
+        for (const other of new Set(cascaded.map((each) => each.shape))) yield* this.#compareWithDefinition(other);
+      if (isWritten) reading.records.add(shape, change.before, change.after, origin);
+      for (const each of cascaded)
+        if (!this.#isInSnapshot(each.shape)) reading.records.add(each.shape, each.before, each.after, origin);
+      if (reading.records.fill < 1 && row < changes.length - 1 && !mayCascade) continue;
+      const forDebezium = at.writer && !at.isPrepared ? { event: at.number, row: row + 1 } : undefined;
+      const within = { rows: rows + row + 1, gtidOfRows: gtid, events: undefined, forDebezium };
+      reading.position = { ...reading.position, ...within };
+      if (reading.records.fill >= 1) yield reading.batch();
     }
   }
 
@@ -293,6 +315,7 @@ export class BinlogChangeReader {
         ),
       );
     }
+    await this.#noteForeignKeys(statement);
     switch (statement.type) {
       case "harmless":
       case "commit":
@@ -305,7 +328,6 @@ export class BinlogChangeReader {
           if (statement.isReplacement && this.#hasRows(fullTableName(table))) await this.#truncate(table, at);
           this.#redefined.set(fullTableName(table), table);
           this.#create(fullTableName(table), statement.isEmpty);
-          if (statement.hasCascade) await this.#addCascade(table);
         }
         return yield* reading.storeTables();
       case "truncate":
@@ -345,6 +367,16 @@ export class BinlogChangeReader {
     }
   }
 
+  async #noteForeignKeys(statement: BinlogStatement): Promise<void> {
+    const { type } = statement;
+    if (type !== "create" && type !== "truncate" && type !== "alter" && type !== "dropOrRename") return;
+    const tables = this.#stored("table" in statement ? [statement.table] : statement.tables);
+    const addsKeys = "hasCascade" in statement && statement.hasCascade;
+    const dropsKeys = type === "alter" && statement.mayDropForeignKey;
+    if ((addsKeys || dropsKeys) && tables.some(this.#reading.isRead)) this.haveTablesChanged = true;
+    await this.#reading.cascades.noteStatement(tables, { addsKeys, dropsKeys, movesTables: type === "dropOrRename" });
+  }
+
   #stored(tables: readonly TableName[]): TableName[] {
     const stored = (name: string): string => (this.#server.hasLowerCaseNames ? name.toLowerCase() : name);
     return tables.map(({ database, table }) => ({ database: stored(database), table: stored(table) }));
@@ -355,10 +387,9 @@ export class BinlogChangeReader {
   }
 
   async #alter(table: TableName, alteration: TableAlteration, at: TransactionEvent): Promise<void> {
-    const { keepsRows, keepsOtherColumns, mayRemoveRows, hasCascade, columns } = alteration;
+    const { keepsRows, keepsOtherColumns, mayRemoveRows, columns } = alteration;
     const { database, problems, droppedColumns, tables } = this.#reading;
     const name = fullTableName(table);
-    if (hasCascade) await this.#addCascade(table);
     // With MariaDB's enforce_storage_engine, even OPTIMIZE changes the engine.
     this.#redefined.set(name, table);
     // Another collation can change the order of the keys, so the snapshot cannot continue after its last one.
@@ -386,12 +417,6 @@ export class BinlogChangeReader {
         `A DDL statement may have added, changed or removed rows of ${name} without row events. If its key has changed, first delete its topic and its rows in the sinks, which would have them twice.`,
       ),
     );
-  }
-
-  async #addCascade(table: TableName): Promise<void> {
-    if (await areCascadesInBinlog(this.#reading.database)) return;
-    this.#reading.cascadingTables.add(fullTableName(table));
-    this.haveTablesChanged = true;
   }
 
   async #dropOrRename(

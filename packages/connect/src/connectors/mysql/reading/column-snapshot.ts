@@ -22,7 +22,7 @@ import type { BinlogChangeReader } from "./change-reader.ts";
 import { encodeKey, keyOrderClauses, orderedKeyOf } from "./key-order.ts";
 import { changedKeysMax, lockWaitSeconds } from "./requested-snapshot.ts";
 import { reportInexactSnapshot, snapshotChangeOrigin } from "./snapshot.ts";
-import { beginUpToDateSnapshot, type SnapshotBinlogPosition } from "./snapshot-start.ts";
+import { beginUpToDateSnapshot, readBinlogEnd } from "./snapshot-start.ts";
 import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
 
 /** Ends early if the tables have changed. A table whose snapshot could not continue later becomes an unread one. */
@@ -94,10 +94,4 @@ async function* writeRows(
   problems.endSnapshot(name, { hasTruncated: false });
   reading.finish(name);
   context.logger.info(`The rows of ${name} are read`, { rows });
-}
-
-/** It has no GTIDs, because those of MySQL can lack a transaction that is visible already. */
-async function readBinlogEnd(database: MysqlDatabase): Promise<SnapshotBinlogPosition> {
-  const { file, pos } = await (database.flavor === "mysql" ? database.binlogEnd() : database.snapshotPosition());
-  return { file, pos, gtids: "", isExact: true };
 }

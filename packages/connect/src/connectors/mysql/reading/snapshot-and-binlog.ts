@@ -17,7 +17,6 @@ import {
   columnRolesWithHistoryRows,
   currentColumnRoles,
   fullTableName,
-  readCascadeTargetTables,
   readCatalogTables,
   readCharacterSets,
   readColumnsOfTables,
@@ -42,7 +41,6 @@ import { type MysqlSourceContext, MysqlSourceRun, type SourceBatches, topicPrefi
 
 /** A larger transaction is read twice. */
 const heldBytesMax = 32 * 1024 * 1024;
-const pollMs = 100;
 const namedTablesMax = 10;
 
 /** `version`: the connector's, for the records. */
@@ -109,6 +107,7 @@ async function* readRowsAndChanges(
   };
   await checkBinlog();
   await using stack = new AsyncDisposableStack();
+  stack.use(reading.cascades);
   if (!("position" in start)) {
     reading.tables.clear();
     const tables = await listTables(reading);
@@ -146,7 +145,8 @@ async function* readRowsAndChanges(
       }
     }
   } catch (error) {
-    if (ConfigurationRefused.is(error)) yield* commit(reading);
+    // The worker drops uncommitted batches when a source fails.
+    if (ConfigurationRefused.is(error)) yield* reading.commit();
     throw error;
   } finally {
     transactions.stop();
@@ -219,6 +219,7 @@ async function* updateTables(
   const gone = [...reading.tables.keys()].filter((name) => !current.has(name));
   const isSnapshotNeeded = reading.unreadTables.length > 0;
   if (gone.length === 0 && !isSnapshotNeeded) return false;
+  if (isSnapshotNeeded) await reading.cascades.prepareSnapshot();
   const end = await beginUpToDateSnapshot(reading, reading.database, isSnapshotNeeded ? async () => tables : undefined);
   if (!isSnapshotNeeded) await reading.database.query("ROLLBACK");
   const created = yield* changes.catchUp(end);
@@ -242,20 +243,9 @@ async function streamOpener({ context, database }: MysqlSourceRun): Promise<Binl
   return (from) => new BinlogStream(from, { ...options, onEvent: () => reportSourceAlive(context) });
 }
 
-/** The worker drops uncommitted batches when a source fails. */
-async function* commit(reading: MysqlSourceRun): SourceBatches {
-  const batch = reading.batch();
-  let isCommitted = false;
-  reading.context.onCommitted((offset) => {
-    isCommitted ||= offset === batch.offset;
-  });
-  yield batch;
-  while (!isCommitted) await reading.context.sleep(pollMs);
-}
-
 async function findUnloggedChanges(reading: MysqlSourceRun, tables: readonly CatalogTable[]): Promise<void> {
-  const { database, isRead, cascadingTables, problems } = reading;
-  for (const table of await readCascadeTargetTables(database, isRead)) cascadingTables.add(fullTableName(table));
+  const { database, cascades, problems } = reading;
+  await cascades.refresh();
   reading.untrustedEngines.clear();
   for (const table of tables) reading.noteEngine(table);
   const unlogged = await unloggedDatabaseProblems(database, tables);
@@ -265,10 +255,14 @@ async function findUnloggedChanges(reading: MysqlSourceRun, tables: readonly Cat
     reading.hiddenFiltersProblem = `The user may not see whether binlog-do-db or binlog-ignore-db omits changes. Run this, and restart the connector: GRANT REPLICATION CLIENT ON *.* TO ${await database.user()};`;
 }
 
-function cascadeProblems({ database, cascadingTables }: MysqlSourceRun): readonly string[] {
-  if (cascadingTables.size === 0) return [];
+function cascadeProblems({ database, cascades }: MysqlSourceRun): readonly string[] {
+  const tables = cascades.isEnabled ? cascades.hiddenParents : cascades.changedTables;
+  if (tables.length === 0) return [];
+  const remedy = cascades.isEnabled
+    ? "The user may not read these parents, so their children can lack such changes. Grant SELECT on them."
+    : "The connector finds such changes with profile=copy, if it takes snapshots and skips no deletions or truncations.";
   return [
-    `${productNamesByFlavor[database.flavor]} does not log what ON DELETE and ON UPDATE of foreign keys change in ${[...cascadingTables].slice(0, namedTablesMax).join(", ")}. Change such rows with statements or triggers.`,
+    `${productNamesByFlavor[database.flavor]} does not log what ON DELETE and ON UPDATE of foreign keys change in ${tables.slice(0, namedTablesMax).join(", ")}. ${remedy}`,
   ];
 }
 

@@ -87,10 +87,16 @@ export async function beginUpToDateSnapshot(
   );
 }
 
+/** It has no GTIDs, because those of MySQL can lack a transaction that is visible already. */
+export async function readBinlogEnd(database: MysqlDatabase): Promise<SnapshotBinlogPosition> {
+  const { file, pos } = await (database.flavor === "mysql" ? database.binlogEnd() : database.snapshotPosition());
+  return { file, pos, gtids: "", isExact: true };
+}
+
 const mayLock = ({ config }: MysqlConnectorContext): boolean =>
   config["snapshot.locking.mode"].toLowerCase() !== "none";
 
-async function beginTransaction(database: MysqlDatabase): Promise<void> {
+export async function beginTransaction(database: MysqlDatabase): Promise<void> {
   await database.query("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
   await database.query("START TRANSACTION WITH CONSISTENT SNAPSHOT");
 }

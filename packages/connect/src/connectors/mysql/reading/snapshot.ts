@@ -61,6 +61,7 @@ async function* writeTable(
   reading.problems.beginSnapshot(name);
   reading.noteKey(shape);
   const origin = snapshotChangeOrigin(reading, start);
+  if (reading.position.replaced?.includes(name)) yield* beginReplacement(reading, shape);
   const { begun, rekeyed = [], lastKey } = reading.position;
   // Without a key, a sink cannot detect that it already has a row.
   const hasTruncated =
@@ -85,11 +86,27 @@ async function* writeTable(
       reading.position = { ...reading.position, lastKey: { table: name, values: encodeKey(key, row) } };
     yield reading.batch();
     context.signal.throwIfAborted();
+    await reading.cascades.keepAlive();
   }
   const deletions = reading.replacedRows.finish(name, () => records.ofTruncate(shape, origin));
   records.append(deletions);
   reading.problems.endSnapshot(name, { hasTruncated: hasTruncated || deletions.length > 0 });
   context.logger.info(`The rows of ${name} are read`, { rows });
+}
+
+/** A key that gets a record from here on is kept, so all earlier records must be in the topic first. */
+async function* beginReplacement(reading: MysqlSourceRun, shape: MysqlTableMapping): SourceBatches {
+  const name = fullTableName(shape);
+  reading.readAgain(name);
+  if (shape.keySchema !== undefined) {
+    yield* reading.commit();
+    await reading.replacedRows.begin(name, shape.topic);
+    yield* reading.replacedRows.store();
+  }
+  reading.position = {
+    ...reading.position,
+    replaced: (reading.position.replaced ?? []).filter((each) => each !== name),
+  };
 }
 
 export function snapshotChangeOrigin(

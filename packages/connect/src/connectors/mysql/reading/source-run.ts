@@ -14,6 +14,7 @@ import { type Outdated, PublishedDefinitions } from "../../debezium/published-de
 import { ReplacedRows } from "../../debezium/replaced-rows.ts";
 import { ignoredKeyColumnCheck, parseMessageKeyColumns, sharedTopicProblems } from "../../debezium/table-names.ts";
 import type { TableName } from "../binlog/statements.ts";
+import { CascadeFinder } from "../cascades/cascade-finder.ts";
 import {
   type CatalogTable,
   currentColumnRoles,
@@ -76,6 +77,8 @@ export function createMysqlRecordParts(
   return { shapeSettings, records: new MysqlRecordBuilder(settings, () => clock.nowMs()) };
 }
 
+const commitPollMs = 100;
+
 export class MysqlSourceRun {
   readonly context: MysqlSourceContext;
   readonly database: MysqlDatabase;
@@ -89,8 +92,7 @@ export class MysqlSourceRun {
   readonly tables: Map<string, SpecialColumnRoles>;
   /** Whether a run has stored them. */
   readonly hasStoredTables: boolean;
-  /** The tables whose rows a foreign key changes without change events. */
-  readonly cascadingTables: Set<string> = new Set();
+  readonly cascades: CascadeFinder;
   /** By the names of their tables. Their rows can change without row events. */
   readonly untrustedEngines: Map<string, string> = new Map();
   /** Set if the user may not see which databases the binlog omits. */
@@ -159,6 +161,7 @@ export class MysqlSourceRun {
     this.#knownExcluded = new SnapshottedTables(context, prefix, "excluded tables");
     this.excludedTables = new Map(this.#knownExcluded.tables);
     this.#ignoredKeyColumnWarnings = ignoredKeyColumnCheck(config["message.key.columns"]);
+    this.cascades = new CascadeFinder(this);
   }
 
   /** Statements do not show each change of a key: a unique index can become one, and `message.key.columns` can change. */
@@ -291,6 +294,17 @@ export class MysqlSourceRun {
     return { records: this.records.take(), partition: { server: this.shapeSettings.prefix }, offset };
   }
 
+  /** Yields the batch, and waits until it is committed. */
+  async *commit(): SourceBatches {
+    const batch = this.batch();
+    let isCommitted = false;
+    this.context.onCommitted((offset) => {
+      isCommitted ||= offset === batch.offset;
+    });
+    yield batch;
+    while (!isCommitted) await this.context.sleep(commitPollMs);
+  }
+
   /** Returns batches if `tables` or their keys or dropped columns have changed. Reports tables that share a topic. */
   storeTables(): SourceBatch[] {
     this.#boundaryTables = undefined;
@@ -329,6 +343,7 @@ export class MysqlSourceRun {
   readAgain(table: string, columns?: readonly string[]): void {
     const isUnread = this.unreadTables.includes(table) || this.requestedTables.includes(table);
     const earlier = this.position.outdatedColumns?.[table] ?? [];
+    const { replaced = [] } = this.position;
     this.finish(table);
     const { unfinished, begun, outdatedColumns } = this.position;
     const own = columns === undefined || isUnread ? {} : { [table]: [...new Set([...earlier, ...columns])] };
@@ -336,18 +351,32 @@ export class MysqlSourceRun {
       ...this.position,
       unfinished: [...unfinished, table],
       begun: [...begun, table],
+      replaced,
       outdatedColumns: { ...outdatedColumns, ...own },
     };
   }
 
+  /** Reads the table again, and then deletes the rows that it no longer has. */
+  replace(table: string): void {
+    this.readAgain(table);
+    this.position = { ...this.position, replaced: [...(this.position.replaced ?? []), table] };
+  }
+
+  /** Whether a transform has sent rows of the table to another topic. */
+  isRouted(table: string): boolean {
+    const topic = this.#topicOf(table);
+    return this.context.hasTransforms === true && (this.context.routesOf?.(topic) ?? []).some((each) => each !== topic);
+  }
+
   /** All other tables count as finished. */
   setUnfinished(unfinished: readonly string[]): void {
-    const { begun, outdatedColumns = {} } = this.position;
+    const { begun, outdatedColumns = {}, replaced = [] } = this.position;
     const listed = new Set(unfinished);
     this.position = {
       ...this.position,
       unfinished,
       begun: begun.filter((table) => listed.has(table)),
+      replaced: replaced.filter((table) => listed.has(table)),
       outdatedColumns: Object.fromEntries(Object.entries(outdatedColumns).filter(([table]) => listed.has(table))),
     };
   }

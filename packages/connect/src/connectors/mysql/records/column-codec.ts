@@ -242,7 +242,7 @@ function bytesCodec(modes: MysqlValueHandlingModes, length: number): ColumnCodec
   };
 }
 
-function uuidText(bytes: Buffer): string {
+export function uuidText(bytes: Buffer): string {
   const hex = bytes.toString("hex").padEnd(32, "0");
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join("-");
 }

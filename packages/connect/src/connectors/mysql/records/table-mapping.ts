@@ -20,8 +20,14 @@ export interface MysqlColumn {
   readonly name: string;
   readonly type: ColumnType;
   readonly isNullable: boolean;
-  /** Only known for columns of the catalog. */
+  /** The optional fields are only known for columns of the catalog. */
   readonly isUcs2?: boolean;
+  readonly isInvisible?: boolean;
+  /** The server shows its values as text, like those of MariaDB's INET6. */
+  readonly isLoggedAsBytes?: boolean;
+  readonly collation?: string | undefined;
+  /** The expression of a generated column. */
+  readonly generation?: string | undefined;
   /** The position in the primary key, from 0 on; -1 if it is not part of it. */
   readonly keyPosition: number;
 }
