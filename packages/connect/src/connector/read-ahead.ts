@@ -7,6 +7,8 @@ import type { IdentifiedTopic } from "./topics/deleted-topics.ts";
 export interface ReadAheadContext {
   /** Release 0.4 or Kafka Connect has created the connector. */
   readonly isUpgraded?: boolean | undefined;
+  /** `tasks.max` is 1. */
+  readonly isOnlyTask?: boolean;
   /** Returns the records that the sink will get at these offsets of the record's partition. */
   readAhead(record: SinkRecord, offsets: readonly number[]): Promise<SinkRecord[]>;
   /** Whether the topic's table has a definition, so that it waits alone if the target refuses it. */

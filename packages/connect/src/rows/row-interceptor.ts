@@ -11,7 +11,7 @@ import type { ConnectRecord } from "../transforms/transform.ts";
 import { AddedPartitionChecker } from "./added-partitions.ts";
 import { FollowedDefinitions } from "./followed-definitions.ts";
 import { reportLateStart } from "./late-start.ts";
-import { LateWriteDetector } from "./late-writes.ts";
+import { LateWrites } from "./late-writes.ts";
 import { createLostValueCheck } from "./lost-values.ts";
 import { type RowTarget, SinkKeyFormatChecker } from "./sink-keys.ts";
 import { TargetLossDetector } from "./target-losses.ts";
@@ -23,7 +23,7 @@ export class RowInterceptor implements SinkInterceptor {
   readonly #keys: SinkKeyFormatChecker;
   readonly #definitions: FollowedDefinitions;
   readonly #losses: TargetLossDetector | undefined;
-  readonly #lateWrites: LateWriteDetector | undefined;
+  readonly #lateWrites: LateWrites | undefined;
   readonly #addedPartitions: AddedPartitionChecker;
   readonly #checkTransforms: ReturnType<typeof createTransformCheck>;
   readonly #checkValues: ReturnType<typeof createLostValueCheck>;
@@ -36,7 +36,7 @@ export class RowInterceptor implements SinkInterceptor {
     this.#keys = new SinkKeyFormatChecker(context.configuration, parts.storage.keys, context.problems.raise, target);
     this.#definitions = new FollowedDefinitions(context, parts, target);
     this.#losses = targetMarks && new TargetLossDetector(context, targetMarks, parts.storage.own);
-    this.#lateWrites = offsets === undefined ? new LateWriteDetector(context, parts.group) : undefined;
+    this.#lateWrites = offsets === undefined ? new LateWrites(context, parts.group, parts.storage.own) : undefined;
     this.#addedPartitions = new AddedPartitionChecker(context, parts.group, parts.storage.keys);
     this.#checkTransforms = createTransformCheck(context);
     this.#checkValues = createLostValueCheck(context);
@@ -78,6 +78,10 @@ export class RowInterceptor implements SinkInterceptor {
     return this.#definitions.define(topic);
   }
 
+  async repairLateWrite(partition: TopicPartition, rewind: (offset: number) => Promise<void>): Promise<void> {
+    await this.#lateWrites?.repair(partition, rewind);
+  }
+
   async beforeBatch({ consumed, converted }: SinkBatch): Promise<void> {
     this.#lateWrites?.beforeBatch();
     const last = consumed.at(-1);
@@ -96,7 +100,7 @@ export class RowInterceptor implements SinkInterceptor {
     try {
       if (isComplete && first) await this.#losses?.afterBatch(first.record, isAssigned());
     } finally {
-      await this.#lateWrites?.afterBatch(consumed, isComplete);
+      await this.#lateWrites?.afterBatch(consumed, isComplete, isAssigned);
     }
   }
 

@@ -22,6 +22,13 @@ export const noteKeys = {
   problem: (task: number, code: ProblemCode, subject: string) => ({ samsa: problemNoteKind, task, code, subject }),
   begun: ({ topic, partition }: TopicPartition) => ({ samsa: begunPartitionKind, topic, partition }),
   written: ({ topic, partition }: TopicPartition) => ({ samsa: begunPartitionKind, topic, partition, written: true }),
+  lateWrite: ({ topic, partition }: TopicPartition) => ({ samsa: begunPartitionKind, topic, partition, late: "write" }),
+  lateWriteRepair: ({ topic, partition }: TopicPartition) => ({
+    samsa: begunPartitionKind,
+    topic,
+    partition,
+    late: "repair",
+  }),
   /** They stay if single offsets are moved, or if the sink is removed. */
   marks: (each: TopicPartition) => ({ samsa: begunPartitionKind, written: true, marksOf: formatTopicPartition(each) }),
   snapshotRequest: (table: string) => ({ samsa: snapshotRequestKind, table }),

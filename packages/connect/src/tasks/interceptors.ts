@@ -34,6 +34,8 @@ export interface SinkInterceptor {
   ): ConnectRecord | undefined;
   /** Gives the target the definition of the topic's table, unless it has it. Rejects with TableRefused. */
   define(topic: string): Promise<void>;
+  /** Calls `rewind` if the records from an offset on must be written again. Call it between batches. */
+  repairLateWrite(partition: TopicPartition, rewind: (offset: number) => Promise<void>): Promise<void>;
   beforeBatch(batch: SinkBatch): Promise<void>;
   /** The sink has accepted a part of the batch. */
   written(): void;

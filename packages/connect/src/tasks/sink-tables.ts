@@ -1,5 +1,6 @@
 /**
  * The tables of a row sink that have a definition. Each gets its definition also while it has no records, and fails alone.
+ * Between batches, the partitions also go back to repair late writes.
  *
  * Invariant: a failed partition is paused at the first record of its batch, so it loses no change.
  */
@@ -24,9 +25,9 @@ interface Failure {
 }
 
 interface SinkTablesOptions {
-  readonly consumer: Pick<Consumer<unknown, unknown>, "assignment" | "pause" | "resume" | "seek">;
+  readonly consumer: Pick<Consumer<unknown, unknown>, "assignment" | "pause" | "resume" | "seek" | "commitOffsets">;
   readonly definitions: DefinitionReader;
-  readonly interceptor: Pick<SinkInterceptor, "define">;
+  readonly interceptor: Pick<SinkInterceptor, "define" | "repairLateWrite">;
 }
 
 export class SinkTables {
@@ -47,6 +48,7 @@ export class SinkTables {
     const { clock } = this.#context.kafka.cluster.world;
     const check = async (): Promise<void> => {
       for (const each of consumer.assignment) {
+        if (!signal.aborted) await interceptor.repairLateWrite(each, (offset) => this.#rewind(each, offset));
         const failure = this.#failures.get(formatTopicPartition(each));
         if (signal.aborted || (failure !== undefined && clock.monotonicMs() < failure.dueMs)) continue;
         if (failure?.hasRecords) consumer.resume([each]);
@@ -84,6 +86,11 @@ export class SinkTables {
 
   onRevoked(partitions: readonly TopicPartition[]): void {
     for (const each of partitions) this.#recover(each);
+  }
+
+  async #rewind({ topic, partition }: TopicPartition, offset: number): Promise<void> {
+    await this.#options.consumer.seek({ topic, partition, offset });
+    await this.#options.consumer.commitOffsets([{ topic, partition, offset }]);
   }
 
   /** Throws the error unless it concerns only a table with a definition. */

@@ -40,7 +40,7 @@ import { DeclaredTypesReader } from "./types-header.ts";
 type Converted = SinkBatch["converted"][number];
 
 /** The lag that others see is that of the committed offsets. */
-export const sinkCommitIntervalMs = 1000;
+const sinkCommitIntervalMs = 1000;
 const deadLetterBytesMax = 2 ** 30;
 /** A batch for a sink ends with the record that reaches this size, after decompression. */
 export const sinkBatchBytesMax = 4 * 1024 * 1024;
@@ -64,6 +64,7 @@ export async function runSinkTask(
     committedOffsets: () => fetchGroupOffsets(kafka, group, newlyAssigned),
     ofDeletedTopics: (items, timeoutMs) => filterOfDeletedTopics(kafka, group, items, timeoutMs),
     isUpgraded: context.isUpgraded,
+    isOnlyTask: framework["tasks.max"] === 1,
     writtenPartitions: createWrittenPartitions(storage.own),
   });
   const subscription = new SinkSubscription(context, storage);

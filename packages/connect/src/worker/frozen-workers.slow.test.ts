@@ -54,22 +54,25 @@ test("a sink discards the records that it fetched before its worker was removed 
   await worker.delete("waited");
 });
 
-for (const [name, what, committed] of [
-  ["late", "completes after another worker has written later records", 2],
-  ["partial", "fails after another worker has written the same records", 1],
+for (const [name, what] of [
+  ["late", "completes"],
+  ["partial", "reaches its target but fails"],
 ] as const)
-  test(`a database sink's status warns if a stalled write ${what}`, async () => {
+  test(`a row has its newest value again if a stalled write ${what} after another worker took over`, async () => {
     const [writing, back] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const written: number[] = [];
     let writes = 0;
     const rows = rowSink(
       { formatSetting: "topics" },
       {
         config: rowSinkSettings,
         open: () => ({
-          write() {
+          async write(records) {
             const isFirst = writes++ === 0;
             writing.resolve();
-            return isFirst ? back.promise : undefined;
+            if (isFirst) await back.promise;
+            written.push(...records.map(({ offset }) => offset));
+            if (isFirst && name === "partial") throw new Error("The connection is closed.");
           },
         }),
       },
@@ -80,15 +83,18 @@ for (const [name, what, committed] of [
     await worker.configure(name, { "connector.class": "rows", topics: name });
     await writing.promise;
     await kafka.producer().send(name, { key: "1", value: null });
+    // Another worker has written both records, and has left again.
     await removeMembers(kafka, `connect-${name}`);
-    await kafka.admin().groups.alterOffsets(`connect-${name}`, [{ topic: name, partition: 0, offset: committed }]);
+    await kafka.admin().groups.alterOffsets(`connect-${name}`, [{ topic: name, partition: 0, offset: 2 }]);
     const { workers } = worker.group;
     await removeMembers(kafka, "connect-cluster");
     await waitUntil(kafka, () => worker.group.workers !== workers);
-    if (name === "late") back.resolve();
-    else back.reject(new Error("The connection is closed."));
-    const trace = (): string => worker.storage.statuses.tasks(name).get(0)?.trace ?? "";
-    await waitUntil(kafka, () => trace().includes("earlier values"));
-    assert.match(trace(), /offsets 0 to 0 of \w+-0 .* earlier values/);
+    back.resolve();
+    await waitUntil(kafka, () => written.includes(1));
+    // The repair happens once.
+    await kafka.producer().send(name, { key: "2", value: '{"id":2}' });
+    await waitUntil(kafka, () => written.includes(2));
+    assert.deepEqual(written, [0, 0, 1, 2]);
+    assert.deepEqual(worker.problems, []);
     await worker.delete(name);
   });

@@ -47,6 +47,7 @@ export const connectSuites: readonly Suite[] = [
         environment: { SAMSA_MYSQL: "8.4" },
         short: { needs: ["postgres-server", "pgbouncer"], only: /behind a pooler|through proxies and a pooler/ },
       },
+      { name: "interrupted-sinks", needs: ["mongodb", "redis", "search"] },
       { name: "managed-databases", needs: ["postgres-server"], core: true },
       { name: "reset-copies", needs: ["postgres-server", "mysql-8.4", "mongodb"], environment: { SAMSA_MYSQL: "8.4" } },
     ],

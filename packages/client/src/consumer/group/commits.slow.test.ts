@@ -73,6 +73,18 @@ test("consumer.commitOffsets stores the given offsets for the consumer's group",
   assert.equal(await kept(group), 15);
 });
 
+test("an automatic commit keeps the metadata of an offset that has not moved", async () => {
+  const group = "with-metadata";
+  const consumer = kafka.consumer({ group, ...options });
+  const stored = async () => (await kafka.admin().groups.offsets(group)).map((each) => !each.error && each.metadata);
+  for await (const { offset } of consumer) {
+    await consumer.commitOffsets([{ topic, partition: 0, offset, metadata: `at ${offset}` }]);
+    for (let read = 0; read < 20; read++) assert.deepEqual(await stored(), [`at ${offset}`]);
+    if (offset === 3) break;
+  }
+  await consumer.close();
+});
+
 test("a consumer's offsets can be committed in a transaction", { timeout: 60_000 }, async () => {
   const group = "in-a-transaction";
   const producer = kafka.producer({ transactionalId: group });

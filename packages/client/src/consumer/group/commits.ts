@@ -101,9 +101,9 @@ export class OffsetCommitter implements OriginatingConsumer {
    * may also be for partitions that this consumer does not have.
    */
   async commitOffsets(offsets: readonly OffsetToCommit[], deadline: Deadline): Promise<void> {
-    const claims = offsets.flatMap(({ topic, partition, offset, leaderEpoch = -1 }) => {
+    const claims = offsets.flatMap(({ topic, partition, offset, leaderEpoch = -1, metadata }) => {
       const state = this.#options.partitions.get(`${topic}-${partition}`);
-      const claim = (progress: PartitionProgress) => progress.commitBefore(offset, leaderEpoch);
+      const claim = (progress: PartitionProgress) => progress.commitBefore(offset, leaderEpoch, metadata);
       return state === undefined ? [] : [{ state, claim }];
     });
     await this.#commitClaims(claims, () => offsets, deadline);
@@ -189,7 +189,10 @@ export class OffsetCommitter implements OriginatingConsumer {
       if (position === undefined || isUnassigned || progress.transactions > 0 || this.#isOfDeletedTopic(state))
         continue;
       const { doneOffset: offset, leaderEpoch } = position;
-      offsets.push({ topic, topicId, partition, offset, leaderEpoch });
+      // The application's metadata stays until the offset moves.
+      const { doneOffset, metadata } = progress.withClaims.byHand ?? {};
+      const own = doneOffset === offset && metadata !== undefined ? { metadata } : {};
+      offsets.push({ topic, topicId, partition, offset, leaderEpoch, ...own });
     }
     return offsets;
   }

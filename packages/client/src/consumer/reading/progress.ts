@@ -26,7 +26,7 @@ export class PartitionProgress {
   /** The number of open transactions that commit offsets of this partition. */
   transactions = 0;
   /** The position of the application's own commits; undefined before the first one. */
-  byHand: ProcessedPosition | undefined;
+  byHand: (ProcessedPosition & { readonly metadata?: string | undefined }) | undefined;
   #begun: Begun[] = [];
   readonly #claims = new Set<Claim>();
   #waiting: (() => void)[] = [];
@@ -84,9 +84,9 @@ export class PartitionProgress {
   }
 
   /** Sets exactly this offset as committed by the application. */
-  commitBefore(offset: number, leaderEpoch: number): void {
+  commitBefore(offset: number, leaderEpoch: number, metadata?: string): void {
     this.finishBefore(offset, leaderEpoch);
-    this.byHand = { doneOffset: offset, leaderEpoch };
+    this.byHand = { doneOffset: offset, leaderEpoch, metadata };
   }
 
   #moveOn(): void {

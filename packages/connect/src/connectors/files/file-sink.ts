@@ -18,6 +18,7 @@ import { toJsonValue } from "../../converters/json-values.ts";
 import { valueToTextBytes } from "../../converters/value-text.ts";
 import { problemReporterOf } from "../../problems/problem-reporter.ts";
 import { serializeOrRefuse } from "../serialize-or-refuse.ts";
+import { type AppendingContext, announceAppend, offsetsAfterAppends, syncFile } from "./announced-appends.ts";
 import { escapeCsvFormula, unescapeCsvFormula } from "./csv-formulas.ts";
 import { type CsvLayout, detectCsvLayout } from "./csv-layout.ts";
 import {
@@ -40,8 +41,8 @@ const unfinishedLineMs = 200;
 const searchedBytes = 16 * 1024 * 1024;
 const quotedCellEnd = Buffer.from('"\n');
 
-type FileContext = Pick<SinkContext<SettingDefinitions>, "files" | "sleep">;
-type Append = (bytes: Buffer) => void;
+type FileContext = Pick<SinkContext<SettingDefinitions>, "sleep"> & AppendingContext;
+type Append = (bytes: Buffer, records: readonly SinkRecord[]) => Promise<void>;
 
 export const fileSink: SinkConnector = fileSinkFor("auto");
 /** Kafka's FileStreamSink, which knows only lines. */
@@ -87,10 +88,15 @@ function fileSinkFor(defaultFormat: "auto" | FileFormat): SinkConnector {
       const path = await allowedPath(config.file);
       const format = resolveFileFormat(config.format, path);
       await (await files.open(path, "write", { isForOtherPrograms: true })).close();
-      if (format === "csv") return openCsv(context, path, config.columns, parseDelimiter(config.delimiter));
+      const offsets = () => offsetsAfterAppends(context, path);
+      if (format === "csv")
+        return { ...openCsv(context, path, config.columns, parseDelimiter(config.delimiter)), offsets };
       const serialize = format === "json" ? jsonLine : textLine;
       const lineOf = (record: SinkRecord): Buffer => serializeOrRefuse(record, () => serialize(record));
-      return { write: (records) => withFile(context, path, (append) => append(Buffer.concat(records.map(lineOf)))) };
+      return {
+        write: (records) => withFile(context, path, (append) => append(Buffer.concat(records.map(lineOf)), records)),
+        offsets,
+      };
     },
   });
 }
@@ -112,7 +118,7 @@ function jsonLine({ value: { schema, value } }: SinkRecord): Buffer {
 async function withFile(
   context: FileContext,
   path: string,
-  use: (append: Append, file: File) => void,
+  use: (append: Append, file: File) => Promise<void>,
   missingEndOf = missingLineEnd,
 ): Promise<void> {
   const { files, sleep } = context;
@@ -136,8 +142,12 @@ async function withFile(
         );
       break;
     }
-    use((bytes) => appendBytes(file, bytes), file);
-    await new Promise<void>((resolve, reject) => file.sync((error) => (error ? reject(error) : resolve())));
+    await use(async (bytes, records) => {
+      // Another task could append equal lines at the announced place.
+      if (context.isOnlyTask) await announceAppend(context, file, records, bytes);
+      appendBytes(file, bytes);
+    }, file);
+    await syncFile(file);
     // A folder that cannot be read, or that is on some network drives, cannot be synced.
     if (size === 0) await files.syncDirectory(path.replace(/[^/\\]*$/, "")).catch(() => {});
   } finally {
@@ -189,7 +199,7 @@ function openCsv(
   delimiter: string | undefined,
 ): OpenSink {
   let written: { readonly head: Buffer; readonly header: Header } | undefined;
-  const write = (append: Append, file: File, records: readonly SinkRecord[]): void => {
+  const write = async (append: Append, file: File, records: readonly SinkRecord[]): Promise<void> => {
     const size = file.sizeNow();
     const isSame = written?.head.equals(headOf(file, written.head.length));
     const header = isSame ? written?.header : layoutIn(file, delimiter);
@@ -222,11 +232,8 @@ function openCsv(
     });
     const bytes = Buffer.from(text);
     // Another worker may have written the header meanwhile.
-    if (header === undefined && file.sizeNow() !== size) {
-      write(append, file, records);
-      return;
-    }
-    append(bytes);
+    if (header === undefined && file.sizeNow() !== size) return await write(append, file, records);
+    await append(bytes, records);
     if (header === undefined && columns.some((name, index) => name === "" || (index === 0 && /^sep=.?$/i.test(name))))
       problemReporterOf(context).raise(
         createProblem(

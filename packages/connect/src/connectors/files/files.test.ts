@@ -9,7 +9,14 @@ import { after, test } from "node:test";
 import { Kafka } from "@samsa/client";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { readSettings } from "../../configuration/read-settings.ts";
-import type { OpenSink, SinkRecord, SourceContext, SourceOffset, TaskSettings } from "../../connector/index.ts";
+import type {
+  OpenSink,
+  PartitionOffset,
+  SinkRecord,
+  SourceContext,
+  SourceOffset,
+  TaskSettings,
+} from "../../connector/index.ts";
 import { withProblemDetails } from "../../testing/problem-details.ts";
 import { fileSink } from "./file-sink.ts";
 import { fileSource, fileStreamSource } from "./file-source.ts";
@@ -195,6 +202,41 @@ test("the file sink appends to a CSV file in its existing layout and escapes for
   await assert.rejects(async () => sink.write([recordOf({ id: 3, colour: "red" })]), /has the field colour/);
   await sink.close?.();
   assert.equal(readFileSync(join(folder, "out.csv"), "utf8"), `name;id\nold;0\n'=1+1;-1\n"a;b";2\n`);
+});
+
+test("the file sink continues behind an announced append only if the file has it", async () => {
+  const { signal } = new AbortController();
+  let committed: readonly PartitionOffset[] = [];
+  let isKilled = false;
+  async function open(): Promise<OpenSink> {
+    const context = {
+      ...contextOf(fileSink.config, { file: "announced.txt" }),
+      signal,
+      isOnlyTask: true,
+      committedOffsets: async () => committed.map((each) => ({ metadata: "", ...each })),
+      async commitOffsets(offsets: readonly PartitionOffset[]) {
+        committed = offsets;
+        if (isKilled) throw new Error("killed");
+      },
+    };
+    assert.ok(fileSink.open !== undefined);
+    return fileSink.open(context as never);
+  }
+  const restart = async () => (await (await open()).offsets?.([]))?.map(({ offset }) => offset);
+  const write = async (...offsets: number[]) =>
+    (await open()).write(offsets.map((offset) => ({ ...recordOf("same"), offset })));
+  await write(0, 1);
+  assert.deepEqual(await restart(), [2]);
+  isKilled = true;
+  await assert.rejects(write(2), /killed/);
+  isKilled = false;
+  assert.deepEqual(await restart(), [2]);
+  // Another partition has an equal line.
+  appendFileSync(join(folder, "announced.txt"), "same\n");
+  assert.deepEqual(await restart(), []);
+  await write(2);
+  save("announced.txt", "another file\nafter a rotation\n");
+  assert.deepEqual(await restart(), [2]);
 });
 
 test("the file sink keeps the lines that another worker appends during its write", async () => {
