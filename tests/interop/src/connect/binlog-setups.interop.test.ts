@@ -388,10 +388,12 @@ const cases: Cases = {
   ) {
     const shop = await Shop.create(services, "moved", keyed("t", 1) + keyed("added", 2) + keyed("next", 3));
     const settings = { "connector.class": flavor, url: services.server.url("moved"), "skipped.operations": "none" };
+    // With the same columns as the excluded table, `old` could be that table, and would stay excluded.
+    await shop.sql.query("ALTER TABLE next ADD note text");
     await shop.add({ ...settings, "table.exclude.list": "moved.added,moved.next" });
     const changes = await shop.follow("t");
     await eventuallyEquals(changes, ["r(id)1"]);
-    await shop.sql.query("RENAME TABLE t TO old, next TO t; INSERT INTO t VALUES (4)");
+    await shop.sql.query("RENAME TABLE t TO old, next TO t; INSERT INTO t (id) VALUES (4)");
     await eventuallyEquals(
       () => changes().filter((change) => change !== "c(id)4" && change !== "r(id)4"),
       ["r(id)1", "t()", "r(id)3"],
