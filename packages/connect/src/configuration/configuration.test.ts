@@ -8,7 +8,12 @@ import type { StringMap } from "../storage/configurations.ts";
 import { type ConnectorConfiguration, readConnectorConfiguration } from "./connector-configuration.ts";
 import { buildConfigValidationResult } from "./describe-settings.ts";
 import { withoutSecrets } from "./hidden-secrets.ts";
-import { checkDeadLetterTopicLoop, checkNegatedTransforms, withCreationDefaults } from "./new-connectors.ts";
+import {
+  checkDeadLetterTopicLoop,
+  checkNegatedTransforms,
+  keptDefaultsOf,
+  withCreationDefaults,
+} from "./new-connectors.ts";
 import { PluginRegistry } from "./plugins.ts";
 import { readSettings } from "./read-settings.ts";
 
@@ -149,7 +154,7 @@ test("a setting with a list of valid values gets their spelling, whatever its ca
 });
 
 test("only a source that is created with profile=copy gets table.definitions", () => {
-  const plain = { "connector.class": "postgresql" };
+  const plain = { "connector.class": "postgresql", profile: "default" };
   const copy = { ...plain, profile: "copy" };
   const created = withCreationDefaults(copy, undefined);
   const configs = [
@@ -162,4 +167,52 @@ test("only a source that is created with profile=copy gets table.definitions", (
     configs.map((each) => each["table.definitions"]),
     ["true", "true", undefined, undefined],
   );
+});
+
+const debezium = { "connector.class": "io.debezium.connector.postgresql.PostgresConnector" };
+
+test("a new database source is a copy without options, and Debezium's class is not", () => {
+  for (const name of ["postgresql", "mysql", "mariadb", "mongodb"]) {
+    const config = { "connector.class": name };
+    const copy = withCreationDefaults({ ...config, profile: "copy" }, undefined);
+    assert.deepEqual(withCreationDefaults(config, undefined), copy);
+  }
+  assert.deepEqual(withCreationDefaults(debezium, undefined), debezium);
+});
+
+test("an update that leaves out the profile keeps the stored one", () => {
+  for (const config of [{ "connector.class": "postgresql" }, { "connector.class": "mongodb" }, debezium]) {
+    const updated = (stored: object, own = {}) => withCreationDefaults({ ...config, ...own }, { ...config, ...stored });
+    for (const stored of [{}, { profile: "default" }]) assert.deepEqual(updated(stored), config);
+    assert.deepEqual(updated({ profile: "copy" }), { ...config, profile: "copy" });
+    assert.equal(updated({ profile: "copy" }, { "skipped.operations": "d" }).profile, "copy");
+    assert.equal(updated({ profile: "copy" }, { profile: "default" }).profile, "default");
+  }
+  const custom = { "connector.class": "custom" };
+  assert.deepEqual(withCreationDefaults(custom, { ...custom, profile: "copy" }), custom);
+});
+
+test("a new outbox or archive is no copy, so that nothing compacts or empties it", () => {
+  const profileOf = (own: object) => withCreationDefaults({ "connector.class": "mysql", ...own }, undefined).profile;
+  const unwrap = { transforms: "row", "transforms.row.type": "unwrap" };
+  for (const own of [
+    { transforms: "events", "transforms.events.type": "outbox" },
+    { "skipped.operations": "u, D" },
+    { "skipped.operations": "t" },
+    { ...unwrap, "transforms.row.delete.tombstone.handling.mode": "drop" },
+    { ...unwrap, "transforms.row.delete.handling.mode": "rewrite" },
+  ])
+    assert.equal(profileOf(own), undefined, JSON.stringify(own));
+  for (const own of [unwrap, { "skipped.operations": "none" }]) assert.equal(profileOf(own), "copy");
+});
+
+test("a retention that a new source states for its topics applies", () => {
+  const [policy, retention] = ["topic.creation.logs.cleanup.policy", "topic.creation.logs.retention.ms"];
+  const config = { "connector.class": "mongodb", [retention]: "1000" };
+  const created = withCreationDefaults(config, undefined);
+  assert.equal(created[policy], "delete");
+  assert.deepEqual(withCreationDefaults(config, created), created);
+  assert.deepEqual(keptDefaultsOf(created), ["profile", "table.definitions", policy]);
+  for (const own of [{ profile: "copy" }, { "topic.creation.default.cleanup.policy": "compact,delete" }])
+    assert.equal(withCreationDefaults({ ...config, ...own }, undefined)[policy], undefined);
 });

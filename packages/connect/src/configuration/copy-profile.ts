@@ -1,7 +1,8 @@
 /** `profile=copy`: the defaults with which a database source keeps copies equal to their tables. */
 import type { SettingDefinitions } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
-import type { ConnectorPlugin } from "./plugins.ts";
+import { outboxEventRouter } from "../transforms/debezium-routes.ts";
+import { type ConnectorPlugin, findPlugin } from "./plugins.ts";
 
 /** An update has a row of 16 MB twice, and hexadecimal doubles its bytes. */
 export const copyRecordBytesMax: number = 80 * 1024 * 1024;
@@ -24,6 +25,27 @@ export const publishesDefinitions = (written: StringMap): boolean =>
   written.profile?.trim().toLowerCase() === "copy" &&
   written["table.definitions"]?.trim().toLowerCase() === "true" &&
   !written.transforms?.trim();
+
+const transformNamesOf = (config: StringMap): string[] =>
+  (config.transforms ?? "").split(",").map((name) => name.trim());
+
+export const hasOutbox = (config: StringMap): boolean =>
+  transformNamesOf(config).some((name) => findPlugin([outboxEventRouter], config[`transforms.${name}.type`] ?? ""));
+
+/** Whether the source is an outbox, or an archive: its topics keep what the tables have lost. */
+export function keepsHistory(config: StringMap): boolean {
+  const keepsDeletedRows = (name: string): boolean =>
+    /^(?:drop|rewrite)$/i.test(
+      (
+        config[`transforms.${name}.delete.tombstone.handling.mode`] ?? config[`transforms.${name}.delete.handling.mode`]
+      )?.trim() ?? "",
+    );
+  return (
+    /\b[dt]\b/i.test(config["skipped.operations"] ?? "") ||
+    transformNamesOf(config).some(keepsDeletedRows) ||
+    hasOutbox(config)
+  );
+}
 
 export function copyProfileDefaults(
   written: StringMap,

@@ -1,24 +1,25 @@
 /** Defaults and checks that apply only to connectors that are created now, so that stored ones continue unchanged. */
 import type { SettingError } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
-import { outboxEventRouter } from "../transforms/debezium-routes.ts";
 import { compileRegex } from "../transforms/patterns.ts";
 import type { ConnectorConfiguration, FrameworkSettings } from "./connector-configuration.ts";
-import { findPlugin } from "./plugins.ts";
+import { hasOutbox, keepsHistory } from "./copy-profile.ts";
 
 /** With these, a copy equals its source. A Java class keeps its formats. */
 const defaultsByClass: ReadonlyMap<string, StringMap> = new Map([
   [
     "postgresql",
     {
+      profile: "copy",
       "include.unknown.datatypes": "true",
       "reselect.generated.columns": "true",
       "varbit.handling.mode": "string",
       "snapshot.on.alter": "true",
     },
   ],
-  ["mariadb", { "snapshot.on.alter": "true" }],
-  ["mysql", { "snapshot.on.alter": "true" }],
+  ["mariadb", { profile: "copy", "snapshot.on.alter": "true" }],
+  ["mysql", { profile: "copy", "snapshot.on.alter": "true" }],
+  ["mongodb", { profile: "copy" }],
   ["postgresql-sink", { "decode.keys": "true" }],
   ["redis", { "decode.keys": "true", "hash.replace": "true" }],
   ["opensearch", { "decode.keys": "true" }],
@@ -35,16 +36,30 @@ export function newConnectorDefaults(connectorClass: string | undefined): String
 
 /** `stored`: the configuration that is replaced, if there is one. The defaults that it has got remain. */
 export function withCreationDefaults(config: StringMap, stored: StringMap | undefined): StringMap {
-  const isCopy =
-    config.profile?.trim().toLowerCase() === "copy" && databaseSources.test(config["connector.class"] ?? "");
+  const { profile: newProfile, ...ofClass } = newConnectorDefaults(config["connector.class"]);
+  const isDatabase = databaseSources.test(config["connector.class"] ?? "");
+  // An outbox has several events for a key, which compaction would drop. A TRUNCATE would empty an archive.
+  const defaultProfile = stored === undefined ? (keepsHistory(config) ? undefined : newProfile) : stored.profile;
+  const profile = isDatabase ? (config.profile ?? defaultProfile) : undefined;
+  const isCopy = profile?.trim().toLowerCase() === "copy";
   const defaults = {
-    ...newConnectorDefaults(config["connector.class"]),
-    ...(isCopy && { "table.definitions": "true" }),
+    ...ofClass,
+    ...(isCopy && { profile, "table.definitions": "true" }),
+    ...(isCopy && config.profile === undefined && policiesOfStatedRetention(config)),
   };
   const missing = Object.entries(defaults).filter(
     ([setting, value]) => config[setting] === undefined && (stored === undefined || stored[setting] === value),
   );
   return { ...config, ...Object.fromEntries(missing.filter(([setting]) => fits(setting, config))) };
+}
+
+/** A compacted topic would ignore the retention that the user has stated for it. */
+function policiesOfStatedRetention(config: StringMap): StringMap {
+  if (config["topic.creation.default.cleanup.policy"] !== undefined) return {};
+  const groups = Object.keys(config).flatMap(
+    (setting) => /^(topic\.creation\.[^.]+)\.retention\.(?:ms|bytes)$/.exec(setting)?.[1] ?? [],
+  );
+  return Object.fromEntries(groups.map((group) => [`${group}.cleanup.policy`, "delete"]));
 }
 
 function fits(setting: string, config: StringMap): boolean {
@@ -57,8 +72,11 @@ function fits(setting: string, config: StringMap): boolean {
 
 /** The settings of a stored configuration that remain if its replacement leaves them out. */
 export function keptDefaultsOf(stored: StringMap): string[] {
-  const base: StringMap = { "connector.class": stored["connector.class"] ?? "", profile: stored.profile ?? "" };
-  return Object.keys(withCreationDefaults(base, stored)).filter((setting) => !(setting in base));
+  const { profile: _, ...withoutProfile } = stored;
+  return Object.keys(stored).filter((setting) => {
+    const { [setting]: __, ...others } = withoutProfile as StringMap;
+    return withCreationDefaults(others, stored)[setting] !== undefined;
+  });
 }
 
 const kafkaConverter = "org.apache.kafka.connect.json.JsonConverter";
@@ -81,11 +99,6 @@ export function withKafkaConverters(
   );
   return { ...config, ...Object.fromEntries(missing.map((setting) => [setting, kafkaConverter])) };
 }
-
-const hasOutbox = (config: StringMap): boolean =>
-  (config.transforms ?? "")
-    .split(",")
-    .some((name) => findPlugin([outboxEventRouter], config[`transforms.${name.trim()}.type`] ?? ""));
 
 /** Kafka refuses a sink that reads its own dead letters (KAFKA-9985). */
 export function checkDeadLetterTopicLoop(framework: FrameworkSettings): SettingError[] {

@@ -14,10 +14,12 @@ import {
   type SnapshotStart,
   snapshotStartHeaderName,
 } from "../connector/rows/truncate-header.ts";
+import { topicHasRecords } from "../connector/topics/topic-records.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import type { OutgoingRecord, TransactionSender } from "../tasks/interceptors.ts";
 import { recordSizeInBytes } from "../tasks/send-records.ts";
 import type { TaskContext } from "../tasks/task-context.ts";
+import type { NewTopicSettings } from "../tasks/topics.ts";
 import { createTypesHeaderCache } from "../tasks/types-header.ts";
 import { deleteKeys, headersOf } from "./delete-keys.ts";
 import { deleteMissingKeys } from "./missing-keys.ts";
@@ -25,10 +27,13 @@ import { readTopicFrom } from "./topic-keys.ts";
 import { isTruncateEvent } from "./truncate-records.ts";
 
 const dayMs = 86_400_000;
+const [minLagKey, maxLagKey] = ["min.compaction.lag.ms", "max.compaction.lag.ms"];
+/** Readers of changes get each of them for as long as with Kafka's default retention. */
+const compactionLagMs = 7 * dayMs;
+const unlimitedLag = "9223372036854775807";
 const keyedTopicConfigs: StringMap = {
   "cleanup.policy": "compact",
-  // Readers of changes get each of them for as long as with the default retention.
-  "min.compaction.lag.ms": String(7 * dayMs),
+  [minLagKey]: String(compactionLagMs),
   // A sink that is stopped for longer misses deletions.
   "delete.retention.ms": String(90 * dayMs),
 };
@@ -59,13 +64,46 @@ export class CopyTopics {
     this.#context = context;
   }
 
-  defaultsOf(topic: string): { configs: StringMap; optionalConfigs: StringMap } {
-    const retention = this.#hasKeys.get(topic) === false ? keylessTopicConfigs : keyedTopicConfigs;
+  defaultsOf(topic: string): Pick<NewTopicSettings, "configs" | "optionalConfigs" | "fallbackConfigs"> {
+    const { configs: own } = this.#context.configuration.newTopicSettingsOf(topic);
+    const isTiered = own["remote.storage.enable"]?.trim().toLowerCase() === "true";
+    const retention = this.#hasKeys.get(topic) === false || isTiered ? keylessTopicConfigs : keyedTopicConfigs;
     const definition = this.#definitions.get(topic);
     return {
       configs: { ...retention, ...(this.#hasTables && tableConfigsOf(topic)) },
       optionalConfigs: { [sizeKey]: String(copyRecordBytesMax), ...(definition && { [definitionKey]: definition }) },
+      // The cluster's own maximum can be below the minimum.
+      fallbackConfigs: { [maxLagKey]: String(compactionLagMs) },
     };
+  }
+
+  /** A new topic is not compacted before the cluster's retention would have deleted its changes. */
+  async keepChanges(topic: string): Promise<void> {
+    const { kafka, configuration } = this.#context;
+    if (minLagKey in configuration.newTopicSettingsOf(topic).configs) return;
+    const found = await this.#describe(topic, ["cleanup.policy", "retention.ms", minLagKey, maxLagKey]);
+    if (found?.["cleanup.policy"] !== "compact" || Number(found[minLagKey]) !== compactionLagMs) return;
+    const lag = found["retention.ms"] === "-1" ? unlimitedLag : (found["retention.ms"] ?? "0");
+    if (Number(lag) <= compactionLagMs || (await topicHasRecords(kafka, topic))) return;
+    const set = { [minLagKey]: lag, ...(Number(found[maxLagKey]) < Number(lag) && { [maxLagKey]: lag }) };
+    await this.#set(topic, set, "keeps its changes for less than the cluster's retention");
+  }
+
+  /** Returns undefined if the topic is missing, or its settings may not be read. */
+  async #describe(name: string, keys: readonly string[]): Promise<StringMap | undefined> {
+    const [found] = await this.#context.kafka.admin().configs.describe([{ type: "topic", name }], { keys });
+    if (found === undefined || found.error !== undefined) return undefined;
+    return Object.fromEntries(found.configs.map(({ name: key, value }) => [key, value ?? ""]));
+  }
+
+  /** `risk` is reported if the settings are refused. */
+  async #set(topic: string, set: StringMap, risk: string): Promise<void> {
+    const { kafka, problems } = this.#context;
+    const [altered] = await kafka.admin().configs.alter([{ type: "topic", name: topic, set }]);
+    if (altered?.error === undefined) return;
+    const pairs = Object.entries(set).map((pair) => pair.join("="));
+    const detail = `The topic ${topic} ${risk}, and the worker cannot change that: samsa configs alter topic ${topic} ${pairs.join(" ")}`;
+    problems.raise(createProblem("risky-setting", topic, detail));
   }
 
   /** An empty table gets its topic, too. The writer of an Iceberg table finds the columns in the topic's settings. */
@@ -161,25 +199,15 @@ export class CopyTopics {
 
   /** An existing topic is not compacted afterwards, because that would drop its truncate records. */
   async #configure(topic: string, hasKeys: boolean): Promise<void> {
-    const { kafka, configuration, problems } = this.#context;
+    const { configuration } = this.#context;
     this.#hasKeys.set(topic, hasKeys);
     if (["cleanup.policy", "retention.ms"].some((key) => key in configuration.newTopicSettingsOf(topic).configs))
       return;
-    const { configs } = kafka.admin();
-    const [found] = await configs.describe([{ type: "topic", name: topic }], {
-      keys: Object.keys(keylessTopicConfigs),
-    });
-    if (found === undefined || found.error !== undefined) return;
-    const { "cleanup.policy": policy, "retention.ms": retentionMs } = Object.fromEntries(
-      found.configs.map(({ name, value }) => [name, value]),
-    );
+    const found = await this.#describe(topic, Object.keys(keylessTopicConfigs));
+    if (found === undefined) return;
+    const { "cleanup.policy": policy, "retention.ms": retentionMs } = found;
     if (policy === "compact" ? hasKeys : retentionMs === "-1" && (hasKeys || policy === "delete")) return;
-    const set = hasKeys ? { "retention.ms": "-1" } : keylessTopicConfigs;
-    const [altered] = await configs.alter([{ type: "topic", name: topic, set }]);
-    if (altered?.error === undefined) return;
-    const pairs = Object.entries(set).map((pair) => pair.join("="));
-    const detail = `The topic ${topic} does not keep all rows, and the worker cannot change that: samsa configs alter topic ${topic} ${pairs.join(" ")}`;
-    problems.raise(createProblem("risky-setting", topic, detail));
+    await this.#set(topic, hasKeys ? { "retention.ms": "-1" } : keylessTopicConfigs, "does not keep all rows");
   }
 
   /** Deletes the committed keys, and returns what deletes those of `unsent`. */

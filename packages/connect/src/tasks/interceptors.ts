@@ -79,7 +79,9 @@ export type SourceWriter = (work: (send: TransactionSender) => Promise<void>) =>
 export interface SourceInterceptor {
   readonly topics?: {
     /** The defaults of a topic that is created. */
-    defaultsOf(topic: string): Pick<NewTopicSettings, "configs" | "optionalConfigs">;
+    defaultsOf(topic: string): Pick<NewTopicSettings, "configs" | "optionalConfigs" | "fallbackConfigs">;
+    /** Called when the topic exists, before the task's first record for it. */
+    keepChanges(topic: string): Promise<void>;
     /** Called before a definition is committed. `create` creates its topic. Returns whether a copy needs the rows again. */
     define(
       definition: TableDefinition,

@@ -466,7 +466,9 @@ class SourceTask {
   }
 
   async #requireTopic(topic: string): Promise<void> {
-    if (await this.#topics.require(topic)) this.#context.usesTopic(topic);
+    if (!(await this.#topics.require(topic))) return;
+    this.#context.usesTopic(topic);
+    await this.#options.interceptor.topics?.keepChanges(topic);
   }
 
   /** `newest`: the last batch of each source partition. */

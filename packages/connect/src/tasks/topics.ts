@@ -9,6 +9,8 @@ export interface NewTopicSettings {
   readonly configs: Readonly<Record<string, string>>;
   /** They are left out if the cluster refuses them, as hosted services do. `configs` take precedence. */
   readonly optionalConfigs?: Readonly<Record<string, string>> | undefined;
+  /** They are added if the cluster refuses `configs` alone, which take precedence. */
+  readonly fallbackConfigs?: Readonly<Record<string, string>> | undefined;
   /** The topic gets no retention, and an existing one loses the retention that it inherits. */
   readonly hasDeadLetters?: boolean;
 }
@@ -40,12 +42,15 @@ export class MissingTopicCreator {
         ...(partitions > 0 && { partitions }),
         ...(replicationFactor > 0 && { replicationFactor }),
       };
-      let [created] = await topics.tryCreate([{ ...topic, configs: { ...optionalConfigs, ...configs } }], {
-        waitForQuota: "within-timeout",
-      });
-      if (optionalConfigs && ["POLICY_VIOLATION", "INVALID_CONFIG"].includes(created?.error?.code ?? ""))
-        [created] = await topics.tryCreate([{ ...topic, configs }], { waitForQuota: "within-timeout" });
-      const error = created?.error;
+      const attempts = [optionalConfigs, {}, more.fallbackConfigs].filter((added) => added !== undefined);
+      let error: Error | undefined;
+      for (const added of attempts) {
+        const [created] = await topics.tryCreate([{ ...topic, configs: { ...added, ...configs } }], {
+          waitForQuota: "within-timeout",
+        });
+        error = created?.error;
+        if (!["POLICY_VIOLATION", "INVALID_CONFIG"].includes(created?.error?.code ?? "")) break;
+      }
       const passes = ["TOPIC_ALREADY_EXISTS", "TOPIC_AUTHORIZATION_FAILED", "CLUSTER_AUTHORIZATION_FAILED"];
       if (KafkaError.is(error) && !passes.includes(error.code)) throw error;
     } else if (this.#settingsOf(name).hasDeadLetters)

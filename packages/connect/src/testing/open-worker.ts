@@ -53,6 +53,7 @@ export async function openTestWorker(
   cluster: string | KafkaOptions,
   {
     connectors = {},
+    builtIn = {},
     replaces = {},
     logger = silentLogger,
     defaults = {},
@@ -69,6 +70,8 @@ export async function openTestWorker(
     readonly topicPrefix?: string;
     readonly access?: Partial<MachineAccess>;
     readonly connectors?: Readonly<Record<string, SourceConnector | SinkConnector>>;
+    /** These count as Samsa's own, so `profile=copy` applies to them. */
+    readonly builtIn?: Readonly<Record<string, SourceConnector>>;
     /** The Java classes that these connectors replace, by their names. */
     readonly replaces?: Readonly<Record<string, readonly string[]>>;
     readonly logger?: Logger;
@@ -80,6 +83,8 @@ export async function openTestWorker(
   const plugins = Object.entries(connectors).map(([name, connector]) =>
     createTestPlugin(name, connector, replaces[name]),
   );
+  for (const [name, connector] of Object.entries(builtIn))
+    plugins.push({ ...createTestPlugin(name, connector), isBuiltIn: true });
   const topic = (name: string, partitions: number) => ({ name, partitions, replicationFactor: undefined });
   const worker = new Worker({
     connection,

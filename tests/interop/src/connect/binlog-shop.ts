@@ -54,8 +54,14 @@ export class Shop {
     return new Shop(services, name, sql);
   }
 
+  /** Unless `settings` has a profile, it is that of Debezium's class and of earlier sources, which report differences. */
   add(settings: Fields = {}, state = "RUNNING"): Promise<unknown> {
-    const config = { "connector.class": flavor, url: this.#services.server.url(this.name), ...settings };
+    const config = {
+      "connector.class": flavor,
+      url: this.#services.server.url(this.name),
+      profile: "default",
+      ...settings,
+    };
     return this.#services.worker.call("POST", "/connectors", { name: this.name, config, initial_state: state });
   }
 

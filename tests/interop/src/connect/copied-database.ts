@@ -62,8 +62,10 @@ export class CopiedDatabase {
     return this.#services.worker.call("DELETE", `/samsa/problems/${this.name}`);
   }
 
+  /** Unless `settings` has a profile, it is that of Debezium's class and of earlier sources, which report differences. */
   async configure(settings: Settings = {}): Promise<void> {
-    await this.request("PUT", "/config", { "connector.class": "postgresql", url: this.url, ...settings });
+    const config = { "connector.class": "postgresql", url: this.url, profile: "default", ...settings };
+    await this.request("PUT", "/config", config);
   }
 
   async addSink(...tables: readonly string[]): Promise<void> {

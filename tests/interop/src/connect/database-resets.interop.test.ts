@@ -29,7 +29,7 @@ const publish = (name: string): string =>
   `GRANT SELECT ON notes TO reader; CREATE PUBLICATION samsa_${name} FOR TABLE notes`;
 
 /** The database, its source and the view of its ids all have this name. */
-async function follow(name: string, role: "app" | "reader", settings: object = { profile: "copy" }) {
+async function follow(name: string, role: "app" | "reader", settings: object = {}) {
   const migrate = (statements: string) => inPostgres(name, `SET ROLE app; ${statements}`);
   const create = () => inPostgres("postgres", `CREATE DATABASE ${name} OWNER app`);
   await create();
@@ -123,7 +123,7 @@ test("the rows that are deleted while a readable table is not published leave it
 });
 
 test("without profile=copy, repair removes the rows of a replaced table", async () => {
-  const { migrate, untilTrusted, readFresh, repair } = await follow("plain", "app", {});
+  const { migrate, untilTrusted, readFresh, repair } = await follow("plain", "app", { profile: "default" });
   await migrate(`${dropSchema}; ${seed(1)}`);
   await untilStatus("plain", /was replaced/);
   assert.match((await repair()).actions.join(), /snapshot of public.notes/);

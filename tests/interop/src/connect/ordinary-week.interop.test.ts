@@ -126,8 +126,9 @@ async function setUp(): Promise<void> {
   await inMysql(`CREATE DATABASE crm; CREATE TABLE crm.people (${columns}, e enum('a', 'b') DEFAULT 'a')`);
   await work();
   await eventually(() => request(sqlPort, "GET", "/info").then(() => request(connectPort, "GET", "/")));
-  await add("shop", "postgresql", { url: postgres.url("shop") });
-  await add("crm", "mysql", { url: mysql.url("crm") });
+  // A copy would repair the problems of the later tests.
+  await add("shop", "postgresql", { url: postgres.url("shop"), profile: "default" });
+  await add("crm", "mysql", { url: mysql.url("crm"), profile: "default" });
   await add("web", "mongodb", { url: mongo.url("web") });
   await add("log", "file-source", { file: "app.log", topic: "lines" });
   await add("drop", "file-source", { file: "drop-*.txt", topic: "lines" });
@@ -346,7 +347,7 @@ test("incidents in PostgreSQL raise their problems, which end with their remedie
     for (const table of ["a", "b"])
       await inPostgres(name, `CREATE TABLE ${table} (id int PRIMARY KEY); INSERT INTO ${table} VALUES (1)`);
     if (before) await inPostgres(name, before);
-    await add(name, "postgresql", { url: postgres.url(name), ...config });
+    await add(name, "postgresql", { url: postgres.url(name), profile: "default", ...config });
     if (cause) {
       await eventually(async () =>
         assert.match(await request(connectPort, "GET", `/connectors/${name}/topics`), /public.b/),

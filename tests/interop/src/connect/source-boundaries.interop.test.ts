@@ -48,7 +48,7 @@ test("a database source publishes boundaries", async (t) => {
   const boundaries = new SourceBoundaries(kafka, { logger: silentLogger, changed() {} });
   stack.defer(() => boundaries.close());
   const deadline = (timeoutMs = patience.timeout) => new Deadline(kafka.cluster.world.clock, timeoutMs);
-  const connectors = { plain: {}, copy: { profile: "copy" } };
+  const connectors = { plain: { profile: "default" }, copy: {} };
   const names = Object.keys(connectors);
   const topicsOf = (name: string) => [`${name}.public.debits`, `${name}.public.credits`];
   const topics = names.flatMap(topicsOf);

@@ -223,6 +223,7 @@ test("without the profile, a sink that begins after deleted records has a proble
     "postgresql",
     `url=${postgres.url("shop")}`,
     "table.include.list=public.later",
+    "profile=default",
   ]);
   const partition = { topic: "plain.public.later", partition: 0 };
   await eventually(async () => assert((await node.kafka.admin().records.offsets([partition], "earliest"))[0]?.offset));

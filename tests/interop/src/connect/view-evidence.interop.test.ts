@@ -232,7 +232,6 @@ test("a deploy refuses a view of a renamed table and repairs it with the new nam
   await connector("PUT", "teams/config", {
     "connector.class": "postgresql",
     url: postgres.url("teams"),
-    profile: "copy",
   });
   await apply("members");
   await change("ALTER TABLE members RENAME TO memberships; DELETE FROM memberships WHERE id = 1");

@@ -46,7 +46,6 @@ test("a view follows a new label, a wider type and the changes of other columns"
   await connector("PUT", "shop/config", {
     "connector.class": "postgresql",
     url: postgres.url("shop"),
-    profile: "copy",
   });
   await eventually(() => run(importAll));
   await deploy("cents");

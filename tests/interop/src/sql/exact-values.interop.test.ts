@@ -86,7 +86,7 @@ describe("imported tables", async () => {
   const response = await fetch(`${node.connectAddress}/connectors/shop/config`, {
     method: "PUT",
     headers: { "content-type": "application/json" },
-    body: JSON.stringify({ "connector.class": "postgresql", url: server.url("shop"), profile: "copy" }),
+    body: JSON.stringify({ "connector.class": "postgresql", url: server.url("shop") }),
   });
   assert(response.ok, await response.text());
   await own`IMPORT FOREIGN SCHEMA ALL FROM SERVER shop OPTIONS (stored 'true', keep_schemas 'true')`;

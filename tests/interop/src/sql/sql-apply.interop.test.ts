@@ -26,7 +26,7 @@ const views = `CREATE MATERIALIZED VIEW listed AS SELECT * FROM orders;
   CREATE INDEX by_city ON listed (city DESC NULLS LAST, id);`;
 const first = `${views} IMPORT FOREIGN SCHEMA public FROM SERVER shop INTO public;
   CREATE SINK CONNECTOR 'copy' WITH ('connector.class' = 'postgresql-sink', url = '${postgres.url("copy")}', topics = 'listed');
-  CREATE SOURCE CONNECTOR 'shop' WITH ('connector.class' = 'postgresql', url = '\${url}', profile = 'copy');`;
+  CREATE SOURCE CONNECTOR 'shop' WITH ('connector.class' = 'postgresql', url = '\${url}');`;
 
 async function apply(text: string, ...options: string[]): Promise<string> {
   const path = join(node.setup.directory, "views.sql");

@@ -61,7 +61,6 @@ export async function startViewPipeline(stack: AsyncDisposableStack, options: Pi
   await worker.call("PUT", "/connectors/bank/config", {
     "connector.class": "postgresql",
     url: postgres.url("postgres"),
-    ...(importing !== undefined && { profile: "copy" }),
   });
   const env = { NODE_OPTIONS: nodeOptions.join(" ") };
   const servers = closed(

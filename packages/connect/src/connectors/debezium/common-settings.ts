@@ -29,7 +29,7 @@ export const profileSetting = {
   values: ["default", "copy"],
   importance: "high",
   group: "Topics",
-  doc: "With copy, topics keep the last whole row of each key for ever, TRUNCATE deletes the rows of copies, and migrations that change rows cause a snapshot.",
+  doc: "With copy, topics keep the last whole row of each key for ever, TRUNCATE deletes the rows of copies, and migrations that change rows cause a snapshot. A new outbox or archive does not get it by default, and an update that leaves it out keeps the stored value.",
 } as const;
 
 export const tableDefinitionsSetting = {

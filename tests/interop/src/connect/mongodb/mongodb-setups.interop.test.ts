@@ -261,7 +261,7 @@ test("a document that a text, hashed, 2d or positional index refuses is a bad re
 test("a MongoDB change event above 16 MiB arrives whole, and a record above its topic's size limit fails the source", async () => {
   await mongo.client.db("large").createCollection("files", { changeStreamPreAndPostImages: { enabled: true } });
   await collection("large", "files").insertOne({ _id: 1, text: "a".repeat(9_000_000) });
-  await copy("large", ["files"], { "capture.mode": "change_streams_update_full_with_pre_image" });
+  await copy("large", ["files"], { profile: "default", "capture.mode": "change_streams_update_full_with_pre_image" });
   await copyEquals("large", "large-copy", "files");
   await collection("large", "files").updateOne({ _id: 1 }, { $set: { text: "b".repeat(9_000_000) } });
   await copyEquals("large", "large-copy", "files");
@@ -324,7 +324,7 @@ test("the MongoDB sink mirrors dropped and renamed collections if the source emi
   };
   await collection("ddl", "a").insertMany([{ _id: 1 }, { _id: 2 }]);
   await collection("ddl", "b").insertOne({ _id: 3 });
-  await copy("ddl", ["a", "b", "c"], { "skipped.operations": "none" });
+  await copy("ddl", ["a", "b", "c"], { profile: "default", "skipped.operations": "none" });
   await allEqual();
   await database.renameCollection("a", "b", { dropTarget: true });
   await allEqual();
@@ -347,7 +347,7 @@ test("the MongoDB sink mirrors dropped and renamed collections if the source emi
 test("the MongoDB source reports a dropped collection and an unread view, and snapshots a newly included collection", async () => {
   for (const name of ["a", "b"]) await collection("lists", name).insertOne({ _id: 1 });
   await mongo.client.db("lists").createCollection("view", { viewOn: "a", pipeline: [] });
-  await copy("lists", ["a", "b"], { "collection.include.list": "lists.a,lists.view" });
+  await copy("lists", ["a", "b"], { profile: "default", "collection.include.list": "lists.a,lists.view" });
   await copyEquals("lists", "lists-copy", "a");
   await statusMatches(worker, "lists", /^RUNNING lists.view is not read/);
   await collection("lists", "a").drop();
@@ -645,7 +645,7 @@ test("the MongoDB source fails on a lost resume token or a recreated server, and
   const other = await MongodbServer.start();
   context.after(() => other.close());
   await other.client.db("lost").collection("notes").insertOne({});
-  await add("lost", "mongodb", { url: other.url("lost") });
+  await add("lost", "mongodb", { url: other.url("lost"), profile: "default" });
   await statusMatches(worker, "lost", /^FAILED The oplog no longer has .* samsa connect offsets lost --reset/s);
   // A position without an event is valid on a new server.
   await stop("lost");
@@ -687,7 +687,7 @@ test("after a reset of the offsets without a snapshot, the MongoDB source says t
 test("after a reset of the offsets, the MongoDB source names a dropped collection beside many that remain", async () => {
   const names = ["a", "b", "c", "d", "old"];
   for (const name of names) await collection("many", name).insertOne({ _id: 1 });
-  await add("many", "mongodb", { url: mongo.url("many") });
+  await add("many", "mongodb", { url: mongo.url("many"), profile: "default" });
   for (const name of names) await eventsOf(`many.many.${name}`, 1);
   for (const [mode, fact] of Object.entries({ initial: "is read again", no_data: "has earlier records" })) {
     await stop("many");

@@ -67,9 +67,7 @@ function Fields({ plugin, settings: described, edited }: FieldsProps) {
   const undescribed = Object.keys(start.values).filter((key) => !described.some((setting) => setting.name === key));
   const settings = [...described, ...undescribed.map(undescribedSetting)];
   const [name, setName] = useState(start.name);
-  const isNewCopy =
-    edited === undefined && described.some(({ name, values }) => name === "profile" && values.includes("copy"));
-  const [values, setValues] = useState(isNewCopy ? { ...start.values, profile: "copy" } : start.values);
+  const [values, setValues] = useState(start.values);
   const [others, setOthers] = useState(start.others);
   const [checked, setChecked] = useState<readonly ConnectorSetting[]>([]);
   const [refusals, setRefusals] = useState<readonly ErrorWithHint[]>([]);
