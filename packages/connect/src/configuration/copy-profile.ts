@@ -2,6 +2,7 @@
 import type { SettingDefinitions } from "../connector/index.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import { outboxEventRouter } from "../transforms/debezium-routes.ts";
+import type { ConnectorConfiguration } from "./connector-configuration.ts";
 import { type ConnectorPlugin, findPlugin } from "./plugins.ts";
 
 /** An update has a row of 16 MB twice, and hexadecimal doubles its bytes. */
@@ -46,6 +47,13 @@ export function keepsHistory(config: StringMap): boolean {
     hasOutbox(config)
   );
 }
+
+/** Whether the source reads a table again when it knows that the topic differs. */
+export const repairsTables = ({ plugin, written, own }: ConnectorConfiguration): boolean =>
+  hasCopyProfile({ plugin, written }) &&
+  own["snapshot.mode"] === "initial" &&
+  own["snapshot.on.alter"] === true &&
+  !keepsHistory(written);
 
 export function copyProfileDefaults(
   written: StringMap,

@@ -11,6 +11,15 @@ export interface InternalSourceContext {
   readonly sourcesOf?: (topic: string) => readonly string[];
   /** Resolves when no transaction is in progress and `onStored` has been called, or after a timeout. */
   readonly waitForCommits?: () => Promise<void>;
+  /** Resolves when all batches that were yielded so far are committed. */
+  readonly waitUntilCommitted?: () => Promise<void>;
+  /**
+   * Set if the worker requests snapshots of the tables with repairable problems. `listTables` returns those that the
+   * source reads, except those that wait for a snapshot.
+   */
+  readonly offerRepairs?: (listTables: () => readonly string[]) => void;
+  /** Whether the source is an archive or an outbox, which nothing may empty or repeat. */
+  readonly keepsHistory?: boolean;
   /** If it is called before `read` returns, the task is not RUNNING until the returned function is called. */
   readonly deferStart?: () => () => void;
   /** Whether records can get the header `samsa.types`. */

@@ -8,11 +8,21 @@ export interface SnapshotResult {
   readonly listTables?: () => readonly string[];
 }
 
+export interface RaisedProblem extends Problem {
+  readonly isRepairable?: true;
+}
+
+/** Marks a difference whose cause has passed, so that a copy may replace the table's rows without asking. */
+export const repairable = (problem: Problem): RaisedProblem => ({ ...problem, isRepairable: true });
+
+/** `values`: all rows must be written again. `keys`: those that the table lacks must also be deleted. */
+export type TableRepair = "values" | "keys";
+
 export interface ProblemReporter {
   /** Stores the problem until it ends. A source's position does not move before that. */
   readonly raise: RaiseProblem;
-  /** Whether the problem was raised, and has neither ended nor been acknowledged. */
-  isUnacknowledged(code: ProblemCode, subject: string): boolean;
+  /** What would end the table's repairable problems, if it has some that are not acknowledged. */
+  repairOf(table: string): TableRepair | undefined;
   end(code: ProblemCode, subject: string): void;
   /** Replaces the problems that end with their cause. */
   setCurrent(problems: readonly Problem[]): void;

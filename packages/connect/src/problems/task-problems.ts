@@ -16,7 +16,7 @@ import type { SourceOffset, SourcePartition } from "../connector/records.ts";
 import { canonicalJson } from "../storage/json-objects.ts";
 import { isProblemNote, noteKeys } from "../storage/notes.ts";
 import type { WorkerStorage } from "../storage/storage.ts";
-import type { ProblemReporter, SnapshotResult } from "./problem-reporter.ts";
+import type { ProblemReporter, RaisedProblem, SnapshotResult, TableRepair } from "./problem-reporter.ts";
 import { parseSentences, readStoredProblems, type StoredProblem } from "./stored-problems.ts";
 
 /** Further ones are stored without their subject. */
@@ -103,7 +103,7 @@ export class TaskProblems implements ProblemReporter {
       if (isProblemNote(partition) && (offset.settings ?? settings) !== settings) this.#write(partition, undefined);
   }
 
-  readonly raise = (problem: Problem): void => {
+  readonly raise = (problem: RaisedProblem): void => {
     this.#snapshots.get(problem.subject)?.add(problem.code);
     if (needsAllTables(problem)) this.#raisedAfter.set(problemKey(problem), this.#snapshotCount);
     const known = this.#known.get(problemKey(problem)) ?? [];
@@ -117,8 +117,27 @@ export class TaskProblems implements ProblemReporter {
     return this.#offsetOf(noteKeys.problem(this.#options.task, code, this.#options.hide(subject))) !== undefined;
   }
 
-  isUnacknowledged(code: ProblemCode, subject: string): boolean {
-    return this.stored.some((each) => each.code === code && each.subject === this.#options.hide(subject));
+  /** Whether a snapshot ends the stored problem, and a copy may take it. */
+  isRepairable({ code, subject }: Problem): boolean {
+    const note = this.#offsetOf(noteKeys.problem(this.#options.task, code, subject));
+    return code === "rows-outdated" || note?.repairable === true;
+  }
+
+  repairOf(table: string): TableRepair | undefined {
+    const own = this.stored.filter(
+      (problem) =>
+        (problem.subject === this.#options.hide(table) ||
+          (needsAllTables(problem) && !this.#isRepaired(table, problem))) &&
+        this.isRepairable(problem),
+    );
+    if (own.length === 0) return undefined;
+    return own.every(({ code }) => code === "rows-outdated") ? "values" : "keys";
+  }
+
+  /** Whether the table's rows were replaced since a problem of the whole source was last raised. */
+  #isRepaired(table: string, problem: Problem): boolean {
+    const last = this.#lastSnapshots.get(table);
+    return last?.isRepaired === true && last.number > (this.#raisedAfter.get(problemKey(problem)) ?? 0);
   }
 
   end(code: ProblemCode, subject: string): void {
@@ -167,9 +186,8 @@ export class TaskProblems implements ProblemReporter {
     if (last === undefined || !hasTruncated) return;
     last.isRepaired = true;
     for (const { problem } of this.#stored.filter((each) => needsAllTables(each.problem))) {
-      const raisedAfter = this.#raisedAfter.get(problemKey(problem)) ?? 0;
-      const snapshots = listTables?.().map((each) => this.#lastSnapshots.get(each)) ?? [];
-      if (snapshots.length > 0 && snapshots.every((each) => each?.isRepaired && each.number > raisedAfter))
+      const tables = listTables?.() ?? [];
+      if (tables.length > 0 && tables.every((each) => this.#isRepaired(each, problem)))
         this.end(problem.code, problem.subject);
     }
   }
@@ -201,7 +219,7 @@ export class TaskProblems implements ProblemReporter {
     return readStoredProblems(notes).filter((each) => each.task % taskCount === task);
   }
 
-  #add(problem: Problem): void {
+  #add(problem: RaisedProblem): void {
     const { task, settings } = this.#options;
     const own = noteKeys.problem(task, problem.code, problem.subject);
     const hasRoom = this.#offsetOf(own) !== undefined || this.#stored.length < storedMax;
@@ -217,6 +235,7 @@ export class TaskProblems implements ProblemReporter {
       ...offset,
       details: JSON.stringify([...added, ...details]),
       ...(isOfSettings && { settings }),
+      ...(problem.isRepairable && { repairable: true }),
     });
   }
 

@@ -1,12 +1,13 @@
 /** The counterpart of `rowSink` for sources. It applies to all, because custom ones can yield Debezium's envelopes too. */
 
 import { reportUpgradedTransforms } from "../compat/upgraded-keys.ts";
-import { hasCopyProfile } from "../configuration/copy-profile.ts";
+import { hasCopyProfile, repairsTables } from "../configuration/copy-profile.ts";
 import type { SourceInterceptor } from "../tasks/interceptors.ts";
 import type { TaskContext } from "../tasks/task-context.ts";
 import { CopyTopics } from "./copy-topics.ts";
 import { RefusedRows } from "./refused-rows.ts";
 import { createTopicRouting, SourceKeyFormatChecker, type SourceKeyFormatCheckerOptions } from "./source-keys.ts";
+import { repairTables } from "./table-repairs.ts";
 import { createTransformCheck } from "./truncate-records.ts";
 
 export function interceptChangeEvents(
@@ -22,6 +23,7 @@ export function interceptChangeEvents(
       topics: new CopyTopics(context, options.writtenTopics),
       refusals: new RefusedRows(context, options.offsets),
     }),
+    ...(repairsTables(configuration) && { repair: (given) => repairTables(context, options.offsets, given) }),
     routing: createTopicRouting(options.offsets, configuration),
     transformed(given, changed) {
       checkTransforms(given, changed);

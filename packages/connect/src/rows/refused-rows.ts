@@ -6,6 +6,7 @@
 import { sleep } from "@samsa/env";
 import { createProblem, type ProblemCode } from "@samsa/health/problems";
 import { isPlainObject } from "@samsa/values";
+import { keepsHistory } from "../configuration/copy-profile.ts";
 import { messageWithCauses } from "../connect-error.ts";
 import type { SourceBatch, SourcePartition } from "../connector/index.ts";
 import type { TableDefinition } from "../connector/rows/table-definition.ts";
@@ -66,15 +67,16 @@ export class RefusedRows {
         this.#retries.delete(table);
         if (!this.#has("rows-refused", table)) continue;
         this.#schedule(table, Math.min(pauseMs * retryPauseMs.factor, retryPauseMs.max));
-        commit(this.snapshotRequest(table));
+        const truncates = this.#has("rows-not-deleted", table) && !keepsHistory(this.#context.configuration.written);
+        commit(this.snapshotRequest(table, truncates));
       }
   }
 
   /** It replaces a pending request of a user, so it keeps that one's truncation. */
-  snapshotRequest(table: string): SourceBatch {
+  snapshotRequest(table: string, truncates = false): SourceBatch {
     const partition = noteKeys.snapshotRequest(table);
     const [last, completed] = [this.#note(partition), this.#note(noteKeys.snapshotCompletion(table))];
-    const truncate = this.#has("rows-not-deleted", table) || (last?.truncate === true && last.id !== completed?.id);
+    const truncate = truncates || (last?.truncate === true && last.id !== completed?.id);
     const id = Buffer.from(this.#context.kafka.cluster.world.random.bytes(8)).toString("hex");
     return { records: [], partition, offset: { id, truncate } };
   }

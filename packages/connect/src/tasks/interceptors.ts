@@ -76,6 +76,13 @@ export type TransactionSender = (records: readonly RoutedRecord[]) => Promise<vo
 /** Runs the work between two transactions of a source's task. */
 export type SourceWriter = (work: (send: TransactionSender) => Promise<void>) => Promise<void>;
 
+export interface TableRepairOptions {
+  /** Returns the tables that the source reads, except those that wait for a snapshot. */
+  readonly listTables: () => readonly string[];
+  readonly request: (table: string) => void;
+  readonly signal: AbortSignal;
+}
+
 export interface SourceInterceptor {
   readonly topics?: {
     /** The defaults of a topic that is created. */
@@ -100,6 +107,8 @@ export interface SourceInterceptor {
     retry(signal: AbortSignal, commit: (request: SourceBatch) => void): Promise<void>;
     snapshotRequest(table: string): SourceBatch;
   };
+  /** Set if the source reads a table again when its topic differs. It resolves when the signal is aborted. */
+  readonly repair?: (options: TableRepairOptions) => Promise<void>;
   readonly routing: TopicRouting;
   /** Returns the record to write. */
   transformed(given: ConnectRecord, changed: ConnectRecord | undefined): ConnectRecord | undefined;

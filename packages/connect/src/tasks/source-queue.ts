@@ -51,6 +51,7 @@ export class SourceQueue {
   #batches = 0;
   #records = 0;
   #bytes = 0;
+  #addedBatches = 0;
   #addedRecords = 0;
   #takenRecords = 0;
   /** The one that directly follows the taken records, and the last one among those that wait. */
@@ -92,7 +93,14 @@ export class SourceQueue {
     const batch = { records: kept, partition, partitionId, partitionJson, offset, offsetJson, sizeInBytes };
     this.#waiting.push(batch);
     this.#count(batch, 1);
+    this.#addedBatches++;
     this.#addedRecords += kept.length;
+  }
+
+  /** Returns a test of whether the batches that were added so far are released. */
+  watchRelease(): () => boolean {
+    const added = this.#addedBatches;
+    return () => this.#addedBatches - this.#batches >= added;
   }
 
   /** Sets a boundary after the records that were added. */

@@ -10,8 +10,8 @@ import { sourceHeartbeatMs } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import { createProblem, problemIfAny } from "@samsa/health/problems";
 import { printDiagnosticJson, printJson } from "@samsa/values";
-import { publishesDefinitions } from "../configuration/copy-profile.ts";
-import type { SourceConnector, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
+import { keepsHistory, publishesDefinitions } from "../configuration/copy-profile.ts";
+import type { SourceBatch, SourceConnector, SourceOffset, SourcePartition, SourceRecord } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
 import type { InternalSourceContext } from "../connector/internal-source-context.ts";
 import type { BoundaryMarker, BoundarySource, SnapshotSource } from "../connector/rows/boundaries.ts";
@@ -133,6 +133,7 @@ class SourceTask {
   #hasEnded = false;
   #isStartDeferred = false;
   #lastCommit: Promise<void> | undefined;
+  #listRepairable = (): readonly string[] => [];
   #wake = (): void => {};
   #committed: (offset: SourceOffset, partition: SourcePartition) => void = () => {};
 
@@ -170,10 +171,7 @@ class SourceTask {
     };
     signal.addEventListener("abort", stop, { once: true });
     const reading = this.#read(ending.signal);
-    void this.#options.interceptor.refusals?.retry(ending.signal, (request) => {
-      this.#queue.add(request);
-      this.#wake();
-    });
+    this.#requestSnapshots(ending.signal);
     // The records of the lost offsets are probably lost, too, as after a restore of the brokers' data.
     const { offsets, topic } = this.#options.storage;
     const rollback = Promise.withResolvers<never>();
@@ -202,6 +200,19 @@ class SourceTask {
       this.#wake();
       await this.#ended(reading);
     }
+  }
+
+  /** For refused rows, and for the tables that differ from their topics. */
+  #requestSnapshots(signal: AbortSignal): void {
+    const { refusals, repair } = this.#options.interceptor;
+    if (refusals === undefined) return;
+    const commit = (request: SourceBatch): void => {
+      this.#queue.add(request);
+      this.#wake();
+    };
+    void refusals.retry(signal, commit);
+    const listTables = (): readonly string[] => this.#listRepairable();
+    void repair?.({ listTables, request: (table) => commit(refusals.snapshotRequest(table)), signal });
   }
 
   async #ended(reading: Promise<void>): Promise<void> {
@@ -235,6 +246,13 @@ class SourceTask {
         sourcesOf,
         hasKeySchemas: configuration.converters.key.structs?.hasSchema === true,
         waitForCommits,
+        waitUntilCommitted: () => this.#waitUntilCommitted(signal),
+        ...(interceptor.repair && {
+          offerRepairs: (listTables) => {
+            this.#listRepairable = listTables;
+          },
+        }),
+        keepsHistory: keepsHistory(configuration.written),
         announceBoundaries: (topicPrefix) =>
           this.#inTurn(() =>
             announceSource({ ...this.#context, signal }, { ...this.#options, topicPrefix, producer: this.#producer }),
@@ -345,6 +363,13 @@ class SourceTask {
         resolve();
       };
     });
+  }
+
+  async #waitUntilCommitted(signal: AbortSignal): Promise<void> {
+    for (const isCommitted = this.#queue.watchRelease(); !isCommitted(); await this.#next()) {
+      signal.throwIfAborted();
+      this.#pacing.hurry();
+    }
   }
 
   async #whenIdle(): Promise<void> {

@@ -76,6 +76,28 @@ async function leastPrivileged({ server }: Services, shop: Shop): Promise<Fields
 }
 
 const cases: Cases = {
+  async "a copy deletes the rows of a table that was dropped and created again, except those that have returned"(
+    services,
+  ) {
+    const shop = await Shop.create(
+      services,
+      "repaired",
+      "CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1), (2)",
+    );
+    await shop.add({ profile: "copy" });
+    await eventuallyEquals(await shop.follow("t"), ["r(id)1", "r(id)2"]);
+    await shop.stop();
+    await shop.sql.query("DROP TABLE t; CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (2)");
+    await shop.request("PUT", "resume");
+    await eventuallyEquals(async () => {
+      await using consumer = services.kafka.consumer({ topics: "repaired.repaired.t", from: "earliest", until: "end" });
+      const deleted: string[] = [];
+      for await (const { key, value } of consumer) if (value === null) deleted.push(String(key));
+      return deleted;
+    }, ['{"id":1}']);
+    await shop.untilStatus(/^RUNNING$/);
+  },
+
   async "the status names cascading foreign keys, also later ones and for a user with only SELECT"(services) {
     if (mysqlVersion === "9.6") return services.context.skip("The server logs cascades.");
     const reference = "FOREIGN KEY (id) REFERENCES t (id) ON DELETE CASCADE";

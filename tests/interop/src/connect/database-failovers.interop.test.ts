@@ -51,7 +51,7 @@ test("the PostgreSQL source misses no change after a failover", { timeout: 600_0
     await assertOperations(shop, "r1");
     return shop;
   };
-  const [running, stopped, idle, earlier, loading, needed, recreated] = await Promise.all([
+  const [running, stopped, idle, earlier, loading, needed, recreated, copy] = await Promise.all([
     create("running"),
     create("stopped"),
     create("idle"),
@@ -59,9 +59,10 @@ test("the PostgreSQL source misses no change after a failover", { timeout: 600_0
     create("loading", { profile: "copy" }),
     create("needed", { "snapshot.on.lost.position": "true" }),
     create("recreated"),
+    create("copy", { profile: "copy" }),
   ]);
-  const lagging = [running, stopped, earlier, loading, needed, recreated];
-  const resting = [stopped, idle, earlier, loading, needed, recreated];
+  const lagging = [running, stopped, earlier, loading, needed, recreated, copy];
+  const resting = [stopped, idle, earlier, loading, needed, recreated, copy];
 
   await server.saveStandby("first");
   await pad(idle, 100_000);
@@ -108,6 +109,13 @@ test("the PostgreSQL source misses no change after a failover", { timeout: 600_0
   await context.test("with snapshot.on.lost.position, all rows are read again", () =>
     assertOperations(needed, "r1 c2 r1 r3 r4"),
   );
+
+  await context.test("a copy deletes the row that only the earlier server had", async () => {
+    await copy.operations("items", "r4");
+    await copy.addSink("items");
+    await copy.untilCopied("items");
+    await eventually(async () => assert.doesNotMatch(await copy.status(), /trace/));
+  });
 
   await context.test("a slot that begins behind the fork fails the task", () =>
     recreated.untilStatus(/FAILED.*no longer has the changes/),

@@ -183,9 +183,9 @@ test("a database source publishes boundaries", async (t) => {
         await assert.rejects(faultsOf(topic), /no longer reads the table public.members/);
       assert.deepEqual(boundaries.withoutRemoved([debits, members]), [debits]);
       await run(restore);
-      // Only PostgreSQL's source with the profile deletes the rows of the former table by itself.
-      assert.deepEqual([await faultsOf(members), await faultsOf(plain)], [isBinlog ? ["differs"] : [], ["differs"]]);
-      if (isBinlog) await worker.call("POST", "/connectors/copy/snapshots", { table: "public.members" });
+      // Only a copy deletes the rows of the former table by itself. That of PostgreSQL has never differed.
+      assert.deepEqual(await faultsOf(plain), ["differs"]);
+      if (!isBinlog) assert.deepEqual(await faultsOf(members), []);
       await t.waitFor(async () => assert.deepEqual(await faultsOf(members), []), patience);
     }
   });

@@ -120,6 +120,7 @@ export const connectSuites: readonly Suite[] = [
       { name: "database-setups", needs: ["postgres-server", "redis", "search"] },
       { name: "database-events", needs: ["postgres-server"] },
       { name: "database-partitions", needs: ["postgres-server"] },
+      { name: "database-repairs", needs: ["postgres-server"], core: true },
       { name: "database-names", needs: ["postgres-server"] },
       { name: "database-truncates", needs: ["postgres-server"] },
       { name: "database-standbys", needs: ["postgres-server"] },

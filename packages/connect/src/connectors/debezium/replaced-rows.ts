@@ -1,5 +1,6 @@
 /**
- * With `profile=copy`, a snapshot after a reset replaces the rows of a topic: the worker then deletes the keys that it lacks.
+ * With `profile=copy`, a snapshot after a reset or for a repair replaces the rows of a topic: the worker then deletes the
+ * keys that it lacks. The other rows stay in the copies throughout.
  *
  * Invariants for callers: the ends of a table's topics are yielded before its first record; the record from `finish` is in
  * the batch whose position completes the snapshot, or in an earlier one after all rows.
@@ -35,6 +36,11 @@ export class ReplacedRows {
 
   has(table: string): boolean {
     return this.isEnabled && this.#starts.has(table);
+  }
+
+  /** Whether the table's next snapshot must replace its rows, to end a problem. */
+  needsRepair(table: string): boolean {
+    return this.#context.offerRepairs !== undefined && this.#context.problems?.repairOf(table) === "keys";
   }
 
   /** The table's next complete snapshot replaces the records that its topics have now. */

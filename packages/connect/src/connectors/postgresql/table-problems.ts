@@ -1,6 +1,7 @@
 /** Why the rows or changes of a table cannot be read, each with the statement that fixes it. */
 
 import { createProblem, type Problem } from "@samsa/health/problems";
+import { repairable } from "../../problems/problem-reporter.ts";
 import { tableKeyChangedWarning } from "../debezium/earlier-rows.ts";
 import {
   type CatalogColumn,
@@ -100,10 +101,12 @@ export const publishedSinceSlotProblem = (table: TableName): Problem =>
   );
 
 export const missingPublicationProblem = (publication: string): Problem =>
-  createProblem(
-    "changes-missing",
-    "",
-    `PostgreSQL has skipped changes that were made while the publication ${publication} did not exist.`,
+  repairable(
+    createProblem(
+      "changes-missing",
+      "",
+      `PostgreSQL has skipped changes that were made while the publication ${publication} did not exist.`,
+    ),
   );
 
 export const keyNotInReplicaIdentityProblem = (table: TableName): string =>
@@ -216,24 +219,31 @@ export const interruptedSnapshotWarning = (name: string): string =>
   `The snapshot of ${name} begins again. The table has no key, so changes during the first attempt have no records. Copies get their result with the rows.`;
 
 export const droppedTablePartitionProblem = (table: TableName): Problem =>
-  createProblem(
-    "rows-not-deleted",
-    formatTableName(table),
-    `A partition of ${formatTableName(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`,
+  repairable(
+    createProblem(
+      "rows-not-deleted",
+      formatTableName(table),
+      `A partition of ${formatTableName(table)} was dropped or detached. Its rows get no deletions, so delete them in the sinks, or DELETE them first next time.`,
+    ),
   );
+
+export const truncatedPartitionProblem = (name: string): Problem =>
+  repairable(createProblem("rows-not-deleted", name, `A partition of ${name} was truncated, and sinks keep its rows.`));
 
 export function newPartitionFileProblem(table: TableName, { hasStatistics }: TablePartition): Problem {
   const name = formatTableName(table);
   return hasStatistics
-    ? createProblem("partition-rewritten", name, `A partition of ${name} was truncated or rewritten.`)
-    : createProblem("rows-not-deleted", name, `A partition of ${name} was truncated, and sinks keep its rows.`);
+    ? repairable(createProblem("partition-rewritten", name, `A partition of ${name} was truncated or rewritten.`))
+    : truncatedPartitionProblem(name);
 }
 
 export const temporaryNameProblem = (table: TableName, other: TableName): Problem =>
-  createProblem(
-    "changes-missing",
-    formatTableName(table),
-    `${formatTableName(table)} was changed while it was named ${formatTableName(other)}, so copies may differ.`,
+  repairable(
+    createProblem(
+      "changes-missing",
+      formatTableName(table),
+      `${formatTableName(table)} was changed while it was named ${formatTableName(other)}, so copies may differ.`,
+    ),
   );
 
 export const temporaryColumnProblem = (table: TableName, column: string): Problem =>

@@ -15,7 +15,8 @@ import {
   type TopicProgress,
 } from "@samsa/client/internals";
 import { messageOf, type Timer } from "@samsa/env";
-import { createProblem } from "@samsa/health/problems";
+import { createProblem, type Problem } from "@samsa/health/problems";
+import { repairsTables } from "../../configuration/copy-profile.ts";
 import type { TopicRouting } from "../../connector/context.ts";
 import type { BoundarySource } from "../../connector/rows/boundaries.ts";
 import type { OutgoingRecord } from "../interceptors.ts";
@@ -309,7 +310,8 @@ export class BoundaryPublisher {
     if (this.#lastFaults?.causes.every((cause, index) => cause === causes[index])) return this.#lastFaults.faults;
     const [routes, everRead, source] = [this.#routes, this.#everRead, this.#options.source];
     for (const topic of routes.targetsOf(tables.topics)) everRead.add(topic);
-    const faults = findTableFaults({ connector, source, routes, tables, everRead, problems });
+    const repairs = (problem: Problem) => repairsTables(this.#context.configuration) && reporter.isRepairable(problem);
+    const faults = findTableFaults({ connector, source, routes, tables, everRead, problems, repairs });
     this.#lastFaults = { causes, faults };
     return faults;
   }

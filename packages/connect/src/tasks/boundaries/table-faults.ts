@@ -25,11 +25,13 @@ export interface FaultEvidence {
   /** The topics of all tables that the source has read at some time, after transforms. */
   readonly everRead: ReadonlySet<string>;
   readonly problems: readonly Problem[];
+  /** Whether the source ends the problem by itself. */
+  readonly repairs?: (problem: Problem) => boolean;
 }
 
 /** By topic, after transforms. A later assignment is the worse fault. */
 export function findTableFaults(evidence: FaultEvidence): ReadonlyMap<string, TableFault> {
-  const { connector, source, routes, tables, everRead, problems } = evidence;
+  const { connector, source, routes, tables, everRead, problems, repairs } = evidence;
   const { topicPrefix } = source;
   const read = routes.targetsOf(tables.topics);
   const faults = new Map<string, TableFault>();
@@ -41,7 +43,10 @@ export function findTableFaults(evidence: FaultEvidence): ReadonlyMap<string, Ta
     // The subject is a table, a topic, or empty for all.
     const affected =
       isOfAll || subject === "" ? read : [subject, ...routes.targetsOf(tables.topics.includes(topic) ? [topic] : [])];
-    const reason = `The connector ${connector} reports ${code}${subject && ` for ${subject}`}, which samsa health explains. Read the table again with samsa connect snapshot. If the problem stays, samsa health acknowledge connector ${connector} ends it.`;
+    const remedy = repairs?.(problem)
+      ? "It reads the table again by itself, and samsa connect shows the progress."
+      : "Read the table again with samsa connect snapshot.";
+    const reason = `The connector ${connector} reports ${code}${subject && ` for ${subject}`}, which samsa health explains. ${remedy} If the problem stays, samsa health acknowledge connector ${connector} ends it.`;
     for (const each of affected) if (read.has(each)) faults.set(each, { kind: "differs", reason });
   }
   for (const topic of everRead) {

@@ -7,6 +7,7 @@
 
 import { createProblem } from "@samsa/health/problems";
 import { ConfigurationRefused, type SnapshotRequest } from "../../../connector/index.ts";
+import { repairable } from "../../../problems/problem-reporter.ts";
 import type { RowsEventContent } from "../binlog/binlog-events.ts";
 import type {
   CommittedTransaction,
@@ -192,10 +193,12 @@ export class BinlogChangeReader {
     if (gtidOfRows === gtid) return;
     reading.position = { ...reading.position, ...betweenTransactions };
     reading.problems.raise(
-      createProblem(
-        "changes-missing",
-        "",
-        `A part of the transaction ${gtidOfRows} is written, but the server continues with another one. If a failover has lost it, copies have changes that the tables lack. Otherwise that part is written again.`,
+      repairable(
+        createProblem(
+          "changes-missing",
+          "",
+          `A part of the transaction ${gtidOfRows} is written, but the server continues with another one. If a failover has lost it, copies have changes that the tables lack. Otherwise that part is written again.`,
+        ),
       ),
     );
   }
@@ -443,10 +446,12 @@ export class BinlogChangeReader {
     this.#reading.noteExistence(name, false);
     if (!this.#hasRows(name)) return;
     this.#reading.problems.raise(
-      createProblem(
-        "table-dropped",
-        name,
-        `${name} was dropped or renamed. Its rows get no deletions, so delete them in the sinks.`,
+      repairable(
+        createProblem(
+          "table-dropped",
+          name,
+          `${name} was dropped or renamed. Its rows get no deletions, so delete them in the sinks.`,
+        ),
       ),
     );
   }

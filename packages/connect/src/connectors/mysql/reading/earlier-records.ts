@@ -1,6 +1,7 @@
 /** Reports earlier records of tables that the next ones do not replace. */
 
 import { createProblem } from "@samsa/health/problems";
+import { repairable } from "../../../problems/problem-reporter.ts";
 import { droppedTableProblems } from "../../debezium/dropped-tables.ts";
 import {
   differentDebeziumKeysProblem,
@@ -43,10 +44,12 @@ export async function reportReturnedTables(reading: MysqlSourceRun, tables: read
     const name = fullTableName(table);
     if (reading.excludedTables.delete(name) && (await keepsEarlierRows(reading, table)))
       reading.problems.raise(
-        createProblem(
-          "rows-not-deleted",
-          name,
-          `${name} was not read for some time. Copies keep the rows that were deleted then.`,
+        repairable(
+          createProblem(
+            "rows-not-deleted",
+            name,
+            `${name} was not read for some time. Copies keep the rows that were deleted then.`,
+          ),
         ),
       );
   }

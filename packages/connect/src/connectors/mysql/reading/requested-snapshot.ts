@@ -9,6 +9,7 @@
 
 import { createProblem } from "@samsa/health/problems";
 import type { SnapshotRequest } from "../../../connector/index.ts";
+import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
 import { SnapshotMeter } from "../../../connector/snapshot-meter.ts";
 import { droppedSnapshotRequestProblem, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
 import { currentColumnRoles, estimateRows, fullTableName, readCatalogColumns, readCatalogTables } from "../catalog.ts";
@@ -65,7 +66,9 @@ export async function* writeRequestedSnapshot(
   const origin = snapshotChangeOrigin(reading, start);
   yield* changes.checkRedefinedTables();
   reading.columnTypes.note(name, columns);
+  const isRepair = shape.keySchema !== undefined && !request.truncate && reading.replacedRows.needsRepair(name);
   problems.beginSnapshot(name);
+  if (isRepair) yield* beginRepair(reading, name, shape.topic);
   // A snapshot must not end a problem whose cause remains.
   reading.noteKey(shape);
   for (const problem of reading.filterProblems) problems.raise(problem);
@@ -73,7 +76,7 @@ export async function* writeRequestedSnapshot(
   const plan = shape.keySchema && (await planTruncateRecord(context, request, shape.topic));
   if (plan?.warning !== undefined) problems.raise(createProblem("rows-not-deleted", name, plan.warning));
   const [key, id] = [orderedKeyOf(reading, name, columns), String(request.completion.offset.id)];
-  const last = reading.position.lastKey?.request === id ? reading.position.lastKey.values : undefined;
+  const last = !isRepair && reading.position.lastKey?.request === id ? reading.position.lastKey.values : undefined;
   if (last === undefined && (plan?.truncates ?? true)) records.addTruncate(shape, origin);
   // Only a unique key identifies which row a change has outdated.
   const hasUniqueKey = shape.keySchema !== undefined && reading.shapeSettings.keyColumnsOf(name) === undefined;
@@ -93,14 +96,27 @@ export async function* writeRequestedSnapshot(
     if (changedKeys !== undefined && changedKeys.size < changedKeysMax) yield* changes.followWaiting();
   }
   records.endTracking();
+  const deletions = reading.replacedRows.finish(name, () => records.ofTruncate(shape, origin));
+  records.append(deletions);
   if (key.length > 0) reading.position = { ...reading.position, lastKey: undefined };
   await reading.database.query("SET lock_wait_timeout = DEFAULT");
   yield reading.batch();
   yield* reading.storeTables();
   problems.endSnapshot(name, {
-    hasTruncated: plan?.isFirstCopy ?? plan?.truncates ?? true,
+    hasTruncated: isRepair || deletions.length > 0 || (plan?.isFirstCopy ?? plan?.truncates ?? true),
     listTables: () => [...reading.tables.keys()],
   });
   yield request.completion;
+  yield* reading.replacedRows.store();
   context.logger.info(`The rows of ${name} are read`, { rows });
+}
+
+/** The snapshot deletes the keys that get no record from here on. */
+async function* beginRepair(reading: MysqlSourceRun, table: string, topic: string): SourceBatches {
+  const { waitUntilCommitted } = reading.context as InternalSourceContext;
+  yield reading.batch();
+  await waitUntilCommitted?.();
+  await reading.replacedRows.begin(table, topic);
+  yield* reading.replacedRows.store();
+  await waitUntilCommitted?.();
 }

@@ -114,6 +114,8 @@ export class MysqlSourceRun {
   #boundaries: BoundaryMarker<MysqlSourcePosition> | undefined;
   /** Those of `tables` that the binlog has dropped or renamed. They stay there until their changes are read. */
   readonly #dropped = new Set<string>();
+  /** The tables that this run has found, and that were not dropped since. */
+  readonly #present = new Set<string>();
   /** Undefined after a change. */
   #boundaryTables: SourceTables | undefined;
   readonly #hasTrustedEngine: (table: CatalogTable) => boolean;
@@ -246,6 +248,9 @@ export class MysqlSourceRun {
   /** Must be called before the first record. `stack` gets what must be closed at the end of the run. */
   async openBoundaries(stack: AsyncDisposableStack): Promise<void> {
     if (this.context.config["snapshot.mode"] === "initial_only") return;
+    (this.context as InternalSourceContext).offerRepairs?.(() =>
+      [...this.#present].filter((name) => this.tables.has(name) && !this.position.unfinished.includes(name)),
+    );
     const binlog = stack.use(new BinlogProbe(this.database));
     const opening = (this.context as InternalSourceContext).openBoundaries?.<MysqlSourcePosition>({
       topicPrefix: sanitizeTopicName(this.shapeSettings.prefix),
@@ -278,6 +283,8 @@ export class MysqlSourceRun {
   noteExistence(table: string, exists: boolean): void {
     if (exists) this.#dropped.delete(table);
     else this.#dropped.add(table);
+    if (exists) this.#present.add(table);
+    else this.#present.delete(table);
     this.#boundaryTables = undefined;
   }
 

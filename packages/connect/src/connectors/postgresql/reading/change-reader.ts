@@ -13,6 +13,7 @@ import type { ReplicationMessage } from "../connections/replication-stream.ts";
 import type { PgoutputChange, PgoutputMessage } from "../pgoutput.ts";
 import type { AheadPosition, PartialTransaction, PostgresSourcePosition, SnapshotProgress } from "../position.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
+import { truncatedPartitionProblem } from "../table-problems.ts";
 import type { EnumLabels } from "./enum-labels.ts";
 import type { PendingChangeBuffer, StreamPosition } from "./pending-changes.ts";
 import type { TableMappings } from "./table-mappings.ts";
@@ -224,8 +225,7 @@ export class WalChangeReader {
           `${name} was truncated, and sinks keep its rows. With skipped.operations=none, a truncate record deletes the rows in sinks.`,
         ),
       );
-    else if (shape.tableId !== relationId)
-      raise(createProblem("rows-not-deleted", name, `A partition of ${name} was truncated, and sinks keep its rows.`));
+    else if (shape.tableId !== relationId) raise(truncatedPartitionProblem(name));
     else pending.add(shape, { type: "truncate" }, this.#origin(transaction, lsn));
   }
 

@@ -200,6 +200,9 @@ export class PostgresSourceRun {
       const isWholeRun = config["snapshot.mode"] !== "initial_only";
       using boundaries = isWholeRun ? await this.#openBoundaries(parts, stream) : undefined;
       const running = { ...parts, stream, boundaries };
+      this.#context.offerRepairs?.(() =>
+        parts.survey.readable.filter((table) => table.published && !parts.loading.has(table)).map(formatTableName),
+      );
       await this.#measureLag(running);
       items.add(this.#received(running));
       items.add(this.#surveys());
@@ -404,17 +407,52 @@ export class PostgresSourceRun {
       const tables = unread().filter(({ isToPublish }) => !isToPublish);
       if (tables.length === 0) continue;
       this.#context.logger.info("reading the rows of tables", { tables: tables.length, first: tables[0]?.table });
+      const repaired = tables.filter((table) => survey.needsRepair(table));
+      for (const table of repaired) loading.startOver(table);
       loading.claim(tables);
+      if (repaired.length > 0) yield* this.#beginRepair(repaired, running);
       await this.#blockers.waitForRunningTransactions(database, (delayMs) => this.#sleep(delayMs));
-      while (!(yield* this.#rowsOf(tables, running))) await this.#sleep(pollMs);
+      while (!(yield* this.#rowsOf(tables, repaired, running))) await this.#sleep(pollMs);
       yield { type: "barrier" };
       loading.end();
     }
   }
 
-  /** Returns false if the snapshot was too early. */
-  async *#rowsOf(tables: readonly DiscoveredTable[], running: Running): AsyncGenerator<Item, boolean> {
-    const { stream, changes, loading, shapes } = running;
+  /**
+   * The snapshot deletes the keys that get no record from here on. A survey is ahead of the stream, which may still have
+   * the inserts of a truncated partition, so these are written first.
+   */
+  async *#beginRepair(tables: readonly DiscoveredTable[], running: Running): AsyncGenerator<Item> {
+    const { survey, problems } = running;
+    const names = tables.map(formatTableName);
+    for (const name of names) problems.beginSnapshot(name);
+    const options = { isUrgent: true, sleep: (delayMs: number) => this.#sleep(delayMs) };
+    await this.#waitForStream(await readCommittedWalEnd(this.#options.database, options), running);
+    yield { type: "barrier" };
+    await this.#context.waitUntilCommitted?.();
+    for (const name of names) {
+      await survey.replacedRows.begin(name, this.#topicOf(name));
+      if (!survey.replacedRows.has(name)) survey.firstCopies.add(name);
+    }
+    // It stores the ends of the topics, which must not be lost once the problems have ended.
+    yield* surveyNow;
+    await this.#context.waitUntilCommitted?.();
+  }
+
+  async #waitForStream(lsn: bigint, { stream, changes }: Running): Promise<void> {
+    while (changes.position.lsn < lsn) {
+      stream.requestPosition();
+      await this.#sleep(pollMs);
+    }
+  }
+
+  /** Returns false if the snapshot was too early. `repaired`: those of the tables whose repair has begun. */
+  async *#rowsOf(
+    tables: readonly DiscoveredTable[],
+    repaired: readonly DiscoveredTable[],
+    running: Running,
+  ): AsyncGenerator<Item, boolean> {
+    const { loading, shapes } = running;
     const { config, name } = this.#context;
     const { database, address } = this.#options;
     const estimates = await estimateRows(database, tables);
@@ -426,12 +464,9 @@ export class PostgresSourceRun {
     if (!loading.begin(snapshot.visible)) return false;
     // Its commit is behind the snapshot, so the stream gets there also if nobody else writes.
     await database.query("SELECT pg_logical_emit_message(true, 'samsa', 'snapshot')::text");
-    while (changes.position.lsn < snapshot.untilLsn) {
-      stream.requestPosition();
-      await this.#sleep(pollMs);
-    }
+    await this.#waitForStream(snapshot.untilLsn, running);
     loading.beginRows();
-    for (const table of tables) running.problems.beginSnapshot(formatTableName(table));
+    for (const table of tables) if (!repaired.includes(table)) running.problems.beginSnapshot(formatTableName(table));
     using meter = new SnapshotMeter(this.#context, estimates);
     const entries = snapshot.read(tables, {
       meter,

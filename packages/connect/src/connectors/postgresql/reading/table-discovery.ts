@@ -13,6 +13,7 @@ import {
   type SourceBatch,
   type SourceContext,
 } from "../../../connector/index.ts";
+import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
 import type { ProblemReporter } from "../../../problems/problem-reporter.ts";
 import { earlierRecordsProblem, findTruncateProblem, tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
@@ -72,7 +73,6 @@ import {
   unpublishedOperationWarnings,
 } from "../table-problems.ts";
 import { EnumLabels } from "./enum-labels.ts";
-import { RepairBudget } from "./repair-budget.ts";
 import type { TableIdentities } from "./survey-schedule.ts";
 import type { SurveyedDefinitions } from "./surveyed-definitions.ts";
 import {
@@ -133,7 +133,7 @@ export class TableDiscovery {
   /** The tables whose topics were empty when their current snapshots were requested. */
   readonly firstCopies = new Set<string>();
   readonly replacedRows: ReplacedRows;
-  readonly #context: SourceContext<typeof postgresSettingDefinitions>;
+  readonly #context: SourceContext<typeof postgresSettingDefinitions> & InternalSourceContext;
   readonly #options: TableDiscoveryOptions;
   readonly #isRead: (table: TableName) => boolean;
   readonly #withdrawn: WithdrawnColumns;
@@ -143,7 +143,6 @@ export class TableDiscovery {
   readonly #ignoredKeyColumnWarnings: ReturnType<typeof ignoredKeyColumnCheck>;
   readonly #known: SnapshottedTables<TableFingerprint>;
   readonly #catalog = new QueryCache();
-  readonly #repairs = new RepairBudget();
   readonly #remembered = new Map<number, RememberedTable>();
   /** All tables and partitions at the last survey, by their ids. A table is its own root. */
   #relations = new Map<number, SurveyedRelation>();
@@ -209,6 +208,13 @@ export class TableDiscovery {
   /** A restart would forget the TRUNCATE, and then report the new files. */
   get isSurveyDue(): boolean {
     return this.#truncated.size > 0 || this.labels.hasUnknown || this.#options.definitions.isSurveyDue;
+  }
+
+  /** Whether the table's next snapshot must replace its rows. That of a table without a key has a truncate record. */
+  needsRepair(table: TableName): boolean {
+    const name = formatTableName(table);
+    const { key = [], customKey = [] } = this.#known.tables?.get(name) ?? {};
+    return key.length + customKey.length > 0 && this.replacedRows.needsRepair(name);
   }
 
   noteTruncate(tableId: number): void {
@@ -351,7 +357,6 @@ export class TableDiscovery {
         outdated && { reason: "a type or its key has changed", ...(outdated !== "keys" && { columns: outdated }) },
         hasLostRows ? { reason: "rows were removed without changes" } : undefined,
         request && { reason: "it was requested" },
-        published && unreadable === undefined ? this.#causeOfRepair(table) : undefined,
       ]);
       const unread = [
         unpublishable && `Changes are not read: ${unpublishable}`,
@@ -582,23 +587,12 @@ export class TableDiscovery {
 
   /** Whether a table is truncated and read again when it has lost rows without change events. */
   get #followsLostRows(): boolean {
-    return this.#takesSnapshots && this.#context.config.profile === "copy";
+    return this.#takesSnapshots && this.#context.config.profile === "copy" && !this.#context.keepsHistory;
   }
 
   /** Whether a table is read again when it has the problem `rows-outdated`. */
   get #repairsRows(): boolean {
-    return this.#followsLostRows && this.#context.config["snapshot.on.alter"];
-  }
-
-  /** The problem is stored, so a restart does not forget the repair. */
-  #causeOfRepair(table: DiscoveredTable): SnapshotCause | undefined {
-    const { loading, problems } = this.#options;
-    if (!this.#repairsRows || !problems.isUnacknowledged("rows-outdated", formatTableName(table))) return undefined;
-    const nowMs = this.#context.clock.monotonicMs();
-    if (!loading.has(table))
-      return this.#repairs.take(table.id, nowMs) ? { reason: "its rows are outdated" } : undefined;
-    this.#repairs.extend(table.id, nowMs);
-    return undefined;
+    return this.#context.offerRepairs !== undefined;
   }
 
   /** The rows are written again without the columns that are now excluded. */

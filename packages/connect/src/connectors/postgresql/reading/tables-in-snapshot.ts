@@ -135,6 +135,11 @@ export class TablesInSnapshot {
     loading.outdatedColumns = before && outdatedColumns && [...new Set([...before, ...outdatedColumns])];
   }
 
+  /** The table's next snapshot has all its rows, even if an earlier one was interrupted. */
+  startOver(table: TableName): void {
+    this.#lastKeys.delete(formatTableName(table));
+  }
+
   /** The table's key was redefined, or a user has requested it: its next snapshots begin with a truncate record. */
   requireTruncate(table: TableName): void {
     const loading = this.#tables.get(formatTableName(table));

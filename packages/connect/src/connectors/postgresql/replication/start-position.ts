@@ -2,6 +2,7 @@
 
 import { createProblem, type Problem } from "@samsa/health/problems";
 import type { SourceContext } from "../../../connector/index.ts";
+import { repairable } from "../../../problems/problem-reporter.ts";
 import { droppedTableProblems } from "../../debezium/dropped-tables.ts";
 import { differentDebeziumKeysProblem } from "../../debezium/earlier-rows.ts";
 import { PositionLost } from "../../debezium/lost-position.ts";
@@ -125,7 +126,7 @@ function startAfterFailover(
     position: { ...position, lastKeys: {}, outdatedColumns: {} },
     origin: "rewound",
     writtenLsn: sharedLsn,
-    warnings: [createProblem("changes-missing", "", detail)],
+    warnings: [repairable(createProblem("changes-missing", "", detail))],
   };
 }
 

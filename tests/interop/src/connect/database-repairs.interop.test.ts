@@ -1,0 +1,110 @@
+/** A copy of PostgreSQL ends the differences that it finds. An archive and an outbox stay as they are. */
+import assert from "node:assert/strict";
+import { Deadline, SourceBoundaries } from "@samsa/client/internals";
+import { silentLogger } from "@samsa/env";
+import { type CopiedDatabase, eventually } from "./copied-database.ts";
+import { type DatabaseCase, testDatabaseCases } from "./database-cases.ts";
+import { readTopicValues } from "./topic-values.ts";
+
+const cases = new Map<string, DatabaseCase>();
+
+const items = `CREATE TABLE items (id int PRIMARY KEY, aggregatetype text DEFAULT 'a', aggregateid text DEFAULT 'b', payload text)
+    PARTITION BY RANGE (id);
+  CREATE TABLE low PARTITION OF items FOR VALUES FROM (0) TO (100); CREATE TABLE high PARTITION OF items DEFAULT;
+  INSERT INTO items VALUES (1), (2), (100);`;
+
+async function addCopy(shop: CopiedDatabase): Promise<void> {
+  await shop.request("PUT", "/config", { "connector.class": "postgresql", url: shop.url });
+  await shop.addSink("items");
+  await shop.untilCopied("items");
+}
+
+const untilHealthy = (shop: CopiedDatabase) =>
+  eventually(async () => assert.doesNotMatch(await shop.status(), /trace/));
+
+cases.set("a truncated partition leaves the copy, and the other rows stay throughout", async (create, { kafka }) => {
+  const shop = await create(items);
+  await addCopy(shop);
+  await shop.stop();
+  // The next start finds the new file before it has read this insert.
+  await shop.sql.unsafe("INSERT INTO items VALUES (3); COMMIT; TRUNCATE low");
+  await shop.request("PUT", "/resume");
+  await shop.operations("items", "c3");
+  await shop.untilCopied("items");
+  await untilHealthy(shop);
+  const deleted: string[] = [];
+  await using consumer = kafka.consumer({ topics: `${shop.name}.public.items`, from: "earliest", until: "end" });
+  for await (const { key, value } of consumer) if (value === null) deleted.push(String(key));
+  assert.deepEqual(deleted.sort(), ['{"id":1}', '{"id":2}', '{"id":3}']);
+});
+
+cases.set("readers have a fault until the repair has ended, also after a restart", async (create, services) => {
+  const { kafka, server } = services;
+  const shop = await create(items);
+  await addCopy(shop);
+  const topic = `${shop.name}.public.items`;
+  const boundaries = new SourceBoundaries(kafka, { logger: silentLogger, changed() {} });
+  const blocker = server.connect(shop.name);
+  await using stack = new AsyncDisposableStack();
+  stack.defer(() => boundaries.close());
+  stack.defer(() => blocker.end({ timeout: 0 }));
+  const faultOf = async () => (await boundaries.latest(new Map([[topic, []]]))).get(topic)?.fault?.reason ?? "";
+  await shop.stop();
+  await shop.sql.unsafe("TRUNCATE low");
+  await blocker.begin(async (sql) => {
+    // A snapshot waits for this transaction.
+    await sql.unsafe("SELECT pg_current_xact_id()");
+    await shop.request("PUT", "/resume");
+    await shop.untilStatus(/waits for an open transaction/);
+    await eventually(async () => assert.match(await faultOf(), /rows-not-deleted.*reads the table again by itself/));
+    await shop.stop();
+  });
+  await shop.request("PUT", "/resume");
+  await boundaries.fresh([topic], new Deadline(kafka.cluster.world.clock, 60_000));
+  await eventually(async () => assert.equal(await faultOf(), ""));
+  await shop.untilCopied("items");
+});
+
+cases.set("a truncated partition leaves the copy of a table without a key", async (create) => {
+  const shop = await create(`${items.replace(" PRIMARY KEY", "")}
+    ${["items", "low", "high"].map((table) => `ALTER TABLE ${table} REPLICA IDENTITY FULL;`).join("")}`);
+  await addCopy(shop);
+  await shop.sql.unsafe("TRUNCATE low");
+  await shop.untilCopied("items");
+  await untilHealthy(shop);
+});
+
+cases.set("after VACUUM FULL of a partition, the problem ends and no row is deleted", async (create, { kafka }) => {
+  const shop = await create(items);
+  await addCopy(shop);
+  await shop.sql.unsafe("VACUUM FULL low");
+  const values = () => readTopicValues(kafka, `${shop.name}.public.items`);
+  await eventually(async () => assert.equal((await values()).match(/"op":"r"/g)?.length, 6));
+  await untilHealthy(shop);
+  assert.doesNotMatch(await values(), /^null$/m);
+});
+
+for (const [kind, settings, topic] of [
+  ["an archive", { "skipped.operations": "d" }, "NAME.public.items"],
+  [
+    "an outbox",
+    { transforms: "o", "transforms.o.type": "outbox", "transforms.o.route.topic.replacement": "sent" },
+    "sent",
+  ],
+] as const)
+  cases.set(`${kind} with the profile copy is neither emptied nor repeated`, async (create, { kafka }) => {
+    const shop = await create(items.replace("payload text", "payload text DEFAULT 'sent'"));
+    await shop.configure({ profile: "copy", ...settings });
+    const count = async () => (await readTopicValues(kafka, topic.replace("NAME", shop.name))).split("\n").length;
+    await eventually(async () => assert.equal(await count(), 3));
+    await shop.sql.unsafe("TRUNCATE high; DROP TABLE low");
+    await shop.untilStatus(/^(?=.*was truncated).*dropped or detached/);
+    // A repair would be requested before the survey that finds this.
+    await shop.sql.unsafe("CREATE TABLE unread (id int)");
+    await shop.untilStatus(/public.unread has no primary key/);
+    assert.doesNotMatch(JSON.stringify(await shop.request("GET", "/offsets")), /"truncate"/);
+    await shop.sql.unsafe("INSERT INTO items VALUES (101)");
+    await eventually(async () => assert.equal(await count(), 4));
+  });
+
+testDatabaseCases("the PostgreSQL source repairs a copy by itself", cases);
