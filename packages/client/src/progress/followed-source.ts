@@ -102,7 +102,7 @@ export class FollowedSource {
     return this.reader.awaitedConnector !== undefined && (this.reader.topics.has(topic) || this.#mayWrite(topic));
   }
 
-  /** Whether the connector ends after its snapshot, and the topic is one of its tables by its import or by its name. */
+  /** Whether the connector reports only its snapshot, and the topic is one of its tables by its import or by its name. */
   takesSnapshotOf(topic: string, importedFrom: string | undefined): boolean {
     const { snapshot } = this.reader;
     if (snapshot === undefined) return false;

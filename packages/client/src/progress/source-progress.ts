@@ -4,7 +4,7 @@
  *   key          value             writer
  *   topic:NAME   TopicProgress     the connector, in each transaction that changes it
  *   source       SourceProgress    the connector, after these; they apply together with it
- *   snapshot     SnapshotProgress  a connector that ends after its snapshot; a later `source` withdraws it
+ *   snapshot     SnapshotProgress  a connector without boundaries; a later `source` withdraws it
  *   request      empty             a reader that waits for a boundary
  *
  * A boundary is a point between two transactions of the database. A tombstone withdraws a topic, or the source.
@@ -74,7 +74,7 @@ export interface SourceProgress {
 export interface SnapshotProgress {
   readonly version: 1;
   readonly connector: string;
-  /** `complete`: the topics have all that the connector will write. */
+  /** `complete`: the topics have all rows of the snapshot. MongoDB's changes follow them. */
   readonly state: "running" | "complete";
   /** Why topics may lack rows, by their names. The empty name stands for all. */
   readonly differences?: Readonly<Record<string, string>> | undefined;

@@ -37,6 +37,8 @@ export interface InternalSourceContext {
   readonly announceBoundaries?: (topicPrefix: string) => Promise<void>;
   /** It replaces `announceBoundaries`. The snapshot is complete when `read` has returned. */
   readonly announceSnapshot?: (source: SnapshotSource) => Promise<void>;
+  /** For a source that continues. It takes effect after the batches that were yielded so far. */
+  readonly reportSnapshotState?: (state: "running" | "complete") => Promise<void>;
   /** Takes the reasons why that snapshot lacks tables, by their topics. */
   readonly reportUnreadTables?: (reasons: ReadonlyMap<string, string>) => void;
   /** Takes the counts of the running snapshot, which the source keeps current, and undefined at its end. */

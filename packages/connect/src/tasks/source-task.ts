@@ -258,6 +258,7 @@ class SourceTask {
             announceSource({ ...this.#context, signal }, { ...this.#options, topicPrefix, producer: this.#producer }),
           ),
         announceSnapshot: (source) => this.#inTurn(() => this.#announceSnapshot(source, signal)),
+        reportSnapshotState: (state) => this.#publishSnapshot(state, signal),
         reportUnreadTables: (reasons) => {
           if (this.#snapshot !== undefined) this.#snapshot.unread = reasons;
         },
@@ -332,7 +333,14 @@ class SourceTask {
     const { transactionalId, interceptor } = this.#options;
     const options = { source, producer: this.#producer, transactionalId, routing: interceptor.routing };
     this.#snapshot = await SnapshotPublisher.open({ ...this.#context, signal }, options);
-    if (source.isNew) await this.#snapshot?.publishRunning();
+    if (source.isNew) await this.#snapshot?.publish("running");
+  }
+
+  async #publishSnapshot(state: "running" | "complete", signal: AbortSignal): Promise<void> {
+    const snapshot = this.#snapshot;
+    if (!snapshot?.isDue(state)) return;
+    await this.#waitUntilCommitted(signal);
+    await this.#inTurn(() => snapshot.publish(state));
   }
 
   /** Called when all records are committed. Resolves when the task stops. */
@@ -340,7 +348,7 @@ class SourceTask {
     const snapshot = this.#snapshot;
     if (snapshot === undefined) return void (await whenAborted(signal));
     while (!signal.aborted) {
-      await this.#inTurn(() => snapshot.publishComplete());
+      await this.#inTurn(() => snapshot.publish("complete"));
       await sleep(this.#context.kafka.cluster.world.clock, sourceHeartbeatMs, { signal });
     }
   }
@@ -417,7 +425,8 @@ class SourceTask {
     const after = (): Boundary | undefined => this.#queue.boundary;
     await this.#boundaries?.prepare(before);
     if (batches.length === 0) return this.#send([], [], after);
-    if (batches.some(({ records }) => records.length > 0)) await this.#snapshot?.publishRunning();
+    if (this.#snapshot?.hasOnlySnapshot && batches.some(({ records }) => records.length > 0))
+      await this.#snapshot.publish("running");
     await this.#define(batches);
     let toSend: OutgoingRecord[] = [];
     let skipped = 0;

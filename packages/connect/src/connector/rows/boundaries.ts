@@ -54,8 +54,10 @@ export type BoundaryOpener = <Position>(
   source: BoundarySource<Position>,
 ) => Promise<BoundaryMarker<Position> | undefined>;
 
-/** A source that ends after its snapshot. */
+/** A source without boundaries, which only tells whether its snapshot is complete. */
 export interface SnapshotSource extends Pick<BoundarySource<unknown>, "topicPrefix" | "topicOf"> {
   /** Whether it has no stored position. */
   readonly isNew: boolean;
+  /** Changes follow the snapshot, so the source calls `reportSnapshotState`. Otherwise it ends after the snapshot. */
+  readonly continues?: boolean;
 }

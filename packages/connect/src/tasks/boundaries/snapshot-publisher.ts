@@ -1,5 +1,5 @@
 /**
- * Tells the readers of a source that ends after its snapshot whether that is complete.
+ * Tells the readers of a source without boundaries whether its snapshot is complete.
  *
  * Invariant: the snapshot is `running` from before its first record until its last one is committed. A restart that
  * writes no record changes nothing, so a complete snapshot stays so when its database is gone.
@@ -45,16 +45,21 @@ export class SnapshotPublisher {
     return publisher;
   }
 
-  async publishRunning(): Promise<void> {
-    if (this.#published?.state !== "running") await this.#publish({ state: "running" });
+  /** Whether each record of the source is part of its snapshot. */
+  get hasOnlySnapshot(): boolean {
+    return this.#options.source.continues !== true;
   }
 
-  /** It writes only a change, as after a problem was acknowledged. */
-  async publishComplete(): Promise<void> {
-    const differences = this.#findDifferences();
+  /** Whether `publish` would write. A complete snapshot changes too, as after a problem was acknowledged. */
+  isDue(state: SnapshotProgress["state"]): boolean {
     const last = this.#published;
-    if (last?.state !== "complete" || JSON.stringify(last.differences) !== JSON.stringify(differences))
-      await this.#publish({ state: "complete", differences });
+    if (last?.state !== state) return true;
+    return state === "complete" && JSON.stringify(last.differences) !== JSON.stringify(this.#findDifferences());
+  }
+
+  async publish(state: SnapshotProgress["state"]): Promise<void> {
+    if (!this.isDue(state)) return;
+    await this.#write({ state, ...(state === "complete" && { differences: this.#findDifferences() }) });
   }
 
   #findDifferences(): Record<string, string> {
@@ -73,7 +78,7 @@ export class SnapshotPublisher {
     return Object.fromEntries(differences);
   }
 
-  async #publish(fields: Pick<SnapshotProgress, "state" | "differences">): Promise<void> {
+  async #write(fields: Pick<SnapshotProgress, "state" | "differences">): Promise<void> {
     const progress: SnapshotProgress = { version: 1, connector: this.#context.connectorName, ...fields };
     const { source, snapshot } = sourceProgressKeys;
     await this.#options.producer.transaction((transaction) => {

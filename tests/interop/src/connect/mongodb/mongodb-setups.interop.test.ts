@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Kafka } from "@samsa/client";
+import { Deadline, SourceBoundaries } from "@samsa/client/internals";
+import { silentLogger } from "@samsa/env";
 import { Redis } from "ioredis";
 import { Decimal128, type Document, Double, Long, ObjectId, Timestamp, UUID } from "mongodb";
 import { type Daemon, startDaemon } from "../../processes.ts";
@@ -728,4 +730,30 @@ test("an exclusion that matches nothing is refused, and a later one removes the 
   await statusMatches(worker, "withdrawn", /still have login.hash/);
   await eventuallyEquals(async () => /^(?!.*s3cret).*Ann/s.test(await values()), true, 90_000);
   await eventuallyEquals(async () => /hash/.test(await statusOf(worker, "withdrawn")), false);
+});
+
+test("a topic is not current before the end of its snapshot, and stays current while changes follow", async (context) => {
+  const [topic, { clock }] = ["partly.partly.items", kafka.cluster.world];
+  const boundaries = new SourceBoundaries(kafka, { logger: silentLogger, changed() {} });
+  context.after(() => boundaries.close());
+  const stateOf = async (): Promise<string> => {
+    const sampledMs = Math.floor(clock.nowMs());
+    await boundaries.latest(new Map([[topic, [0]]]));
+    const { completeMs, fault } = boundaries.completenessOf(topic, { ends: [0], sampledMs });
+    return completeMs === sampledMs ? "current" : String(fault?.reason);
+  };
+  const fresh = (timeoutMs: number) => boundaries.fresh([topic], new Deadline(clock, timeoutMs));
+  await collection("partly", "items").insertMany([{ _id: 1 }, { _id: 2, text: "x".repeat(9000) }]);
+  await add("partly", "mongodb", { url: mongo.url("partly"), "producer.override.max.request.size": "5000" });
+  await statusMatches(worker, "partly", /FAILED/);
+  assert.match(await stateOf(), /partly has not finished its snapshot/);
+  await assert.rejects(fresh(1000), /partly to finish its snapshot/);
+  await add("partly", "mongodb", { url: mongo.url("partly") });
+  await fresh(60_000);
+  assert.match(await readTopicValues(kafka, topic), /xxx/);
+  await collection("partly", "items").insertOne({ _id: 3, text: "later" });
+  await eventuallyEquals(async () => /later/.test(await readTopicValues(kafka, topic)), true);
+  await stop("partly");
+  await eventuallyEquals(stateOf, "current");
+  await remove("partly");
 });

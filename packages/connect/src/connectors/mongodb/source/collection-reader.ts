@@ -15,14 +15,14 @@ import {
   type SourceContext,
   type SourceRecord,
 } from "../../../connector/index.ts";
-import { reportSourceAlive } from "../../../connector/internal-source-context.ts";
+import { type InternalSourceContext, reportSourceAlive } from "../../../connector/internal-source-context.ts";
 import { excludedColumnsKind } from "../../../connector/rows/table-lists.ts";
 import { SnapshotMeter } from "../../../connector/snapshot-meter.ts";
 import { isTopicCompacted, topicHasRecords } from "../../../connector/topics/topic-records.ts";
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { droppedTableProblems } from "../../debezium/dropped-tables.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
-import { createSchemaField } from "../../debezium/envelope-schema.ts";
+import { createSchemaField, sanitizeTopicName } from "../../debezium/envelope-schema.ts";
 import { WithdrawnColumns } from "../../debezium/exclusions/withdrawn-columns.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { PositionLost } from "../../debezium/lost-position.ts";
@@ -60,7 +60,7 @@ import {
   usesPostImages,
 } from "./settings.ts";
 
-type Context = SourceContext<typeof mongoSourceSettings>;
+type Context = SourceContext<typeof mongoSourceSettings> & InternalSourceContext;
 type Batches = AsyncGenerator<SourceBatch, void, undefined>;
 
 interface KnownCollection {
@@ -87,6 +87,19 @@ const collectionUuidOf = (event: ChangeStreamEvent): string | undefined =>
 function namespaceOf(name: string): MongoNamespace {
   const dot = name.indexOf(".");
   return { db: name.slice(0, dot), coll: name.slice(dot + 1) };
+}
+
+const isSnapshotOnly = ({ config }: Context): boolean => /_only$/i.test(config["snapshot.mode"]);
+
+/** Call it before connecting, so that readers also wait for a new source that cannot start. */
+export async function announceMongoSnapshot(context: Context): Promise<void> {
+  const prefix = context.config["topic.prefix"] ?? context.name;
+  await context.announceSnapshot?.({
+    topicPrefix: sanitizeTopicName(prefix),
+    topicOf: (collection) => sanitizeTopicName(`${prefix}.${collection}`),
+    isNew: context.offsetOf({ server_id: prefix }) === undefined,
+    continues: !isSnapshotOnly(context),
+  });
 }
 
 export class CollectionReader {
@@ -139,11 +152,11 @@ export class CollectionReader {
   }
 
   async *read(): Batches {
-    const isSnapshotOnly = /_only$/i.test(this.#context.config["snapshot.mode"]);
     const listedTime = await this.#start();
-    if (!isSnapshotOnly) await this.#checkRestore();
+    if (!isSnapshotOnly(this.#context)) await this.#checkRestore();
     yield* this.#followExcludedFields();
-    if (isSnapshotOnly) return yield* this.#missingSnapshots();
+    if (this.#unread.length > 0) await this.#context.reportSnapshotState?.("running");
+    if (isSnapshotOnly(this.#context)) return yield* this.#missingSnapshots();
     try {
       yield* this.#follow(listedTime);
     } catch (error) {
@@ -262,6 +275,7 @@ export class CollectionReader {
         if (this.#pending.length > 0 || !this.#isKnownStored || isDue) yield* this.#flush();
         await this.#withdrawn.advance(() => !isVerified);
         yield* this.#withdrawn.store();
+        if (isVerified) await this.#context.reportSnapshotState?.("complete");
         const order = compareOplogTimes(this.#position.time, listedTime);
         if (isVerified || order < 0 || (order === 0 && !isIdle)) continue;
         isVerified = true;
@@ -271,6 +285,13 @@ export class CollectionReader {
         break;
       }
     }
+  }
+
+  /** The listed collections that need a snapshot. */
+  get #unread(): [string, ListedCollection][] {
+    return [...this.#listed].filter(
+      ([name]) => this.#takesSnapshots && (!this.#known.has(name) || this.#known.get(name)?.isUnfinished),
+    );
   }
 
   async *#missingSnapshots(): Batches {
@@ -284,9 +305,7 @@ export class CollectionReader {
     }
     yield* this.#replacedRows.store();
     for (const name of kept) this.#problems.raise(keptDocumentsProblem(name, "is read again"));
-    const unread = [...this.#listed].filter(
-      ([name]) => this.#takesSnapshots && (!this.#known.has(name) || this.#known.get(name)?.isUnfinished),
-    );
+    const unread = this.#unread;
     using meter = await this.#meterOf(unread.map(([, collection]) => collection));
     for (const [name, collection] of unread) {
       if (!this.#known.has(name) && !isCopy && !kept.includes(name))
@@ -373,6 +392,7 @@ export class CollectionReader {
 
   async *#renamedTo(namespace: MongoNamespace, time: OplogTime, uuid: string | undefined): Batches {
     const name = formatMongoNamespace(namespace);
+    if (this.#takesSnapshots) await this.#context.reportSnapshotState?.("running");
     await this.#removed(namespace, time, "was replaced by a renamed collection");
     if (this.#takesSnapshots) {
       using meter = await this.#meterOf([namespace]);

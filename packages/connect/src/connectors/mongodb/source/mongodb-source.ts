@@ -4,7 +4,7 @@ import { ConfigurationRefused, type SourceConnector } from "../../../connector/i
 import { databaseSource } from "../../../connector/rows/comparable.ts";
 import { readAgainIfPositionLost } from "../../debezium/lost-position.ts";
 import { checkMongoSource, mongoTopologyError } from "./checks.ts";
-import { CollectionReader } from "./collection-reader.ts";
+import { announceMongoSnapshot, CollectionReader } from "./collection-reader.ts";
 import { openMongoCollections } from "./compared-collections.ts";
 import { connectToMongoSource, mongoSourceRules, mongoSourceSettings } from "./settings.ts";
 
@@ -19,6 +19,7 @@ export const mongodbSource = (version: string): SourceConnector<typeof mongoSour
     },
     read: (given) =>
       readAgainIfPositionLost(given, async function* (context) {
+        await announceMongoSnapshot(context);
         await using connection = await connectToMongoSource(context.config, context.signal);
         const error = await mongoTopologyError(connection);
         if (error !== undefined) throw new ConfigurationRefused(error);
