@@ -16,6 +16,7 @@ import { splitDrop } from "../engine/catalogue/split-drop.ts";
 import { buildViewDataflow } from "../engine/dataflow/build-dataflow.ts";
 import { hasClock } from "../engine/dataflow/nodes.ts";
 import type { ProcessingError } from "../engine/records/graph-context.ts";
+import { observeScales } from "../engine/records/record-scales.ts";
 import { keyWithoutWindow } from "../engine/records/row-reader.ts";
 import { SourceChangeDecoder } from "../engine/records/source-changes.ts";
 import { buildQueryTopology } from "../engine/running/query-graph.ts";
@@ -205,14 +206,17 @@ export class TestService {
 
   /** `own` are those of the running statement. */
   #rowsOf(source: DataSource, own: readonly TableWrite[] = []): Row[] {
-    const decoder = new SourceChangeDecoder({ source }, () => {});
+    const { source: observed, scales, begin } = observeScales(source);
+    const decoder = new SourceChangeDecoder({ source: observed }, () => {});
     const rows = new Map<string, Row | null>();
     const added = own.flatMap((each) => (each.source.topic === source.topic ? { ...each.record, timestamp: 0 } : []));
     for (const [offset, record] of [...this.records(source.topic), ...added].entries()) {
+      begin(record.value);
       const change = decoder.changeOf({ headers: [], ...record }, { partition: 0, offset });
       if (typeof change !== "object") continue;
-      if (source.kind === "STREAM") rows.set(String(offset), change.row);
-      else if (change.key) rows.set(keyWithoutWindow(change.key).join(), change.row);
+      const row = change.row && [...change.row, ...scales];
+      if (source.kind === "STREAM") rows.set(String(offset), row);
+      else if (change.key) rows.set(keyWithoutWindow(change.key).join(), row);
     }
     return [...rows.values()].filter((row) => row !== null);
   }

@@ -138,13 +138,16 @@ describe("imported tables", async () => {
     for (const part of ["AS greatest", "AS found"]) assert((await statementOf(part)).rowsRead < 100);
   });
 
-  test("other clients, views and the import of 0.11 have no trailing zeros", async () => {
+  test("a driver and an import without keep_schemas have the trailing zeros too, but a view does not", async () => {
     const results = [
       own`SELECT total FROM carts WHERE id = 2`,
-      exact.live`SELECT total FROM totals WHERE id = 2`.read({ fresh: true }),
       exact.live`SELECT total FROM old_carts WHERE id = 2`.read({ fresh: true }),
+      exact.live`SELECT total FROM totals WHERE id = 2`.read({ fresh: true }),
     ];
-    for (const rows of await Promise.all(results)) assert.deepEqual([...rows], [{ total: "1.5" }]);
+    assert.deepEqual(
+      (await Promise.all(results)).flatMap((rows) => [...rows]),
+      [{ total: "1.500" }, { total: "1.500" }, { total: "1.5" }],
+    );
   });
 
   test("the last microsecond of 9999 is cut to its millisecond, and finds its row in either form", async () => {

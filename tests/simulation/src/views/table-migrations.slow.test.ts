@@ -42,7 +42,7 @@ scenario("a view stops at a value that a transaction writes after a new type, in
   await sql.run("CREATE TABLE t (id int PRIMARY KEY, old int, price int); INSERT INTO t VALUES (1, 0, 150)");
   await sql.run("CREATE MATERIALIZED VIEW v AS SELECT id, price FROM t");
   await sql.run("ALTER TABLE t DROP old, ALTER price TYPE numeric; UPDATE t SET price = price / 100");
-  assert.equal(await sql.fresh("SELECT price::text FROM t"), "1.5");
+  assert.equal(await sql.fresh("SELECT price::text FROM t"), "1.5000000000000000");
   await assert.rejects(sql.fresh("SELECT price FROM v"), /t.price is integer in the view, but numeric in the table/);
 });
 

@@ -91,6 +91,8 @@ export function variantParser(type: SqlType): ((text: string) => SqlValue) | und
 export function variantText(value: SqlValue, type: SqlType): string | undefined {
   switch (type.isExact && type.variant) {
     case "numeric":
+      // See `trailing-zeros.ts`.
+      if (typeof value === "string") return value;
       return formatDecimal(value as bigint, (type as DecimalSqlType).scale).replace(/\.?0+$/, "");
     case "time":
       return clockText(value as number);

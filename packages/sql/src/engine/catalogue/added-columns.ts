@@ -8,7 +8,7 @@ import type { ColumnDefinition } from "../../common/parser/columns.ts";
 import { printAsWritten } from "../../common/parser/names.ts";
 import { visitExpression } from "../../common/parser/visit.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
-import { compileAssignment } from "../../language/postgresql/binding/row-expressions.ts";
+import { compileAssignment, withScaleOf } from "../../language/postgresql/binding/row-expressions.ts";
 import { refusingAt } from "../../language/postgresql/expressions/evaluation.ts";
 import { isClockCall } from "../../language/postgresql/expressions/volatile.ts";
 import { fieldNamesOf } from "../../language/sources/record-fields.ts";
@@ -44,7 +44,7 @@ export function withAddedDefaults(
     if (!added || !(added.isNotNull || added.default)) continue;
     const initial = takesDefaults ? added.default : undefined;
     const isComputed = logged === undefined && typeof initial === "object";
-    const json = isComputed ? commonValueOf(initial, column, contextOf) : logged?.[fieldNameOf(column)];
+    const json = isComputed ? commonValueOf(initial, column, table, contextOf) : logged?.[fieldNameOf(column)];
     const notice = `Existing rows have NULL in ${printAsWritten(added.name)}, until an UPDATE sets it.`;
     if (json === undefined) warnings.push(notice);
     else missingFields[fieldNameOf(column)] = json;
@@ -85,6 +85,7 @@ function addedAs(
 function commonValueOf(
   { expression }: Exclude<FilledColumn["default"], string>,
   column: SourceColumn,
+  { keepsScales }: DataSource,
   contextOf: () => PlanContext,
 ): string | undefined {
   let isVolatile = false;
@@ -93,7 +94,8 @@ function commonValueOf(
     return undefined;
   });
   if (isVolatile) return undefined;
-  const { evaluate } = compileAssignment(expression, column.type, [], contextOf());
+  const value = compileAssignment(expression, column.type, [], contextOf());
+  const evaluate = keepsScales ? withScaleOf(expression, value, [], contextOf()) : value.evaluate;
   // A user-defined function does not say whether it is volatile.
   const [one, other] = refusingAt(expression, () => [
     jsonOfValue(evaluate([]), column),

@@ -46,6 +46,7 @@ import { createSource } from "./create-source.ts";
 import { createView } from "./create-view.ts";
 import { planInsert } from "./derive-source.ts";
 import { createIndex } from "./indexes.ts";
+import { withKeptScales } from "./kept-scales.ts";
 import { withKeptFields } from "./migrate-table.ts";
 import { createPersistentQuery, withNewQuery } from "./new-query.ts";
 import { createPlainView, dropWithViews, withValidPlainViews } from "./plain-views.ts";
@@ -115,7 +116,7 @@ export function applyStatement(
       `The view ${spelling(statement.name).written} already exists.`,
       "duplicate_table",
     );
-  const applied = applyByType(statement, catalogue, options);
+  const applied = withKeptScales(applyByType(statement, catalogue, options), catalogue, options);
   const context = contextOfStatement(applied.catalogue, options);
   const changed = withAddedDefaults(
     withKeptFields(withChangedConstraints(applied, catalogue, statement, context, options.foreignKeys), catalogue),

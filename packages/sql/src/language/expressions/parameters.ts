@@ -4,6 +4,7 @@ import { withZone } from "../../common/values/postgresql-types.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import { varcharType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { scaleOfText, withoutTrailingZeros } from "../../common/values/trailing-zeros.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 
 export class QueryParameters {
@@ -42,6 +43,15 @@ export class QueryParameters {
 
   compile(index: number): CompiledExpression {
     const type = this.#types[index];
+    if (type?.kind === "DECIMAL") {
+      let [given, digits]: [SqlValue, SqlValue] = [null, null];
+      const evaluate = (): SqlValue => {
+        const value = this.#values[index] ?? null;
+        if (value !== given) [given, digits] = [value, withoutTrailingZeros(value, type)];
+        return digits;
+      };
+      return { type, evaluate };
+    }
     if (type !== undefined) return { type, evaluate: () => this.#values[index] ?? null };
     this.#types[index] = undefined;
     const infer: CompiledExpression["infer"] = (used, certainty) => {
@@ -51,6 +61,11 @@ export class QueryParameters {
       else this.#types[index] ??= found;
     };
     return { ...compiledLiteral(null, null), infer };
+  }
+
+  /** Null unless the parameter is a `numeric` with trailing zeros. */
+  scaleOf(index: number): number | null {
+    return scaleOfText(this.#values[index]);
   }
 
   /** Makes the plan depend on the parameter's value. */

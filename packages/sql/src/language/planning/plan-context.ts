@@ -32,7 +32,7 @@ export interface PlanContext
     | "observer"
     | "findDomainCheck"
   > {
-  /** Set for a query of `samsa/live`. A result that comes from a column with a kept scale is then its text. */
+  /** A result that comes from a column with a kept scale has its trailing zeros. No stored plan has this. */
   readonly showsScales?: boolean | undefined;
   /** Such a column is no part of `*`. */
   readonly isPendingColumn?: ((source: DataSource, name: string) => boolean) | undefined;

@@ -53,6 +53,8 @@ const version1 = {
   sharesTasks: false,
   /** A new table is stored unless it has STORED = false, and a replaced one stays as it is. */
   storesTables: false,
+  /** A new table with its own topic keeps the trailing zeros of each `numeric`. */
+  keepsScales: false,
   /** The settings whose default for a persistent query is not that of `sessionSettings`. */
   queryDefaults: { "processing.guarantee": "at_least_once", "samsa.watermarks": "false" } as Record<string, string>,
   /** Otherwise its constraints have no effect, apart from the PRIMARY KEY and NOT NULL. */
@@ -103,6 +105,7 @@ const version5: StatementVersion = {
 const version6: StatementVersion = {
   ...version4,
   storesTables: true,
+  keepsScales: true,
   queryDefaults: { "auto.offset.reset": "earliest" },
   hasStandardStreamQueries: true,
   groupsEqualValues: true,

@@ -44,7 +44,7 @@ export interface DataSource {
   readonly collations?: ReadonlyMap<string, string>;
   /** By the same names, the labels of MySQL's ENUM columns. */
   readonly labels?: ReadonlyMap<string, readonly string[]>;
-  /** KEEP_SCALES: see `scaledColumnsOf`. */
+  /** By KEEP_SCALES, or by the version that has created its own topic. See `scaledColumnsOf`. */
   readonly keepsScales?: true;
   /** The source has an envelope, or is the result of a query over such a source, directly or not. */
   readonly isOfDatabase?: true;
@@ -179,9 +179,9 @@ export function columnsWithRole({ columns }: Pick<DataSource, "columns">, role: 
   return columns.filter((column) => column.role === role);
 }
 
-/** The `numeric` columns without a precision whose scales a stored table keeps, for live queries. */
-export function scaledColumnsOf({ keepsScales, stored, columns }: DataSource): SourceColumn[] {
-  return keepsScales && stored ? columns.filter(({ type }) => type.variant === "numeric") : [];
+/** The `numeric` columns without a precision whose scales a table keeps. These follow each row that a SELECT or a write reads. */
+export function scaledColumnsOf({ keepsScales, columns }: DataSource): SourceColumn[] {
+  return keepsScales ? columns.filter(({ type, role }) => type.variant === "numeric" && role !== "computed") : [];
 }
 
 /** The last column of a view whose own columns are no unique key. */

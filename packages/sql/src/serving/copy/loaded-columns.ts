@@ -3,6 +3,7 @@ import { conditionError } from "../../common/parser/sql-state.ts";
 import { formatPostgresqlType } from "../../common/values/postgresql-types.ts";
 import { type SqlType, varcharType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { scaleOfText, withoutTrailingZeros, withTrailingZeros } from "../../common/values/trailing-zeros.ts";
 import { asAssigned } from "../../language/postgresql/binding/row-expressions.ts";
 import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
 import { findStandardCast } from "../../language/postgresql/expressions/casts.ts";
@@ -65,5 +66,9 @@ function parserOf(
   const { decode } = formatOf(type);
   const given = { type: withoutModifiers(type), evaluate: (row: Row) => row[0] ?? null };
   const { evaluate } = asAssigned(statement, given, type, context);
-  return (bytes) => evaluate([decode(bytes, context.timeZone)]);
+  if (type.variant !== "numeric") return (bytes) => evaluate([decode(bytes, context.timeZone)]);
+  return (bytes) => {
+    const value = decode(bytes);
+    return withTrailingZeros(evaluate([withoutTrailingZeros(value, given.type)]), type, scaleOfText(value));
+  };
 }

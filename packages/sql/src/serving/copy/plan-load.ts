@@ -5,7 +5,7 @@ import { mapIncrementally } from "../../common/parser/incremental-work.ts";
 import { conditionOf } from "../../common/parser/sql-state.ts";
 import { violationOf, withViolation } from "../../common/parser/violations.ts";
 import type { Row } from "../../common/values/sql-value.ts";
-import { compileAssignment, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
+import { compileWrittenValue, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
 import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
 import { columnsWithRole, type DataSource, enforcesKey, type SourceColumn } from "../../language/sources/source.ts";
 import type { CopyLoad, CopyStatement } from "../../language/statements/postgresql/copy.ts";
@@ -71,7 +71,7 @@ export function* encodeLoadedRows(rows: readonly LoadedRow[], plan: LoadPlan): W
     const { name, type, role, default: initial } = column;
     if (columns.includes(column) || initial === "identity") return [];
     if (initial === undefined) return source.ownsTopic && role !== "computed" ? { name, evaluate: () => null } : [];
-    return { name, evaluate: compileAssignment(initial.expression, type, [], context).evaluate };
+    return { name, evaluate: compileWrittenValue(initial.expression, type, [], context) };
   });
   const all = yield* mapIncrementally(rows, ({ values }) => {
     const own: ColumnValues = new Map();

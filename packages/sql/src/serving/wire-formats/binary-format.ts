@@ -8,6 +8,7 @@ import { arrayItemsMax, decimalPrecisionMax } from "../../common/values/limits.t
 import { microsOf, withMicros } from "../../common/values/microseconds.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { withoutTrailingZeros, withTrailingZeros } from "../../common/values/trailing-zeros.ts";
 import { type DriverType, driverTypeOf, isDriverArray, oidOfType } from "../../common/values/type-oids.ts";
 import { realOf, uuidOfText } from "../../common/values/variant-values.ts";
 import { textFormatOf, type ValueFormat } from "./text-format.ts";
@@ -19,9 +20,9 @@ const epochDays = 10_957;
 const daysMax = 100_000_000;
 
 export function binaryFormatOf(type: SqlType): ValueFormat {
-  if (isDriverArray(type)) return arrayFormat(binaryFormatOf(type.items), oidOfType(type.items));
+  if (isDriverArray(type)) return arrayFormat(type.items);
   const { name } = driverTypeOf(type);
-  if (name === "numeric") return numericFormat(textFormatOf(type));
+  if (name === "numeric") return numericFormat(type);
   if (name === "jsonb") return jsonbFormat(textFormatOf(type));
   return scalarFormats[name === "oid" ? "int4" : name] ?? textFormatOf(type);
 }
@@ -149,16 +150,18 @@ function jsonbFormat(text: ValueFormat): ValueFormat {
 const negativeSign = 0x4000;
 
 /** Each has 16 bits: the number of digits, the exponent of the first, the sign, the scale, and digits of base 10,000. */
-function numericFormat(text: ValueFormat): ValueFormat {
+function numericFormat(type: SqlType): ValueFormat {
+  const text = textFormatOf(type);
   return {
     encode(value) {
-      const [whole = "", fraction = ""] = String(text.encode(value)).replace("-", "").split(".");
+      const printed = String(text.encode(value));
+      const [whole = "", fraction = ""] = printed.replace("-", "").split(".");
       const wholeDigits = Math.ceil(whole.length / 4);
       const all = (`${whole.padStart(wholeDigits * 4, "0")}${fraction}000`.match(/..../g) ?? []).map(Number);
       const first = all.findIndex(Boolean);
       const digits = all.slice(first, all.findLastIndex(Boolean) + 1);
       const weight = first === -1 ? 0 : wholeDigits - first - 1;
-      const fields = [digits.length, weight, (value as bigint) < 0n ? negativeSign : 0, fraction.length, ...digits];
+      const fields = [digits.length, weight, printed.startsWith("-") ? negativeSign : 0, fraction.length, ...digits];
       const bytes = Buffer.allocUnsafe(fields.length * 2);
       for (const [index, field] of fields.entries()) bytes.writeInt16BE(field, index * 2);
       return bytes;
@@ -170,7 +173,8 @@ function numericFormat(text: ValueFormat): ValueFormat {
       let digits = sign === 0 ? "0" : "-0";
       for (let at = 8; at < bytes.length; at += 2)
         digits += String(within(bytes.readUInt16BE(at), 0, 9999)).padStart(4, "0");
-      return text.decode(Buffer.from(`${digits}e${(weight + 1 - count) * 4}`));
+      const value = text.decode(Buffer.from(`${digits}e${(weight + 1 - count) * 4}`));
+      return withTrailingZeros(value, type, bytes.readUInt16BE(6));
     },
   };
 }
@@ -182,7 +186,8 @@ function int32s(...values: number[]): Buffer {
 }
 
 /** The dimensions, whether an item is NULL, their type, the length and first index, and each item after its size. */
-function arrayFormat(format: ValueFormat, itemOid: number): ValueFormat {
+function arrayFormat(type: SqlType): ValueFormat {
+  const [format, itemOid] = [binaryFormatOf(type), oidOfType(type)];
   return {
     encode(value) {
       const items = value as Row;
@@ -201,7 +206,8 @@ function arrayFormat(format: ValueFormat, itemOid: number): ValueFormat {
       let at = 20;
       for (let left = within(bytes.readInt32BE(12), 0, arrayItemsMax); left > 0; left--) {
         const sizeBytes = within(bytes.readInt32BE(at), -1, bytes.length);
-        items.push(sizeBytes === -1 ? null : format.decode(bytes.subarray(at + 4, at + 4 + sizeBytes)));
+        const item = sizeBytes === -1 ? null : format.decode(bytes.subarray(at + 4, at + 4 + sizeBytes));
+        items.push(withoutTrailingZeros(item, type));
         at += 4 + Math.max(0, sizeBytes);
       }
       requireSize(bytes, at);

@@ -4,6 +4,7 @@ import { conditionError } from "../../common/parser/sql-state.ts";
 import { exactType, formatPostgresqlType, withZone } from "../../common/values/postgresql-types.ts";
 import { type SqlType, varcharType } from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
+import { scaleOfText, withTrailingZeros } from "../../common/values/trailing-zeros.ts";
 import { isDriverArray } from "../../common/values/type-oids.ts";
 import { memoizeLast } from "../../language/functions/collections/memoize-last.ts";
 import { findStandardCast } from "../../language/postgresql/expressions/casts.ts";
@@ -18,7 +19,7 @@ export interface ValueFormat {
   readonly encode: (value: SqlValue) => string | Uint8Array;
   /** Set if `encode` returns the decimal digits of a number, which a caller can write without a string. */
   readonly isInteger?: boolean;
-  /** Throws for invalid bytes. The result does not refer to them. `zone` applies to a time without one; UTC by default. */
+  /** Throws for invalid bytes. The result does not refer to them. `zone` applies to a time without one; UTC by default. A `numeric` keeps its trailing zeros. */
   readonly decode: (bytes: Buffer, zone?: string) => SqlValue;
 }
 
@@ -34,7 +35,9 @@ export function textFormatOf(given: SqlType): ValueFormat {
     decode(bytes, zone) {
       const parse = parserIn(zone ?? "");
       if (parse === undefined) throw new Error(`A parameter cannot have the type ${formatPostgresqlType(type)}.`);
-      return parseWithFarYears(decodeText(bytes), type, parse);
+      const text = decodeText(bytes);
+      const value = parseWithFarYears(text, type, parse);
+      return type.variant === "numeric" ? withTrailingZeros(value, type, scaleOfText(text)) : value;
     },
   };
 }

@@ -4,9 +4,10 @@
  * COLUMN on.
  */
 
+import { missingScalesOf } from "../../engine/records/record-scales.ts";
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import { sameColumnIn } from "../../language/sources/record-fields.ts";
-import type { DataSource } from "../../language/sources/source.ts";
+import { type DataSource, scaledColumnsOf } from "../../language/sources/source.ts";
 import { valueOfJson } from "../../storage/formats/json.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import type { StoreReader } from "../reads/access/store-reader.ts";
@@ -25,6 +26,9 @@ export function extendedColumnsOf(source: DataSource, copy: DataSource): CopyCol
     const json = source.missingFields?.get(fieldNameOf(column)) ?? "null";
     return [names.indexOf(column.name), valueOfJson(json, column)] as const;
   });
+  const scales = missingScalesOf(source);
+  for (const [at, column] of scaledColumnsOf(source).entries())
+    if (added.includes(column)) defaults.push([names.length + at, scales[at] ?? null]);
   return {
     table: new TableColumns(source, new Set(names.filter((name) => !added.some((column) => column.name === name)))),
     complete: (store) => ({

@@ -13,12 +13,13 @@ import { lossyInsertWarnings } from "../../common/values/insert-losses.ts";
 import { isJsonType } from "../../common/values/postgresql-types.ts";
 import { bigintType } from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
+import { withoutTrailingZeros } from "../../common/values/trailing-zeros.ts";
 import { takeValueLosses } from "../../common/values/value-losses.ts";
 import { coerceToType } from "../../language/expressions/coerce.ts";
 import { compileExpression } from "../../language/expressions/compile.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { scopeOfRelation } from "../../language/planning/stage.ts";
-import { compileAssignment } from "../../language/postgresql/binding/row-expressions.ts";
+import { compileWrittenValue } from "../../language/postgresql/binding/row-expressions.ts";
 import { refusingAt } from "../../language/postgresql/expressions/evaluation.ts";
 import { dialectOf, postgresqlVersion } from "../../language/settings/statement-version.ts";
 import { columnsAsWritten } from "../../language/sources/field-names.ts";
@@ -104,7 +105,7 @@ export function withDefaults(
   for (const { name, type, default: initial } of columns)
     if (typeof initial === "object" && !given.has(name)) {
       const own = dialectOf(context).hasExactTypes ? context : { ...context, version: postgresqlVersion };
-      given.set(name, compileAssignment(initial.expression, type, [], own).evaluate([]));
+      given.set(name, compileWrittenValue(initial.expression, type, [], own)([]));
     }
   return given;
 }
@@ -126,7 +127,7 @@ export function evaluateForColumn(
   losses?: Set<string>,
 ): SqlValue {
   if (dialectOf(context).hasExactTypes)
-    return refusingAt(expression, () => compileAssignment(expression, type, [], context).evaluate([]));
+    return refusingAt(expression, () => compileWrittenValue(expression, type, [], context)([]));
   // As in JSON, BYTES are Base64.
   if (type.kind === "BYTES" && expression.type === "text") {
     const lines = expression.value.split(/[\r\n]/);
@@ -193,7 +194,8 @@ export function columnValuesToRecord(
       `JSON's null is not supported as the whole value of ${defaultSpelling(nullDocument.name)}, because it would be read as NULL. Write NULL, or another document.`,
       "feature_not_supported",
     );
-  const valuesOf = (columns: readonly SourceColumn[]): SqlValue[] => columns.map(({ name }) => given.get(name) ?? null);
+  const valuesOf = (columns: readonly SourceColumn[], keepsZeros = false): SqlValue[] =>
+    columns.map(({ name, type }) => withoutTrailingZeros(given.get(name) ?? null, keepsZeros ? null : type));
   const keyValues = valuesOf(keys);
   if (source.kind === "TABLE" && keyValues.includes(null)) {
     const names = keys.map(({ name }) => name).join(", ");
@@ -219,7 +221,7 @@ export function columnValuesToRecord(
     );
     return bytesOf(format.encode(row.filter(isWritten), 0, report));
   };
-  const value = encode("value", valuesOf(values));
+  const value = encode("value", valuesOf(values, source.keepsScales));
   if (value === null && source.kind === "TABLE")
     throw new StatementError(
       node,

@@ -8,11 +8,14 @@ import type { ColumnReference, Expression } from "../../common/parser/expression
 import { mapIncrementally } from "../../common/parser/incremental-work.ts";
 import type { FromItem } from "../../common/parser/query-tree.ts";
 import { present } from "../../common/parser/tree.ts";
-import type { Row } from "../../common/values/sql-value.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { withTrailingZeros } from "../../common/values/trailing-zeros.ts";
+import { scaleFieldOf, withScalesApart } from "../../language/postgresql/binding/row-expressions.ts";
 import { type Field, findField } from "../../language/postgresql/binding/scope.ts";
+import { scaleCall } from "../../language/postgresql/expressions/scales.ts";
 import { allNodes } from "../../language/postgresql/parser/nodes.ts";
 import { isGuarded } from "../../language/sources/constraints.ts";
-import type { SourceColumn } from "../../language/sources/source.ts";
+import { type SourceColumn, scaledColumnsOf } from "../../language/sources/source.ts";
 import type { DeleteAction, UpdateAction } from "../../language/statements/postgresql/write-rows.ts";
 import { rowText } from "../../storage/stores/sort-keys.ts";
 import { encodeKey } from "./insert-values.ts";
@@ -53,14 +56,17 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
     statement.returning !== undefined ||
     isGuarded(source) ||
     [...target.keys, ...serials].some((each) => each.name === name);
+  const assigned = assignments.map(
+    ({ value }, index): Expression => (value === "default" ? { type: "null", at } : typedFor(value, columns[index])),
+  );
+  const scaled = scaledColumnsOf(source).filter((column) => columns.includes(column));
   const items = [
     ...fields.map(
-      ({ name }): Expression =>
-        isRead(name) ? { type: "column", source: alias, name: { name, at }, at } : { type: "null", at },
+      ({ name, scaleOf }): Expression =>
+        isRead(name) && !scaleOf ? { type: "column", source: alias, name: { name, at }, at } : { type: "null", at },
     ),
-    ...assignments.map(
-      ({ value }, index): Expression => (value === "default" ? { type: "null", at } : typedFor(value, columns[index])),
-    ),
+    ...assigned,
+    ...scaled.map((column) => scaleCall(assigned[columns.indexOf(column)] as Expression)),
   ].map(itemOfValue);
   const joined = action.from === undefined ? [] : joinedColumns(target);
   const hasAll = action.from !== undefined && statement.returning?.some((item) => item.type === "all" && !item.source);
@@ -78,10 +84,15 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
     },
     target,
   );
+  const setterOf = (column: SourceColumn, index: number): ((row: Row) => SqlValue) => {
+    const evaluate = assignField(select, fields.length + index, column, target);
+    const scaleAt = fields.length + assigned.length + scaled.indexOf(column);
+    return scaled.includes(column) ? (row) => withTrailingZeros(evaluate(row), column.type, row[scaleAt]) : evaluate;
+  };
   const setters = new Map(
     columns.map((column, index) => [
       column.name,
-      assignments[index]?.value === "default" ? undefined : assignField(select, fields.length + index, column, target),
+      assignments[index]?.value === "default" ? undefined : setterOf(column, index),
     ]),
   );
   const change = (row: Row): WrittenRow =>
@@ -97,17 +108,21 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
       ...(source && { visibility: "qualified" }),
     };
   });
+  others.push(...others.filter(({ column }) => column.type.variant === "numeric").map(scaleFieldOf));
   return {
     fields: [...fields, ...others],
     *run() {
-      const rows = yield { type: "select", select };
+      const rows = yield* mapIncrementally(yield { type: "select", select }, (row) => [
+        ...withScalesApart(row, fields),
+        ...row.slice(fields.length),
+      ]);
       yield* retireSerials(rows, serials, target);
       // A row with several matches in FROM is changed once.
       const distinct = new Map<string, Row>();
       yield* mapIncrementally(rows, (row) => distinct.set(rowText(primaryKeyOf(row, target)), row));
       return yield* mapIncrementally(distinct.values(), (found) => {
         const { record, row } = change(found);
-        return { record, row: [...row, ...found.slice(items.length)] };
+        return { record, row: [...row, ...withScalesApart(found.slice(items.length), others)] };
       });
     },
   };

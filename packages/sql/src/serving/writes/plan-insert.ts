@@ -2,13 +2,13 @@
 
 import type { Expression } from "../../common/parser/expression-tree.ts";
 import { type IncrementalWork, mapIncrementally } from "../../common/parser/incremental-work.ts";
-import type { Query } from "../../common/parser/query-tree.ts";
+import type { Query, QueryItem } from "../../common/parser/query-tree.ts";
 import { withViolation } from "../../common/parser/violations.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { booleanType, type SqlType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { hasSubquery } from "../../language/postgresql/binding/expression-binder.ts";
-import { compileAssignment, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
+import { compileWrittenValue, fieldsOfRow, withScaleOf } from "../../language/postgresql/binding/row-expressions.ts";
 import type { Field } from "../../language/postgresql/binding/scope.ts";
 import { checksWrites, enforcesKey, type SourceColumn } from "../../language/sources/source.ts";
 import type { AssignedValue, InsertAction, UpdateAction } from "../../language/statements/postgresql/write-rows.ts";
@@ -23,6 +23,7 @@ import {
   duplicateKeyViolation,
   findTargetColumns,
   formatKey,
+  hasOpenType,
   itemOfValue,
   planQueryOfWrite,
   primaryKeyOf,
@@ -83,7 +84,7 @@ function* planValues(
   const compile = (value: Expression, column: SourceColumn): ((row: Row) => SqlValue) => {
     requireAssignable(column, value);
     if (select && queried.includes(value)) return assignField(select, queried.indexOf(value), column, target);
-    return compileAssignment(value, column.type, [], context).evaluate;
+    return compileWrittenValue(value, column.type, [], context);
   };
   const compiled = yield* mapIncrementally(rows, (row, number) => {
     if (row.length !== columns.length)
@@ -120,18 +121,28 @@ function planSelected(insert: InsertAction, query: Query, target: WriteTarget): 
       `The query has ${select.fields.length} values for ${columns.length} columns.`,
       "syntax_error",
     );
-  const setters = columns.map((column, index) => [column.name, assignField(select, index, column, target)] as const);
+  const setters = columns.map((column, index) => {
+    const [evaluate, value] = [assignField(select, index, column, target), valueItemsOf(query)?.[index]?.value];
+    // Only the columns of tables have their scales in a query.
+    const isConstant = value !== undefined && hasOpenType(value);
+    const own = isConstant ? withScaleOf(value, { type: column.type, evaluate }, [], target.context) : evaluate;
+    return [column.name, own] as const;
+  });
   return function* () {
     const rows = yield { type: "select", select };
     return yield* mapIncrementally(rows, (row) => new Map(setters.map(([name, get]) => [name, get(row)])));
   };
 }
 
+/** Undefined unless each column of the result has its own item. */
+function valueItemsOf({ body }: Query): readonly (QueryItem & { readonly type: "value" })[] | undefined {
+  return body.type === "select" && body.items.every((item) => item.type === "value") ? body.items : undefined;
+}
+
 function withTypedItems(query: Query, columns: readonly SourceColumn[]): Query {
   const { body } = query;
-  if (body.type !== "select" || !body.items.every((item) => item.type === "value")) return query;
-  const items = body.items.map((item, index) => ({ ...item, value: typedFor(item.value, columns[index]) }));
-  return { ...query, body: { ...body, items } };
+  const items = valueItemsOf(query)?.map((item, index) => ({ ...item, value: typedFor(item.value, columns[index]) }));
+  return body.type === "select" && items ? { ...query, body: { ...body, items } } : query;
 }
 
 export function* numberRows(
@@ -197,8 +208,7 @@ function compileUpdate({ assignments, from, where }: UpdateAction, target: Write
     (field): Field => ({ ...field, visibility: "qualified" }),
   );
   const compile = (value: Expression, type: SqlType) =>
-    compileAssignment(withoutSubquery(value, "ON CONFLICT"), type, [...target.fields, ...excluded], target.context)
-      .evaluate;
+    compileWrittenValue(withoutSubquery(value, "ON CONFLICT"), type, [...target.fields, ...excluded], target.context);
   const setters = new Map(
     findTargetColumns(
       assignments.map(({ name }) => name),

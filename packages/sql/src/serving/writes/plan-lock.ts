@@ -2,6 +2,8 @@
 
 import { mapIncrementally } from "../../common/parser/incremental-work.ts";
 import type { QueryItem } from "../../common/parser/query-tree.ts";
+import type { Row } from "../../common/values/sql-value.ts";
+import { withoutTrailingZeros } from "../../common/values/trailing-zeros.ts";
 import { isGeneratedKey } from "../../language/sources/source.ts";
 import type { LockAction } from "../../language/statements/postgresql/write-rows.ts";
 import { planStandardSelect } from "../reads/select/plan-select.ts";
@@ -30,13 +32,14 @@ export function planLock({ query }: LockAction, { statement, source, keys, selec
     selectContext,
   );
   const count = select.fields.length - keyItems.length;
+  const keyOf = (row: Row): Row => keys.map(({ type }, at) => withoutTrailingZeros(row[count + at] ?? null, type));
   return {
     source,
     columns: select.fields.slice(0, count).map(({ written, type }) => ({ name: written, type })),
     isLock: true,
     *run() {
       return yield* mapIncrementally(yield { type: "select", select }, (row) => ({
-        record: { key: encodeKey(row.slice(count), source), value: null, timestamp: undefined, losses: [] },
+        record: { key: encodeKey(keyOf(row), source), value: null, timestamp: undefined, losses: [] },
         row: row.slice(0, count),
       }));
     },

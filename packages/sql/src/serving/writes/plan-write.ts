@@ -7,10 +7,11 @@ import { StatementError } from "../../common/statement-error.ts";
 import { exactType, withZone } from "../../common/values/postgresql-types.ts";
 import { type SqlType, varcharType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { withTrailingZeros } from "../../common/values/trailing-zeros.ts";
 import { type Catalogue, tryFindSource } from "../../engine/catalogue/catalogue.ts";
 import { referencingTables, requireAllChildren } from "../../engine/catalogue/constraints/referencing-tables.ts";
 import { requireQualifiedTables } from "../../engine/catalogue/search-path.ts";
-import { compileOverRow, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
+import { compileOverRow, fieldsOfRow, withScaleOf } from "../../language/postgresql/binding/row-expressions.ts";
 import { findField } from "../../language/postgresql/binding/scope.ts";
 import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
 import { defaultColumnName } from "../../language/postgresql/expressions/column-names.ts";
@@ -52,7 +53,7 @@ export function resolveInsert(statement: Statement, catalogue: Catalogue): State
 
 export function* planWrite(statement: WriteRows, selectContext: SelectContext): IncrementalWork<PlannedWrite> {
   requireQualifiedTables(statement, selectContext.properties, selectContext.catalogue);
-  const context = { ...selectContext.plan, timeZone: timeZoneOf(selectContext.properties) };
+  const context = { ...selectContext.plan, timeZone: timeZoneOf(selectContext.properties), showsScales: true };
   const { into, alias, action, returning } = statement;
   const source = context.source(into);
   checkSourceWritable(source, into);
@@ -103,7 +104,8 @@ export function* planWrite(statement: WriteRows, selectContext: SelectContext): 
 function compileReturned(item: QueryItem, { statement, source, fields, context }: WriteTarget): ReturnedColumn[] {
   if (item.type === "value") {
     const { value, alias } = item;
-    const { type, evaluate } = compileOverRow(withoutSubquery(value, "RETURNING"), fields, context);
+    const { type, evaluate: plain } = compileOverRow(withoutSubquery(value, "RETURNING"), fields, context);
+    const evaluate = withScaleOf(value, { type, evaluate: plain }, fields, context);
     const named = alias ?? (value.type === "column" ? findField([fields], value) : undefined);
     return [
       { name: named?.written ?? defaultColumnName(value), type: withZone(type ?? varcharType, undefined), evaluate },
@@ -120,7 +122,10 @@ function compileReturned(item: QueryItem, { statement, source, fields, context }
     .flatMap(({ name }) => fields.find((field) => field.name === name) ?? []);
   const joined = item.source === undefined ? fields.filter(({ name }) => name === "").slice(own.length) : [];
   return [...own, ...joined].map((field) => {
-    const index = fields.indexOf(field);
-    return { name: field.written, type: exactType(field.column.type), evaluate: (row) => row[index] ?? null };
+    const [index, scaleAt] = [fields.indexOf(field), fields.findIndex(({ scaleOf }) => scaleOf === field.column)];
+    const type = exactType(field.column.type);
+    const evaluate = (row: Row): SqlValue =>
+      scaleAt < 0 ? (row[index] ?? null) : withTrailingZeros(row[index] ?? null, type, row[scaleAt]);
+    return { name: field.written, type, evaluate };
   });
 }

@@ -8,16 +8,21 @@ import type { Violation } from "../../common/parser/violations.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { isSameValue } from "../../common/values/comparing.ts";
 import { postgresqlDataType } from "../../common/values/postgresql-types.ts";
+import { varcharType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { withoutTrailingZeros, withTrailingZeros } from "../../common/values/trailing-zeros.ts";
 import { formatSqlValue } from "../../common/values/value-text.ts";
 import { keyNameOf } from "../../engine/catalogue/constraints/define-constraint.ts";
+import { isText } from "../../engine/catalogue/wider-types.ts";
+import type { CompiledExpression } from "../../language/expressions/compiled.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { hasSubquery } from "../../language/postgresql/binding/expression-binder.ts";
-import { asAssigned } from "../../language/postgresql/binding/row-expressions.ts";
+import { asAssigned, valuesOfRow, withScalesApart } from "../../language/postgresql/binding/row-expressions.ts";
 import { type Field, matchingName } from "../../language/postgresql/binding/scope.ts";
 import { describeKey, labelOfColumn } from "../../language/postgresql/constraints/row-keys.ts";
 import { compileRowRules } from "../../language/postgresql/constraints/row-rules.ts";
 import { withoutModifiers } from "../../language/postgresql/expressions/conversions.ts";
+import { decimalOf } from "../../language/postgresql/expressions/scales.ts";
 import { parameterIndexOf } from "../../language/postgresql/parser/nodes.ts";
 import type { DataSource, SourceColumn } from "../../language/sources/source.ts";
 import { columnsWithRole } from "../../language/sources/source.ts";
@@ -55,7 +60,7 @@ export interface WrittenRow {
   readonly row: Row;
 }
 
-/** By the names of the columns. */
+/** By the names of the columns. A `numeric` has its trailing zeros. */
 export type ColumnValues = Map<string, SqlValue>;
 
 export interface WriteTarget {
@@ -63,7 +68,7 @@ export interface WriteTarget {
   readonly selectContext: SelectContext;
   readonly source: DataSource;
   readonly keys: readonly SourceColumn[];
-  /** Laid out as in `ReadNode`. */
+  /** Those of `fieldsOfRow`. */
   readonly fields: readonly Field[];
   readonly context: PlanContext;
 }
@@ -77,11 +82,12 @@ export function planQueryOfWrite(body: QueryBody, { statement, selectContext }: 
 
 export const itemOfValue = (value: Expression): QueryItem => ({ type: "value", value, at: value.at });
 
+export const hasOpenType = (value: Expression): boolean =>
+  value.type === "text" || value.type === "null" || parameterIndexOf(value) !== undefined;
+
 /** A literal or a parameter gets the type of its column, which a query's result would not give it. */
 export function typedFor(value: Expression, column: SourceColumn | undefined): Expression {
-  const isOpen =
-    value.type === "text" || value.type === "null" || (value.type === "call" && parameterIndexOf(value) !== undefined);
-  if (column === undefined || !isOpen) return value;
+  if (column === undefined || !hasOpenType(value)) return value;
   return { type: "cast", value, to: postgresqlDataType(withoutModifiers(column.type), value.at), at: value.at };
 }
 
@@ -93,8 +99,17 @@ export function assignField(
   { statement, context }: WriteTarget,
 ): (row: Row) => SqlValue {
   requireAssignable(column, statement);
-  const value = { type: select.fields[index]?.type ?? null, evaluate: (row: Row) => row[index] ?? null };
-  return asAssigned(statement, value, column.type, context).evaluate;
+  const type = select.fields[index]?.type ?? null;
+  const assign = (value: CompiledExpression) => asAssigned(statement, value, column.type, context).evaluate;
+  const field = (row: Row): SqlValue => row[index] ?? null;
+  if (type?.variant === "numeric" && isText(column.type))
+    return assign({
+      type: varcharType,
+      evaluate: (row) => (field(row) === null ? null : formatSqlValue(field(row), type)),
+    });
+  const evaluate = assign({ type, evaluate: (row) => withoutTrailingZeros(field(row), type) });
+  if (column.type.variant !== "numeric") return evaluate;
+  return (row) => withTrailingZeros(evaluate(row), column.type, decimalOf(field(row), type)?.scale);
 }
 
 /** Returns the change of a row. A column without a setter gets its DEFAULT. */
@@ -104,9 +119,8 @@ export function updateRow(
   target: WriteTarget,
 ): WrittenRow {
   const { statement, source, fields, context } = target;
-  const values: ColumnValues = new Map(
-    source.columns.map(({ name }) => [name, row[fields.findIndex((field) => field.name === name)] ?? null]),
-  );
+  const old = valuesOfRow(row, fields);
+  const values: ColumnValues = new Map(source.columns.map(({ name }) => [name, old.get(name) ?? null]));
   for (const [name, set] of setters)
     if (set === undefined) values.delete(name);
     else values.set(name, set(row));
@@ -130,7 +144,10 @@ const rowChecks = new WeakMap<WriteTarget, (row: Row) => void>();
 /** Throws if the row by itself breaks a constraint. */
 export function writtenRowOf(values: ColumnValues, target: WriteTarget): WrittenRow {
   const { statement, source, fields, context } = target;
-  const row = fields.map(({ name }) => values.get(name) ?? null);
+  const row = withScalesApart(
+    fields.map(({ name }) => values.get(name) ?? null),
+    fields,
+  );
   for (const { name, compute } of source.columns)
     if (compute !== undefined) row[fields.findIndex((field) => field.name === name)] = compute(row);
   const record = columnValuesToRecord(values, source, statement);

@@ -10,6 +10,7 @@ import { columnsWithRole, type DataSource } from "../../../language/sources/sour
 import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
 import { pickColumns } from "../../dataflow/operators/operator.ts";
 import type { ProcessingError, ProcessingLog } from "../../records/graph-context.ts";
+import { observeScales } from "../../records/record-scales.ts";
 import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../../records/retyped-columns.ts";
 import { type RowChange, SourceChangeDecoder } from "../../records/source-changes.ts";
 import {
@@ -19,7 +20,6 @@ import {
   type SourceDecoder,
   unchanged,
 } from "../source-decoder.ts";
-import { observeScales } from "./record-scales.ts";
 import type { SeenColumns } from "./seen-columns.ts";
 import { outdatedPositionOf } from "./table-rows.ts";
 
@@ -46,13 +46,13 @@ export function createTableDecoder(
   currentTable: () => DataSource | undefined = () => undefined,
 ): SourceDecoder {
   const { columns, key = [] } = node;
-  const { source, scales } = observeScales(node.source);
+  const { source, scales, begin } = observeScales(node.source);
   const errors: ProcessingError[] = [];
   const decode = createDecoder(source, seen, currentTable, (error) =>
     (error.rows ?? 1) < 0 ? log(error) : void errors.push(error),
   );
   return (record, origin) => {
-    if (scales.length > 0) scales.fill(null);
+    begin(record.value);
     const decoded = decode(record, origin);
     const isOutdated = decoded?.lacksColumn === true && errors.length + decoded.bad.length > 0;
     // A bad value is reported by the reads of its column, and only while its row exists.

@@ -1,13 +1,15 @@
 /**
- * Carries the scales of `numeric` columns without a precision through a query of `samsa/live`. Each is an integer
+ * Carries the scales of `numeric` columns without a precision through a SELECT or a live query. Each is an integer
  * column beside its value's, which no condition, key or order reads. So the query keeps its indexes and joins. A value
  * that has lost that column is printed without trailing zeros.
  */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
-import { intType, varcharType } from "../../../common/values/sql-type.ts";
+import { exactType } from "../../../common/values/postgresql-types.ts";
+import { intType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
-import { decimalOf, pairCall, scaleCall, textWithScale } from "../expressions/scales.ts";
+import { withTrailingZeros } from "../../../common/values/trailing-zeros.ts";
+import { decimalOf, pairCall, scaleCall } from "../expressions/scales.ts";
 import { unaryAggregates } from "../functions/aggregates.ts";
 import { operatorCall } from "../parser/nodes.ts";
 import type { AggregateCall, Relation } from "../relations/relation.ts";
@@ -26,12 +28,13 @@ export function scaleScalar(value: Scalar, scales: KeptScales): Scalar {
   return computedScalar(name, intType, [value], ([own = null]) => decimalOf(own, value.type)?.scale ?? null);
 }
 
-/** A result with a kept scale is its text, which is what a client gets of any `numeric`. */
+/** Undefined unless the result has a kept scale. */
 export function printedResult(column: Column, scales: KeptScales): Scalar | undefined {
   const scale = scales.get(column);
   if (scale === undefined) return undefined;
-  return computedScalar(column.name, varcharType, [column, scale].map(columnScalar), ([value = null, places = null]) =>
-    textWithScale(value, column.type, places),
+  const type = exactType(column.type);
+  return computedScalar(column.name, type, [column, scale].map(columnScalar), ([value = null, places]) =>
+    withTrailingZeros(value, type, places),
   );
 }
 

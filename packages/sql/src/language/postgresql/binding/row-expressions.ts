@@ -6,26 +6,54 @@ import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { replaceSubexpressions } from "../../../common/parser/visit.ts";
 import { postgresqlTypes, withZone } from "../../../common/values/postgresql-types.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
+import { scaleOfText, withoutTrailingZeros, withTrailingZeros } from "../../../common/values/trailing-zeros.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { ColumnScope } from "../../expressions/scope.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
-import type { DataSource } from "../../sources/source.ts";
+import { type DataSource, scaledColumnsOf } from "../../sources/source.ts";
 import { compileStandardExpression } from "../expressions/compile.ts";
 import { cast, convertTo, inZone } from "../expressions/conversions.ts";
 import { refusingAt } from "../expressions/evaluation.ts";
+import { isScaleCall, scaleCall } from "../expressions/scales.ts";
 import { shiftedFor } from "../expressions/stored-zone.ts";
 import { zoneOfSession } from "../expressions/times.ts";
+import { newScaleColumn } from "./kept-scales.ts";
 import { type Field, fieldsOfTable, findField, unknownColumnError } from "./scope.ts";
 
-/** The columns of a row that is laid out as in `ReadNode`. */
+/** The columns of a row that is laid out as in `ReadNode`, and then its kept scales. */
 export function fieldsOfRow(source: DataSource, table: string = source.name): Field[] {
-  return relationOfSource(source, table).columns.map(({ name, type }) => ({
+  const fields = relationOfSource(source, table).columns.map(({ name, type }) => ({
     name,
     written: defaultSpelling(name),
     table,
     column: { name, type },
   }));
+  const scaled = scaledColumnsOf(source).flatMap(({ name }) => fields.find((field) => field.name === name) ?? []);
+  return [...fields, ...scaled.map(scaleFieldOf)];
+}
+
+export function scaleFieldOf({ column: scaleOf }: Field): Field {
+  const column = newScaleColumn(scaleOf);
+  return { name: column.name, written: column.name, column, visibility: "qualified", scaleOf };
+}
+
+/** Takes a row whose numbers have their trailing zeros, and moves these to the fields of their scales. */
+export function withScalesApart(given: Row, fields: readonly Field[]): SqlValue[] {
+  const row = fields.map(({ column }, at) => withoutTrailingZeros(given[at] ?? null, column.type));
+  for (const [at, { scaleOf }] of fields.entries())
+    if (scaleOf !== undefined) row[at] = scaleOfText(given[fields.findIndex(({ column }) => column === scaleOf)]);
+  return row;
+}
+
+/** The reverse of `withScalesApart`, by the names of the fields. */
+export function valuesOfRow(row: Row, fields: readonly Field[]): Map<string, SqlValue> {
+  const values = new Map(fields.map(({ name }, at) => [name, row[at] ?? null]));
+  for (const [at, { scaleOf }] of fields.entries())
+    if (scaleOf !== undefined)
+      values.set(scaleOf.name, withTrailingZeros(values.get(scaleOf.name) ?? null, scaleOf.type, row[at]));
+  return values;
 }
 
 /** `fields` has undefined for the values of the row that the expression cannot use. */
@@ -42,6 +70,14 @@ export function compileOverRow(
       if (field === undefined) throw unknownColumnError(visible, node);
       return { index: fields.indexOf(field), type: field.column.type };
     },
+    scaleOf:
+      isScaleCall(expression) || visible.some(({ scaleOf }) => scaleOf)
+        ? (node) => {
+            const column = node.type === "column" && findField([visible], node)?.column;
+            const index = fields.findIndex((field) => field?.scaleOf === column);
+            return index < 0 ? undefined : index;
+          }
+        : undefined,
   };
   // In `address.city`, the first name is a column unless a table has it.
   const resolved = replaceSubexpressions(expression, (part) =>
@@ -50,6 +86,29 @@ export function compileOverRow(
       : undefined,
   );
   return compileStandardExpression(resolved, scope, context);
+}
+
+/** A `numeric` has its trailing zeros, so the value is only for a result or a column. */
+export function withScaleOf(
+  expression: Expression,
+  { type, evaluate }: CompiledExpression,
+  fields: readonly (Field | undefined)[],
+  context: PlanContext,
+): CompiledExpression["evaluate"] {
+  if (type?.variant !== "numeric") return evaluate;
+  const scale = compileOverRow(scaleCall(expression), fields, context).evaluate;
+  return (row) => withTrailingZeros(evaluate(row), type, scale(row));
+}
+
+/** The value that a write gives a column of this type. */
+export function compileWrittenValue(
+  expression: Expression,
+  type: SqlType,
+  fields: readonly (Field | undefined)[],
+  context: PlanContext,
+): CompiledExpression["evaluate"] {
+  const { evaluate } = compileAssignment(expression, type, fields, context);
+  return withScaleOf(expression, { type, evaluate }, fields, context);
 }
 
 export function compileAssignment(

@@ -25,6 +25,8 @@ export interface Field {
   readonly literal?: Scalar | undefined;
   /** The primary key of the field's table. */
   readonly tableKey?: readonly Column[] | undefined;
+  /** Set if the field is no column of the table, but the kept scale of this one. */
+  readonly scaleOf?: Column | undefined;
   /** The spelling of the fields inside a STRUCT, such as `address.city`. */
   readonly nestedNames?: readonly string[] | undefined;
 }

@@ -93,6 +93,7 @@ class StandardCompiler implements ExpressionCompiler {
       this.#scales = new ScaleCompiler(scope, {
         compile: (node) => this.compile(node),
         choose: (node, results) => this.#choose(node, () => results),
+        parameters: context.parameters,
       });
   }
 

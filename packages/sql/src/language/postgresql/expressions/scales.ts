@@ -12,8 +12,9 @@ import { type DecimalSqlType, intType, isInteger, type SqlType } from "../../../
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { asDecimalType } from "../../../common/values/widening.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
+import type { QueryParameters } from "../../expressions/parameters.ts";
 import type { ColumnScope } from "../../expressions/scope.ts";
-import { operatorCall } from "../parser/nodes.ts";
+import { operatorCall, parameterIndexOf } from "../parser/nodes.ts";
 import { cast } from "./conversions.ts";
 import { quotientScale, withDisplayScale } from "./quotients.ts";
 import { typeName, types } from "./types.ts";
@@ -25,11 +26,14 @@ interface OperandCompiler {
   compile(node: Expression): CompiledExpression;
   /** The CASE with other results. */
   choose(node: CaseExpression, results: readonly CompiledExpression[]): CompiledExpression;
+  readonly parameters: QueryParameters | undefined;
 }
 
 const [scaleName, pairName] = ["SCALE OF", "WITH SCALE"];
 
 export const scaleCall = (value: Expression): FunctionCall => operatorCall(scaleName, [value], value.at);
+
+export const isScaleCall = (node: Expression): boolean => node.type === "call" && node.name.name === scaleName;
 
 /** Its result is the tuple of the value and its scale, or NULL. It sorts like the value. */
 export const pairCall = (value: Expression): FunctionCall => operatorCall(pairName, [value], value.at);
@@ -101,7 +105,11 @@ export class ScaleCompiler {
     const value = this.#compiler.compile(node);
     const { type } = value;
     if (type?.kind !== "DECIMAL" || type.variant === "decimal") return ownScaleOf(value);
-    if (this.#scope.known(node) === undefined) return this.#derivedScaleOf(node, value) ?? ownScaleOf(value);
+    const parameter = parameterIndexOf(node);
+    if (parameter !== undefined)
+      return (row) => this.#compiler.parameters?.scaleOf(parameter) ?? ownScaleOf(value)(row);
+    if (node.type !== "column" && this.#scope.known(node) === undefined)
+      return this.#derivedScaleOf(node, value) ?? ownScaleOf(value);
     const index = this.#scope.scaleOf?.(node);
     if (index === undefined) return ownScaleOf(value);
     this.#slotCount++;
@@ -121,7 +129,7 @@ export class ScaleCompiler {
     if (choices.includes(name)) return chosenScale(value, values, scales());
     switch (name) {
       case "cast":
-        return values[0]?.type?.kind === "DECIMAL" ? scales()[0] : undefined;
+        return ["DECIMAL", "VARCHAR"].includes(values[0]?.type?.kind ?? "") ? scales()[0] : undefined;
       case "prefix":
       case "ABS":
         return operands[0]?.type === "number" ? undefined : scales()[0];
@@ -207,7 +215,7 @@ export function decimalOf(value: SqlValue, type: SqlType | null): Decimal | null
 }
 
 /** No scale removes a digit. */
-export function textWithScale(value: SqlValue, type: SqlType, scale: SqlValue): string | null {
+function textWithScale(value: SqlValue, type: SqlType, scale: SqlValue): string | null {
   const own = decimalOf(value, type);
   if (own === null) return null;
   const places = Math.max(own.scale, Number(scale));

@@ -22,7 +22,7 @@ export interface ImportSchema extends SyntaxNode {
   readonly into: string | undefined;
   /** Whether a parent has the rows of the tables that inherit from it. */
   readonly inherits: boolean;
-  /** Whether its tables get KEEP_SCALES, which 0.11 cannot read. */
+  /** Whether existing tables get KEEP_SCALES too. */
   readonly keepsScales: boolean;
   /** It precedes the name of each table. */
   readonly prefix: string;

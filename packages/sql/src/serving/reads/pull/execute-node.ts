@@ -32,9 +32,12 @@ const batchMax = 500;
 export async function* executePullNode(node: PlanNode, context: PullQueryContext): RowBatches {
   const { log } = context;
   switch (node.type) {
-    case "read":
-      yield* context.read(node);
+    case "read": {
+      // The scales would follow each row, and so move the columns of a join's other side.
+      const { keepsScales, ...source } = node.source;
+      yield* context.read(keepsScales ? { ...node, source } : node);
       return;
+    }
     case "filter":
       for await (const rows of executePullNode(node.from, context))
         yield rows.filter((row) => evaluateOrLog(node.condition, row, log) === true);

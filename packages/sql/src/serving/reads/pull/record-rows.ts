@@ -8,6 +8,7 @@ import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts
 import type { SerializedKey } from "../../../engine/records/flow.ts";
 import type { ProcessingLog } from "../../../engine/records/graph-context.ts";
 import { createKeyReader } from "../../../engine/records/key-writer.ts";
+import { observeScales } from "../../../engine/records/record-scales.ts";
 import { RowFailures } from "../../../engine/records/row-failures.ts";
 import { keyWithoutWindow, loadRecordSchemas, serializedKeyType } from "../../../engine/records/row-reader.ts";
 import {
@@ -47,7 +48,7 @@ export interface RecordRowsOptions {
 
 type PositionedRow = PartitionAndTimestamp & { readonly row: Row };
 
-/** For a table, returns only the latest row of each key, without deleted ones. */
+/** For a table, returns only the latest row of each key, without deleted ones. The scales of `scaledColumnsOf` follow each. */
 export async function* decodeRecordsToRows(node: ReadNode, records: Batches, options: RecordRowsOptions): RowBatches {
   const { source } = node;
   if (source.kind === "TABLE" && hasIrreproducibleKeyBytes(source)) {
@@ -80,8 +81,9 @@ function changeReader(
   batch: readonly StoredRecord[],
   apply: (change: RowChange, position: PartitionAndTimestamp) => void,
 ) => Promise<void> {
+  const { source, scales, begin } = observeScales(node.source);
   // `collectLatestRecords` has checked the keys of a table.
-  const changes = new SourceChangeDecoder(node, log, node.source.kind === "TABLE");
+  const changes = new SourceChangeDecoder({ ...node, source }, log, node.source.kind === "TABLE");
   const keys = serializedKeyType(node.source.window);
   return async (batch, apply) => {
     for (const stored of batch) {
@@ -98,11 +100,14 @@ function changeReader(
         continue;
       }
       const timeMs = changes.timeOf({ key, value, timestamp, headers });
+      begin(value);
       const change =
         timeMs < 0
           ? undefined
           : changes.changeOf({ key, value, timestamp: node.time ? timeMs : timestamp, headers }, stored, previous);
-      if (change !== undefined) apply(change, stored);
+      if (scales.length > 0 && typeof change === "object" && change.row !== null)
+        apply({ key: change.key, row: [...change.row, ...scales] }, stored);
+      else if (change !== undefined) apply(change, stored);
     }
   };
 }

@@ -12,7 +12,7 @@ import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { hasRecords, type StoredRecord } from "../../../engine/topics/topic-records.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
-import { fieldsOfRow } from "../../../language/postgresql/binding/row-expressions.ts";
+import { fieldsOfRow, valuesOfRow } from "../../../language/postgresql/binding/row-expressions.ts";
 import { type DataSource, generatedKeyName } from "../../../language/sources/source.ts";
 import { findRepeatedKey } from "../../copy/find-duplicate.ts";
 import { RecordSpool } from "../../copy/record-spool.ts";
@@ -121,8 +121,8 @@ async function addKeyedRecords(
   records: RecordSpool,
   { source, keyed, statement }: KeyChange,
 ): Promise<ColumnValues[]> {
-  const names = fieldsOfRow(source).map(({ name }) => name);
-  const all = rows.map((row) => new Map(names.map((name, index) => [name, row[index] ?? null])));
+  const fields = fieldsOfRow(source);
+  const all = rows.map((row) => valuesOfRow(row, fields));
   const encoded = all.map((values) => columnValuesToRecord(values, keyed, statement));
   await records.add(encoded.map((record) => ({ ...record, line: 1, timestamp: undefined })));
   return all;

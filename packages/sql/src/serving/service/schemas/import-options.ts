@@ -84,8 +84,9 @@ export function importedPropertiesOf(
     (all, name) => withList(all, name, [settings[name] ?? []].flat()),
     old?.declaration?.properties ?? [],
   );
+  // An existing table would need a new copy.
   const scales: WithClauseProperty[] =
-    statement.keepsScales && table.columns.some(({ type }) => parseType(type).kind === "numeric")
+    (statement.keepsScales || old === undefined) && table.columns.some(({ type }) => parseType(type).kind === "numeric")
       ? [{ name: { name: "KEEP_SCALES", at }, value: { type: "boolean", value: true, at }, at }]
       : [];
   const kept = withProperties(omitted ? withList(earlier, "OMIT_COLUMNS", []) : earlier, [

@@ -159,7 +159,7 @@ export class LiveQueries implements LiveSource {
     try {
       const { statement, text } = parseSelect(query);
       const { exact } = query as SqlText;
-      const context = { ...this.#parts, session, text, showsScales: true };
+      const context = { ...this.#parts, session, text };
       const select = await PreparedSelect.create(statement, [], context);
       const fields = select.columns.map(({ name, type }) => ({ written: name, type }));
       const { columns, encode } = createRowEncoder(fields, exact);

@@ -43,8 +43,6 @@ export interface PreparedSelectContext extends WriteContext {
   /** A table that does not fit in memory is read several times, instead of being refused. */
   readonly readsTablesInPasses?: boolean;
   readonly allowsSetval?: boolean;
-  /** See `PlanContext`. */
-  readonly showsScales?: boolean;
 }
 
 interface Plan {
@@ -265,7 +263,7 @@ export class PreparedSelect implements PreparedStatement {
 async function createPlan(
   statement: StandardSelect,
   parameters: QueryParameters,
-  { state, user, functions, text, allowsSetval, showsScales, session, session: { properties } }: PreparedSelectContext,
+  { state, user, functions, text, allowsSetval, session, session: { properties } }: PreparedSelectContext,
   earlier?: Plan,
 ): Promise<Plan> {
   const { catalogue } = earlier ?? state;
@@ -275,7 +273,7 @@ async function createPlan(
   const plan = {
     ...sessionPlanContext(visible.catalogue, functions, properties, postgresqlVersion),
     parameters,
-    showsScales,
+    showsScales: true,
     isPendingColumn: pendingColumnsOf(
       state.epochs,
       properties,

@@ -19,6 +19,8 @@ import { checkSourceWritable, columnValuesToRecord, rowTimeColumn, withDefaults 
 import type { RowInserter } from "../engine.ts";
 import type { CatalogueAndQueries } from "../visible-state.ts";
 import type { BatchedInserts } from "./batched-inserts.ts";
+import { withTrailingZeros } from "../../../common/values/trailing-zeros.ts";
+import { scaleOf } from "../../../engine/records/record-scales.ts";
 
 const nowhere: SyntaxNode = { at: { start: 0, end: 0 } };
 
@@ -82,9 +84,11 @@ function rowReader(
 ): (row: Readonly<Record<string, unknown>>) => Map<string, SqlValue> {
   const own = [rowTimeColumn, ...columns.filter(({ role }) => role === "key" || role === "value")];
   const readers = new Map(
-    own.map(
-      (column) => [column.name, jsonValueReader(column.type, column.name, { isInserted: true, report })] as const,
-    ),
+    own.map(({ name: column, type }) => {
+      const read = jsonValueReader(type, column, { isInserted: true, report });
+      const withZeros = (value: unknown): SqlValue => withTrailingZeros(read(value), type, scaleOf(value));
+      return [column, type.variant === "numeric" ? withZeros : read] as const;
+    }),
   );
   return (row) => {
     if (typeof row !== "object" || isMap(row) || isOpaqueObject(row))

@@ -1,0 +1,22 @@
+/** Decides which tables with their own topic keep the scales of their numbers. See `scaledColumnsOf`. */
+
+import { versionOf } from "../../language/settings/statement-version.ts";
+import { hasJsonFields } from "../../language/sources/source.ts";
+import { type Catalogue, withSource } from "./catalogue.ts";
+import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
+
+/** The statement that creates a table decides for good, so that a table of an earlier release keeps its copy. */
+export function withKeptScales(
+  outcome: StatementOutcome,
+  before: Catalogue,
+  options: Pick<ApplyStatementOptions, "version">,
+): StatementOutcome {
+  let { catalogue } = outcome;
+  for (const source of outcome.catalogue.sources.values()) {
+    const old = before.sources.get(source.name);
+    if (source === old || source.keepsScales || source.kind !== "TABLE" || !source.ownsTopic) continue;
+    if (hasJsonFields(source) && (old === undefined ? versionOf(options).keepsScales : old.keepsScales))
+      catalogue = withSource(catalogue, { ...source, keepsScales: true });
+  }
+  return catalogue === outcome.catalogue ? outcome : { ...outcome, catalogue };
+}

@@ -1,0 +1,61 @@
+/** Notes the scale that a record gives each `numeric` without a precision. The value itself does not have it. */
+
+import { isPlainObject, isRawJsonNumber } from "@samsa/values";
+import { numericType } from "../../common/values/postgresql-types.ts";
+import type { SqlValue } from "../../common/values/sql-value.ts";
+import { scaleOfText } from "../../common/values/trailing-zeros.ts";
+import { type DataSource, scaledColumnsOf } from "../../language/sources/source.ts";
+import { visitNumberFields } from "../../storage/formats/json-scales.ts";
+import { fieldNameOf } from "../../storage/formats/row-format.ts";
+
+export interface RecordScales {
+  /** The decoders of this source complete `scales`. */
+  readonly source: DataSource;
+  /** In the order of `scaledColumnsOf`. */
+  readonly scales: SqlValue[];
+  /** Precedes the decoding of each record. */
+  readonly begin: (value: Uint8Array | null) => void;
+}
+
+export function observeScales(source: DataSource): RecordScales {
+  const scaled = scaledColumnsOf(source);
+  const scales: SqlValue[] = scaled.map(() => null);
+  if (scaled.length === 0) return { source, scales, begin() {} };
+  if (source.envelope === undefined) return { source, scales, begin: scaleReaderOf(source, scales) };
+  const columns = source.columns.map((column) => {
+    const at = scaled.indexOf(column);
+    const observe = (plain: unknown): void => {
+      scales[at] = scaleOf(plain);
+    };
+    return at < 0 ? column : { ...column, observe };
+  });
+  return { source: { ...source, columns }, scales, begin: () => void scales.fill(null) };
+}
+
+/** Those of a record without the fields, which has the defaults with which their columns were added. */
+export function missingScalesOf(source: DataSource): SqlValue[] {
+  return scaledColumnsOf(source).map((column) => scaleOfText(source.missingFields?.get(fieldNameOf(column))));
+}
+
+/** The value of a table with its own topic also has the key's columns. */
+function scaleReaderOf(source: DataSource, scales: SqlValue[]): RecordScales["begin"] {
+  const names = scaledColumnsOf(source).map((column) => JSON.stringify(fieldNameOf(column)).toUpperCase());
+  const missing = missingScalesOf(source);
+  const note = (name: string, scale: number): void => {
+    const at = names.indexOf(name.toUpperCase());
+    if (at >= 0) scales[at] = Math.min(scale, numericType.scale);
+  };
+  const leastScale = missing.some(Boolean) ? 0 : 1;
+  return (value) => {
+    for (let at = 0; at < scales.length; at++) scales[at] = missing[at] ?? null;
+    if (value !== null) visitNumberFields(value, leastScale, note);
+  };
+}
+
+/** A connector writes a text such as `1.50`, or Debezium's VariableScaleDecimal. */
+export function scaleOf(plain: unknown): number | null {
+  const text = isRawJsonNumber(plain) ? plain.rawJSON : plain;
+  const scale = isPlainObject(text) ? text.scale : scaleOfText(text);
+  // Further places are rounded away, so zeros must not stand for them.
+  return typeof scale === "number" ? Math.min(scale, numericType.scale) : null;
+}
