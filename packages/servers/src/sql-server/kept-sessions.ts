@@ -97,7 +97,7 @@ export class KeptSessions {
   #expireLater(id: unknown, kept: KeptSession): void {
     const expire = (): void => {
       this.#sessions.delete(id);
-      endSession(kept.session);
+      void endSession(kept.session);
     };
     kept.expiry = setTimeout(expire, this.#limits.keptSessionMs).unref();
   }

@@ -191,3 +191,33 @@ test("an applied file adds, changes and keeps constraints, also those of tables 
     await assert.rejects(servers.apply("one", file(9, "name").replace("(VALUE) < 9", "(VALUE) < 8")), /domain label/);
     assert.deepEqual(await servers.apply("one", file(9, "name")), []);
   }));
+
+test("a server that does not own the writes fills a table that its transaction creates again", () =>
+  play(async (_, one, two) => {
+    const seed = [
+      "BEGIN",
+      "DROP TABLE members",
+      "CREATE TABLE members (id serial PRIMARY KEY, team int REFERENCES teams, mail text UNIQUE)",
+      "INSERT INTO teams VALUES (3, 'c')",
+      "INSERT INTO members (team) VALUES (1), (3)",
+    ];
+    await one("INSERT INTO members VALUES (9, 2)");
+    await runAll(two, ...seed, "ROLLBACK", ...seed);
+    await one("SET lock_timeout = '1s'");
+    assert.equal(await outcomeOf(one("DELETE FROM teams WHERE id = 1")), "55P03");
+    assert.equal(await outcomeOf(one("SELECT id, team FROM members")), "9|2");
+    await two("COMMIT");
+    assert.equal(await outcomeOf(one("INSERT INTO members (team) VALUES (2) RETURNING id")), "3");
+    assert.equal(await outcomeOf(one("SELECT id, team FROM members ORDER BY id")), "1|1, 2|3, 3|2");
+  }));
+
+test("a lost session's migration is undone before its advisory lock is free, except where another one writes", () =>
+  play(async (servers, one, two) => {
+    const lock = "SELECT pg_advisory_lock(7)";
+    await runAll(two, lock, "BEGIN", "CREATE TABLE half (id int)", "CREATE TABLE used (id int)");
+    await runAll(one, "BEGIN", "INSERT INTO used VALUES (1)");
+    two.close();
+    await runAll(servers.connect("one"), lock, "CREATE TABLE half (id int)");
+    await one("COMMIT");
+    assert.equal(await outcomeOf(one("SELECT id FROM used")), "1");
+  }));

@@ -108,7 +108,7 @@ test("a wait for a row ends with a deadlock, with lock_timeout, or with the othe
     await Promise.all([one(add, 1, 1), two(add, 1, 2)]);
     assert.deepEqual((await Promise.all([one(add, 1, 2), two(add, 1, 1)])).sort(), ["40P01", "UPDATE 1"]);
     assert.equal(await three(add, 1, 1), "55P03");
-    for (const { session } of [one, two]) endSession(session);
+    for (const { session } of [one, two]) await endSession(session);
     assert.equal(await three(`${add} RETURNING n`, 5, 1), "UPDATE 1 | n | 5");
   }));
 

@@ -165,7 +165,7 @@ export class WritingServers {
           throw error instanceof SqlFailure ? error : new SqlFailure("lost", text);
         });
     return Object.assign(run, {
-      close: () => void clock.setTimer(1, () => endSession(session)),
+      close: () => void clock.setTimer(1, () => void endSession(session)),
       isOpen: () => this.#processes.get(host)?.service === service,
     });
   }

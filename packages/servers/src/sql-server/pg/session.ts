@@ -109,7 +109,7 @@ export class PgSession {
   }
 
   end(): void {
-    endSession(this.#session);
+    void endSession(this.#session);
   }
 
   #report(name: string): void {

@@ -42,7 +42,8 @@ test("a failed migration keeps the table and the column that it has dropped", as
   );
   assert.equal(await run("SELECT note FROM orders", other), "a");
   assert.equal(await run("ROLLBACK; BEGIN; SAVEPOINT s; DROP TABLE orders; ROLLBACK TO s; COMMIT"), "");
-  assert.equal(await run("DROP TABLE orders; CREATE TABLE orders (n int); INSERT INTO orders VALUES (1)"), "E:0A000");
+  const again = "DROP TABLE orders; CREATE TABLE orders (n int); INSERT INTO orders VALUES (1)";
+  assert.equal(await run(`${again}; SELECT n / 0 FROM orders`), "E:22012");
   assert.equal(await run("SELECT note FROM orders"), "a");
   assert.equal(await run(move), "");
   assert.equal(await run("SELECT cents FROM purchases; SELECT * FROM orders", other), "5 E:42P01");
@@ -104,4 +105,100 @@ test("a transaction gives the name of an index that it has dropped to a new one"
   assert.equal(await run("BEGIN; DROP INDEX taken; CREATE UNIQUE INDEX taken ON slots (a, b); COMMIT"), "");
   assert.equal(await run("INSERT INTO slots VALUES (1, 1, 1), (2, 1, 2)"), "");
   assert.equal(await run("INSERT INTO slots VALUES (3, 1, 2)"), "E:23505");
+});
+
+test("a seed script runs again, and others read the former rows until its COMMIT", async () => {
+  const seed = (name: string): string => `
+    DROP TABLE IF EXISTS books, authors;
+    DROP TYPE IF EXISTS genre;
+    CREATE TYPE genre AS ENUM ('novel', '${name}');
+    CREATE TABLE authors (id serial PRIMARY KEY, name text UNIQUE);
+    CREATE TABLE books (author int REFERENCES authors ON DELETE CASCADE, genre genre);
+    CREATE INDEX ON books (author);
+    INSERT INTO authors (name) VALUES ('${name}'), ('gone');
+    INSERT INTO authors VALUES (7, 'seventh');
+    INSERT INTO authors (name) VALUES ('last');
+    INSERT INTO books SELECT id, '${name}' FROM authors;
+    DELETE FROM authors WHERE name = 'gone';
+    UPDATE authors SET name = 'next' WHERE id = 8;
+    SELECT setval('authors_id_seq', 20)`;
+  const read = "SELECT concat(id, name, genre) FROM authors JOIN books ON author = id ORDER BY id";
+  assert.equal(await run(seed("a")), "20");
+  assert.equal(await run(`BEGIN; ${seed("b")}; ${read}`), "20 1bb 7seventhb 8nextb");
+  assert.equal(await run(read, other), "1aa 7seventha 8nexta");
+  const refused = {
+    "INSERT INTO authors VALUES (1)": "E:23505",
+    "INSERT INTO authors (name) VALUES ('next')": "E:23505",
+    "INSERT INTO books VALUES (2)": "E:23503",
+    "ALTER TABLE books ADD UNIQUE (genre)": "E:23505",
+  };
+  for (const [text, expected] of Object.entries(refused)) {
+    assert.equal(await run(`SAVEPOINT s; ${text}`), expected, text);
+    await run("ROLLBACK TO s");
+  }
+  assert.equal(await run("COMMIT"), "", String(client.reports));
+  assert.equal(await run(read, other), "1bb 7seventhb 8nextb");
+  assert.equal(await run("INSERT INTO authors (name) VALUES ('new') RETURNING id", other), "21");
+  const further = "CREATE TABLE prizes (author int REFERENCES authors DEFERRABLE INITIALLY DEFERRED)";
+  assert.equal(await run(`${seed("c")}; ${further}; INSERT INTO prizes VALUES (2)`), "20 E:23503");
+  assert.equal(await run(read), "1bb 7seventhb 8nextb");
+  assert.equal(await run(`${seed("c")}; ${further}; INSERT INTO prizes VALUES (1)`), "20");
+  assert.equal(await run(`${read}; SELECT * FROM prizes`, other), "1cc 7seventhc 8nextc 1");
+});
+
+test("a table is rebuilt through a second one, with a parent that stays", async () => {
+  await run("CREATE TABLE teams (id int PRIMARY KEY); CREATE TABLE players (id int, team int REFERENCES teams)");
+  await run("INSERT INTO teams VALUES (1); INSERT INTO players VALUES (5, 1)");
+  const rebuild = `
+    CREATE TABLE saved (id int, team int); INSERT INTO saved SELECT * FROM players; DROP TABLE players;
+    CREATE TABLE players (id bigint, team int REFERENCES teams); INSERT INTO players SELECT * FROM saved;
+    ALTER TABLE players RENAME id TO number; INSERT INTO teams VALUES (2); INSERT INTO players VALUES (6, 2);
+    ALTER TABLE players ADD PRIMARY KEY (number); DROP TABLE saved`;
+  assert.equal(await run(rebuild), "", String(client.reports));
+  assert.equal(await run("SELECT number FROM players ORDER BY 1; DELETE FROM teams", other), "5 6 E:23503");
+});
+
+const migration = `
+  CREATE TABLE tags (id serial PRIMARY KEY, note int);
+  CREATE TYPE colour AS ENUM ('red');
+  CREATE TABLE labels (id int PRIMARY KEY, colour colour);
+  ALTER TABLE tags ADD label int REFERENCES labels, ADD colour colour;
+  ALTER TABLE notes ADD state text NOT NULL DEFAULT 'open', ADD token uuid DEFAULT gen_random_uuid();
+  ALTER TABLE notes ADD CONSTRAINT short CHECK (length(body) < 9), ALTER body SET NOT NULL;
+  CREATE INDEX "notesByState" ON notes (state);
+  CREATE UNIQUE INDEX one_body ON notes (body);
+  CREATE VIEW open_notes AS SELECT * FROM notes WHERE state = 'open';
+  CREATE MATERIALIZED VIEW tag_count AS SELECT count(*) FROM tags;
+  INSERT INTO tags (note) SELECT id FROM open_notes`;
+
+test("a failed migration leaves nothing behind, so it can run again", async () => {
+  await run("CREATE TABLE notes (id int PRIMARY KEY, body text); INSERT INTO notes VALUES (1, 'a')");
+  assert.equal(await run(`${migration}; SELECT 1 / 0`), "E:22012");
+  assert.equal(await run("INSERT INTO notes VALUES (2, NULL), (3, 'a'), (4, 'a long body')"), "");
+  assert.equal(await run("SELECT state FROM notes"), "E:42703");
+  await run("DELETE FROM notes WHERE id > 1");
+  assert.equal(await run(`BEGIN; CREATE TABLE stays (id int); SAVEPOINT s; ${migration}`), "", String(client.reports));
+  assert.deepEqual([await run("ROLLBACK TO s"), client.reports], ["", []]);
+  assert.equal(await run(`${migration}; COMMIT`), "", String(client.reports));
+  assert.equal(await run("SELECT note FROM tags; SELECT count(*) FROM stays", other), "1 0");
+});
+
+test("a connection that ends in a migration has undone it when its advisory lock is free", async () => {
+  {
+    using ending = await RawPgClient.open(port);
+    await run("SELECT pg_advisory_lock(7); BEGIN; CREATE TABLE half (id int)", ending);
+  }
+  assert.equal(await run("SELECT pg_advisory_lock(7); CREATE TABLE half (id int)"), "");
+});
+
+test("ROLLBACK keeps a table and a column in which another connection has committed values", async () => {
+  await run("CREATE TABLE cars (id int PRIMARY KEY)");
+  await run("BEGIN; CREATE TABLE used (id int); ALTER TABLE cars ADD seats int DEFAULT 4, ADD doors int DEFAULT 4");
+  await run("INSERT INTO used VALUES (1); INSERT INTO cars (id, doors) VALUES (1, 2)", other);
+  await run("ROLLBACK");
+  assert.deepEqual(
+    client.reports.map((report) => /The \w+ \S+ stays/.exec(report)?.[0]),
+    ["The column cars.doors stays", "The table used stays"],
+  );
+  assert.equal(await run("SELECT * FROM used; SELECT doors FROM cars; SELECT seats FROM cars"), "1 2 E:42703");
 });

@@ -2,6 +2,7 @@
 
 import { findMissingPermission } from "@samsa/client/internals";
 import { conditionError } from "../../common/parser/sql-state.ts";
+import { topicAfterCommit } from "../../language/sources/uncommitted-tables.ts";
 import type { AuthenticatedUser, TopicAccess } from "./user.ts";
 
 export interface RequiredTopicAccess extends Partial<TopicAccess> {
@@ -14,8 +15,8 @@ export async function requirePermissions(
   { reads = [], writes = [], deletes = [] }: RequiredTopicAccess,
 ): Promise<void> {
   const required = [
-    ...reads.map((name) => ({ name, operation: "READ" }) as const),
-    ...writes.map((name) => ({ name, operation: "WRITE" }) as const),
+    ...reads.map(topicAfterCommit).map((name) => ({ name, operation: "READ" }) as const),
+    ...writes.map(topicAfterCommit).map((name) => ({ name, operation: "WRITE" }) as const),
     ...deletes.map((name) => ({ name, operation: "DELETE" }) as const),
   ];
   const missing = await findMissingPermission(kafka, required);

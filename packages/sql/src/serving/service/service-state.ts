@@ -77,6 +77,8 @@ export interface SqlServiceStateOptions {
 export interface ExecutedStatement extends StatementOutcome {
   /** The statement's offset in the log; -1 if there was nothing to do. */
   readonly number: number;
+  /** The catalogue directly before it. */
+  readonly before: Catalogue;
 }
 
 /** How long DELETE TOPIC waits for the queries that write to the topic to stop, also on other servers. */
@@ -305,7 +307,7 @@ export class SqlServiceState {
         ...(hasCorrections(checked.catalogue.queries.get(checked.queryId ?? "")) && { hasCorrections: true }),
       };
     });
-    if (done === undefined) return { ...checked, number: -1 };
+    if (done === undefined) return { ...checked, number: -1, before };
     const { outcome, number } = done;
     if (Error.isError(outcome)) throw outcome;
     for (const topic of outcome.cascadedTopics ?? []) await this.#deleteTopic(topic, user?.kafka ?? kafka);
@@ -319,7 +321,7 @@ export class SqlServiceState {
       ...(outcome.warnings ?? []),
       ...(await stopCompactionForStreams(user?.kafka ?? kafka, before, outcome.catalogue)),
     ];
-    return { ...outcome, message, warnings, number };
+    return { ...outcome, message, warnings, number, before };
   }
 
   /** Also stops the queries on this server. */

@@ -134,7 +134,7 @@ export class SqlService implements SqlEngine {
         onChange,
       );
     } finally {
-      endSession(session);
+      await endSession(session);
     }
   }
 

@@ -8,6 +8,7 @@ import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "../../engi
 import { ViewTaskMoved } from "../../engine/views/task/result-snapshot.ts";
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import { type DataSource, extensionOffsetsOf } from "../../language/sources/source.ts";
+import { isUncommitted } from "../../language/sources/uncommitted-tables.ts";
 import type { StoreReader } from "../reads/access/store-reader.ts";
 import { hasSmallTopic, restorePollIntervalMs, restoreWaitMsMax } from "../reads/pull/restoring-table.ts";
 import type { EpochReadOptions } from "../reads/views/common-epoch.ts";
@@ -126,7 +127,8 @@ export async function withAllSpellings(
   if (!hasCaselessKey(source)) return keys;
   const [read, fold] = [createKeyReader(sourceKeyFormatAndColumns(source)), idFolderOf(source)];
   const folded = new Set(keys.map((key) => fold(idOfKey(key, source))));
-  const ids = new Set([...folded, ...(await options.tables.spellings(source, folded, options))]);
+  const committed = isUncommitted(source) ? [] : await options.tables.spellings(source, folded, options);
+  const ids = new Set([...folded, ...committed]);
   const own = options.pending?.sources.has(source.topic) ? options.pending.recordsOf(source.topic) : [];
   for await (const records of own)
     for (const { key } of records) {

@@ -4,6 +4,7 @@ import { toBufferView } from "@samsa/values";
 import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import { readTopicRecords } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
+import { isUncommitted } from "../../language/sources/uncommitted-tables.ts";
 import { flatMapInBatches } from "../reads/pull/execute-node.ts";
 import { HashRange } from "../reads/pull/hash-range.ts";
 import { LatestByKey } from "../reads/pull/latest-records.ts";
@@ -75,7 +76,8 @@ export async function visitRecords(
 ): Promise<void> {
   const { topic } = source;
   const [idOf, whole] = [keyIdentifier(source), new Map([[topic, "earliest" as const]])];
-  const committed = pending?.truncationOf(topic) ? [] : readTopicRecords(kafka, whole, { endsWithLast: true, signal });
+  const isEmptied = pending?.truncationOf(topic) !== undefined || isUncommitted(source);
+  const committed = isEmptied ? [] : readTopicRecords(kafka, whole, { endsWithLast: true, signal });
   for (const batches of [committed, pending?.recordsOf(topic, ids) ?? []])
     for await (const batch of batches)
       for (const record of batch) if (record.key !== null) visit(idOf(record.key, record.headers?.headers), record);

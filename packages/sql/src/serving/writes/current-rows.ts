@@ -7,6 +7,7 @@ import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
 import { readTopicRecords, type StoredRecord } from "../../engine/topics/topic-records.ts";
 import type { ReadNode } from "../../language/planning/plan-nodes.ts";
 import type { DataSource } from "../../language/sources/source.ts";
+import { isUncommitted } from "../../language/sources/uncommitted-tables.ts";
 import { flatMapInBatches, type RowBatches } from "../reads/pull/execute-node.ts";
 import { type PackedRecord, unpackRecord } from "../reads/pull/latest-records.ts";
 import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
@@ -48,7 +49,8 @@ export async function* readCurrentRows(
   const store = isAfterLoad && hasCopy ? await openCurrentStore(source, options) : undefined;
   if (store !== undefined) return yield* readAllRows(store, options);
   const ends = options.ownEnds?.get(source.topic);
-  const cached = truncation ? new Map<string, PackedRecord>() : await readCachedRecords(source, options);
+  const isEmptied = truncation !== undefined || isUncommitted(source);
+  const cached = isEmptied ? new Map<string, PackedRecord>() : await readCachedRecords(source, options);
   const ranges = ends && new Map(ends.map((end, partition) => [partition, { start: 0, end }]));
   const positions = new Map([[source.topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
   const node: ReadNode = { type: "read", source };

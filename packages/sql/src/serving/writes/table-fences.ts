@@ -12,6 +12,7 @@ import { type Logger, messageOf, type Timer } from "@samsa/env";
 import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
 import { isGuarded } from "../../language/sources/constraints.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
+import { isUncommitted } from "../../language/sources/uncommitted-tables.ts";
 import { TransactionSupport } from "./transaction-support.ts";
 
 /** `unfenced` if the server lacks a permission, or the cluster has no transactions. */
@@ -48,7 +49,7 @@ const entriesMax = 1000;
 const idleMsMax = 3_600_000;
 
 /** A stream has no keys, serial columns or locks. */
-export const needsOwner = ({ kind }: DataSource): boolean => kind === "TABLE";
+export const needsOwner = (source: DataSource): boolean => source.kind === "TABLE" && !isUncommitted(source);
 
 export function isPermanentRefusal(error: unknown): boolean {
   return KafkaError.is(error) && /AUTHORIZATION_FAILED$|^UNSUPPORTED|^INVALID_REQUEST$/.test(error.code);

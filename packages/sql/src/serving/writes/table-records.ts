@@ -10,6 +10,7 @@ import type { TopicReadOptions } from "../../engine/topics/topic-records.ts";
 import { partitionRangesOf, readTopicRecords, type StoredRecord } from "../../engine/topics/topic-records.ts";
 import { fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
 import type { DataSource, SerialCounter } from "../../language/sources/source.ts";
+import { isUncommitted } from "../../language/sources/uncommitted-tables.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
@@ -35,6 +36,7 @@ export async function fetchStableEnds(
   topic: string,
   { kafka, deadline }: TableReadOptions,
 ): Promise<{ readonly partitions: Awaited<ReturnType<typeof partitionRangesOf>>; readonly ends: readonly number[] }> {
+  if (isUncommitted({ topic })) return { partitions: [], ends: [] };
   const [partitions, written] = await Promise.all([
     partitionRangesOf(kafka, new Map([[topic, "earliest"]])),
     fetchHighWatermarks(kafka.cluster, [topic], deadline),

@@ -105,7 +105,30 @@ export function needsTransaction(statement: Statement): boolean {
   if (statement.type === "set" || statement.type === "unset") return statement.scope === "local";
   if (statement.type === "insert select") return statement.asWrite !== undefined;
   if (statement.type === "copy") return statement.rows.direction === "in";
-  return statement.type === "write rows" || isDestructive(statement);
+  if (statement.type === "create source") return statement.query === undefined;
+  return statement.type === "write rows" || isDestructive(statement) || additions.includes(statement.type);
+}
+
+const additions: readonly Statement["type"][] = [
+  "alter table",
+  "create index",
+  "create plain view",
+  "create type",
+  "create view",
+];
+
+/** Whether the objects that exist before and after it get at most new columns, indexes and constraints. */
+export function onlyAdds(statement: Statement): boolean {
+  if ("isReplacing" in statement && statement.isReplacing) return false;
+  if (statement.type !== "alter table") return /^(?:create|drop) /.test(statement.type);
+  const { changes, constraints = [], properties, isRefresh } = statement;
+  return (
+    (properties ?? isRefresh) === undefined &&
+    constraints.every(({ type }) => type === "add") &&
+    changes.every(
+      (each) => each.type === "add" || (each.type === "change" && String(Object.keys(each.to)) === "isNotNull"),
+    )
+  );
 }
 
 /** Whether it removes something, such as a column's former name or default, or can change stored values. */

@@ -18,6 +18,7 @@ import type { TrackedQuery } from "../../../engine/epochs/tracked-query.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
 import { ViewTaskMoved } from "../../../engine/views/task/result-snapshot.ts";
 import { type DataSource, kindInWords } from "../../../language/sources/source.ts";
+import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 
 export interface FreshContext {
   readonly epochs: ServiceEpochs;
@@ -63,7 +64,7 @@ async function awaitCurrentVersions(
   const upstream = new Set(views);
   for (const view of upstream) for (const input of view.inputViews) upstream.add(input);
   const all = [...new Set(sources.flatMap(({ topic }) => epochs.views.get(topic)?.allSourceTopics ?? [topic]))];
-  const topics = all.filter((topic) => context.isAwaited?.(topic) ?? true);
+  const topics = all.filter((topic) => !isUncommitted({ topic }) && (context.isAwaited?.(topic) ?? true));
   if (topics.length === 0) return [];
   const faults: SourceFault[] = [];
   const writers = [...queries.values()].filter(

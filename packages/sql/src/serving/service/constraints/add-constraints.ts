@@ -27,6 +27,7 @@ import { PendingWrites } from "../../writes/pending-writes.ts";
 import { fetchStableEnds } from "../../writes/table-records.ts";
 import { withCurrentRows } from "../copy/whole-table.ts";
 import type { ExecutedStatement } from "../service-state.ts";
+import { waitingSourcesOf } from "../sessions/planned-catalogue.ts";
 import { stateOfSession } from "../sessions/session-state.ts";
 import { type WriteContext, withOwner } from "../sessions/write-owner.ts";
 import type { Enforcement } from "./enforce-constraints.ts";
@@ -82,19 +83,31 @@ export function planAddition(
   const { transaction } = stateOfSession(context.session);
   const { sources } = context.state.catalogue;
   // The rows of such a table are only checked when the statement runs.
-  const unusable = new Set(transaction?.deferred?.flatMap((each) => each.unusable));
+  const { unusable, newTables } = waitingSourcesOf(transaction?.deferred);
+  const isUsable = (name: string): boolean => before.sources.has(name) && !unusable.has(name);
   const existing = (name: string): DataSource[] =>
-    [sources.get(name) ?? []].flat().filter(({ ownsTopic }) => ownsTopic && !unusable.has(name));
+    [sources.get(name) ?? []].flat().filter(({ ownsTopic }) => ownsTopic && isUsable(name) && !newTables.has(name));
+  const asPlanned = (table: DataSource): DataSource => {
+    const topic = newTables.get(table.name)?.topic;
+    return topic === undefined ? table : { ...table, topic };
+  };
+  const hasRows = ({ name }: DataSource): boolean =>
+    existing(name).length > 0 || (newTables.has(name) && isUsable(name)) || outcome.newTopic?.isAdopted === true;
+  const tables = Array.from(outcome.catalogue.sources, ([name, table]) => [name, asPlanned(table)] as const);
   const involved = all.flatMap(({ table, foreignKeys }) => [table.name, ...foreignKeys.map(({ parent }) => parent)]);
   // Outside a transaction, another lease has locked it to fill its new columns.
   const filled = !transaction && outcome.addedColumns?.filledColumns.length ? all[0]?.table.name : undefined;
   return {
     ...context,
     before,
-    after: outcome.catalogue,
+    after: { ...outcome.catalogue, sources: new Map(tables) },
     rules: all
-      .filter(({ table }) => existing(table.name).length > 0 || outcome.newTopic?.isAdopted)
-      .map((rules) => ({ ...rules, foreignKeys: rules.foreignKeys.filter(({ parent }) => !unusable.has(parent)) })),
+      .filter(({ table }) => hasRows(table))
+      .map((rules) => ({
+        ...rules,
+        table: asPlanned(rules.table),
+        foreignKeys: rules.foreignKeys.filter(({ parent }) => !unusable.has(parent)),
+      })),
     locked: involved.filter((name) => name !== filled).flatMap(existing),
     pending: transaction?.pending ?? context.heldLocks ?? new PendingWrites(context.memory.openAccount()),
   };

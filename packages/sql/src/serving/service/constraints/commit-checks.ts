@@ -3,6 +3,7 @@
 import { sqlStateOf } from "../../../common/parser/sql-state.ts";
 import { type Constraint, hasSameConstraints, isGuarded } from "../../../language/sources/constraints.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
+import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import { type Claim, isDeferred } from "../../writes/constraints/claims.ts";
 import { conflictError } from "../../writes/write-conflicts.ts";
 import { committedSourceOf } from "../sessions/planned-catalogue.ts";
@@ -23,7 +24,9 @@ export async function checkDeferred(enforcement: Enforcement): Promise<void> {
 /** The lease is new. With `has locks`, another lease still has the locks, and this one only needs the fences. */
 export async function checkAgain(enforcement: Enforcement, need: "needs locks" | "has locks"): Promise<void> {
   const { pending, state } = enforcement;
-  const written = [...new Set([...pending.records, ...pending.loads].map(({ source }) => source))];
+  const written = [...new Set([...pending.records, ...pending.loads].map(({ source }) => source))].filter(
+    (source) => !isUncommitted(source),
+  );
   const hasMissedConstraint = (old: DataSource): boolean =>
     !hasSameConstraints(state.catalogue.sources.get(old.name) ?? old, old);
   const changed = need === "needs locks" ? written.map(committedSourceOf).find(hasMissedConstraint) : undefined;
@@ -53,6 +56,7 @@ const asNoAction = (claim: Claim): Claim => (claim.kind === "children" ? { ...cl
 function openClaimsOf({ pending, state }: Enforcement): Claim[] {
   return pending.claims.filter((claim) => {
     const { source } = claim.kind === "unique" ? claim.key : claim.child;
+    if (isUncommitted(source)) return true;
     const { uniques = [], foreignKeys = [] } = state.catalogue.sources.get(source.name)?.constraints ?? {};
     // A renamed one keeps its position in the text of its statement.
     return [...uniques, ...foreignKeys].some(

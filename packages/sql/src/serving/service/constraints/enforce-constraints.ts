@@ -14,6 +14,7 @@ import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
+import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import type { WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
 import { type SelectContext, sessionPlanContext } from "../../reads/select/plan-select.ts";
 import { claimsOf, locksOf } from "../../writes/constraints/changed-values.ts";
@@ -75,10 +76,10 @@ async function addWithActions(
   add: AddRecords,
   enforcement: Enforcement,
 ): ReturnType<AddRecords> {
-  const { pending, lease, session, signal, user, world, state } = enforcement;
+  const { pending, user, world, state } = enforcement;
   const selectContext = contextOfConstraints(enforcement);
   const { name, constraints } = committedSourceOf(first.source);
-  if (state.catalogue.sources.get(name)?.constraints !== constraints) return undefined;
+  if (!isUncommitted(first.source) && state.catalogue.sources.get(name)?.constraints !== constraints) return undefined;
   const all: Claim[] = [];
   const addClaiming = async (plan: PlannedWrite): ReturnType<AddRecords> => {
     let claims: Claim[] = [];
@@ -105,7 +106,7 @@ async function addWithActions(
     if (!hasAction(claim)) continue;
     const { source } = claim.child;
     if (user !== undefined) await requirePermissions(user, { writes: [source.topic] });
-    await lease.guard(source, leaseWaitOf(session, signal));
+    await guardTables([source], enforcement);
     if ((await addClaiming(planAction(claim, { statement, selectContext }))) === undefined) return undefined;
   }
   // A default can be the very value that the parent has given up.
@@ -133,12 +134,13 @@ export async function guardTables(
   { lease, session, signal }: Enforcement,
 ): Promise<void> {
   for (const table of new Map(tables.map((each) => [each.topic, each])).values())
-    await lease.guard(table, leaseWaitOf(session, signal));
+    if (!isUncommitted(table)) await lease.guard(table, leaseWaitOf(session, signal));
 }
 
 /** The rows are read afterwards, so it does not matter who had the locks before. */
 export async function lockClaims(claims: readonly Claim[], { lease, session, signal }: Enforcement): Promise<void> {
-  if (claims.length > 0) await lease.lock([...new Set(claims.flatMap(locksOf))].sort(), lockWaitOf(session, signal));
+  const shared = claims.filter((claim) => !isUncommitted((claim.kind === "unique" ? claim.key : claim.parent).source));
+  if (shared.length > 0) await lease.lock([...new Set(shared.flatMap(locksOf))].sort(), lockWaitOf(session, signal));
 }
 
 /** Rejects with the violation of the first that is false. */

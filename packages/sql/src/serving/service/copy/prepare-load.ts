@@ -14,6 +14,7 @@ import { requirePermissions } from "../../../engine/users/require-permissions.ts
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
 import { isGuarded } from "../../../language/sources/constraints.ts";
 import { enforcesKey } from "../../../language/sources/source.ts";
+import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
 import type { CopyLoad, CopyStatement } from "../../../language/statements/postgresql/copy.ts";
 import { type DuplicateKey, findExistingKey, findRepeatedKey } from "../../copy/find-duplicate.ts";
@@ -103,7 +104,7 @@ async function loadRows(input: AsyncIterable<Uint8Array>, load: Load): Promise<n
   for await (const bytes of input) await data.append(bytes);
   const bytesMax = isGuarded(source) ? smallGuardedLoadBytesMax : smallLoadBytesMax;
   // Keys with a schema can only be compared as values.
-  if (data.sizeBytes <= bytesMax || (enforcesKey(source) && hasIrreproducibleKeyBytes(source)))
+  if (data.sizeBytes <= bytesMax || isUncommitted(source) || (enforcesKey(source) && hasIrreproducibleKeyBytes(source)))
     return await insert(data, load);
   if (isGuarded(source)) return await withTransaction(load, (pending) => addGuardedLoad(data, pending, load));
   return await (transaction === undefined ? loadWholeTable(data, load) : addLoad(data, transaction.pending, load));

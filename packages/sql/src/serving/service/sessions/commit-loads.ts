@@ -7,6 +7,7 @@
 
 import { Deadline } from "@samsa/client/internals";
 import { conditionError } from "../../../common/parser/sql-state.ts";
+import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import { type PendingWrites, pendingBytesOf } from "../../writes/pending-writes.ts";
 import { rowNameOf } from "../../writes/row-locks.ts";
 import { needsOwner } from "../../writes/table-fences.ts";
@@ -26,7 +27,9 @@ export async function commitLoads(
   context: WriteContext,
   requireValid: () => void,
 ): Promise<void> {
-  const { records, loads, sources } = pending;
+  const { loads } = pending;
+  const records = pending.records.filter(({ source }) => !isUncommitted(source));
+  const sources = new Map([...pending.sources].filter(([, source]) => !isUncommitted(source)));
   const { kafka, world, session } = context;
   const { signal } = new AbortController();
   const wait = leaseWaitOf(session, signal);

@@ -1,13 +1,17 @@
-/** Makes the changes of a transaction permanent: first its rows, and then the definitions that have waited. */
+/** Makes the changes of a transaction permanent: first its rows, and then the definitions that have waited. A table that one of these creates gets its rows directly after it. */
 
 import { messageOf } from "@samsa/env";
-import { conditionError } from "../../../common/parser/sql-state.ts";
+import { defaultSpelling } from "../../../common/parser/names.ts";
+import { conditionError, conditionOf } from "../../../common/parser/sql-state.ts";
+import { findSource } from "../../../engine/catalogue/catalogue.ts";
+import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { LocalLease } from "../../writes/write-lease.ts";
 import type { StatementRunOptions } from "../engine.ts";
 import { commitWrites } from "./execute-write.ts";
 import { applyDeferred } from "./planned-catalogue.ts";
 import { type DeferredDefinition, type SessionTransaction, stateOfSession } from "./session-state.ts";
+import { commitUncommittedRows } from "./uncommitted-rows.ts";
 import { widenWrittenColumns } from "./widen-columns.ts";
 import type { WriteContext } from "./write-owner.ts";
 
@@ -25,7 +29,13 @@ export async function commitTransaction(
     if (deferred.length > 0)
       for (const warning of await widenWrittenColumns(pending, deferred, context)) notify?.(warning);
     await commitWrites(pending, context);
-    if (deferred.length > 0) await runDefinitions(deferred, pending, notify);
+    transaction.undos.length = 0;
+    transaction.created.clear();
+    if (deferred.length > 0) await runDefinitions(deferred, pending, context, notify);
+  } catch (error) {
+    // The rows may be committed, and need their columns and constraints.
+    if (conditionOf(error) === "transaction_resolution_unknown") transaction.undos.length = 0;
+    throw error;
   } finally {
     pending.truncate();
   }
@@ -38,18 +48,30 @@ export async function commitTransaction(
 async function runDefinitions(
   deferred: readonly DeferredDefinition[],
   pending: PendingWrites,
+  context: WriteContext,
   notify: StatementRunOptions["onNotice"],
 ): Promise<void> {
   const checked = deferred.slice(0, deferred.findLastIndex(({ addsConstraints }) => addsConstraints) + 1);
-  const keepsLocks = pending.lease instanceof LocalLease && checked.every(({ unusable }) => unusable.length === 0);
+  const keepsLocks =
+    pending.lease instanceof LocalLease &&
+    checked.every(({ unusable, newTable }) => unusable.length === 0 && !newTable);
+  const uncommitted = [...pending.latest.values()].filter(({ source, value }) => value && isUncommitted(source));
+  const rows = Map.groupBy(uncommitted, ({ source }) => source.topic);
+  const session = { properties: context.session.properties, variables: context.session.variables };
   pending.dropRecords(0);
-  for (const [index, { run }] of deferred.entries())
+  for (const [index, { run, newTable }] of deferred.entries())
     try {
       const heldLocks = keepsLocks && index < checked.length ? pending : undefined;
       if (heldLocks === undefined) pending.truncate();
       for (const warning of await run(heldLocks)) notify?.(warning);
+      const own = rows.get(newTable?.topic ?? "");
+      if (newTable === undefined || own === undefined) continue;
+      const table = findSource({ name: newTable.name, at: { start: 0, end: 0 } }, context.state.catalogue);
+      await commitUncommittedRows(table, own, { ...context, session });
+      rows.delete(newTable.topic);
     } catch (cause) {
-      const state = `The transaction's rows are committed, but only ${index} of the ${deferred.length} definitions that waited for COMMIT have run`;
+      const lacking = Array.from(rows.values(), ([record]) => defaultSpelling(record?.source.name ?? "")).join(", ");
+      const state = `The transaction's rows are committed${lacking && `, except those of ${lacking}`}, but only ${index} of the ${deferred.length} definitions that waited for COMMIT have run`;
       // With a violation as its cause, a driver would get only that one's message.
       throw conditionError("transaction_resolution_unknown", `${state}: ${messageOf(cause)}`);
     }

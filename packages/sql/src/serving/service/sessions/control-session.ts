@@ -8,7 +8,13 @@ import { PendingWrites } from "../../writes/pending-writes.ts";
 import type { Session, StatementRunOptions } from "../engine.ts";
 import { commitTransaction } from "./commit-transaction.ts";
 import { changeSetting, putProperty } from "./session-settings.ts";
-import { type Isolation, type Savepoint, type SessionTransaction, stateOfSession } from "./session-state.ts";
+import {
+  type Isolation,
+  type Savepoint,
+  type SessionTransaction,
+  stateOfSession,
+  undoAdditions,
+} from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
 type Notify = StatementRunOptions["onNotice"];
@@ -59,7 +65,7 @@ export function beginTransaction({ session, memory, state }: WriteContext, isola
     pending: new PendingWrites(memory.openAccount()),
     savepoints: [],
     locals: new Map(),
-    definitions: 0,
+    undos: [],
     deferred: undefined,
     created: new Set(),
   };
@@ -88,15 +94,15 @@ async function endTransaction(command: "COMMIT" | "ROLLBACK", context: WriteCont
   } finally {
     transaction.pending.truncate();
     transaction.snapshot?.close();
-    if (tag === "ROLLBACK") rollBack(0, transaction, session, notify);
+    if (tag === "ROLLBACK") await rollBack(0, transaction, session, notify);
   }
 }
 
-function applySavepointCommand(
+async function applySavepointCommand(
   { command, savepoint: name = "" }: SessionControl,
   session: Session,
   notify: Notify,
-): string {
+): Promise<string> {
   const { transaction } = stateOfSession(session);
   if (transaction === undefined)
     throw conditionError("no_active_sql_transaction", "A savepoint needs an open transaction.");
@@ -105,13 +111,13 @@ function applySavepointCommand(
   else if (index === -1)
     throw conditionError("invalid_savepoint_specification", `The savepoint ${defaultSpelling(name)} does not exist.`);
   else if (command === "RELEASE") transaction.savepoints.length = index;
-  else rollBack(index, transaction, session, notify);
+  else await rollBack(index, transaction, session, notify);
   return command;
 }
 
 function addSavepoint(
   name: string | undefined,
-  { savepoints, pending, locals, definitions, deferred, created }: SessionTransaction,
+  { savepoints, pending, locals, undos, deferred, created }: SessionTransaction,
   { properties }: Session,
 ): void {
   if (savepoints.length > savepointsMax)
@@ -121,14 +127,19 @@ function addSavepoint(
     mark: pending.mark,
     properties: new Map(properties),
     locals: new Map(locals),
-    definitions,
+    undos: undos.length,
     deferred,
   });
   created.clear();
 }
 
-function rollBack(index: number, transaction: SessionTransaction, session: Session, notify: Notify): void {
-  const { mark, properties, locals, definitions, deferred } = transaction.savepoints[index] as Savepoint;
+async function rollBack(
+  index: number,
+  transaction: SessionTransaction,
+  session: Session,
+  notify: Notify,
+): Promise<void> {
+  const { mark, properties, locals, undos, deferred } = transaction.savepoints[index] as Savepoint;
   transaction.savepoints.length = index + 1;
   transaction.pending.truncate(mark);
   transaction.deferred = deferred;
@@ -136,5 +147,7 @@ function rollBack(index: number, transaction: SessionTransaction, session: Sessi
   transaction.locals = new Map(locals);
   session.properties.clear();
   for (const [name, value] of properties) session.properties.set(name, value);
-  if (transaction.definitions > definitions) notify?.("What the transaction has created or added stays in effect.");
+  transaction.created.clear();
+  const heldLocks = index > 0 ? transaction.pending : undefined;
+  for (const notice of await undoAdditions(transaction, undos, heldLocks)) notify?.(notice);
 }

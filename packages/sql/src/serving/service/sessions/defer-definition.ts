@@ -4,6 +4,8 @@
  * - those that destroy something, unless the transaction has created it;
  * - those that need the transaction's rows in the topic, also a constraint that only these fulfil;
  * - those that depend on one that waits.
+ *
+ * The others run at once, and a rollback drops what they have added (`undo-additions.ts`).
  */
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
@@ -19,11 +21,13 @@ import { requireQualifiedTables } from "../../../engine/catalogue/search-path.ts
 import { splitDrop } from "../../../engine/catalogue/split-drop.ts";
 import { withCompletedReplacements } from "../../../engine/catalogue/view-versions.ts";
 import { hasRecords } from "../../../engine/topics/topic-records.ts";
+import { hasJsonFields } from "../../../language/sources/source.ts";
+import { uncommittedTopicOf } from "../../../language/sources/uncommitted-tables.ts";
 import { isDestructive } from "../../../language/statements/postgresql/session-control.ts";
 import { lockAndCheck, planAddition, restsOnOwnRows } from "../constraints/add-constraints.ts";
 import type { CatalogueAndQueries } from "../visible-state.ts";
-import { applyDeferred } from "./planned-catalogue.ts";
-import { type DeferredDefinition, type SessionTransaction, stateOfSession } from "./session-state.ts";
+import { applyDeferred, changedNames, waitingSourcesOf } from "./planned-catalogue.ts";
+import { type DeferredDefinition, stateOfSession, type UncommittedTable } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
 /** These keep the topic of each table that they change. */
@@ -79,7 +83,9 @@ export async function deferDefinition(
   const dropped = changed.flatMap((name) =>
     outcome.catalogue.sources.has(name) ? [] : (before.sources.get(name)?.topic ?? []),
   );
-  if (isWritten(emptyTopic)) throw usedTableError();
+  const { unusable, newTables } = waitingSourcesOf(deferred);
+  const uncommitted = changed.flatMap((name) => newTables.get(name)?.topic ?? []);
+  if (emptyTopic !== undefined && [emptyTopic, ...uncommitted].some(isWritten)) throw usedTableError();
   const dependsOnDeferred =
     deferred.length > 0 && !isIndependent(statement, changed, { committed, before, deferred }, apply);
   // A change that needs an empty table destroys no rows.
@@ -89,20 +95,28 @@ export async function deferDefinition(
     emptyTopic === undefined &&
     changed.some((name) => !created.has(name));
   const addition = planAddition(statement, before, outcome, { ...context, signal: new AbortController().signal });
-  const needsRows =
-    [...dropped, migratedTopic, filled].some(isWritten) || (addition && (await restsOnOwnRows(addition)));
-  if (!dependsOnDeferred && !destroys && !needsRows) {
-    noteCreated(changed, before, transaction);
-    return undefined;
-  }
-  const isNew = deferred.some(({ unusable }) => unusable.some((name) => changed.includes(name)));
+  const waits = dependsOnDeferred || destroys || [...dropped, migratedTopic, filled].some(isWritten);
+  if (!waits && !(addition && (await restsOnOwnRows(addition)))) return undefined;
+  const isNew = changed.some((name) => unusable.has(name) || newTables.has(name));
   if (emptyTopic !== undefined && !isNew && (await hasRecords(kafka, emptyTopic))) throw usedTableError();
   const isUsable = alterations.includes(statement.type) && (emptyTopic ?? rekeyedTable ?? filled) === undefined;
   // At COMMIT, a violation would come after the rows and the earlier definitions.
   if (addition !== undefined) await lockAndCheck(addition);
   const addsConstraints = addition !== undefined;
-  transaction.deferred = [...deferred, { apply, run, addsConstraints, unusable: isUsable ? [] : redefined }];
+  const newTable = newTableOf(statement, outcome, deferred.length);
+  transaction.deferred = [...deferred, { apply, run, addsConstraints, newTable, unusable: isUsable ? [] : redefined }];
   return outcome.message;
+}
+
+/** Its records must be valid in the topic that it gets, so they need no schema and no earlier rows. */
+function newTableOf(
+  statement: CatalogueStatement,
+  { catalogue, newTopic }: StatementOutcome,
+  number: number,
+): UncommittedTable | undefined {
+  const table = statement.type === "create source" ? catalogue.sources.get(statement.name.name) : undefined;
+  if (table?.kind !== "TABLE" || newTopic?.isAdopted !== false || !hasJsonFields(table)) return undefined;
+  return { name: table.name, topic: uncommittedTopicOf(table.topic, number), highest: new Map() };
 }
 
 /** For a DROP of several names, the outcome is that of the last. */
@@ -147,22 +161,4 @@ function isIndependent(
   const now = tryApply(() => apply(committed));
   if (now === undefined || String(changedNames(committed, now)) !== String(changed)) return false;
   return tryApply(() => applyDeferred(now, deferred)) !== undefined;
-}
-
-function changedNames(before: Catalogue, after: Catalogue): string[] {
-  return (["sources", "plainViews", "types"] as const).flatMap((part) =>
-    [...new Set([...(before[part]?.keys() ?? []), ...(after[part]?.keys() ?? [])])].filter(
-      (name) => before[part]?.get(name) !== after[part]?.get(name),
-    ),
-  );
-}
-
-function noteCreated(
-  changed: readonly string[],
-  { sources, plainViews, types }: Catalogue,
-  transaction: SessionTransaction,
-): void {
-  for (const name of changed)
-    if (!sources.has(name) && !plainViews?.has(name) && !types.has(name)) transaction.created.add(name);
-  if (changed.length > 0) transaction.definitions++;
 }

@@ -8,6 +8,7 @@ import { requireAllChildren } from "../../../engine/catalogue/constraints/refere
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { ViewTaskMoved } from "../../../engine/views/task/result-snapshot.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
+import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
 import type { DeleteAction, WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
 import { RecordSpool } from "../../copy/record-spool.ts";
@@ -23,7 +24,7 @@ import { lockTables } from "../constraints/whole-tables.ts";
 import { type TableAccess, withCurrentRows, withLockedTable } from "../copy/whole-table.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
 import { executeWrite, type WriteOptions, type WriteResult } from "./execute-write.ts";
-import { plannedCatalogueOf, requireUsableSources } from "./planned-catalogue.ts";
+import { needsCommitError, plannedCatalogueOf, requireUsableSources } from "./planned-catalogue.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
 import { withTransaction } from "./whole-transactions.ts";
 import { leaseWaitOf, type WriteContext, withOwner } from "./write-owner.ts";
@@ -56,6 +57,8 @@ export async function executeWriteStatement(
   if (cascaded.length > 0) onNotice?.(`CASCADE also empties ${cascaded.join(", ")}.`);
   const tables = plans.map(([, { source }]) => source);
   const hasForeignKeys = tables.some(isReferenced);
+  const uncommitted = hasForeignKeys ? tables.find(isUncommitted) : undefined;
+  if (uncommitted !== undefined) throw needsCommitError(uncommitted, "truncated");
   const whole = new Set<PlannedWrite>();
   for (const [, each] of plans)
     if (hasForeignKeys || (await needsTableLock(action, { ...context, signal, source: each.source }))) whole.add(each);
@@ -84,7 +87,9 @@ const isReferenced = ({ constraints }: DataSource): boolean => Boolean(constrain
 
 async function needsTableLock({ restartsIdentity }: DeleteAction, access: TableAccess): Promise<boolean> {
   const { source, session, kafka } = access;
-  if (restartsIdentity && serialColumnsOf(source).size > 0) return true;
+  const restarts = restartsIdentity === true && serialColumnsOf(source).size > 0;
+  if (restarts && isUncommitted(source)) throw needsCommitError(source, "truncated");
+  if (restarts || isUncommitted(source)) return restarts;
   if (stateOfSession(session).transaction?.pending.loadsOf(source.topic).length) return true;
   if (await hasSmallTopic(kafka, source)) return false;
   await fetchWriterSchemas(source);

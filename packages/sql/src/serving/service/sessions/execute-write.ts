@@ -13,6 +13,7 @@ import { isFreshRead, skipsBadRecords } from "../../../language/settings/setting
 import { hasSameConstraints, isGuarded } from "../../../language/sources/constraints.ts";
 import { fieldNamesOf, sameColumnIn } from "../../../language/sources/record-fields.ts";
 import { columnsWithRole, type DataSource, type SourceColumn } from "../../../language/sources/source.ts";
+import { isUncommitted, topicAfterCommit } from "../../../language/sources/uncommitted-tables.ts";
 import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
 import type { WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
 import { fieldNameOf } from "../../../storage/formats/row-format.ts";
@@ -35,7 +36,7 @@ import { reserveNumbers, retireNumbers } from "../../writes/serial-numbers.ts";
 import { tableChangedError } from "../../writes/served-leases.ts";
 import type { TableReader } from "../../writes/table-cache.ts";
 import { needsOwner } from "../../writes/table-fences.ts";
-import { keyIdentifier } from "../../writes/table-records.ts";
+import { highestNumber, keyIdentifier } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
 import type { WriteRequest, WrittenRow } from "../../writes/write-target.ts";
 import { checkAgain, checkDeferred } from "../constraints/commit-checks.ts";
@@ -46,7 +47,7 @@ import type { SelectOptions } from "../selects/start-select.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
 import { commitLoads } from "./commit-loads.ts";
 import { awaitOwnWrites, ownRowsOptions } from "./own-writes.ts";
-import { committedSourceOf } from "./planned-catalogue.ts";
+import { committedSourceOf, uncommittedTableOf } from "./planned-catalogue.ts";
 import { createRowErrorLog } from "./row-error-log.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
 import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withOwner } from "./write-owner.ts";
@@ -102,27 +103,32 @@ export async function executeWrite(
   try {
     if (user !== undefined) await requirePermissions(user, { writes: [plan.source.topic] });
     await fetchWriterSchemas(plan.source);
-    const written = await withOwner(pending, needsOwner(plan.source), context, async (lease) => {
-      // A statement that is its own transaction simply runs again at a new owner.
-      if (isImplicit) pending.dropRecords(0);
-      const add = (each: PlannedWrite, lockValues?: ValueLocker) =>
-        addRecords(each, pending, lease, context, {
-          ...options,
-          lockValues,
-          candidates: each === plan ? candidates : undefined,
-        });
-      const rows = await (isGuarded(plan.source) && !plan.isLock
-        ? addEnforcing(statement, plan, add, { ...context, pending, lease, signal: options.signal })
-        : add(plan));
-      if (rows === undefined) {
-        if (options.planAgain === undefined) throw tableChangedError(plan.source.name);
-        plan = await options.planAgain();
-        throw new ReadOutdated();
-      }
-      options.signal.throwIfAborted();
-      if (isImplicit) await commitWith(lease, pending, context);
-      return rows;
-    });
+    const written = await withOwner(
+      pending,
+      needsOwner(plan.source) || isGuarded(plan.source),
+      context,
+      async (lease) => {
+        // A statement that is its own transaction simply runs again at a new owner.
+        if (isImplicit) pending.dropRecords(0);
+        const add = (each: PlannedWrite, lockValues?: ValueLocker) =>
+          addRecords(each, pending, lease, context, {
+            ...options,
+            lockValues,
+            candidates: each === plan ? candidates : undefined,
+          });
+        const rows = await (isGuarded(plan.source) && !plan.isLock
+          ? addEnforcing(statement, plan, add, { ...context, pending, lease, signal: options.signal })
+          : add(plan));
+        if (rows === undefined) {
+          if (options.planAgain === undefined) throw tableChangedError(plan.source.name);
+          plan = await options.planAgain();
+          throw new ReadOutdated();
+        }
+        options.signal.throwIfAborted();
+        if (isImplicit) await commitWith(lease, pending, context);
+        return rows;
+      },
+    );
     for (const loss of new Set(written.flatMap(({ record }) => record.losses))) options.onNotice?.(loss);
     const tag =
       command === "TRUNCATE" ? "TRUNCATE TABLE" : `${command === "INSERT" ? "INSERT 0" : command} ${written.length}`;
@@ -146,7 +152,7 @@ async function commitWith(lease: WriteLease, pending: PendingWrites, context: Wr
   if (pending.isEmpty) return;
   requireKeptColumns(pending, context);
   const { written, freshSources } = stateOfSession(session);
-  for (const topic of sources.keys()) written.add(topic);
+  for (const topic of sources.keys()) written.add(topicAfterCommit(topic));
   freshSources.clear();
   const enforcement = (): Enforcement => ({ ...context, pending, lease, signal: new AbortController().signal });
   if (pending.hasChangedOwner) {
@@ -154,12 +160,14 @@ async function commitWith(lease: WriteLease, pending: PendingWrites, context: Wr
     await checkAgain(enforcement(), "needs locks");
   }
   if ([...sources.values()].some(isGuarded)) await checkDeferred(enforcement());
-  if (loads.length === 0) await lease.commit(records);
-  else await commitLoads(pending, lease, context, () => requireKeptColumns(pending, context));
+  const committed = records.filter(({ source }) => !isUncommitted(source));
+  if (loads.length > 0) await commitLoads(pending, lease, context, () => requireKeptColumns(pending, context));
+  else if (committed.length > 0) await lease.commit(committed);
 }
 
 function requireKeptColumns({ sources }: PendingWrites, { state }: WriteContext): void {
   for (const { name, topic, columns } of Array.from(sources.values(), committedSourceOf)) {
+    if (isUncommitted({ topic })) continue;
     const now = state.catalogue.sources.get(name);
     const isKept = (old: SourceColumn): boolean => {
       // A migrated table reads the records of all its earlier versions.
@@ -203,7 +211,8 @@ async function addRecords(
     (key) => ({ key }),
   );
   const rows = (await runInSlices(sorting, world.clock)).map(({ key }) => key);
-  if (!(await lease.lock(rows, lockWaitOf(session, options.signal)))) throw new ReadOutdated();
+  const uncommitted = uncommittedTableOf(source, session);
+  if (!uncommitted && !(await lease.lock(rows, lockWaitOf(session, options.signal)))) throw new ReadOutdated();
   // A row that it has waited for can have a field that the plan would not write back.
   const committed = committedSourceOf(source);
   const now = context.state.catalogue.sources.get(source.name) ?? committed;
@@ -216,7 +225,7 @@ async function addRecords(
   )
     return undefined;
   if (plan.isLock) {
-    if (written.length > 0) pending.locked.set(source.topic, source);
+    if (written.length > 0 && !uncommitted) pending.locked.set(source.topic, source);
     return written;
   }
   const basis = basisOf(source, reads);
@@ -349,9 +358,14 @@ async function* rowsFor(
     pending: stateOfSession(session).transaction?.pending,
     deadline: waitDeadlineOf(options),
   };
+  const { highest } = uncommittedTableOf(target, session) ?? {};
+  if (request.type === "retire" && highest !== undefined) return;
   if (request.type === "numbers") {
     const wait = leaseWaitOf(session, options.signal);
-    const first = await reserveNumbers(target, request, { lease, wait }, reading);
+    const first = highest
+      ? highestNumber([request.above, highest.get(request.column)]) + 1n
+      : await reserveNumbers(target, request, { lease, wait }, reading);
+    highest?.set(request.column, first + BigInt(request.count - 1));
     reserved.push({ ...request, first });
     yield [first];
   } else if (request.type === "retire")

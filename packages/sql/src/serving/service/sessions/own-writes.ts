@@ -6,6 +6,7 @@ import type { Row } from "../../../common/values/sql-value.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { waitsForCommits } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
+import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import type { LookupKey } from "../../reads/pull/key-lookup.ts";
 import type { EpochReadOptions, OwnTables } from "../../reads/views/common-epoch.ts";
 import { waitDeadlineOf } from "../../reads/views/common-epoch.ts";
@@ -82,7 +83,8 @@ export function ownRowsOptions(
   target?: DataSource | "all tables",
 ): Pick<EpochReadOptions, "readOwnRows" | "ownTables"> {
   const pending = stateOfSession(session).transaction?.pending;
-  const isWritten = (source: DataSource): boolean => source === target || pending?.sources.has(source.topic) === true;
+  const isWritten = (source: DataSource): boolean =>
+    source === target || pending?.sources.has(source.topic) === true || isUncommitted(source);
   const currentOf = (options: EpochReadOptions): CurrentRowsOptions => ({
     ...options,
     pending,

@@ -2,7 +2,8 @@
  * The catalogue as a transaction sees it: with the definitions that wait for its COMMIT.
  *
  * An altered table keeps the fields of its records, so the transaction can use it with its new columns. It reads the
- * topic then, because the new copy does not exist yet. A source that needs more, such as a new topic, is refused.
+ * topic then, because the new copy does not exist yet. A new table has only the transaction's rows. A source that needs
+ * more, such as a view, is refused.
  */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
@@ -11,7 +12,7 @@ import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { Session } from "../engine.ts";
 import type { CatalogueAndQueries } from "../visible-state.ts";
-import { type DeferredDefinition, stateOfSession } from "./session-state.ts";
+import { type DeferredDefinition, stateOfSession, type UncommittedTable } from "./session-state.ts";
 
 const planned = new WeakMap<readonly DeferredDefinition[], Readonly<Record<"committed" | "catalogue", Catalogue>>>();
 /** For each planned source, the one that other sessions see. */
@@ -28,15 +29,46 @@ export function plannedCatalogueOf(committed: Catalogue, session: Session): Cata
   const known = planned.get(deferred);
   if (known?.committed === committed) return known.catalogue;
   const applied = applyDeferred(committed, deferred);
-  const unusable = new Set(deferred.flatMap((each) => each.unusable));
+  const { unusable, newTables } = waitingSourcesOf(deferred);
   const sources = new Map<string, DataSource>();
   for (const [name, source] of applied.sources) {
     const old = committed.sources.get(name);
-    sources.set(name, source === old ? old : plannedSource(source, unusable.has(name) ? undefined : old));
+    const topic = unusable.has(name) ? undefined : newTables.get(name)?.topic;
+    if (topic !== undefined) sources.set(name, { ...source, topic, stored: undefined });
+    else sources.set(name, source === old ? old : plannedSource(source, unusable.has(name) ? undefined : old));
   }
   const catalogue = { ...applied, sources };
   planned.set(deferred, { committed, catalogue });
   return catalogue;
+}
+
+/** By their names, as the last of the definitions leaves them. A new table can have become unusable. */
+export function waitingSourcesOf(deferred: readonly DeferredDefinition[] = []): {
+  readonly unusable: ReadonlySet<string>;
+  readonly newTables: ReadonlyMap<string, UncommittedTable>;
+} {
+  const [unusable, newTables] = [new Set<string>(), new Map<string, UncommittedTable>()];
+  for (const each of deferred) {
+    for (const name of each.unusable) unusable.add(name);
+    if (each.newTable === undefined) continue;
+    unusable.delete(each.newTable.name);
+    newTables.set(each.newTable.name, each.newTable);
+  }
+  return { unusable, newTables };
+}
+
+/** Undefined unless the table's CREATE waits for the session's COMMIT. */
+export function uncommittedTableOf({ topic }: DataSource, session: Session): UncommittedTable | undefined {
+  const { deferred } = stateOfSession(session).transaction ?? {};
+  return deferred?.find(({ newTable }) => newTable?.topic === topic)?.newTable;
+}
+
+export function changedNames(before: Catalogue, after: Catalogue): string[] {
+  return (["sources", "plainViews", "types"] as const).flatMap((part) =>
+    [...new Set([...(before[part]?.keys() ?? []), ...(after[part]?.keys() ?? [])])].filter(
+      (name) => before[part]?.get(name) !== after[part]?.get(name),
+    ),
+  );
 }
 
 function plannedSource(source: DataSource, old: DataSource | undefined): DataSource {
@@ -75,9 +107,12 @@ export const needsCommit = (source: DataSource): boolean => origins.get(source) 
 
 export function requireUsableSources(sources: readonly DataSource[]): void {
   const source = sources.find(needsCommit);
-  if (source !== undefined)
-    throw conditionError(
-      "feature_not_supported",
-      `${defaultSpelling(source.name)} cannot be read or written in this transaction, because its new definition takes effect at COMMIT. Put a COMMIT before this statement.`,
-    );
+  if (source !== undefined) throw needsCommitError(source, "read or written");
+}
+
+export function needsCommitError({ name }: DataSource, use: "read or written" | "truncated"): Error {
+  return conditionError(
+    "feature_not_supported",
+    `${defaultSpelling(name)} cannot be ${use} in this transaction, because its new definition takes effect at COMMIT. Put a COMMIT before this statement.`,
+  );
 }

@@ -21,6 +21,23 @@ export interface DeferredDefinition {
   readonly addsConstraints: boolean;
   /** The names of the sources that cannot be read or written until then. */
   readonly unusable: readonly string[];
+  /** Set if it creates a table that the transaction can use. See `uncommitted-tables.ts`. */
+  readonly newTable?: UncommittedTable | undefined;
+}
+
+export interface UncommittedTable {
+  readonly name: string;
+  readonly topic: string;
+  /** By the names of its serial columns, the highest numbers that it has given out. */
+  readonly highest: Map<string, bigint>;
+}
+
+/** Takes back something that a definition has added at once. */
+export interface Undo {
+  /** That of its table, view or type. */
+  readonly name: string;
+  /** Never rejects, but returns a notice if the addition stays. It takes its locks beside those that are held. */
+  readonly run: (heldLocks: PendingWrites | undefined) => Promise<string | undefined>;
 }
 
 export interface Savepoint {
@@ -29,7 +46,7 @@ export interface Savepoint {
   readonly mark: WriteMark;
   readonly properties: ReadonlyMap<string, string>;
   readonly locals: SessionTransaction["locals"];
-  readonly definitions: number;
+  readonly undos: number;
   readonly deferred: SessionTransaction["deferred"];
 }
 
@@ -46,8 +63,8 @@ export interface SessionTransaction {
   readonly savepoints: Savepoint[];
   /** The settings of SET LOCAL, with their values after the commit. */
   locals: Map<string, string | undefined>;
-  /** The number of statements that have changed the catalogue. */
-  definitions: number;
+  /** The oldest comes first. */
+  readonly undos: Undo[];
   /** In their order; undefined if there is none. */
   deferred: readonly DeferredDefinition[] | undefined;
   /** The names of what it has created since its last savepoint. */
@@ -95,10 +112,27 @@ export function failTransaction(session: Session): void {
   transaction.pending.truncate(transaction.savepoints.at(-1)?.mark);
 }
 
-/** Rolls an open transaction back, and releases all locks. */
-export function endSession(session: Session): void {
+/** Rolls an open transaction back, and releases all locks. It never rejects, and waits only to undo definitions. */
+export async function endSession(session: Session): Promise<void> {
+  const { transaction, advisoryLocks } = stateOfSession(session);
   discardTransaction(session);
-  stateOfSession(session).advisoryLocks.unlockAll();
+  // The next migration waits for such a lock, and must not find the tables of this one.
+  if (transaction?.undos.length) await undoAdditions(transaction, 0);
+  advisoryLocks.unlockAll();
+}
+
+/** Keeps the first `kept`, and returns the notices. */
+export async function undoAdditions(
+  { undos }: SessionTransaction,
+  kept: number,
+  heldLocks?: PendingWrites,
+): Promise<string[]> {
+  const notices = new Set<string>();
+  for (const { run } of undos.splice(kept).reverse()) {
+    const notice = await run(heldLocks);
+    if (notice !== undefined) notices.add(notice);
+  }
+  return [...notices];
 }
 
 export function discardTransaction(session: Session): void {

@@ -68,6 +68,7 @@ import {
   stateOfSession,
   transactionStatusOf,
 } from "../sessions/session-state.ts";
+import { logWithUndo } from "../sessions/undo-additions.ts";
 import type { WriteContext } from "../sessions/write-owner.ts";
 import { StatementFailed } from "../statement-failed.ts";
 import { findDroppedViewReaders } from "../views/view-readers.ts";
@@ -324,11 +325,17 @@ async function dropSeveral(statement: DropSource, context: StatementContext): Pr
 /** A replacement has ended when its statement returns, so the next statement finds the new columns. */
 async function changeCatalogue(
   statement: CatalogueStatement,
-  { state, session: { properties }, signal, writing }: StatementContext,
+  { state, session: { properties }, signal, writing, onChange }: StatementContext,
 ): Promise<ExecutedStatement> {
   const checking = { ...writing, signal: signal ?? new AbortController().signal };
+  const undo = async (own: CatalogueStatement, ofUndo: ReadonlyMap<string, string>): Promise<void> => {
+    await state.change(own, ofUndo);
+    onChange?.({ commandId: commandIdOf(own), statementText: `${printStatement(own)};`, hasFailed: false });
+  };
   const log = (): Promise<ExecutedStatement> =>
-    logWithConstraints(statement, checking, () => state.change(statement, properties));
+    logWithConstraints(statement, checking, () =>
+      logWithUndo(statement, { ...writing, change: undo }, () => state.change(statement, properties)),
+    );
   const isOfTable = statement.type === "alter table" || (statement.type === "create source" && statement.isReplacing);
   const source = isOfTable ? state.catalogue.sources.get(statement.name.name) : undefined;
   if (isOfTable && source?.ownsTopic) {

@@ -1,11 +1,15 @@
 /** `setval` and ALTER SEQUENCE RESTART. As in PostgreSQL, a rollback does not undo them. */
 import { conditionError } from "../../../common/parser/sql-state.ts";
+import { applyStatement } from "../../../engine/catalogue/apply-statement.ts";
+import { findSource } from "../../../engine/catalogue/catalogue.ts";
 import { restartStatementsOf, sequenceOf } from "../../../engine/catalogue/sequences.ts";
 import { dialectSetting } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
+import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
+import type { AlterTable } from "../../../language/statements/postgresql/alter-table.ts";
 import { isSerialNumber, type SequenceRestart } from "../../../language/statements/postgresql/sequences.ts";
 import type { Session } from "../engine.ts";
-import { requireWritableSession } from "../sessions/session-state.ts";
+import { type DeferredDefinition, requireWritableSession, stateOfSession } from "../sessions/session-state.ts";
 import type { WriteContext } from "../sessions/write-owner.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
 
@@ -23,8 +27,29 @@ export async function restartSequence(
       `No serial column has the sequence ${restart.sequence}, and other sequences keep no number. Create its column first, or leave this statement out.`,
     );
   if (statements.length > 0) requireWritableSession(session);
-  for (const statement of statements) await state.change(statement, session.properties);
+  const { transaction } = stateOfSession(session);
+  for (const statement of statements)
+    if (transaction?.deferred && isUncommitted(findSource(statement.name, state.catalogue)))
+      transaction.deferred = [
+        ...transaction.deferred,
+        deferredRestartOf(statement, state, new Map(session.properties)),
+      ];
+    else await state.change(statement, session.properties);
   return statements.length > 0;
+}
+
+/** For a table whose CREATE waits for COMMIT. */
+function deferredRestartOf(
+  statement: AlterTable,
+  state: CatalogueAndQueries,
+  properties: ReadonlyMap<string, string>,
+): DeferredDefinition {
+  return {
+    apply: (catalogue) => applyStatement(statement, catalogue, state.applyOptions(properties)).catalogue,
+    run: async () => (await state.change(statement, properties)).warnings ?? [],
+    addsConstraints: false,
+    unusable: [],
+  };
 }
 
 /** The serial columns of the table begin again at their START. */
