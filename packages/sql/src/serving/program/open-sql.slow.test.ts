@@ -66,3 +66,17 @@ test("a program that closes at once gets no warning", async () => {
   await kafka.admin().groups.list();
   assert.deepEqual(warnings, []);
 });
+
+test("insert writes all rows of an array or none, and keeps the zeros of a numeric", async () => {
+  await using db = await openSql({ ...options, serviceId: "lists" });
+  await db.run`CREATE TABLE parts (id int PRIMARY KEY, price numeric CHECK (price > 0));
+    CREATE STREAM sales (id int, price numeric NOT NULL)`;
+  const valid = { id: 1, price: "1.50" };
+  for (const refused of [valid, { id: 2, price: 0 }, { id: "two" }])
+    await assert.rejects(db.insert("parts", [valid, refused]));
+  for (const refused of [{ id: 2 }, { id: "two" }]) await assert.rejects(db.insert("sales", [valid, refused]));
+  assert.deepEqual(await db.all`SELECT id FROM parts UNION ALL SELECT id FROM sales`, []);
+  assert.deepEqual([await db.insert("parts", []), await db.insert("parts", [valid])], [0, 1]);
+  await assert.rejects(db.insert("parts", [{ id: 2, price: 2 }, valid].values()), /Duplicate key/);
+  assert.deepEqual(await db.all`SELECT * FROM parts ORDER BY id`, [valid, { id: 2, price: "2" }]);
+});

@@ -25,6 +25,7 @@ import type { Entity } from "../service/entities.ts";
 import { openSqlService } from "../service/open-service.ts";
 import type { SqlOptions } from "../service/options.ts";
 import type { SqlService } from "../service/sql-service.ts";
+import { sentRowsMax } from "../service/statements/inserter.ts";
 import { rowToObject } from "./rows.ts";
 
 /** The options that `with` sets for the calls of a `Sql`. */
@@ -228,13 +229,19 @@ export class Sql implements AsyncDisposable {
 
   /**
    * Inserts rows into a stream or table, as objects with its column names. Resolves with the number of rows when all
-   * are stored.
+   * are stored. If a row of an array is refused, none is written. Any other iterable is written as it yields, so it
+   * can be larger than the memory, and an error keeps the valid rows.
    */
   async insert(
     target: string,
     rows: Iterable<Readonly<Record<string, unknown>>> | AsyncIterable<Readonly<Record<string, unknown>>>,
   ): Promise<number> {
     const inserter = await this.#service.inserter(target);
+    if (Array.isArray(rows)) {
+      const { length } = rows;
+      await inserter.insertAll(rows);
+      return length;
+    }
     const waiting = new Set<Promise<void>>();
     let failure: { readonly error: unknown } | undefined;
     let count = 0;
@@ -248,7 +255,7 @@ export class Sql implements AsyncDisposable {
       );
       waiting.add(insertion);
       count++;
-      if (waiting.size >= waitingMax) await Promise.race(waiting);
+      if (waiting.size >= sentRowsMax) await Promise.race(waiting);
     }
     await Promise.all(waiting);
     if (failure !== undefined) throw failure.error;
@@ -273,6 +280,3 @@ export class Sql implements AsyncDisposable {
     };
   }
 }
-
-/** Rows of `insert` that are in flight at a time. */
-const waitingMax = 10_000;

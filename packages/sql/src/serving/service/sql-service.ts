@@ -63,7 +63,6 @@ import type {
   PreparedStatement,
   PrintResult,
   QueryResult,
-  RowInserter,
   Session,
   SqlEngine,
   StatementChangeListener,
@@ -95,7 +94,7 @@ import {
 import { BatchedInserts } from "./statements/batched-inserts.ts";
 import type { ConnectRequestSender } from "./statements/connect-api.ts";
 import { executeStatement, type StatementContext, validateStatements } from "./statements/execute-statement.ts";
-import { createRowInserter, withAcknowledgement } from "./statements/inserter.ts";
+import { createRowInserter, type ListInserter, withAcknowledgement } from "./statements/inserter.ts";
 import { substituteVariables } from "./variables.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "./visible-state.ts";
 
@@ -375,7 +374,7 @@ export class SqlService implements SqlEngine {
     return this.#transientQueries.end(queryId);
   }
 
-  async inserter(target: string): Promise<RowInserter> {
+  async inserter(target: string): Promise<ListInserter> {
     const { producer, world, logger, functions } = this.#parts;
     const { note: log } = new QueryErrorLog("INSERT", { clock: world.clock, logger });
     return createRowInserter(target, {

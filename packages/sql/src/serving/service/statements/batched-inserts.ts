@@ -51,7 +51,7 @@ export class BatchedInserts {
 
   async #settle(rows: readonly WaitingRow[]): Promise<void> {
     try {
-      await this.#write(rows.map(({ values }) => values));
+      await this.insertAll(rows.map(({ values }) => values));
       for (const { resolve } of rows) resolve();
     } catch (error) {
       const half = errorOfRow.test(sqlStateOf(error)) ? Math.floor(rows.length / 2) : 0;
@@ -60,7 +60,8 @@ export class BatchedInserts {
     }
   }
 
-  async #write(rows: readonly ColumnValues[]): Promise<void> {
+  /** As one statement. */
+  async insertAll(rows: readonly ColumnValues[]): Promise<void> {
     const { name } = this.#source;
     const statement = insertOfValues({ name, token: name, at: { start: 0, end: 0 } }, rows);
     const planAgain = (): Promise<PlannedWrite> => this.#plan(statement);

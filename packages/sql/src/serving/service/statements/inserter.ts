@@ -3,9 +3,11 @@ import { isMap, isOpaqueObject } from "@samsa/values";
 import { findClosestName } from "../../../common/parser/nearest-name.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
+import { withTrailingZeros } from "../../../common/values/trailing-zeros.ts";
 import { createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
 import { findSource } from "../../../engine/catalogue/catalogue.ts";
 import type { ProcessingLog } from "../../../engine/records/graph-context.ts";
+import { scaleOf } from "../../../engine/records/record-scales.ts";
 import type { RecordProducer } from "../../../engine/users/user-producer.ts";
 import type { FunctionRegistry } from "../../../language/expressions/calls/registry.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
@@ -15,12 +17,16 @@ import { withHiddenProperties } from "../../../storage/formats/hidden-properties
 import { runWithExactNumbers } from "../../../storage/formats/json-digits.ts";
 import { jsonValueReader } from "../../../storage/formats/json-readers.ts";
 import { type AcknowledgedCommits, endsOfRecord } from "../../reads/commits/acknowledged-commits.ts";
-import { checkSourceWritable, columnValuesToRecord, rowTimeColumn, withDefaults } from "../../writes/insert-values.ts";
+import {
+  checkSourceWritable,
+  columnValuesToRecord,
+  type RecordToInsert,
+  rowTimeColumn,
+  withDefaults,
+} from "../../writes/insert-values.ts";
 import type { RowInserter } from "../engine.ts";
 import type { CatalogueAndQueries } from "../visible-state.ts";
 import type { BatchedInserts } from "./batched-inserts.ts";
-import { withTrailingZeros } from "../../../common/values/trailing-zeros.ts";
-import { scaleOf } from "../../../engine/records/record-scales.ts";
 
 const nowhere: SyntaxNode = { at: { start: 0, end: 0 } };
 
@@ -33,6 +39,14 @@ export function withAcknowledgement(producer: RecordProducer, commits: Acknowled
     },
   };
 }
+
+export interface ListInserter extends RowInserter {
+  /** Writes no row if one is refused. */
+  insertAll(rows: readonly Readonly<Record<string, unknown>>[]): Promise<void>;
+}
+
+/** Rows that are in flight at a time. */
+export const sentRowsMax = 10_000;
 
 /** Throws StatementError if there is no such source, or if it is read-only. */
 export function createRowInserter(
@@ -50,7 +64,7 @@ export function createRowInserter(
     readonly functions?: FunctionRegistry;
     readonly openBatches?: (table: DataSource, report: (loss: string) => void) => BatchedInserts;
   },
-): RowInserter {
+): ListInserter {
   const { sources } = state.catalogue;
   const name = sources.has(target) ? target : target.toUpperCase();
   const source = findSource({ name, ...nowhere }, state.catalogue);
@@ -59,20 +73,31 @@ export function createRowInserter(
   const valuesOf = rowReader(source, report);
   if (openBatches !== undefined && checksWrites(source)) {
     const batches = openBatches(source, report);
-    return { insert: async (row) => batches.insert(valuesOf(row)) };
+    return {
+      insert: async (row) => batches.insert(valuesOf(row)),
+      insertAll: async (rows) => (rows.length > 0 ? batches.insertAll(rows.map(valuesOf)) : undefined),
+    };
   }
   let readying: Promise<void> | undefined;
+  const recordOf = async (row: Readonly<Record<string, unknown>>): Promise<RecordToInsert> => {
+    // The caller may change the row as soon as this function yields.
+    const values = valuesOf(row);
+    if (functions && source.declaration)
+      withDefaults(values, source, createPlanContext(state.catalogue, functions, postgresqlVersion));
+    readying ??= fetchWriterSchemas(source);
+    await readying;
+    return columnValuesToRecord(values, source, nowhere);
+  };
+  const send = async ({ key, value, timestamp, losses }: RecordToInsert): Promise<void> => {
+    for (const reason of losses) report(reason);
+    await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
+  };
   return {
-    async insert(row) {
-      // The caller may change the row as soon as this function yields.
-      const values = valuesOf(row);
-      if (functions && source.declaration)
-        withDefaults(values, source, createPlanContext(state.catalogue, functions, postgresqlVersion));
-      readying ??= fetchWriterSchemas(source);
-      await readying;
-      const { key, value, timestamp, losses } = columnValuesToRecord(values, source, nowhere);
-      for (const reason of losses) report(reason);
-      await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
+    insert: (row) => recordOf(row).then(send),
+    async insertAll(rows) {
+      const records = await Promise.all(rows.map(recordOf));
+      for (let first = 0; first < records.length; first += sentRowsMax)
+        await Promise.all(records.slice(first, first + sentRowsMax).map(send));
     },
   };
 }
