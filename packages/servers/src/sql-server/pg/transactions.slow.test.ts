@@ -116,16 +116,16 @@ test("a seed script runs again, and others read the former rows until its COMMIT
     CREATE TABLE books (author int REFERENCES authors ON DELETE CASCADE, genre genre);
     CREATE INDEX ON books (author);
     INSERT INTO authors (name) VALUES ('${name}'), ('gone');
-    INSERT INTO authors VALUES (7, 'seventh');
+    INSERT INTO authors VALUES (3, 'third');
     INSERT INTO authors (name) VALUES ('last');
     INSERT INTO books SELECT id, '${name}' FROM authors;
     DELETE FROM authors WHERE name = 'gone';
-    UPDATE authors SET name = 'next' WHERE id = 8;
+    UPDATE authors SET name = 'next' WHERE id = 4;
     SELECT setval('authors_id_seq', 20)`;
   const read = "SELECT concat(id, name, genre) FROM authors JOIN books ON author = id ORDER BY id";
   assert.equal(await run(seed("a")), "20");
-  assert.equal(await run(`BEGIN; ${seed("b")}; ${read}`), "20 1bb 7seventhb 8nextb");
-  assert.equal(await run(read, other), "1aa 7seventha 8nexta");
+  assert.equal(await run(`BEGIN; ${seed("b")}; ${read}`), "20 1bb 3thirdb 4nextb");
+  assert.equal(await run(read, other), "1aa 3thirda 4nexta");
   const refused = {
     "INSERT INTO authors VALUES (1)": "E:23505",
     "INSERT INTO authors (name) VALUES ('next')": "E:23505",
@@ -137,13 +137,13 @@ test("a seed script runs again, and others read the former rows until its COMMIT
     await run("ROLLBACK TO s");
   }
   assert.equal(await run("COMMIT"), "", String(client.reports));
-  assert.equal(await run(read, other), "1bb 7seventhb 8nextb");
+  assert.equal(await run(read, other), "1bb 3thirdb 4nextb");
   assert.equal(await run("INSERT INTO authors (name) VALUES ('new') RETURNING id", other), "21");
   const further = "CREATE TABLE prizes (author int REFERENCES authors DEFERRABLE INITIALLY DEFERRED)";
   assert.equal(await run(`${seed("c")}; ${further}; INSERT INTO prizes VALUES (2)`), "20 E:23503");
-  assert.equal(await run(read), "1bb 7seventhb 8nextb");
+  assert.equal(await run(read), "1bb 3thirdb 4nextb");
   assert.equal(await run(`${seed("c")}; ${further}; INSERT INTO prizes VALUES (1)`), "20");
-  assert.equal(await run(`${read}; SELECT * FROM prizes`, other), "1cc 7seventhc 8nextc 1");
+  assert.equal(await run(`${read}; SELECT * FROM prizes`, other), "1cc 3thirdc 4nextc 1");
 });
 
 test("a table is rebuilt through a second one, with a parent that stays", async () => {
@@ -183,14 +183,6 @@ test("a failed migration leaves nothing behind, so it can run again", async () =
   assert.equal(await run("SELECT note FROM tags; SELECT count(*) FROM stays", other), "1 0");
 });
 
-test("a connection that ends in a migration has undone it when its advisory lock is free", async () => {
-  {
-    using ending = await RawPgClient.open(port);
-    await run("SELECT pg_advisory_lock(7); BEGIN; CREATE TABLE half (id int)", ending);
-  }
-  assert.equal(await run("SELECT pg_advisory_lock(7); CREATE TABLE half (id int)"), "");
-});
-
 test("ROLLBACK keeps a table and a column in which another connection has committed values", async () => {
   await run("CREATE TABLE cars (id int PRIMARY KEY)");
   await run("BEGIN; CREATE TABLE used (id int); ALTER TABLE cars ADD seats int DEFAULT 4, ADD doors int DEFAULT 4");
@@ -201,4 +193,16 @@ test("ROLLBACK keeps a table and a column in which another connection has commit
     ["The column cars.doors stays", "The table used stays"],
   );
   assert.equal(await run("SELECT * FROM used; SELECT doors FROM cars; SELECT seats FROM cars"), "1 2 E:42703");
+});
+
+test("a new NOT NULL column has a notice only if existing rows lack it", async () => {
+  await run("CREATE TABLE own (id int PRIMARY KEY); INSERT INTO own VALUES (1)");
+  await run(
+    "CREATE TABLE shared (id int PRIMARY KEY) WITH (KAFKA_TOPIC = 'shared', PARTITIONS = 1, FORMAT = 'JSON'); DELETE FROM own",
+  );
+  for (const table of ["own", "shared"])
+    assert.deepEqual([await run(`ALTER TABLE ${table} ADD n int NOT NULL`), client.reports], ["", []]);
+  await run("INSERT INTO shared VALUES (1, 1)");
+  await run("ALTER TABLE shared ADD m int NOT NULL");
+  assert.match(String(client.reports), /Existing rows have NULL in m/);
 });

@@ -41,7 +41,9 @@ export function withAddedDefaults(
     if (column.role !== "value" || declared === undefined || fieldNamesOf(column).some((name) => known.has(name)))
       continue;
     const added = statement.type === "alter table" ? addedAs(declared, statement) : takesDefaults && declared;
-    if (!added || !(added.isNotNull || added.default)) continue;
+    // Such a table refuses NOT NULL without a default unless it is empty.
+    const isChecked = table.ownsTopic && table.kind === "TABLE";
+    if (!added || !(added.default || (added.isNotNull && !isChecked))) continue;
     const initial = takesDefaults ? added.default : undefined;
     const isComputed = logged === undefined && typeof initial === "object";
     const json = isComputed ? commonValueOf(initial, column, table, contextOf) : logged?.[fieldNameOf(column)];
@@ -56,7 +58,7 @@ export function withAddedDefaults(
     ...outcome,
     catalogue: withSource(outcome.catalogue, source),
     warnings: [...(outcome.warnings ?? []), ...warnings],
-    addedColumns: { missingFields, filledColumns },
+    addedColumns: { missingFields, filledColumns, notices: warnings },
   };
 }
 

@@ -98,6 +98,8 @@ export interface AddedColumns {
   /** By field, in JSON. */
   readonly missingFields: Readonly<Record<string, string>>;
   readonly filledColumns: readonly FilledColumn[];
+  /** The warnings about existing rows. */
+  readonly notices: readonly string[];
 }
 
 /** A new column whose default differs from row to row. */

@@ -317,8 +317,11 @@ export class SqlServiceState {
     }
     // The logged text does not show that it is from a definition.
     const { message } = given.type === "create source" && given.isFromDefinition ? checked : outcome;
+    const ofRows = outcome.addedColumns?.notices ?? [];
+    const altered = ofRows.length > 0 && given.type === "alter table" && findSource(given.name, outcome.catalogue);
+    const isEmpty = altered && !(await topicHasRecords(user?.kafka ?? kafka, altered.topic).catch(() => true));
     const warnings = [
-      ...(outcome.warnings ?? []),
+      ...(outcome.warnings ?? []).filter((each) => !isEmpty || !ofRows.includes(each)),
       ...(await stopCompactionForStreams(user?.kafka ?? kafka, before, outcome.catalogue)),
     ];
     return { ...outcome, message, warnings, number, before };
