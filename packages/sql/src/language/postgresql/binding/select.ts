@@ -20,7 +20,7 @@ import {
   type Scalar,
 } from "../relations/scalar.ts";
 import { filter } from "../rules/push-down-filter.ts";
-import { distinctRows, requireComparable, withGroupingKeys } from "./comparable.ts";
+import { distinctRows, hasSpellings, requireComparable, withGroupingKeys } from "./comparable.ts";
 import { ExpressionBinder } from "./expression-binder.ts";
 import { bindFrom } from "./from.ts";
 import type { GroupingSets } from "./grouping-sets.ts";
@@ -100,6 +100,13 @@ export function bindSelect(
       select,
       keys.filter((key) => !exact.includes(key)),
     );
+    const spelled = groupingSets && keys.find((key) => !exact.includes(key) && hasSpellings(key.type, context));
+    if (spelled)
+      throw new StatementError(
+        select,
+        `Grouping sets cannot have the ${spelled.type.variant} ${spelled.name}, whose equal values can differ in form. Group by a text or a number instead, such as doc->>'key' or extract(epoch FROM took).`,
+        "feature_not_supported",
+      );
     const written = values.flatMap((value, index) =>
       value.type === "field of all" ? [] : { value, column: columns[index] as Column },
     );

@@ -1,13 +1,16 @@
 /** UNION, INTERSECT, EXCEPT and VALUES. INTERSECT and EXCEPT count each row on both sides of a union. */
 
+import assert from "node:assert";
 import type { SetOperation, ValuesList } from "../../../common/parser/query-tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
-import { bigintType, booleanType } from "../../../common/values/sql-type.ts";
+import { bigintType, booleanType, varcharType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { isCaseless } from "../expressions/comparison-keys.ts";
+import { unaryAggregates } from "../functions/aggregates.ts";
 import { countFold } from "../functions/folds.ts";
 import { aggregate, singleRow, unionAll } from "../relations/build.ts";
 import { withFacts } from "../relations/facts.ts";
+import type { AggregateCall } from "../relations/relation.ts";
 import {
   type Column,
   columnScalar,
@@ -18,7 +21,7 @@ import {
   tupleType,
   unifyScalars,
 } from "../relations/scalar.ts";
-import { distinctRows, requireComparable } from "./comparable.ts";
+import { distinctRows, requireComparable, withGroupingKeys } from "./comparable.ts";
 import { ExpressionBinder } from "./expression-binder.ts";
 import { greatestScales, scaleScalar } from "./kept-scales.ts";
 import type { BindContext, BoundTable, Field } from "./scope.ts";
@@ -86,8 +89,22 @@ export function bindSetOperation(
     },
   );
   const added = [{ name: "copy", type: bigintType }];
-  const input = aggregate(union.input, columns, [...calls, ...greatestScales(columns, scales)]);
-  return { relation: withFacts({ type: "expand", input, tuples, added, addedKey: isAll ? added : [] }), fields };
+  const [keyed, keys] = withGroupingKeys(node, union.input, columns, context);
+  const spellings = new Map(
+    columns.filter((each) => !keys.includes(each)).map((each) => [each, firstSpellingOf(each)]),
+  );
+  const input = aggregate(keyed, keys, [...calls, ...spellings.values(), ...greatestScales(columns, scales)]);
+  return {
+    relation: withFacts({ type: "expand", input, tuples, added, addedKey: isAll ? added : [] }),
+    fields: fields.map((field) => ({ ...field, column: spellings.get(field.column)?.column ?? field.column })),
+  };
+}
+
+/** For equal intervals or documents. It does not depend on the order of the input. */
+function firstSpellingOf(column: Column): AggregateCall {
+  const { name, type } = column;
+  const least = unaryAggregates.get("MIN")?.(type.variant === "interval" ? type : varcharType, false, true);
+  return { column: { name, type }, value: columnScalar(column), accumulator: (least ?? assert.fail()).accumulator };
 }
 
 /** NULL and a text literal take the type of the other side. */

@@ -114,7 +114,11 @@ test("equal intervals and equal documents form one group", async () => {
       `SELECT DISTINCT ON (x) x FROM ${values}`,
       `SELECT x FROM ${values} GROUP BY x HAVING count(*) = 2`,
       `SELECT ${one} AS x UNION SELECT ${other}`,
+      `SELECT ${one} AS x INTERSECT SELECT ${other}`,
+      `SELECT x FROM ${values} EXCEPT SELECT NULL`,
     ])
       assert.equal(await select(service, `SELECT ${shown} FROM (${rows}) r`), "1", rows);
+    assert.equal(await select(service, `SELECT count(*) FROM (SELECT ${one} EXCEPT SELECT ${other}) r`), "0");
+    assert.equal(await select(service, `SELECT count(*) FROM ${values} GROUP BY ROLLUP (x)`), "0A000");
   }
 });
