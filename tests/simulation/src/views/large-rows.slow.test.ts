@@ -92,7 +92,7 @@ test("a view takes old records although the cluster refuses them by default", ()
     { "log.message.timestamp.before.max.ms": "60000" },
   ));
 
-test("a view whose changelog lacks a block fails with the statement that repairs it", () =>
+test("a view whose changelog lacks a block fails, and so do its reads, with the statement that repairs it", () =>
   StreamsNode.with({}, async (node) => {
     const sql = await driverOf(node);
     await sql.put(1, 1, 10);
@@ -108,6 +108,12 @@ test("a view whose changelog lacks a block fails with the statement that repairs
     const failure = () => [...sql.servers.on("one").runningQueries.values()].find(({ failure }) => failure)?.failure;
     await node.until("the view fails", () => failure() !== undefined);
     const [remedy] = /REFRESH MATERIALIZED VIEW .*;/.exec(failure()?.reason ?? "") ?? assert.fail(failure()?.reason);
+    await node.sleep(30_000);
+    // Also between two of its failures.
+    for (let second = 0; second < 90; second += 3) {
+      await assert.rejects(sql.servers.select("one", "SELECT * FROM total", "off"), /total keeps failing.*REFRESH/);
+      await node.sleep(3000);
+    }
     await sql.servers.execute("one", dialect + remedy);
     assert.equal(await sql.select("SELECT * FROM total"), "[6,20]");
     await sql.servers.stop("one");

@@ -90,6 +90,10 @@ export const restartMs: { readonly min: number; readonly max: number } = { min: 
  */
 export const startTimeoutMs = 10_000;
 
+/** `count` includes this one. A passing failure of the cluster is none of the query. */
+export const isRepeatedFailure = (error: unknown, count: number): boolean =>
+  count > 1 && !(KafkaError.is(error) && (error.retriable || error.code === "TIMED_OUT"));
+
 /** The time that the brokers get to learn of a topic's new settings. */
 const settingsDelayMs = 250;
 
@@ -120,6 +124,7 @@ export class RunningQuery implements TrackedQuery {
   #sampling: Timer | undefined;
   #application: Application | undefined;
   #failure: QueryFailure | undefined;
+  #repeatedFailure: QueryFailure | undefined;
   #restarts = 0;
   #startedMs = 0;
   #restart: Timer | undefined;
@@ -208,6 +213,21 @@ export class RunningQuery implements TrackedQuery {
   /** Why the query is not running. */
   get failure(): QueryFailure | undefined {
     return this.#failure ?? this.tableSet?.failure;
+  }
+
+  /**
+   * Why a view or a stored table keeps failing, once that has made it stale. It outlasts the restarts, and ends when
+   * the view has passed the time of the failure on any server, or has run without one while its sources stand still.
+   */
+  get lastingFailure(): string | undefined {
+    const [own, ofSet] = [this.#repeatedFailure, this.tableSet?.repeatedFailure];
+    const repeated = (ofSet?.timeMs ?? 0) > (own?.timeMs ?? 0) ? ofSet : own;
+    if (repeated === undefined || this.watch === undefined || this.#query.isPaused) return undefined;
+    const isRecent = this.#environment.world.clock.nowMs() - repeated.timeMs < 2 * restartMs.max;
+    const { completeness } = this;
+    return isRecent && completeness.lastCompleteMs < repeated.timeMs && completeness.isStale
+      ? repeated.reason
+      : undefined;
   }
 
   /** Why a view keeps its last state until it is replaced, or until a table is read again. */
@@ -589,9 +609,9 @@ export class RunningQuery implements TrackedQuery {
     this.#failure = { reason, timeMs: clock.nowMs() };
     if (error instanceof WiderValueError) this.watch?.status.raise("stop", reason);
     logger.error(`${this.#query.id} failed and restarts in ${delayMs / 1000} s: ${reason}`);
-    const isPassing = KafkaError.is(error) && (error.retriable || error.code === "TIMED_OUT");
-    if (this.#query.replacement && this.#restarts > 1 && !isPassing)
-      void this.#versions.advance(this.#query, "cancel", reason);
+    const isRepeated = isRepeatedFailure(error, this.#restarts);
+    this.#repeatedFailure = isRepeated ? this.#failure : undefined;
+    if (this.#query.replacement && isRepeated) void this.#versions.advance(this.#query, "cancel", reason);
     this.#restart = clock.setTimer(delayMs, () => {
       this.#work = this.#work.then(() => this.#start());
     });

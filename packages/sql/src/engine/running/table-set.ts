@@ -24,7 +24,13 @@ import { MemberLeftError, SharedTask, type SharedTaskOptions, type TaskMember } 
 import { applicationIdOf, skipInitialRebalanceDelay } from "./application-id.ts";
 import { DiskFailure } from "./disk-failure.ts";
 import { viewRunOptions } from "./run-settings.ts";
-import { type QueryEnvironment, type RunningQuery, restartMs, startTimeoutMs } from "./running-query.ts";
+import {
+  isRepeatedFailure,
+  type QueryEnvironment,
+  type RunningQuery,
+  restartMs,
+  startTimeoutMs,
+} from "./running-query.ts";
 
 export interface TableSetOptions extends TableSetProgressListener, Pick<SharedTaskOptions, "isObsolete"> {
   /** Those of the copies that are read or built. */
@@ -51,6 +57,8 @@ export class TableSet {
   readonly started: Promise<void>;
   application: Application | undefined;
   failure: QueryFailure | undefined;
+  /** The last failure if it was a repeated one. It stays after a restart. */
+  repeatedFailure: QueryFailure | undefined;
   readonly diskFailure: DiskFailure;
   readonly applicationId: string;
   readonly #environment: QueryEnvironment;
@@ -151,6 +159,7 @@ export class TableSet {
         if (clock.monotonicMs() - startedMs > restartMs.max) restarts = 0;
         const delayMs = Math.min(backoffMs(restartMs, restarts++), delayMsMax);
         this.failure = { reason: messageOf(error), timeMs: clock.nowMs() };
+        this.repeatedFailure = isRepeatedFailure(error, restarts) ? this.failure : undefined;
         logger.error(`${this.applicationId} failed and restarts in ${delayMs / 1000} s: ${messageOf(error)}`);
         if (error instanceof RefusedStateError)
           await raiseTopicLimits(admin, error.topic, { timeoutMs: startTimeoutMs, signal }).catch(() => {});

@@ -123,6 +123,7 @@ export function queriesBehind<Running extends QueryStatus>(
 const effects: Partial<Record<Problem["code"], string>> = {
   "view-stopped": "is stopped",
   "rows-failed": "has rows with errors",
+  "query-failed": "keeps failing",
 };
 
 /** Says what is wrong with the query's result, as far as the user may know. */

@@ -1,6 +1,6 @@
 /**
  * Keeps reads from results that are known to be wrong: those of a stopped view, of one in doubt, and of one with failed
- * rows. Each read looks again, so it works as soon as the cause is gone. Rows that are only behind are served.
+ * rows or a failing query. Each read looks again, so it works as soon as the cause is gone. Rows that are only behind are served.
  */
 
 import { isUnread, type ViewProgress } from "@samsa/client/internals";
@@ -35,6 +35,7 @@ type State = Pick<SqlServiceState, "queries" | "tables" | "epochs">;
 type FailedInput = ReturnType<typeof failuresAt>[number];
 
 const condition = "object_not_in_prerequisite_state";
+const restartRemedy = "Its query restarts by itself, so it can be read again when that cause is gone.";
 
 /** It needs no request unless it fails. */
 export function createResultCheck(
@@ -65,8 +66,11 @@ export function findWrongResult(sources: readonly DataSource[], state: State): W
     const problem = viewProblems.find((each) => !isOnlyBehind(each, running, state.epochs));
     if (problem !== undefined) return { ...problem, query, condition };
     for (const { query: own } of [running, ...(view?.copies ?? [])]) {
-      const [failed] = runningOf(own.id, state)?.watch?.status.failedRows ?? [];
+      const { watch, lastingFailure } = runningOf(own.id, state) ?? {};
+      const [failed] = watch?.status.failedRows ?? [];
       if (failed !== undefined) return ofFailedRows({ ...failed, queryId: own.id }, state);
+      if (lastingFailure !== undefined)
+        return { code: "query-failed", details: [lastingFailure, restartRemedy], query: own, condition };
     }
   }
   for (const source of sources) {
