@@ -18,7 +18,8 @@ export interface Room {
 /** Subtracts the row, and returns whether it fits. */
 export function takeRoom(room: Room, row: Row): boolean {
   room.bytes -= estimateValueBytes(row);
-  return --room.rows >= 0 && room.bytes >= 0;
+  room.rows -= 1;
+  return room.rows >= 0 && room.bytes >= 0;
 }
 
 /** Returns undefined if the rows do not fit, or cannot be read exactly. The view must have the savepoint `unlocked`. */
