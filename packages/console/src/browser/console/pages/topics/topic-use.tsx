@@ -1,4 +1,5 @@
 /** What deleting the records of a topic affects: how many there are, who reads them, and whether somebody writes. */
+
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
 import type { TopicLog } from "../../../../server/live/topic-log.ts";
@@ -6,6 +7,7 @@ import type { TopicConsumerGroups } from "../../../../server/topic-log/topic-gro
 import { formatBytes, formatCount } from "../../../look/format.ts";
 import { callApi } from "../../api.ts";
 import { useFeed } from "../../live.ts";
+import { CountReason, RecordCount } from "../../parts/count.tsx";
 import { groupPagePath } from "../groups/format-group.tsx";
 import { useRecordCount } from "../topic/records/use-record-count.ts";
 
@@ -20,14 +22,11 @@ export function TopicUsage({ topic }: { readonly topic: string }) {
   });
   if (error !== undefined) return <p className="notice warning">The topic's consumers are unknown: {error.message}</p>;
   if (state === undefined) return <p className="quiet">Finding the topic's consumers …</p>;
-  const bytes = sizes?.topics.find(({ name }) => name === topic)?.bytes;
+  const bytes = sizes?.partial.includes(topic) ? undefined : sizes?.topics.find(({ name }) => name === topic)?.bytes;
   const written = measured?.[0]?.recordsOfLastMinute ?? 0;
   return (
     <div className="use">
-      <p>
-        This deletes <RecordCount topic={topic} log={state} />
-        {bytes !== undefined && <>, {formatBytes(bytes)} on disk</>}.
-      </p>
+      <DeletedRecords topic={topic} log={state} bytes={bytes} />
       <Readers groups={state.groups} />
       {written > 0 && (
         <p className="notice warning">
@@ -39,8 +38,26 @@ export function TopicUsage({ topic }: { readonly topic: string }) {
   );
 }
 
-function RecordCount({ topic, log }: { readonly topic: string; readonly log: TopicLog }) {
-  return <strong>{useRecordCount(topic, log)}</strong>;
+interface DeletedRecordsProps {
+  readonly topic: string;
+  readonly log: TopicLog;
+  readonly bytes: number | undefined;
+}
+
+function DeletedRecords({ topic, log, bytes }: DeletedRecordsProps) {
+  const count = useRecordCount(topic, log);
+  return (
+    <>
+      <p>
+        This deletes{" "}
+        <strong>
+          <RecordCount count={count} />
+        </strong>
+        {bytes !== undefined && <>, {formatBytes(bytes)} on disk</>}.
+      </p>
+      <CountReason count={count} />
+    </>
+  );
 }
 
 function Readers({ groups: { groups, readers, isWhole, known, total } }: { readonly groups: TopicConsumerGroups }) {

@@ -1,6 +1,8 @@
 /** The line that stands for the log: partitions, groups and time. A click opens the log as a picture below it. */
+
 import type { TopicLog } from "../../../../../server/live/topic-log.ts";
 import { formatCount } from "../../../../look/format.ts";
+import { RecordCount } from "../../../parts/count.tsx";
 import { formatTime } from "../format-time.ts";
 import { useRecordCount } from "../records/use-record-count.ts";
 import type { TopicUrlState } from "../use-topic-address.ts";
@@ -33,7 +35,7 @@ export function TopicLogDiagram({ topic, log, address: { isLogOpen, change, goTo
       >
         <i className="log-fold-sign" />
         <span>
-          {recordCount} in {partitions.length} partition
+          <RecordCount count={recordCount} /> in {partitions.length} partition
           {partitions.length === 1 ? "" : "s"}
         </span>
         {groups.length === 0 && (

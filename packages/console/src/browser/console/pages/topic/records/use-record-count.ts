@@ -1,19 +1,24 @@
 /** The number of records in a topic, without transaction markers and aborted or compacted records if it is small. */
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
+import type { Count } from "../../../../../server/count.ts";
 import type { TopicLog } from "../../../../../server/live/topic-log.ts";
-import { formatRecordCount } from "../../../../look/format.ts";
 import { callApi } from "../../../api.ts";
+import { countOfKnownParts } from "../../../parts/count.tsx";
 import { visibleRecordCount } from "../log/to-log-view-input.ts";
+import { describeUnknownPartitions } from "../log/unknown-partitions.ts";
 
 /** Counting reads the records, again after each change of the log. */
 const countedMax = { offsets: 1000, partitions: 50 };
 
-export function useRecordCount(topic: string, log: TopicLog): string {
+export function useRecordCount(topic: string, log: TopicLog): Count {
   const partitions = log.partitions
     .filter(({ start, highWatermark }) => highWatermark > start)
     .map(({ partition, start: from, highWatermark: to }) => ({ topic, partition, from, to }));
   const { count, isExact } = useCountInRanges(partitions, visibleRecordCount(log));
-  return `${isExact ? "" : "up to "}${formatRecordCount(count)}`;
+  const reason = log.trouble ?? describeUnknownPartitions(log.partitions);
+  if (isExact) return countOfKnownParts(count, reason);
+  // The upper bound of some partitions is no bound of the topic in either direction.
+  return reason === undefined ? { kind: "atMost", value: count } : { kind: "unknown", reason };
 }
 
 export interface OffsetRange {
