@@ -100,6 +100,7 @@ export { listOffsetsForTimestamp, listOffsetsTimestamps } from "./offsets/list-o
 export { resolvedTopicOf } from "./offsets/resolved-topic.ts";
 export { isRetriableGroupError } from "./offsets/retriable-errors.ts";
 export { formatTopicPartition } from "./offsets/topic-partition.ts";
+export { outboxGrants, outboxSchema, outboxStatements, outboxTable } from "./outbox/outbox-table.ts";
 export type { FencedWriter, FencedWriterOptions, RecordToAppend } from "./producer/fenced-writer.ts";
 export { kafkajsLegacyHash } from "./producer/partitioners/kafkajs-legacy-hash.ts";
 export { partitionByKey, partitionerNames, resolvePartitioner } from "./producer/partitioners/partitioner.ts";
