@@ -51,6 +51,11 @@ test("a file can have quotes, export, comments, any line ends, a byte-order mark
     assert.equal(urlIn(text), url, String(text));
 });
 
+test("the line after a blank value is read", () => {
+  for (const blank of ["MAIL_KEY= ", "MAIL_KEY=\t", "MAIL_KEY= \r", "MAIL_KEY= # later"])
+    assert.equal(urlIn(`${blank}\nDATABASE_URL=${url}\n`), url, blank);
+});
+
 test("references are expanded from all sources, and a $ that names no variable stays in the password", () => {
   const text = `NAME=$KIND\nDATABASE_URL=postgres://$WHO:pw@${braced("HOST:-localhost")}/${braced("NAME")}`;
   assert.match(find({ ".env": text, ".env.local": "KIND=shop" }, { WHO: "app" }), new RegExp(`^${url} `));

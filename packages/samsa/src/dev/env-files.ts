@@ -1,9 +1,9 @@
 /** The variables of a project, from the files that Next.js, dotenv and Prisma read in development. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseEnv } from "node:util";
 import { StartError } from "@samsa/commands/calling";
 import { decodeTextLeniently, messageOf } from "@samsa/env";
+import { parse } from "dotenv";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -23,7 +23,7 @@ const absentCodes: ReadonlySet<unknown> = new Set(["ENOENT", "EISDIR", "ENOTDIR"
 export function readVariableSources(directory: string, environment: Variables): VariableSource[] {
   const files = envFileNames.flatMap((name): VariableSource[] => {
     try {
-      return [{ name, variables: parseEnv(decodeTextLeniently(readFileSync(join(directory, name))).text) }];
+      return [{ name, variables: parse(decodeTextLeniently(readFileSync(join(directory, name))).text) }];
     } catch (error) {
       if (absentCodes.has((error as NodeJS.ErrnoException).code)) return [];
       throw new StartError(`${name} cannot be read: ${messageOf(error)}`);
