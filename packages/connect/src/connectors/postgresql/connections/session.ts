@@ -146,6 +146,12 @@ export class PostgresSession implements Queries, AsyncDisposable {
     return new PostgresTransaction(connection, { opening, isOptimistic, probe: this.#probe });
   }
 
+  /** Commits, and begins the next transaction on the same connection. Both go with the next round trip. */
+  chain(transaction: PostgresTransaction): void {
+    transaction.send("COMMIT AND CHAIN");
+    transaction.send(settingsStatement(this.#settings, "transaction").text);
+  }
+
   async transaction<Result>(
     options: TransactionOptions,
     work: (transaction: PostgresTransaction) => Promise<Result>,

@@ -10,7 +10,12 @@ import { type Clock, sleep } from "@samsa/env";
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import type { PostgresAddress } from "../connections/address.ts";
 import { openReplicationConnection, type ReplicationConnection } from "../connections/replication-connection.ts";
-import { configureDirectSession, PostgresSession, type SessionSettings } from "../connections/session.ts";
+import {
+  configureDirectSession,
+  PostgresSession,
+  type SessionSettings,
+  withoutTimeouts,
+} from "../connections/session.ts";
 import type { PostgresTransaction } from "../connections/transaction.ts";
 import { parseLsn } from "../lsn.ts";
 import { dropTemporaryPublications } from "./publication.ts";
@@ -64,7 +69,7 @@ export class TemporarySlot implements AsyncDisposable {
   static async open(context: Context, address: PostgresAddress): Promise<TemporarySlot> {
     const { name, clock, config } = context;
     await using stack = new AsyncDisposableStack();
-    const options = { clock, connectionsMax: 2, settings: absenceTimeouts };
+    const options = { clock, connectionsMax: 2, settings: { ...withoutTimeouts, ...absenceTimeouts } };
     const session = stack.use(await PostgresSession.open(address, name, options));
     const slot = new ReplicationSlot(session, config["slot.name"]);
     if ((await slot.state())?.isTemporary === false)
@@ -100,7 +105,7 @@ export class TemporarySlot implements AsyncDisposable {
         // A new connection would wait for the statement, so nothing is cleaned up.
         return await this.#session[Symbol.asyncDispose]();
       }
-      if (poll % pollsPerTransaction === 0) await lockDatabase(transaction);
+      if (poll % pollsPerTransaction === 0) await lockDatabase(this.#session, transaction);
       await sleep(clock, pollMs, { signal });
     }
     await transaction.commit();
@@ -128,9 +133,9 @@ export class TemporarySlot implements AsyncDisposable {
 }
 
 /** Begins a new transaction with the lock. The function takes it as a side effect, and needs no privilege. */
-async function lockDatabase(transaction: PostgresTransaction): Promise<void> {
+async function lockDatabase(session: PostgresSession, transaction: PostgresTransaction): Promise<void> {
   const timeout = `SET LOCAL idle_in_transaction_session_timeout = '${absenceTimeouts.idle_in_transaction_session_timeout}'`;
-  transaction.send("COMMIT AND CHAIN");
+  session.chain(transaction);
   transaction.send("SELECT pg_get_object_address('database', ARRAY[current_database()::text], '{}')::text");
   // The portal of the last statement keeps its snapshot, and SET has none.
   await transaction.query(timeout);
