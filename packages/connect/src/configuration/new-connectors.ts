@@ -53,6 +53,12 @@ export function withCreationDefaults(config: StringMap, stored: StringMap | unde
   return { ...config, ...Object.fromEntries(missing.filter(([setting]) => fits(setting, config))) };
 }
 
+const postgresqlSources = /^(?:postgresql$|io\.debezium\.connector\.postgresql\.)/;
+
+/** For a worker whose connectors do not outlive it. Their permanent slots would retain the database's log for ever. */
+export const withTemporarySlot = (config: StringMap): StringMap =>
+  postgresqlSources.test(config["connector.class"] ?? "") ? { "slot.temporary": "true", ...config } : config;
+
 /** A compacted topic would ignore the retention that the user has stated for it. */
 function policiesOfStatedRetention(config: StringMap): StringMap {
   if (config["topic.creation.default.cleanup.policy"] !== undefined) return {};

@@ -9,7 +9,7 @@ import { Kafka, type KafkaOptions } from "@samsa/client";
 import type { Logger, LoggerLevel, World } from "@samsa/env";
 import { canAcknowledge, type OwnedProblem, ownedBy, type Problem, type ProblemFilter } from "@samsa/health/problems";
 import { type ConnectorConfiguration, readConnectorConfiguration } from "../configuration/connector-configuration.ts";
-import { withCreationDefaults, withKafkaConverters } from "../configuration/new-connectors.ts";
+import { withCreationDefaults, withKafkaConverters, withTemporarySlot } from "../configuration/new-connectors.ts";
 import type { PluginRegistry } from "../configuration/plugins.ts";
 import type { SecretProviders } from "../configuration/secrets.ts";
 import { ConnectError } from "../connect-error.ts";
@@ -55,6 +55,8 @@ export interface WorkerOptions {
   readonly defaults: StringMap;
   /** The settings of converters for the registry that applies where `schema.registry.url` is not set. */
   readonly registry?: StringMap | undefined;
+  /** Whether `slot.temporary` is the default of PostgreSQL sources. */
+  readonly hasTemporarySlots?: boolean | undefined;
   readonly groupId: string;
   readonly topics: StorageTopics;
   /** After this time without a response, a worker's tasks move to others; 10 seconds by default. */
@@ -82,6 +84,7 @@ export class Worker {
   readonly #setup: WorkerContext;
   readonly #connectors = new Map<string, ConnectorTasks>();
   readonly #leading: WorkerLeader;
+  readonly #hasTemporarySlots: boolean;
   #isOpen = false;
 
   constructor({ connection, world, topics, ...options }: WorkerOptions) {
@@ -89,6 +92,7 @@ export class Worker {
     const { groupId, sessionTimeoutMs = defaultSessionMs } = options;
     this.#kafka = new Kafka({ ...connection, logger, world });
     this.#logger = logger;
+    this.#hasTemporarySlots = options.hasTemporarySlots === true;
     this.plugins = options.plugins;
     this.loggers = new WorkerLoggers(logger.levels, world.clock);
     this.group = new WorkerGroup(this.#kafka, logger, {
@@ -213,7 +217,7 @@ export class Worker {
     await this.group.requireLeader();
     const replaced = this.storage.configurations.get(name)?.config;
     const given = how.expectsKafkaConverters ? withKafkaConverters(config, replaced, this.#setup.defaults) : config;
-    const complete = withCreationDefaults({ ...given, name }, replaced);
+    const complete = this.#withDefaults({ ...given, name }, replaced);
     const configuration = await readConnectorConfiguration(complete, this.#setup);
     const errors = await validateConfiguration(this.#setup, name, configuration);
     if (errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(errors));
@@ -246,9 +250,13 @@ export class Worker {
     readonly errors: readonly SettingError[];
   }> {
     const { name = "" } = config;
-    const complete = withCreationDefaults(config, this.storage.configurations.get(name)?.config);
+    const complete = this.#withDefaults(config, this.storage.configurations.get(name)?.config);
     const configuration = await readConnectorConfiguration(complete, this.#setup);
     return { configuration, errors: await validateConfiguration(this.#setup, name, configuration, options) };
+  }
+
+  #withDefaults(config: StringMap, stored: StringMap | undefined): StringMap {
+    return withCreationDefaults(this.#hasTemporarySlots ? withTemporarySlot(config) : config, stored);
   }
 
   setTarget(name: string, target: TargetState): Promise<void> {

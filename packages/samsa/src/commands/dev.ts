@@ -1,6 +1,6 @@
 /**
  * `samsa dev [url]`: a node with a worker and a SQL server, whose stored tables follow the project's database until a
- * signal stops it. The servers' processes end with this one, and the connector's slot with its connection.
+ * signal stops it. The servers' processes end with this one, and each connector's slot with its connection.
  */
 import { existsSync } from "node:fs";
 import { userInfo } from "node:os";
@@ -59,6 +59,7 @@ export async function runDevCommand(argument: string | undefined, options: DevOp
         "samsa.sql.await.import": "true",
         "samsa.pg.port": String(ports.pg),
         "samsa.connect.port": String(ports.connect),
+        "samsa.connect.temporary.slots": "true",
         "samsa.connect.secret.env": Object.keys(secrets).join(),
       },
     });

@@ -3,6 +3,7 @@
 import { splitCommaList } from "@samsa/env";
 import { createMissingServerWarning, defineServer } from "../definition/define-server.ts";
 import { passwordAccessRule } from "../definition/password-access.ts";
+import { readBooleanSetting } from "../settings/setting-values.ts";
 
 export interface ConnectSettings {
   /** Folders for the files of connectors. */
@@ -13,7 +14,10 @@ export interface ConnectSettings {
   readonly webhooks?: readonly string[];
   readonly secretEnv?: readonly string[];
   readonly secretFile?: readonly string[];
+  readonly hasTemporarySlots?: boolean;
 }
+
+const temporarySlotsKey = "samsa.connect.temporary.slots";
 
 const options = {
   files: {
@@ -58,12 +62,21 @@ export const connectServer = defineServer<ConnectSettings>({
   defaultPort: 8083,
   flag: "also start a Connect worker for clients of Kafka Connect",
   options: Object.values(options),
+  keys: [
+    {
+      key: temporarySlotsKey,
+      defaultValue: false,
+      description:
+        "Whether the PostgreSQL sources that are created here get `slot.temporary=true`. `samsa dev` sets it.",
+    },
+  ],
   uses: ["registry", "tables"],
   actsAsNode: true,
   settings: (properties) => ({
     ...Object.fromEntries(
       Object.entries(options).map(([name, { key }]) => [name, splitCommaList(properties.get(key))]),
     ),
+    hasTemporarySlots: readBooleanSetting(properties, temporarySlotsKey),
   }),
   access: passwordAccessRule("connect", "run samsa connect worker --command-config FILE, which uses a single user"),
   missing: createMissingServerWarning(

@@ -48,6 +48,7 @@ export async function openServer(
     secrets,
     access,
     registry,
+    hasTemporarySlots: options.hasTemporarySlots,
     openTopicTable,
     listQueries: async (kafka) => (await import("@samsa/sql/query-groups")).fetchSqlQueries(kafka),
   });

@@ -280,6 +280,30 @@ test("two developers share a database, and a start removes the publication of on
   assert.deepEqual([await slotsOf("shared"), await publicationCount("shared")], [[], 0]);
 });
 
+test("a connector that the developer adds leaves no slot and no publication", async () => {
+  await using project = await createProject("added");
+  project.start();
+  await project.printed(/Ready/);
+  const body = JSON.stringify({ "connector.class": "postgresql", url: urlOf("added") });
+  const request = { method: "PUT", headers: { "content-type": "application/json" }, body };
+  assert.equal((await fetch(`http://127.0.0.1:${project.port + 4}/connectors/own/config`, request)).status, 201);
+  await eventuallyEquals(() => slotsOf("added"), [true, true]);
+  await project.daemon.end("SIGINT");
+  await eventuallyEquals(() => slotsOf("added"), []);
+  assert.equal(await publicationCount("added"), 0);
+});
+
+test("the role's transaction_timeout does not end the copy", async () => {
+  await using project = await createProject("limited");
+  await asAdmin("ALTER ROLE app IN DATABASE limited SET transaction_timeout = '2s'");
+  project.start();
+  const oldTransactions = `SELECT count(*)::int FROM pg_stat_activity
+    WHERE datname = 'limited' AND state = 'idle in transaction' AND xact_start < now() - interval '4 s'`;
+  await eventuallyEquals(() => asAdmin(oldTransactions), [1], 90_000);
+  await project.printed(/Ready/);
+  assert.doesNotMatch(project.daemon.output(), /begins again/);
+});
+
 test("a machine that sleeps loses its slot, also without wal_sender_timeout, and copies again when it wakes", async () => {
   await using project = await createProject("asleep");
   await asAdmin("ALTER DATABASE asleep SET wal_sender_timeout = 0");
