@@ -31,6 +31,12 @@ export interface CompiledSearchIndex {
 /** It begins the terms of the document at this position in its index. */
 export const documentPrefix = (position: number): string => String.fromCharCode(position);
 
+/**
+ * A row has this term if the document at this position fails for the row, as for invalid JSON. Such a row must not stop
+ * its table, so each search finds the row, and the recheck reports the error as a scan would.
+ */
+export const failureTerm = (position: number): string => documentPrefix(0x80 + position);
+
 const isSearchable = (kind: TermKind, type: SqlType | null): boolean =>
   kind === "lexemes" ? isOpaque(type, "tsvector") : isPlainText(type) || isOpaque(type, "citext");
 
@@ -90,30 +96,31 @@ export function compileSearchIndex(
       readStandardExpression(new TokenReader(text, undefined, postgresqlDialect)),
       numbered,
     );
-    return { kind, evaluate, prefix: documentPrefix(position) };
+    return { kind, evaluate, position };
   });
   if (documents.length < search.length) return undefined;
   return {
     inputs,
     termsOf(row) {
       const terms = new Set<string>();
-      const own = ofKey && valueOrNull((all) => ofKey.of(inputs.map((at) => all[at] ?? null)) ?? null, row);
+      const own = ofKey && tryEvaluate((all) => ofKey.of(inputs.map((at) => all[at] ?? null)) ?? null, row);
       if (typeof own === "string") terms.add(own);
-      for (const { kind, evaluate, prefix } of documents) {
-        const value = valueOrNull(evaluate, row);
-        if (typeof value === "string") for (const term of termsOf(kind, value)) terms.add(prefix + term);
+      for (const { kind, evaluate, position } of documents) {
+        const [value, prefix] = [tryEvaluate(evaluate, row), documentPrefix(position)];
+        if (value === undefined) terms.add(failureTerm(position));
+        else if (typeof value === "string") for (const term of termsOf(kind, value)) terms.add(prefix + term);
       }
       return terms;
     },
   };
 }
 
-/** A row whose document fails, as for its length, matches no search. It must not stop its table. */
-function valueOrNull(evaluate: CompiledExpression["evaluate"], row: Row): unknown {
+/** Returns undefined for an error. */
+function tryEvaluate(evaluate: CompiledExpression["evaluate"], row: Row): unknown {
   try {
     return evaluate(row);
   } catch {
-    return null;
+    return undefined;
   }
 }
 

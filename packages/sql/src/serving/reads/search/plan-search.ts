@@ -11,7 +11,7 @@ import type { Bounds } from "../../../language/postgresql/relations/bounds.ts";
 import type { Scan } from "../../../language/postgresql/relations/relation.ts";
 import type { Column, Scalar } from "../../../language/postgresql/relations/scalar.ts";
 import type { Search, SearchCondition } from "../../../language/postgresql/relations/search.ts";
-import { documentPrefix } from "../../../language/postgresql/text-search/search-index.ts";
+import { documentPrefix, failureTerm } from "../../../language/postgresql/text-search/search-index.ts";
 import { anyRow, combine, noRow, type TermCondition } from "../../../language/postgresql/text-search/terms.ts";
 import type { SearchDocument, ViewIndex } from "../../../language/sources/source.ts";
 import type { AccessPath } from "../access/access-path.ts";
@@ -107,11 +107,15 @@ function searchIn(
     "parts" in condition
       ? combine(condition.type, condition.parts.map(located))
       : { type: condition.type, term: prefix + condition.term, index: index.id };
+  // Only the operators of JSON can fail, so other searches save this read.
+  const failed: Postings = shape.includes("->")
+    ? { type: "term", term: indexPrefix(index.id) + failureTerm(position), index: index.id }
+    : noRow;
   const postings: PlannedSearch["postings"] = (key) => {
     try {
       if ((usedKeys.length > 0 && key.length === 0) || !search.constants.every(fits)) return anyRow;
       const text = query.evaluate(key);
-      return text === null ? noRow : located(search.termsOf(text as string));
+      return text === null ? noRow : combine("or", [located(search.termsOf(text as string)), failed]);
     } catch {
       // The recheck reports the error, if a row needs the value.
       return anyRow;

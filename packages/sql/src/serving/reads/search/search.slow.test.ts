@@ -239,6 +239,18 @@ test("an invalid query in another table fails the search", async () => {
   await assert.rejects(openSaved(messages(10), ["walrus", "a b"]).select(savedSearches[0] as string), /not a tsquery/);
 });
 
+test("a search fails at a row whose document fails, as a scan does, unless its other conditions exclude the row", async () => {
+  const posts = ['{"text":"a walrus"}', '{"text":"a seal"}', '{"text":'].map((doc, id) => ({ id, doc }));
+  const stores = new MemoryStores(
+    `${declared.replace(postColumns, "id int PRIMARY KEY, doc text")} CREATE INDEX ON posts USING gin ((doc->>'text') gin_trgm_ops)`,
+    { posts },
+  );
+  const search = "SELECT id FROM posts WHERE doc->>'text' LIKE '%walrus%'";
+  assert.match(stores.explain(search), /SEARCH INDEX/);
+  for (const usesIndexes of [false, true]) await assert.rejects(stores.select(search, usesIndexes), /JSON/i);
+  assert.equal((await stores.select(`${search} AND id < 2`)).rows.length, 1);
+});
+
 test("a prepared search uses the index for each value that has terms", async () => {
   const stores = open(messages(1000), ofMessages);
   const like = stores.prepare("SELECT id FROM posts WHERE body ILIKE '%' || $1 || '%'");
