@@ -530,7 +530,8 @@ for (const archive of globSync("testdata/stored-tables/*.json.gz", { cwd: import
         "SELECT * FROM totals ORDER BY 1": ["1,299,134550", "2,300,134850", "3,300,135150"],
         "SELECT * FROM tagged ORDER BY 1, 2": ["Ann,gold", "Ann,new", "Bo,new"],
       });
-      assert.deepEqual(await rowsOf("SELECT n FROM heads", service), ["3"]);
+      await assert.rejects(rowsOf("SELECT n FROM heads", service), /paused. Run RESUME/);
+      assert.match((await readValues(kafka, "heads")).at(-1) ?? "", /"n":3\b/);
       assert.equal(restored > 0, origin === "changelogs", `${restored} records were restored`);
       const groups = (await kafka.admin().groups.list()).map(({ groupId }) => groupId.replace(/^.*query_|_\d+$/g, ""));
       assert.deepEqual(groups.sort(), ["TABLES_DEFAULT", "TABLES_SMALL", "VIEW_TAGGED"]);

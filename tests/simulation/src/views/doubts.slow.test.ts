@@ -294,6 +294,60 @@ scenario("a stopped view and its lagging reader fail a join at once", async (sql
   assert.match(await sql.select("a, b"), /^failed: The view a is stopped/);
 });
 
+const members = `CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 1);
+  CREATE MATERIALIZED VIEW a AS SELECT id FROM t; CREATE MATERIALIZED VIEW b AS SELECT count(*) FROM a;
+  CREATE MATERIALIZED VIEW other AS SELECT count(*) FROM t;`;
+
+scenario(
+  "a long pause fails the reads of a view and of its readers, also after a restart, until RESUME",
+  async (sql) => {
+    await sql.run(members);
+    assert.equal(await sql.select("b"), "1");
+    await sql.run("PAUSE VIEW_A_1; DELETE FROM t");
+    assert.match(await sql.select("a"), /^1/, "a short pause is only a delay");
+    await sql.node.sleep(10_000);
+    for (const view of ["a", "b"])
+      assert.match(await sql.select(view), /^failed: The view a is stopped.*RESUME VIEW_A_1/);
+    assert.deepEqual(await sql.liveWarnings("b"), ["invalid", "invalid"]);
+    assert.equal(await sql.select("other"), "0");
+    await sql.stop();
+    await sql.start();
+    assert.match(await sql.select("a"), /^failed: .*paused/);
+    await sql.run("RESUME VIEW_A_1");
+    assert.equal(await sql.select("b"), "0");
+  },
+);
+
+scenario("a terminated view fails its reads and those of its readers", async (sql) => {
+  await sql.run(members);
+  assert.equal(await sql.select("b"), "1");
+  await sql.run("TERMINATE VIEW_A_1; DELETE FROM t");
+  for (const view of ["a", "b"]) assert.match(await sql.select(view), /^failed: The view a is stopped.*terminated/);
+  assert.deepEqual(await sql.liveWarnings("b"), ["invalid", "invalid"]);
+  assert.equal(await sql.select("other"), "0");
+});
+
+scenario(
+  "a failing query of a stream fails the first read of a view over it, until the query is repaired",
+  async (sql) => {
+    const shares = (divisor: string): string =>
+      `CREATE OR REPLACE STREAM shares AS SELECT 10 / ${divisor} AS n FROM t;`;
+    await sql.run(`CREATE STREAM t (n int) ${plain}; ${shares("n")}
+    CREATE MATERIALIZED VIEW total AS SELECT sum(n) FROM shares; CREATE MATERIALIZED VIEW other AS SELECT count(*) FROM t;`);
+    await sql.put(1, { n: 2 });
+    assert.equal(await sql.select("total"), "5");
+    await sql.node.sleep(200_000);
+    for (const n of [0, 5]) await sql.put(1, { n });
+    await sql.node.sleep(30_000);
+    assert.match(await sql.select("total"), /^failed: The stream shares keeps failing.*zero/);
+    assert.match(await sql.select("shares"), /^5/, "its history stays true");
+    assert.equal(await sql.select("other"), "3");
+    await sql.run(shares("nullif(n, 0)"));
+    await sql.node.sleep(10_000);
+    assert.equal(await sql.select("total"), "7");
+  },
+);
+
 scenario("a file with a new label of an enum replaces the views with that type once", async (sql) => {
   const file = (labels: string): string => `CREATE TYPE mood AS ENUM (${labels});
     CREATE TABLE t (id int PRIMARY KEY, m mood) ${plain};

@@ -14,7 +14,7 @@ import { clockSkewMsMax } from "../views/task/barriers.ts";
 /** An outage must not delay the list of problems. */
 const boundariesWaitMs = 500;
 /** Three heartbeats of a database source. */
-const staleMsMin = 15_000;
+export const staleMsMin = 15_000;
 
 export class QueryCompleteness {
   readonly #running: TrackedQuery;
@@ -58,6 +58,11 @@ export class QueryCompleteness {
   /** It waits for nothing, and is 0 if no time is known. */
   get lastCompleteMs(): number {
     return this.#needsProbes ? this.#probe.peek().completeMs : (this.#running.view?.completeMs ?? 0);
+  }
+
+  /** Probes run only on demand, so without this call the first read after a quiet time would not see a standstill. */
+  keepMeasuring(): void {
+    if (this.#needsProbes) this.#probe.peek();
   }
 
   /** Whether that time stands still, or is older than different clocks can explain. A first read has no rows to be stale. */

@@ -52,7 +52,7 @@ import { DiskFailure } from "./disk-failure.ts";
 import { sampleNewestKeys } from "./earlier-keys.ts";
 import { ProblemFile } from "./problem-file.ts";
 import { ProgressCheck, progressSampleIntervalMs } from "./progress-check.ts";
-import { QueryCompleteness } from "./query-completeness.ts";
+import { QueryCompleteness, staleMsMin } from "./query-completeness.ts";
 import { QueryErrorLog } from "./query-error-log.ts";
 import { buildQueryTopology } from "./query-graph.ts";
 import { toStreamsRunOptions } from "./run-settings.ts";
@@ -125,6 +125,7 @@ export class RunningQuery implements TrackedQuery {
   #application: Application | undefined;
   #failure: QueryFailure | undefined;
   #repeatedFailure: QueryFailure | undefined;
+  #pausedMs = Number.NEGATIVE_INFINITY;
   #restarts = 0;
   #startedMs = 0;
   #restart: Timer | undefined;
@@ -216,18 +217,26 @@ export class RunningQuery implements TrackedQuery {
   }
 
   /**
-   * Why a view or a stored table keeps failing, once that has made it stale. It outlasts the restarts, and ends when
-   * the view has passed the time of the failure on any server, or has run without one while its sources stand still.
+   * Why the query keeps failing, once the failures have made its result stale. The reason outlasts the restarts. It
+   * ends when the query has passed the time of the failure on any server, or has run for a while without a failure.
    */
   get lastingFailure(): string | undefined {
-    const [own, ofSet] = [this.#repeatedFailure, this.tableSet?.repeatedFailure];
-    const repeated = (ofSet?.timeMs ?? 0) > (own?.timeMs ?? 0) ? ofSet : own;
-    if (repeated === undefined || this.watch === undefined || this.#query.isPaused) return undefined;
-    const isRecent = this.#environment.world.clock.nowMs() - repeated.timeMs < 2 * restartMs.max;
     const { completeness } = this;
-    return isRecent && completeness.lastCompleteMs < repeated.timeMs && completeness.isStale
-      ? repeated.reason
-      : undefined;
+    const failure = this.#recentRepeatedFailure;
+    return failure && completeness.lastCompleteMs < failure.timeMs && completeness.isStale ? failure.reason : undefined;
+  }
+
+  get #recentRepeatedFailure(): QueryFailure | undefined {
+    const [own, ofSet] = [this.#repeatedFailure, this.tableSet?.repeatedFailure];
+    const failure = (ofSet?.timeMs ?? 0) > (own?.timeMs ?? 0) ? ofSet : own;
+    // The rows of a keeper's table come from other producers, and a SELECT can read them from the topic.
+    if (failure === undefined || this.#query.isPaused || (this.#query.isKeeper && !this.watch)) return undefined;
+    return this.#environment.world.clock.nowMs() - failure.timeMs < 2 * restartMs.max ? failure : undefined;
+  }
+
+  /** A short pause is like any other delay. A pause from before this server's start has lasted for an unknown time. */
+  get isLongPaused(): boolean {
+    return this.#query.isPaused && this.#environment.world.clock.monotonicMs() - this.#pausedMs > staleMsMin;
   }
 
   /** Why a view keeps its last state until it is replaced, or until a table is read again. */
@@ -284,6 +293,7 @@ export class RunningQuery implements TrackedQuery {
     if (target.view !== undefined) this.target = target;
     if (query === before) return;
     this.#query = query;
+    if (!before.isPaused) this.#pausedMs = this.#environment.world.clock.monotonicMs();
     if (query.isPaused) this.#application?.pause();
     else if (before.isPaused) this.#application?.resume();
     if (query.retirement && !before.retirement) void this.#retire();
@@ -364,6 +374,7 @@ export class RunningQuery implements TrackedQuery {
     const { clock } = this.#environment.world;
     const starting = this.state === "STARTING" ? ({ state: "starting", taskPositions: [] } as const) : undefined;
     this.#progress.sample(starting ?? this.#application, clock.monotonicMs(), this.view?.task?.isReading === false);
+    if (this.#recentRepeatedFailure !== undefined) this.completeness.keepMeasuring();
     this.#sampling = clock.setTimer(progressSampleIntervalMs, () => this.#sampleProgress(), { background: true });
   }
 

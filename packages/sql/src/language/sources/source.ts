@@ -143,8 +143,11 @@ export function declaredKeyOf(source: DataSource): readonly string[] {
 export const hasJsonFields = ({ keyFormat, valueFormat }: DataSource): boolean =>
   keyFormat.name === "JSON" && valueFormat.name === "JSON" && valueFormat.isWrapped !== false;
 
-/** For messages about something that follows epochs. */
-export const kindInWords = ({ stored }: DataSource): "table" | "view" => (stored ? "table" : "view");
+/** For messages. */
+export function kindInWords({ kind, stored, view }: DataSource): "table" | "view" | "stream" {
+  if (view !== undefined && stored === undefined) return "view";
+  return kind === "STREAM" ? "stream" : "table";
+}
 
 export interface SourceColumn extends FormatColumn {
   readonly role: SourceColumnRole;

@@ -198,14 +198,17 @@ test("the reader of a paused or terminated view goes on with its last rows, wait
   assert.equal(await select("SELECT * FROM above, waiting, topmost"), "8,8,8");
 
   await run(`TERMINATE ${id}; INSERT INTO offers VALUES (3, 1, 3); INSERT INTO sales VALUES (1);`);
-  await shows("above", /^12 .*The view prices is terminated, so going goes on/s);
-  await shows("waiting", /^8 .*The view prices is terminated, so waiting waits/s);
-  await assert.rejects(select("SELECT * FROM topmost", { ...fresh, "samsa.wait.timeout.ms": "1000" }), /timed out/);
-  await shows("topmost", /^8 .*The view prices is terminated, so topmost waits/s);
-  const published: string[] = [];
-  for await (const { value } of kafka.consumer({ topics: "topmost", from: "earliest", until: "end" }))
-    if (value !== null) published.push(String(value));
-  assert.deepEqual(published, ['{"cents":5}', '{"cents":8}'], "it has had no state that never existed");
+  for (const view of ["above", "waiting", "topmost"])
+    await assert.rejects(select(`SELECT * FROM ${view}`, {}), /The view prices is stopped. Its query was terminated/);
+  assert.match(await run("DESCRIBE waiting;"), /The view prices is terminated, so waiting waits/);
+  const valuesOf = async (topic: string): Promise<string[]> => {
+    const values: string[] = [];
+    for await (const { value } of kafka.consumer({ topics: topic, from: "earliest", until: "end" }))
+      if (value !== null) values.push(String(value));
+    return values;
+  };
+  await t.waitFor(async () => assert.equal((await valuesOf("above")).at(-1), '{"cents":12}'), waiting);
+  assert.deepEqual(await valuesOf("topmost"), ['{"cents":5}', '{"cents":8}'], "it has had no state that never existed");
 });
 
 test("the rows of a filter have the times of their records, also if they are stored or come from a replacement", async () => {

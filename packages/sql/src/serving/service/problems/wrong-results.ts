@@ -1,12 +1,15 @@
 /**
- * Keeps reads from results that are known to be wrong: those of a stopped view, of one in doubt, and of one with failed
- * rows or a failing query. Each read looks again, so it works as soon as the cause is gone. Rows that are only behind are served.
+ * Keeps reads from results that are known to be wrong. A view is wrong if it is stopped, is in doubt or has failed rows.
+ * A view is also wrong if it will not catch up by itself, because a query on the way is paused, terminated or keeps
+ * failing. Each read looks again, so reads work as soon as the cause is gone. Rows that are only behind are served.
  */
 
 import { isUnread, type ViewProgress } from "@samsa/client/internals";
 import type { Problem } from "@samsa/health/problems";
+import { printIdentifier } from "../../../common/parser/names.ts";
 import { conditionNamed, type SqlCondition, withCondition } from "../../../common/parser/sql-state.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
+import { versionsOfView } from "../../../engine/catalogue/view-versions.ts";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { TrackedQuery } from "../../../engine/epochs/tracked-query.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
@@ -31,11 +34,13 @@ export interface WrongResult extends Pick<Problem, "code" | "details"> {
 
 export class WrongResultError extends Error {}
 
-type State = Pick<SqlServiceState, "queries" | "tables" | "epochs">;
+type State = Pick<SqlServiceState, "catalogue" | "queries" | "tables" | "epochs">;
 type FailedInput = ReturnType<typeof failuresAt>[number];
 
 const condition = "object_not_in_prerequisite_state";
 const restartRemedy = "Its query restarts by itself, so it can be read again when that cause is gone.";
+const terminatedReason =
+  "Its query was terminated. DROP the view and create it again. Until then, its topic still has the last rows.";
 
 /** It needs no request unless it fails. */
 export function createResultCheck(
@@ -61,18 +66,22 @@ export function wrongResultError(
 
 /** Looks at the newest state of the sources, and of all that they are computed from. */
 export function findWrongResult(sources: readonly DataSource[], state: State): WrongResult | undefined {
-  for (const running of queriesBehind(sources, state)) {
+  const behind = queriesBehind(sources, state);
+  for (const running of behind) {
     const { query, viewProblems, view } = running;
     const problem = viewProblems.find((each) => !isOnlyBehind(each, running, state.epochs));
     if (problem !== undefined) return { ...problem, query, condition };
     for (const { query: own } of [running, ...(view?.copies ?? [])]) {
-      const { watch, lastingFailure } = runningOf(own.id, state) ?? {};
-      const [failed] = watch?.status.failedRows ?? [];
+      const each = runningOf(own.id, state);
+      const [failed] = each?.watch?.status.failedRows ?? [];
       if (failed !== undefined) return ofFailedRows({ ...failed, queryId: own.id }, state);
-      if (lastingFailure !== undefined)
-        return { code: "query-failed", details: [lastingFailure, restartRemedy], query: own, condition };
+      const halt = each && haltOf(each, sources, state);
+      if (halt !== undefined) return { ...halt, query: own, condition };
     }
   }
+  const terminated = findTerminatedView(sources, behind, state);
+  if (terminated !== undefined)
+    return { code: "view-stopped", details: [terminatedReason], query: { id: "", into: terminated.name }, condition };
   for (const source of sources) {
     // The copy of a stored table has these problems itself.
     const reason = source.stored || source.view ? undefined : differenceOf(source, state.epochs);
@@ -80,6 +89,39 @@ export function findWrongResult(sources: readonly DataSource[], state: State): W
       return { code: "source-differs", details: [reason], query: { id: "", into: source.name }, condition };
   }
   return undefined;
+}
+
+/** Why a query behind these sources will not catch up by itself. */
+function haltOf(
+  { query, watch, isLongPaused, lastingFailure }: RunningQuery,
+  sources: readonly DataSource[],
+  state: State,
+): Pick<Problem, "code" | "details"> | undefined {
+  const isBehind = (read: readonly DataSource[]): boolean =>
+    watch !== undefined || queriesBehind(read, state).some((each) => each.query.id === query.id);
+  // A stream is a history, which stays true when it ends early.
+  if (lastingFailure !== undefined && isBehind(sources.filter(({ kind, view }) => kind === "TABLE" || view)))
+    return { code: "query-failed", details: [lastingFailure, restartRemedy] };
+  // ksqlDB serves the table of a paused query.
+  if (isLongPaused && isBehind(sources.filter(({ view }) => view)))
+    return {
+      code: "view-stopped",
+      details: [`Its query is paused. Run RESUME ${printIdentifier({ name: query.id })};`],
+    };
+  return undefined;
+}
+
+function findTerminatedView(
+  sources: readonly DataSource[],
+  behind: readonly { readonly query: PersistentQuery }[],
+  { catalogue }: State,
+): DataSource | undefined {
+  const isTerminated = (source: DataSource | undefined): boolean =>
+    source?.view !== undefined && !behind.some(({ query }) => query.into === source.name);
+  const names = [...sources.map(({ name }) => name), ...behind.flatMap(({ query }) => query.reads)];
+  const found = names.map((name) => catalogue.sources.get(name)).find(isTerminated);
+  // A new view is in the catalogue a moment before its query runs.
+  return found && versionsOfView(found.name, catalogue).current === undefined ? found : undefined;
 }
 
 /** For the rows of this epoch. A later step can have repaired a row that they still lack. */
