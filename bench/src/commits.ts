@@ -1,9 +1,7 @@
-/** `npm run bench -- commits [--short]`: what READ COMMITTED costs a read of a stored table by its key, beside 0.11. */
+/** `npm run bench -- commits [--short]`: what READ COMMITTED costs a read of a stored table by its key. */
 import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { join } from "node:path";
-import { buildCommit } from "./against/earlier-build.ts";
-import { releaseCommits } from "./broker-names.ts";
 import { root } from "./brokers.ts";
 import { cpuSecondsOf } from "./cpu.ts";
 import { median, percentile } from "./report.ts";
@@ -27,27 +25,20 @@ export async function runCommitsBench(isShort: boolean): Promise<void> {
   const { seconds, rounds } = isShort ? { seconds: 3, rounds: 1 } : { seconds: 8, rounds: 3 };
   await using stack = new AsyncDisposableStack();
   await run(process.execPath, join(root, "packages/samsa/tools/bundle.ts"));
-  const servers = [
-    await startWithTables(stack, "Samsa", join(root, "dist/samsa.js")),
-    await startWithTables(stack, "0.11", buildCommit(releaseCommits["0.11"] ?? "")),
-  ];
-  const results = new Map(servers.map((server) => [server, [] as number[][]]));
+  const server = await startWithTables(stack);
   // The first round only warms up.
-  for (let round = 0; round <= rounds; round++)
-    for (const server of round % 2 === 0 ? servers : servers.toReversed()) {
-      const figures = await measure(server, seconds);
-      if (round > 0) results.get(server)?.push(figures);
-    }
-  const cellsOf = (at: number): string[] =>
-    Array.from(results.values(), (all) => median(all.map((figures) => figures[at] ?? 0)).toFixed(at === 0 ? 0 : 1));
+  await measure(server, seconds);
+  const results: number[][] = [];
+  for (let round = 0; round < rounds; round++) results.push(await measure(server, seconds));
+  const cellOf = (at: number): string => median(results.map((figures) => figures[at] ?? 0)).toFixed(at === 0 ? 0 : 1);
   const report = [
     "# Reads of a stored table beside commits",
     "",
     `Written by \`npm run bench -- commits\`. ${rows} rows, medians of ${rounds} rounds, ${cpus()[0]?.model}, Node ${process.version}. The times are those of ${readsPerSecond} reads and ${commitsPerSecond} commits a second.`,
     "",
-    `| | ${servers.map(({ name }) => name).join(" | ")} |`,
-    "|---|--:|--:|",
-    ...measurements.map((name, at) => `| ${[name, ...cellsOf(at)].join(" | ")} |`),
+    "| | Samsa |",
+    "|---|--:|",
+    ...measurements.map((name, at) => `| ${name} | ${cellOf(at)} |`),
     "",
   ].join("\n");
   console.log(report);
@@ -108,8 +99,8 @@ async function runPgbench(
   return lines.map((line) => Number(line.split(" ")[2])).sort((one, other) => one - other);
 }
 
-async function startWithTables(stack: AsyncDisposableStack, name: string, entry: string): Promise<Server> {
-  const server = await startServer(stack, name, entry);
+async function startWithTables(stack: AsyncDisposableStack): Promise<Server> {
+  const server = await startServer(stack, join(root, "dist/samsa.js"));
   for (const table of tables)
     await psql(
       server,

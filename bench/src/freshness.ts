@@ -1,4 +1,4 @@
-/** `npm run bench -- freshness`: how soon readers have a commit of PostgreSQL, beside the last release. */
+/** `npm run bench -- freshness`: how soon readers have a commit of PostgreSQL. */
 import assert from "node:assert/strict";
 import { globSync, statSync } from "node:fs";
 import { cpus } from "node:os";
@@ -58,7 +58,7 @@ function parseOptions(args: readonly string[]) {
   const { values } = parseArgs({ args: [...args], options });
   return {
     phases: choose(phaseNames, values.phases),
-    releases: choose(releaseNames, values.releases ?? `samsa,${baseline}`),
+    releases: choose(releaseNames, values.releases ?? "samsa"),
     seconds: parseCount("seconds", values.seconds ?? "15", 1),
     form: values.sources ? ("sources" as const) : ("bundle" as const),
     profileFolder: values["cpu-prof"],
@@ -73,6 +73,7 @@ export async function runFreshnessBench(words: readonly string[]): Promise<void>
   const machine = `${cpus().length} cores (${cpus()[0]?.model}), Node ${process.version}`;
   const report = `${tabulate(all)}\n\nOne run with phases of ${options.seconds} s, ${machine}`;
   console.log(report);
+  checkLimits(all);
   if (words.length === 0) writeResults("freshness", "Freshness of stored tables and views", report);
 }
 
@@ -194,20 +195,25 @@ async function measureIdleness(pipeline: Pipeline, seconds: number, figures: Fig
     figures.set(title, (after - (before[title] ?? 0)) / seconds);
 }
 
-/** The exit code is 1 if a limit is missed. */
 function tabulate(all: ReadonlyMap<string, Figures>): string {
-  const format = (value: number): string => (Number.isFinite(value) ? String(Number(value.toPrecision(3))) : "");
+  const format = (value = Number.NaN): string => (Number.isFinite(value) ? String(Number(value.toPrecision(3))) : "");
   const rows = [
-    ["figure", ...all.keys(), "ratio", "limit"],
-    ["---", ...Array.from(all, () => "--:"), "--:", "---"],
+    ["figure", ...all.keys()],
+    ["---", ...Array.from(all, () => "--:")],
   ];
-  for (const title of [...all.values()][0]?.keys() ?? []) {
-    const figureOf = (release: string): number => all.get(release)?.get(title) ?? Number.NaN;
-    const [limit, ratio] = [limits[title] ?? {}, figureOf("samsa") / figureOf(baseline)];
-    const isMissed = figureOf("samsa") > (limit.own ?? Infinity) || ratio > (limit.ratio ?? Infinity);
-    if (isMissed) process.exitCode = 1;
-    const verdict = title in limits ? `${isMissed ? "missed" : "needed"}: ${limit.own ?? `${limit.ratio} ×`}` : "";
-    rows.push([title, ...Array.from(all.keys(), (release) => format(figureOf(release))), format(ratio), verdict]);
-  }
+  for (const title of [...all.values()][0]?.keys() ?? [])
+    rows.push([title, ...Array.from(all.values(), (figures) => format(figures.get(title)))]);
   return rows.map((row) => `| ${row.join(" | ")} |`).join("\n");
+}
+
+/** The exit code is 1 if a limit is missed. A ratio is only checked in a run that includes the baseline. */
+function checkLimits(all: ReadonlyMap<string, Figures>): void {
+  for (const [title, { own = Infinity, ratio }] of Object.entries(limits)) {
+    const figureOf = (release: string): number => all.get(release)?.get(title) ?? Number.NaN;
+    const limit = ratio === undefined ? own : ratio * figureOf(baseline);
+    if (figureOf("samsa") > limit) {
+      console.error(`Missed: "${title}" is above ${limit.toFixed(0)}.`);
+      process.exitCode = 1;
+    }
+  }
 }

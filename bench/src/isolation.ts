@@ -21,7 +21,7 @@ export async function runIsolationBench(isShort: boolean): Promise<void> {
   const rows = isShort ? 100_000 : 500_000;
   await using stack = new AsyncDisposableStack();
   await run(process.execPath, join(root, "packages/samsa/tools/bundle.ts"));
-  const server = await startServer(stack, "Samsa", join(root, "dist/samsa.js"));
+  const server = await startServer(stack, join(root, "dist/samsa.js"));
   await createTables(server, rows);
   const lines = [
     "# Delays of an unrelated stored table",

@@ -72,8 +72,11 @@ export async function memoryOf(server: ChildProcess): Promise<number> {
 }
 
 export function report(name: string, value: number, max: number, unit: string): void {
-  if (value > max) process.exitCode = 1;
-  print(`${name} ${Math.round(value)} ${unit} (${value > max ? "missed" : "needed"}: ${max} ${unit})`);
+  print(`${name} ${Math.round(value)} ${unit}`);
+  if (value > max) {
+    console.error(`Missed: the limit is ${max} ${unit}.`);
+    process.exitCode = 1;
+  }
 }
 
 export function print(line: string): void {

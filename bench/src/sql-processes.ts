@@ -8,7 +8,6 @@ import { startDaemon } from "@samsa/interop-tests/processes";
 import { freePorts } from "@samsa/interop-tests/targets";
 
 export interface Server {
-  readonly name: string;
   readonly url: string;
   readonly httpPort: number;
   readonly pid: number;
@@ -24,7 +23,7 @@ export async function psql({ url }: Server, ...statements: string[]): Promise<st
   return (await run("psql", "-XAqt", "-v", "ON_ERROR_STOP=1", ...commands, url)).trim();
 }
 
-export async function startServer(stack: AsyncDisposableStack, name: string, entry: string): Promise<Server> {
+export async function startServer(stack: AsyncDisposableStack, entry: string): Promise<Server> {
   const { path: directory } = stack.use(mkdtempDisposableSync(join(tmpdir(), "samsa-sql-")));
   // The controller takes the port after that of the broker.
   const [consolePort, tablesPort, sqlPort, pgPort, port] = await freePorts(6);
@@ -45,5 +44,5 @@ export async function startServer(stack: AsyncDisposableStack, name: string, ent
   const addresses = ["--bootstrap-server", `127.0.0.1:${port}`, "--port", `${sqlPort}`, "--pg", `${pgPort}`];
   const server = await start(/postgresql:/, "sql", "server", ...addresses, "--state-directory", `${directory}/state`);
   const url = `postgresql://127.0.0.1:${pgPort}/samsa`;
-  return { name, url, httpPort: sqlPort as number, pid: server.process.pid as number, directory };
+  return { url, httpPort: sqlPort as number, pid: server.process.pid as number, directory };
 }

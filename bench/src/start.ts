@@ -37,5 +37,5 @@ export async function runStartBench(words: readonly string[]): Promise<void> {
     console.log(`round ${round + 1}: ${name}: ${figures.start.toFixed(2)} s, ${figures.memory.toFixed(0)} MB`);
   }
   const { markdown } = printComparisons("start", rounds, brokers, () => rows);
-  writeResults(["start", ...words].join(" "), "Start and memory", markdown);
+  if (words.length === 0) writeResults("start", "Start and memory", markdown);
 }

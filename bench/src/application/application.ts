@@ -1,4 +1,4 @@
-/** `npm run bench -- application`: what the views of a shop in PostgreSQL cost, beside the last release. Progress goes to stderr. */
+/** `npm run bench -- application`: what the views of a shop in PostgreSQL cost. Progress goes to stderr. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname } from "node:path";
@@ -15,7 +15,7 @@ import {
 } from "./options.ts";
 import { type Measurement, summarize } from "./page.ts";
 import { Pipeline } from "./pipeline.ts";
-import { prepareRelease, type Release } from "./releases.ts";
+import { baseline, prepareRelease, type Release } from "./releases.ts";
 import { Shop, shopViews, tableNames } from "./shop.ts";
 import { subscribe, subscriberIndexes } from "./subscribers.ts";
 
@@ -34,8 +34,10 @@ export async function runApplicationBench(words: readonly string[]): Promise<voi
           writeResults(all, options);
         }
       }
-  console.log(writeResults(all, options));
-  if (summarize(all).misses.length > 0) process.exitCode = 1;
+  const { table, misses } = summarize(all);
+  console.log(table);
+  for (const miss of misses) console.error(`Missed: ${miss}`);
+  if (misses.length > 0) process.exitCode = 1;
 }
 
 /** Yields a phase only if all views and live queries are right after it. */
@@ -100,19 +102,13 @@ async function* runPhases(
   }
 }
 
-/** Returns the page. */
-function writeResults(
-  measurements: readonly Measurement[],
-  { seconds, rounds, form, out }: ApplicationOptions,
-): string {
+/** The files are published, so they leave out the earlier release and the limits. */
+function writeResults(all: readonly Measurement[], { seconds, rounds, form, out }: ApplicationOptions): void {
+  const measurements = all.filter(({ release }) => !release.startsWith(baseline));
   const machine = `${new Date().toISOString().slice(0, 10)}, ${availableParallelism()} cores, Node ${process.versions.node}`;
   const caption = `${machine}; from the ${form}, phases of ${seconds} s, ${rounds === 1 ? "one round" : `medians of ${rounds} rounds`}.`;
-  const { table, misses } = summarize(measurements);
-  const page = ["# The views of an application", caption, table, ...misses.map((miss) => `Missed: ${miss}`)].join(
-    "\n\n",
-  );
+  const page = ["# The views of an application", caption, summarize(measurements).table].join("\n\n");
   mkdirSync(dirname(out), { recursive: true });
   writeFileSync(`${out}.md`, `${page}\n`);
   writeFileSync(`${out}.json`, `${JSON.stringify({ caption, measurements })}\n`);
-  return page;
 }

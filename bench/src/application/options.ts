@@ -59,7 +59,7 @@ export function parseApplicationOptions(args: readonly string[]): ApplicationOpt
       rows: parseCount("rows", values.rows ?? (values.short ? "10000" : "1000000"), 1000),
       views: set === "different" || set === "live" ? set : parseCount("views", set, 1),
       phases: choose(phaseNames, values.phases && `snapshot,load,${values.phases}`),
-      releases: choose(releaseNames, values.releases ?? `samsa,samsa-lz4,${baseline}`),
+      releases: choose(releaseNames, values.releases ?? "samsa,samsa-lz4"),
     }),
   );
   const isBrief = values.short || values.limits;

@@ -5,7 +5,13 @@ import { cpus } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { choose, parseCount, parseOrExit } from "../arguments.ts";
-import { type Baseline, type BenchmarkResult, compareWithLimits, formatMarkdownReport } from "../report.ts";
+import {
+  type Baseline,
+  type BenchmarkResult,
+  compareWithLimits,
+  formatFigures,
+  formatMarkdownReport,
+} from "../report.ts";
 import { compareLiveQuery } from "./live-orders.ts";
 import { type Load, measureRead, psql, type Servers, startServers } from "./servers.ts";
 import { createSearchIndex, loadTracker, type Read, readsOf, updateTracker } from "./tracker.ts";
@@ -36,9 +42,14 @@ export async function runReadsBench(words: string[]): Promise<void> {
     `Written by \`npm run bench -- reads\`. The servers' CPU, medians of ${options.rounds} rounds, ${machine}.`,
   ];
   for (const rows of options.sizes) {
-    const section = ["", `## ${rows.toLocaleString("en")} rows`, "", ...(await measureSize(rows, options))];
-    console.log(section.join("\n"));
-    lines.push(...section);
+    const comparisons = await measureSize(rows, options);
+    const sectionOf = (format: typeof formatFigures): string[] => [
+      "",
+      `## ${rows.toLocaleString("en")} rows`,
+      ...comparisons.flatMap(({ results, baseline }) => ["", format(results, baseline)]),
+    ];
+    console.log(sectionOf(formatMarkdownReport).join("\n"));
+    lines.push(...sectionOf(formatFigures));
     if (options.isFull) writeFileSync(join(import.meta.dirname, "../../results/reads.md"), `${lines.join("\n")}\n`);
   }
 }
@@ -58,7 +69,10 @@ function parseOptions(args: string[]): Options {
   };
 }
 
-async function measureSize(rows: number, { parts, rounds }: Options): Promise<string[]> {
+async function measureSize(
+  rows: number,
+  { parts, rounds }: Options,
+): Promise<{ results: readonly BenchmarkResult[]; baseline: Baseline }[]> {
   await using stack = new AsyncDisposableStack();
   const servers = await startServers(stack);
   const results: BenchmarkResult[] = [];
@@ -72,10 +86,7 @@ async function measureSize(rows: number, { parts, rounds }: Options): Promise<st
   if (parts.includes("search")) await createSearchIndex(servers).then(() => compare([search]));
   const live = parts.includes("live") && rows >= liveRowsMin ? await compareLiveQuery(servers, rows) : undefined;
   if ([...results, ...(live?.results ?? [])].some(({ verdict }) => verdict === "missed")) process.exitCode = 1;
-  return [
-    formatMarkdownReport(results, postgresql),
-    ...(live ? ["", formatMarkdownReport(live.results, live.baseline)] : []),
-  ];
+  return [{ results, baseline: postgresql }, ...(live ? [live] : [])];
 }
 
 async function compareRead({ samsa, postgres }: Servers, read: Read, roundCount: number): Promise<BenchmarkResult> {

@@ -38,7 +38,7 @@ export function parseSweepOptions(args: readonly string[]): SweepOptions {
   const areNamed = values.cells !== undefined;
   if (areNamed && (values.kinds ?? values.codecs ?? values.sizes) !== undefined)
     throw new Error("--cells replaces --kinds, --codecs and --sizes");
-  const usualBrokers = areNamed ? "samsa,kafka" : values.short ? "samsa,kafka,floor,0.11" : undefined;
+  const usualBrokers = areNamed ? "samsa,kafka" : values.short ? "samsa,kafka,floor,0.11" : "samsa,kafka,floor";
   const isWhole = args.every((word) => word === "--json");
   const folder = isWhole ? join(import.meta.dirname, "../../results") : join(homedir(), ".cache", "samsa-bench");
   return {

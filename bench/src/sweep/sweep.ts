@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- sweep`: throughput and CPU for each kind of record, codec and batch size, beside Apache Kafka, the
- * floor and earlier releases. Weak cells then get long rounds. The results are written after each turn, so a failure or
+ * floor and, on request, earlier releases. Weak cells then get long rounds. The results are written after each turn, so a failure or
  * an interruption loses only that turn.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -152,7 +152,8 @@ function writeResults(options: SweepOptions, results: Results, turnsLeft: number
   const markdown = parts.join("\n\n");
   const rounded = (_: string, value: unknown): unknown =>
     typeof value === "number" ? Number(value.toFixed(4)) : value;
-  const json = JSON.stringify({ caption, ...summary, ...results }, rounded);
+  // The files are published, so they leave out the limits.
+  const json = JSON.stringify({ caption, ...summary, ...results, missed: undefined }, rounded);
   writeFileSync(`${out}.json`, `${json}\n`);
   writeFileSync(`${out}.md`, `${markdown}\n`);
   for (const figure of ["rate", "cpu"] as const)
