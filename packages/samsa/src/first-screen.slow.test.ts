@@ -1,4 +1,4 @@
-/** The README's producer and consumer run in a clone that has not been built. */
+/** The README's first program runs in a clone that has not been built. */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { promisify } from "node:util";
 import { forwardToSources } from "../tools/forward-to-sources.mjs";
 import { startNode } from "./start/start-node.ts";
 
-test("in a clone, the README's consumer prints what its producer has sent", async (context) => {
+test("in a clone, the README's first program prints the records that it has sent", async (context) => {
   const root = join(import.meta.dirname, "../../..");
   const clone = mkdtempSync(join(tmpdir(), "samsa-first-screen-"));
   context.after(() => rmSync(clone, { recursive: true, force: true }));
@@ -21,6 +21,6 @@ test("in a clone, the README's consumer prints what its producer has sent", asyn
   for (const [, name = "", code = ""] of readme.matchAll(/<!-- file (\S+) -->\n```js\n(.*?)```/gs))
     writeFileSync(join(clone, name), code);
   const run = (...args: string[]) => promisify(execFile)(process.execPath, args, { cwd: clone });
-  await run("produce.mjs", "1", "book");
-  assert.equal((await run("consume.mjs")).stdout, "1 { item: 'book' }\n");
+  assert.equal((await run("log.mjs")).stdout, "0 { page: '/home' }\n");
+  assert.equal((await run("log.mjs")).stdout, "0 { page: '/home' }\n1 { page: '/home' }\n");
 });
