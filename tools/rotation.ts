@@ -1,4 +1,4 @@
-/** `npm run rotation`: runs all tests in turn, with new seeds. CONTRIBUTING.md describes it. */
+/** `npm run rotation`: runs all tests in turn, with new seeds. docs/internals/testing.md describes it. */
 import { execFileSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { installFor } from "../tests/interop/src/suite-steps.ts";

@@ -1,4 +1,4 @@
-/** `npm test`: selects test files and runs them. CONTRIBUTING.md describes the tiers. */
+/** `npm test`: selects test files and runs them. docs/internals/testing.md describes the tiers. */
 import { spawnSync } from "node:child_process";
 import { join, resolve } from "node:path";
 import {
