@@ -1,6 +1,6 @@
 /** A busy stored table shows its steps from memory, and no reader goes back when its owner ends between two checkpoints. */
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { mock, test } from "node:test";
 import type { ViewProgress } from "@samsa/client/internals";
 import { StreamsNode } from "../streams/streams-node.ts";
 import { Counter, query, runCrashBetweenCheckpoints } from "./checkpoint-scenario.ts";
@@ -84,6 +84,32 @@ scenario("an owner that was paused shows no step of its own after the task has m
   assert.equal(await sql.read(query, {}, "one"), String(counter.n));
   await counter.count(5, "one");
   assert.equal(task.shownStep, shownStep);
+});
+
+scenario("an owner that gets no response from its group publishes no step after its lease has ended", async (sql) => {
+  const counter = await Counter.create(sql);
+  await counter.countBeyondCheckpoint();
+  const [copy] = sql.on("one").tableCopies.values();
+  const task = copy?.view?.task ?? assert.fail("one is the owner");
+  const stepAfter = async (writes: number): Promise<number> => {
+    for (let write = 0; write < writes; write++) {
+      await sql.put("t", 1, { n: ++counter.n });
+      await sql.node.sleep(250);
+    }
+    return task.shownStep;
+  };
+  const cluster = Object.getPrototypeOf(sql.node.kafka.cluster) as typeof sql.node.kafka.cluster;
+  const [{ send }, returned] = [cluster, Promise.withResolvers<void>()];
+  const held = mock.method(cluster, "send", function (this: typeof cluster, ...request: Parameters<typeof send>) {
+    const isForGroup = typeof request[0] === "object" && "group" in request[0];
+    return isForGroup ? returned.promise.then(() => send.apply(this, request)) : send.apply(this, request);
+  });
+  const steps = [task.shownStep, await stepAfter(10), await stepAfter(10)];
+  held.mock.restore();
+  returned.resolve();
+  assert(steps[0] !== steps[1], "steps are published from memory while the lease is valid");
+  assert.equal(steps[2], steps[1]);
+  await counter.count(3);
 });
 
 for (const [ending, end] of Object.entries({

@@ -6,10 +6,9 @@
 
 import type { Kafka } from "@samsa/client";
 import { Deadline, fetchAvailableEnds } from "@samsa/client/internals";
+import { Lease, leaseMs } from "../../common/lease.ts";
 import { fetchOffsetOf, type LogTail, type LogTails } from "./log-tails.ts";
 
-/** Less than any session timeout, which must pass before a task is taken away. */
-const leaseMs = 2000;
 const timeoutMs = 1000;
 /** A server without brokers must not delay each read. Its reads get a warning instead. */
 const leaseWithoutResponseMs = 10_000;
@@ -27,27 +26,23 @@ export class StepLease {
   hasBrokers = true;
   readonly #tail: LogTail;
   readonly #epochs: ProgressReader;
-  #endMs = Number.NEGATIVE_INFINITY;
-  #renewing: Promise<void> | undefined;
+  readonly #lease: Lease;
 
   constructor(tail: LogTail, epochs: ProgressReader) {
     this.#tail = tail;
     this.#epochs = epochs;
+    this.#lease = new Lease(epochs.kafka.cluster.world.clock);
   }
 
-  /** Renews it in the background after half of its time, so steady reads never wait. */
+  /** Returns whether the lease is valid, and renews the lease in the background when that is due. */
   check(): boolean {
-    const leftMs = this.#endMs - this.#epochs.kafka.cluster.world.clock.monotonicMs();
-    if (leftMs < leaseMs / 2)
-      this.#renewing ??= this.#renew().finally(() => {
-        this.#renewing = undefined;
-      });
-    return leftMs > 0;
+    if (this.#lease.needsRenewal) void this.#lease.renew(() => this.#renew());
+    return this.#lease.isValid;
   }
 
   async wait(): Promise<void> {
-    // A renewal from before a pause proves nothing.
-    for (let attempt = 0; attempt < 2 && !this.check(); attempt++) await this.#renewing;
+    // The running renewal can be from before a freeze, and then a second renewal is needed.
+    for (let attempt = 0; attempt < 2 && !this.check(); attempt++) await this.#lease.renew(() => this.#renew());
   }
 
   async #renew(): Promise<void> {
@@ -61,6 +56,6 @@ export class StepLease {
     const isConfirmed = end !== undefined && (await this.#epochs.until(isRead, deadline));
     const wasPaused = cluster.world.clock.monotonicMs() - startMs > leaseMs;
     this.hasBrokers = ends !== undefined || wasPaused;
-    this.#endMs = startMs + (isConfirmed || wasPaused ? leaseMs : leaseWithoutResponseMs);
+    this.#lease.extendFrom(startMs, isConfirmed || wasPaused ? leaseMs : leaseWithoutResponseMs);
   }
 }

@@ -6,7 +6,8 @@
 import { Deadline } from "@samsa/client/internals";
 import { type Clock, sleep } from "@samsa/env";
 import type { WholeTaskContext } from "@samsa/streams/internals";
-import { type Audience, leaseMs } from "./step-reservation.ts";
+import { Lease } from "../../../common/lease.ts";
+import type { Audience } from "./step-reservation.ts";
 import type { ViewTask } from "./view-task.ts";
 
 const groupCheckMs = 1000;
@@ -17,21 +18,19 @@ export class Checkpoints {
   audience: Audience = "all servers";
   /** Whether a step in memory or a reservation needs a checkpoint. */
   isDue = false;
+  /** Steps may be published from memory only while this lease is valid. */
+  readonly lease: Lease;
   readonly #context: WholeTaskContext;
   readonly #clock: Clock;
   readonly #reservedTables: () => readonly ViewTask[];
   #preparedMs = 0;
-  #leaseEndMs = Number.NEGATIVE_INFINITY;
   #watching: Promise<void> | undefined;
 
   constructor(context: WholeTaskContext, reservedTables: () => readonly ViewTask[]) {
     this.#context = context;
     this.#clock = context.kafka.cluster.world.clock;
+    this.lease = new Lease(this.#clock);
     this.#reservedTables = reservedTables;
-  }
-
-  get hasLease(): boolean {
-    return this.#clock.monotonicMs() < this.#leaseEndMs;
   }
 
   /** Whether it requests each checkpoint itself. */
@@ -45,14 +44,14 @@ export class Checkpoints {
   }
 
   committed(): void {
-    this.#leaseEndMs = this.#preparedMs + leaseMs;
+    this.lease.extendFrom(this.#preparedMs);
     this.isDue = false;
     if (this.#watching === undefined && this.#reservedTables().length > 0) this.#watching = this.#watchGroup();
   }
 
   /** Shows the step that the table has ended in memory. Returns false if only a checkpoint can. */
   async show(table: ViewTask, list: (record: string) => Promise<number>): Promise<boolean> {
-    if (!this.hasLease) return false;
+    if (!this.lease.isValid) return false;
     const record = table.takeRecordToList(this.audience);
     let offset: number | undefined;
     if (record !== undefined) {

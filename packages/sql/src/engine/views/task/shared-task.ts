@@ -381,7 +381,7 @@ export class SharedTask implements WholeTaskProcessor {
           signal,
           store: <Store>() => store as Store,
           requestCommit: () => {
-            const isInMemory = slot.table?.canStepInMemory && this.#checkpoints.hasLease;
+            const isInMemory = slot.table?.canStepInMemory && this.#checkpoints.lease.isValid;
             (isInMemory ? this.#stepping : this.#due).add(slot);
             if (!isInMemory && this.#committing === undefined) context.requestCommit();
           },

@@ -6,6 +6,7 @@
  *     none ── a second step within `idleMs` ─▶ reserved ── `idleMs` without a step, or a clean stop ─▶ none
  */
 
+import { leaseMs } from "../../../common/lease.ts";
 import { clockSkewMsMax } from "./barriers.ts";
 
 /** Who must learn of the table's next steps. It takes none once it is `leaving`. */
@@ -13,8 +14,6 @@ export type Audience = "this server" | "all servers" | "leaving";
 
 const reservedSteps = 1000;
 const idleMs = 10_000;
-/** After a checkpoint, steps are shown from memory for this time. It is less than any session timeout. */
-export const leaseMs = 2000;
 /** No step in memory has an epoch that is so much later than the table's last checkpoint, by the clock of any server. */
 export const unsavedStepsMsMax: number = idleMs + leaseMs + clockSkewMsMax;
 

@@ -8,12 +8,13 @@
 import { KafkaError } from "@samsa/client";
 import { coversEnds, Deadline, fetchHighWatermarks, type TopicEnds } from "@samsa/client/internals";
 import type { Clock, Logger } from "@samsa/env";
+import { leaseMs } from "../../../common/lease.ts";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { StatusTopic } from "../../../engine/status/status-topic.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { CommitPublisher } from "./commit-publisher.ts";
 import { type CheckedEnds, StatusCheck } from "./status-check.ts";
-import { readLeaseMs, type WriteNotice, WriteNotices } from "./write-notices.ts";
+import { type WriteNotice, WriteNotices } from "./write-notices.ts";
 
 interface WrittenTable {
   ends: readonly number[];
@@ -74,12 +75,11 @@ export class AcknowledgedCommits {
 
   /** Returns undefined if the brokers must be asked. It has only the tables that were written. */
   knownEnds(tables: readonly DataSource[]): TopicEnds | undefined {
-    const { ageMs } = this.#check;
+    const { lease } = this.#check;
     // A server that seldom reads takes no lease, because writers would wait for that after a kill.
-    if (ageMs >= readLeaseMs) return undefined;
+    if (!lease.isValid) return undefined;
     this.#notices.requestLease();
-    // So steady reads never wait.
-    if (ageMs > readLeaseMs / 2) this.#check.runInBackground(this.#closing.signal);
+    if (lease.needsRenewal) this.#check.runInBackground(this.#closing.signal);
     return this.#notices.hasLease && tables.every(({ topic }) => this.#isKnown(topic))
       ? this.#endsOf(tables)
       : undefined;
@@ -120,7 +120,7 @@ export class AcknowledgedCommits {
 
   async close(): Promise<void> {
     this.#closing.abort();
-    await new Deadline(this.#clock, readLeaseMs).wait(this.#notices.giveUpLease());
+    await new Deadline(this.#clock, leaseMs).wait(this.#notices.giveUpLease());
   }
 
   /** Whether the known ends have the commits of all notices that this server has replayed. */

@@ -3,6 +3,7 @@
 import type { Kafka } from "@samsa/client";
 import { Deadline, fetchAvailableEnds, type TopicEnds } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
+import { Lease } from "../../../common/lease.ts";
 import type { StatusTopic } from "../../../engine/status/status-topic.ts";
 
 export interface CheckedEnds {
@@ -17,33 +18,27 @@ const timeoutMs = 3000;
 const pauseAfterTimeoutMs = 10_000;
 
 export class StatusCheck {
+  /** While this lease is valid, the server has replayed each status record that is older than the lease. */
+  readonly lease: Lease;
   readonly #status: StatusTopic;
   readonly #kafka: Kafka;
   readonly #clock: Clock;
-  /** By the monotonic clock, when the last confirmed check began, and when the last one timed out. */
-  #confirmedMs = Number.NEGATIVE_INFINITY;
+  /** By the monotonic clock, when a check last timed out. A later check that succeeds clears this time. */
   #timedOutMs = Number.NEGATIVE_INFINITY;
-  #renewing: Promise<unknown> | undefined;
 
   constructor(status: StatusTopic, kafka: Kafka) {
     this.#status = status;
     this.#kafka = kafka;
     this.#clock = kafka.cluster.world.clock;
-  }
-
-  /** The age of what this server knows of the topic. */
-  get ageMs(): number {
-    return this.#clock.monotonicMs() - this.#confirmedMs;
+    this.lease = new Lease(this.#clock);
   }
 
   get isTimingOut(): boolean {
-    return this.#timedOutMs > this.#confirmedMs && this.#clock.monotonicMs() - this.#timedOutMs < pauseAfterTimeoutMs;
+    return this.#clock.monotonicMs() - this.#timedOutMs < pauseAfterTimeoutMs;
   }
 
   runInBackground(signal: AbortSignal): void {
-    this.#renewing ??= this.run([], signal).finally(() => {
-      this.#renewing = undefined;
-    });
+    void this.lease.renew(() => this.run([], signal));
   }
 
   /** Never rejects. */
@@ -58,10 +53,13 @@ export class StatusCheck {
     const end = ends?.get(status.name)?.[0];
     const isConfirmed = end !== undefined && (await status.reached(end, deadline));
     const nowMs = this.#clock.monotonicMs();
-    if (isConfirmed) this.#confirmedMs = Math.max(this.#confirmedMs, startMs);
-    // This process was paused, so the requests have had no time.
-    else if (nowMs - startMs > timeoutMs + 500 && !signal?.aborted) return this.run(topics, signal);
-    else if (deadline.isOver) this.#timedOutMs = nowMs;
+    if (isConfirmed) {
+      this.lease.extendFrom(startMs);
+      if (startMs >= this.#timedOutMs) this.#timedOutMs = Number.NEGATIVE_INFINITY;
+    } else if (nowMs - startMs > timeoutMs + 500 && !signal?.aborted) {
+      // This process was frozen, so the requests have had no time.
+      return this.run(topics, signal);
+    } else if (deadline.isOver) this.#timedOutMs = nowMs;
     return { ends: ends ?? new Map(), isConfirmed };
   }
 }

@@ -17,6 +17,7 @@ import type { Deadline } from "@samsa/client/internals";
 import type { Clock, World } from "@samsa/env";
 import { sqlStatusNames } from "@samsa/health/problems";
 import { isPlainObject } from "@samsa/values";
+import { leaseMs } from "../../../common/lease.ts";
 import type { StatusEntry, StatusTopic } from "../../../engine/status/status-topic.ts";
 
 /** Each record of a table's notice has its own object. */
@@ -28,8 +29,6 @@ export interface WriteNotice {
   readonly replayedMs: number;
 }
 
-/** A server relies on its notices for this long after it has asked for the topic's end. */
-export const readLeaseMs = 2000;
 /** The server may lack the permission to write. */
 const leaseRetryMs = 10_000;
 const topicPrefix = "topic ";
@@ -96,7 +95,7 @@ export class WriteNotices {
     const older = (): string[] =>
       [...this.#leases].flatMap(([id, own]) => (own < position && !id.startsWith(this.#server) ? id : []));
     for (let leftMs: number; older().length > 0; await deadline.wait(this.#change.promise, Math.ceil(leftMs))) {
-      leftMs = replayedMs + readLeaseMs - this.#clock.monotonicMs();
+      leftMs = replayedMs + leaseMs - this.#clock.monotonicMs();
       if (leftMs <= 0) break;
       deadline.throwIfEnded("waiting for the other servers");
     }
