@@ -1,8 +1,10 @@
 /** The page's WebSocket for live updates, and the hook that subscribes a view to a feed. */
+
 import { useEffect, useState } from "react";
 import type { ErrorDto } from "../../server/failure.ts";
 import type { LiveFeeds } from "../../server/live/index.ts";
 import { type FeedInput, type FeedState, fetchCurrentUser, RefusedError } from "./api.ts";
+import { isPermissionError, overdueError, type Reading, readingOf, useIsOverdue } from "./reading.ts";
 import { basePath } from "./root.ts";
 
 interface Follower {
@@ -117,27 +119,51 @@ export function subscribeToJobFeed<Name extends keyof LiveFeeds>(
   });
 }
 
-export interface FeedResult<State> {
-  readonly state: State | undefined;
-  readonly error: RefusedError | undefined;
+interface Followed<State> {
+  readonly key: string | undefined;
+  readonly data?: State | undefined;
+  readonly readMs: number;
+  readonly error: Error | null;
 }
 
-/** Subscribes to the feed while the view is shown. With `undefined` as input there is no subscription. */
+/** These send a state every second or so. The others are silent while nothing changes. */
+const periodicFeeds: ReadonlySet<keyof LiveFeeds> = new Set(["topicLog", "groupProgress"]);
+
+/**
+ * Subscribes to the feed while the view is shown. With `undefined` as input there is no subscription. A periodic feed
+ * starts again after a failure, so a page notices that its brokers or its topic are back.
+ */
 export function useFeed<Name extends keyof LiveFeeds>(
   name: Name,
   input: FeedInput<Name> | undefined,
-): FeedResult<FeedState<Name>> {
-  const [followed, setFollowed] = useState<FeedResult<FeedState<Name>>>({ state: undefined, error: undefined });
+): Reading<FeedState<Name>> {
   const key = JSON.stringify(input);
+  const none = { key, readMs: 0, error: null };
+  const [last, setLast] = useState<Followed<FeedState<Name>>>(none);
+  const isPeriodic = periodicFeeds.has(name);
   useEffect(() => {
     if (key === undefined) return;
-    setFollowed({ state: undefined, error: undefined });
-    return connection.follow({
-      feed: name,
-      input: JSON.parse(key),
-      taken: (state) => setFollowed({ state: state as FeedState<Name>, error: undefined }),
-      failed: (error) => setFollowed(({ state }) => ({ state, error })),
-    }).close;
-  }, [name, key]);
-  return followed;
+    let retry: ReturnType<typeof setTimeout> | undefined;
+    const follow = (): FeedSubscription =>
+      connection.follow({
+        feed: name,
+        input: JSON.parse(key),
+        taken: (data) => setLast({ key, data: data as FeedState<Name>, readMs: Date.now(), error: null }),
+        failed(error) {
+          setLast((before) => ({ ...(before.key === key ? before : { key, readMs: 0 }), error }));
+          // The connection restores its feeds itself. The brokers log each refused request as a denial.
+          if (!isPeriodic || error.code === "NO_SERVER" || isPermissionError(error)) return;
+          subscription.close();
+          retry = setTimeout(() => (subscription = follow()), reconnectMs);
+        },
+      });
+    let subscription = follow();
+    return () => {
+      clearTimeout(retry);
+      subscription.close();
+    };
+  }, [name, key, isPeriodic]);
+  const { data, readMs, error }: Followed<FeedState<Name>> = last.key === key ? last : none;
+  const isOverdue = useIsOverdue(isPeriodic && key !== undefined ? `${key} ${readMs}` : undefined);
+  return readingOf(data, readMs, error ?? (isOverdue ? overdueError : null));
 }

@@ -16,7 +16,8 @@ const queries = new QueryClient({
         void queries.invalidateQueries({ queryKey: currentUserQueryKey });
     },
   }),
-  defaultOptions: { queries: { retry: false, refetchOnWindowFocus: false, staleTime: 2000 } },
+  // The console may be on this machine, so requests must not pause while the browser is offline.
+  defaultOptions: { queries: { networkMode: "always", retry: false, refetchOnWindowFocus: false, staleTime: 2000 } },
 });
 
 const root = document.getElementById("page");

@@ -9,7 +9,6 @@ import {
 } from "@samsa/client/internals";
 import { Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
-import { errorMessageOf } from "../failure.ts";
 import { describeGroupOfAnyType, type GroupDescriptionOfAnyType } from "../groups/describe-any-group.ts";
 import { fetchGroupPositions, fetchShareGroupPositions, type GroupPosition } from "../groups/group-positions.ts";
 import { type ConsumeAndProduceRates, forecastLag, GroupOffsetTrends, type LagForecast } from "../groups/rates.ts";
@@ -29,8 +28,7 @@ export interface PartitionProgress extends GroupPosition {
 }
 
 export interface GroupProgress {
-  /** Null if the coordinator does not respond; `trouble` has the reason. */
-  readonly group: GroupDescriptionOfAnyType | null;
+  readonly group: GroupDescriptionOfAnyType;
   /** The names and patterns that the members subscribe to. */
   readonly subscription: readonly string[];
   /** Why members get no records. */
@@ -42,7 +40,6 @@ export interface GroupProgress {
   readonly rates: ConsumeAndProduceRates | null;
   /** The outlook of the group as a whole. */
   readonly outlook: LagForecast | null;
-  readonly trouble: string | null;
 }
 
 const stateMsMax = 5000;
@@ -91,26 +88,9 @@ export const groupProgress = defineLiveFeed({
       const outlook = outlookFor(group.members.length > 0, lag, longest, rates.whole);
       const subscription = subscriptionOf(group.members);
       const gaps = explainOffsetGaps(found);
-      return { group, subscription, waits, gaps, partitions, rates: rates.whole, outlook, trouble: null };
+      return { group, subscription, waits, gaps, partitions, rates: rates.whole, outlook };
     };
-    await pollEverySecond(clock, signal, async () => {
-      try {
-        push(await look());
-      } catch (error) {
-        // A coordinator may recover, but a deleted group does not come back.
-        if (!KafkaError.is(error) || error.code === "GROUP_ID_NOT_FOUND") throw error;
-        push({
-          group: null,
-          subscription: [],
-          waits: [],
-          gaps: [],
-          partitions: [],
-          rates: null,
-          outlook: null,
-          trouble: errorMessageOf(error),
-        });
-      }
-    });
+    await pollEverySecond(clock, signal, async () => push(await look()));
   },
 });
 

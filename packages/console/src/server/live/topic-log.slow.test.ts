@@ -78,15 +78,23 @@ test("a topic page's live data covers a thousand groups with few requests", asyn
   assert.equal(states.at(-1)?.groups.groups.length, 50);
 });
 
-test("while no broker responds, the topic page keeps its last data and reports the outage", async () => {
+test("a topic page's live data fails when no broker responds, and has another id once the topic is created again", async () => {
   await using other = await startConsoleTestNode({ topics: { kept: 1 } });
+  const { topics } = other.context.admin;
+  const ids = new Set<string>();
+  const read = () => collectFeedStates(topicLog, other.context, { topic: "kept" }, ({ topicId }) => !!ids.add(topicId));
+  await read();
+  await topics.delete(["kept"]);
+  await topics.create([{ name: "kept", partitions: 1 }]);
+  await read();
+  assert.equal(ids.size, 2);
   let stopping: Promise<void> | undefined;
-  const states = await collectFeedStates(topicLog, other.context, { topic: "kept" }, ({ trouble }) => {
+  const untilFailure = collectFeedStates(topicLog, other.context, { topic: "kept" }, () => {
     stopping ??= other.node.stop();
-    return trouble !== undefined;
+    return false;
   });
+  await assert.rejects(untilFailure, { name: "KafkaError" });
   await stopping;
-  assert.equal(states.at(-1)?.partitions.length, 1);
 });
 
 test("a topic page's live data fails at once for a missing topic", async () => {

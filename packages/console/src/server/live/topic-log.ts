@@ -5,7 +5,6 @@ import { KafkaError } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { Type } from "typebox";
 import type { RemoteStorageInfo, SegmentInfo } from "../context.ts";
-import { errorMessageOf } from "../failure.ts";
 import { defineLiveFeed } from "../operation.ts";
 import { fetchPartitionOffsetBounds, type PartitionOffsetBounds } from "../topic-log/partition-ends.ts";
 import { fetchTieredOffsets, isTieredTopic, type TieredOffsets } from "../topic-log/tiered-offsets.ts";
@@ -23,8 +22,8 @@ export interface PartitionLog extends PartitionOffsetBounds {
 }
 
 export interface TopicLog {
-  /** Why there is no new data: no broker responds. The other fields are from the last update. */
-  readonly trouble?: string | undefined;
+  /** It changes when the topic is deleted and created again. */
+  readonly topicId: string;
   readonly partitions: readonly PartitionLog[];
   readonly groups: TopicConsumerGroups;
 }
@@ -33,27 +32,23 @@ export const topicLog = defineLiveFeed({
   input: Type.Object({ topic: Type.String() }),
   async run({ admin, kafka, clock, inside }, { topic }, push: (state: TopicLog) => void, signal) {
     const { cluster } = kafka;
-    const cursors = new TopicGroupOffsets(cluster, topic);
+    let topicId = "";
+    let cursors = new TopicGroupOffsets(cluster, topic);
     let ends: readonly PartitionOffsetBounds[] = [];
     let segments: ReadonlyMap<number, readonly SegmentInfo[]> | undefined;
     let stored: ReadonlyMap<number, TieredOffsets & Partial<RemoteStorageInfo>> = new Map();
     const usesRemoteStorage = await isTieredTopic(admin, topic).catch(unlessResponded);
-    const show = (trouble?: string): void => {
+    const show = (): void => {
       const partitions = ends.map((each) => {
         const copies = stored.get(each.partition);
         return { ...each, segments: segments?.get(each.partition), ...(copies && { stored: copies }) };
       });
-      push({ partitions, groups: cursors.groupsAt(ends), trouble });
+      push({ topicId, partitions, groups: cursors.groupsAt(ends) });
     };
     await pollEverySecond(clock, signal, async () => {
-      const response = await admin.topics.describe([topic], { timeoutMs: stepMsMax }).catch((error: unknown) => {
-        // Without earlier data, the error ends the feed. Otherwise the next request may succeed.
-        if (ends.length === 0 || !KafkaError.is(error)) throw error;
-        show(errorMessageOf(error));
-      });
-      if (!response) return;
-      const [described] = response;
+      const [described] = await admin.topics.describe([topic], { timeoutMs: stepMsMax });
       if (described?.partitions === undefined) throw described?.error;
+      if (described.id !== topicId) [topicId, cursors] = [described.id, new TopicGroupOffsets(cluster, topic)];
       const numbers = described.partitions.map(({ partition }) => partition);
       // The log is sent before the groups, which take longer if there are many.
       const finding = cursors.step(numbers);

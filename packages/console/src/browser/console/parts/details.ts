@@ -1,5 +1,6 @@
 /** Loads details of the visible rows, and reloads them every few seconds, one request at a time. */
 import { useCallback, useEffect, useRef, useState } from "react";
+import { overdueError, overdueMs } from "../reading.ts";
 
 const freshMs = 5000;
 const pauseMs = 150;
@@ -9,7 +10,10 @@ interface Named {
 }
 
 interface Details<Detail> {
+  /** A row loses its details when a request for them fails. */
   readonly details: ReadonlyMap<string, Detail>;
+  /** Why the last request has failed. */
+  readonly error: Error | null;
   /** Sets the rows that are visible. */
   readonly onShown: (rows: readonly Named[]) => void;
 }
@@ -18,7 +22,7 @@ interface Details<Detail> {
 export function useRowDetails<Detail extends Named>(
   callApi: (names: string[], signal: AbortSignal) => Promise<readonly Detail[]>,
 ): Details<Detail> {
-  const [details, setDetails] = useState<ReadonlyMap<string, Detail>>(new Map());
+  const [loaded, setLoaded] = useState<Omit<Details<Detail>, "onShown">>({ details: new Map(), error: null });
   // A ref, because scrolling changes it many times a second and should not render anything.
   const shown = useRef<readonly Named[]>([]);
   const onShown = useCallback((rows: readonly Named[]): void => {
@@ -27,15 +31,27 @@ export function useRowDetails<Detail extends Named>(
   useEffect(() => {
     const ending = new AbortController();
     const requestedAtMs = new Map<string, number>();
+    const replace = (names: readonly string[], responses: readonly Detail[], error: Error | null): void => {
+      if (ending.signal.aborted) return;
+      setLoaded((before) => {
+        const details = new Map(before.details);
+        for (const name of names) details.delete(name);
+        for (const detail of responses) details.set(detail.name, detail);
+        return { details, error };
+      });
+    };
     const look = async (): Promise<void> => {
       const nowMs = performance.now();
       const names = shown.current.map(({ name }) => name);
       const old = names.filter((name) => nowMs - (requestedAtMs.get(name) ?? -freshMs) >= freshMs);
       if (old.length === 0 || document.hidden) return;
-      const responses = await callApi(old, ending.signal).catch((): Detail[] => []);
+      const overdue = setTimeout(() => replace(old, [], overdueError), overdueMs);
+      await callApi(old, ending.signal).then(
+        (responses) => replace(old, responses, null),
+        (error: Error) => replace(old, [], error),
+      );
+      clearTimeout(overdue);
       for (const name of old) requestedAtMs.set(name, performance.now());
-      if (!ending.signal.aborted)
-        setDetails((before) => new Map([...before, ...responses.map((detail) => [detail.name, detail] as const)]));
     };
     const again = (): void => {
       if (!ending.signal.aborted) void look().finally(() => setTimeout(again, pauseMs));
@@ -43,5 +59,5 @@ export function useRowDetails<Detail extends Named>(
     again();
     return () => ending.abort();
   }, [callApi]);
-  return { details, onShown };
+  return { ...loaded, onShown };
 }

@@ -1,18 +1,17 @@
 /** One line about the position of a thing in the data flow: where its data comes from, and where it goes. */
-import { useQuery } from "@tanstack/react-query";
+
 import { Link } from "wouter";
 import { formatCount } from "../../look/format.ts";
-import { type ApiInput, type ApiResult, callApi } from "../api.ts";
+import type { ApiInput, ApiResult } from "../api.ts";
+import { useApi } from "../reading.ts";
 import { flowNodeKinds, flowNodePath, ProblemBadge } from "./flow-nodes.tsx";
 
 const refreshMs = 5000;
 
+/** The marks of the neighbours must be current, and the line is too small for a notice. */
 function useNeighbours({ kind, name }: ApiInput<"readNeighbours">): ApiResult<"readNeighbours"> | undefined {
-  return useQuery({
-    queryKey: ["neighbours", kind, name],
-    queryFn: () => callApi("readNeighbours", { kind, name }),
-    refetchInterval: refreshMs,
-  }).data;
+  const { state, data } = useApi("readNeighbours", { kind, name }, { refreshMs });
+  return state === "current" ? data : undefined;
 }
 
 /** The items of a list. */

@@ -1,5 +1,7 @@
-/** Placeholders for a view without data: loading, empty or failed. */
+/** What a view shows instead of its data, or above it: loading, empty, failed or outdated. */
+
 import { type ReactNode, useEffect, useState } from "react";
+import type { Reading } from "../reading.ts";
 import { ClusterCommandSnippet, useConsoleInfo } from "./cluster-command.tsx";
 
 /** Brokers usually respond sooner. */
@@ -15,6 +17,37 @@ export function LoadingNotice({ what }: { readonly what: string }) {
   return (
     <p className="notice quiet" role="status">
       Reading {what} …{isLong && ` ${shown?.bootstrapServers ?? "The console"} has not responded yet.`}
+    </p>
+  );
+}
+
+/**
+ * Shows nothing while the data is current. Put it before the elements with the data: if that is outdated, they lose
+ * their colours.
+ */
+export function ReadingNotice({ of, what }: { readonly of: Reading<unknown>; readonly what: string }) {
+  switch (of.state) {
+    case "current":
+      return null;
+    case "loading":
+      return <LoadingNotice what={what} />;
+    case "unknown":
+      return <ErrorNotice error={of.error} />;
+    case "outdated":
+      return (
+        <p className="notice warning outdated" role="alert">
+          Outdated: this shows {what} as of {new Date(of.readMs).toLocaleTimeString("en-GB")}. {of.error.message}
+        </p>
+      );
+  }
+}
+
+/** For the columns of a list that `useRowDetails` fills. */
+export function MissingDetailsNotice({ error }: { readonly error: Error | null }) {
+  if (error === null) return null;
+  return (
+    <p className="notice warning" role="status">
+      The empty cells are unknown. {error.message}
     </p>
   );
 }

@@ -1,14 +1,15 @@
 /** The settings of a topic, a broker or a group: description, value, source, and whether a change needs a restart. */
-import { useQuery } from "@tanstack/react-query";
+
 import { useMemo, useState } from "react";
 import { parseSettingValue } from "../../look/amounts.ts";
 import { type ApiInput, type ApiResult, callApi } from "../api.ts";
+import { useApi } from "../reading.ts";
 import { ConfirmChangeDialog, useCanModifyCluster } from "./change-dialog.tsx";
 import { FilterInput } from "./find.tsx";
 import { LabelledField } from "./labelled.tsx";
 import { createWordFilter, sortRows, useListFilterAndSort } from "./list-view.ts";
 import { type TableColumn, VirtualizedTable } from "./long-table.tsx";
-import { ErrorNotice, LoadingNotice } from "./notices.tsx";
+import { ReadingNotice } from "./notices.tsx";
 import { buildAlterConfigCommand, formatConfigSource, formatConfigValue, isConfigOverridden } from "./settings.ts";
 
 type Resource = ApiInput<"describeSettings">;
@@ -26,12 +27,9 @@ interface SettingsTableProps {
 
 export function SettingsTable({ resource, isStill = false }: SettingsTableProps) {
   const { type, name } = resource;
-  const { data, error, refetch } = useQuery({
-    queryKey: ["settings", type, name],
-    queryFn: () => callApi("describeSettings", { type, name }),
-    // Right after a change, a broker may still return the old value.
-    refetchInterval: isStill ? false : refreshMs,
-  });
+  // Right after a change, a broker may still return the old value.
+  const reading = useApi("describeSettings", { type, name }, { refreshMs: !isStill && refreshMs });
+  const { data, refetch } = reading;
   const [changed, setChanged] = useState<Setting>();
   const mayChange = useCanModifyCluster();
   const view = useListFilterAndSort(ownFirst, []);
@@ -46,10 +44,11 @@ export function SettingsTable({ resource, isStill = false }: SettingsTableProps)
     () => columnsWith({ type, name }, mayChange ? setChanged : undefined),
     [type, name, mayChange],
   );
-  if (error !== null) return <ErrorNotice error={error} />;
-  if (data === undefined) return <LoadingNotice what="the settings" />;
+  const notice = <ReadingNotice of={reading} what="the settings" />;
+  if (data === undefined) return notice;
   return (
     <>
+      {notice}
       <FilterInput what="settings" view={view} found={rows.length} all={settings.length} />
       <VirtualizedTable
         label="Settings"

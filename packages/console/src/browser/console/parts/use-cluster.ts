@@ -1,9 +1,9 @@
 /** The description of the cluster that several views share, reloaded every few seconds. */
-import { type UseQueryResult, useQuery } from "@tanstack/react-query";
-import { type ApiResult, callApi } from "../api.ts";
+import type { ApiResult } from "../api.ts";
+import { type Reading, useApi } from "../reading.ts";
 
 const refreshMs = 5000;
 
-export function useCluster(): UseQueryResult<ApiResult<"describeCluster">> {
-  return useQuery({ queryKey: ["cluster"], queryFn: () => callApi("describeCluster", {}), refetchInterval: refreshMs });
+export function useCluster(): Reading<ApiResult<"describeCluster">> {
+  return useApi("describeCluster", {}, { refreshMs });
 }

@@ -1,10 +1,10 @@
 /** Users and permissions: who may do what, the users with a SCRAM password, and all ACLs. */
-import { useQuery } from "@tanstack/react-query";
+
 import { useState } from "react";
-import { callApi } from "../../api.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
-import { ErrorNotice } from "../../parts/notices.tsx";
+import { ErrorNotice, ReadingNotice } from "../../parts/notices.tsx";
+import { useApi } from "../../reading.ts";
 import "./access.css";
 import { AddAclsForm } from "./add-rules.tsx";
 import { type AclForm, emptyAclForm } from "./new-rules.ts";
@@ -12,8 +12,10 @@ import { PermissionCheckForm } from "./permission-check.tsx";
 import { AclsSection } from "./rules.tsx";
 import { UsersSection } from "./users.tsx";
 
+const refreshMs = 10_000;
+
 export function AccessPage() {
-  const rules = useQuery({ queryKey: ["rules"], queryFn: () => callApi("listRules", {}) });
+  const rules = useApi("listRules", {}, { refreshMs });
   const [added, setAdded] = useState<AclForm>();
   const mayChange = useCanModifyCluster();
   return (
@@ -25,11 +27,12 @@ export function AccessPage() {
           </button>
         )}
       </PageHeading>
-      {rules.error !== null ? (
+      {rules.state === "unknown" ? (
         // Users and questions take the same permission.
         <ErrorNotice error={rules.error} />
       ) : (
         <>
+          {rules.state === "outdated" && <ReadingNotice of={rules} what="the ACLs" />}
           <PermissionCheckForm allow={mayChange ? setAdded : undefined} />
           <UsersSection rules={rules.data ?? []} />
           <AclsSection rules={rules.data} />

@@ -1,9 +1,10 @@
 /** The form for new ACLs. */
-import { useQueryClient } from "@tanstack/react-query";
+
 import { useState } from "react";
 import { callApi } from "../../api.ts";
 import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
+import { useRefresh } from "../../reading.ts";
 import { aclOperationArgument, aclOperations, formatAclAsSentence, resourceTypeLabels } from "./format-acl.ts";
 import { type AclForm, aclPresets, buildAclsFromForm } from "./new-rules.ts";
 
@@ -14,7 +15,7 @@ interface AddRulesProps {
 
 export function AddAclsForm({ form: first, close }: AddRulesProps) {
   const [form, setForm] = useState(first);
-  const queries = useQueryClient();
+  const refresh = useRefresh();
   const { rules, command, problem } = buildAclsFromForm(form);
   const { task } = form;
   const field = (
@@ -40,8 +41,7 @@ export function AddAclsForm({ form: first, close }: AddRulesProps) {
       isReady={problem === undefined}
       change={() => callApi("addRules", { rules: [...rules] })}
       done={() => {
-        void queries.invalidateQueries({ queryKey: ["rules"] });
-        void queries.invalidateQueries({ queryKey: ["access"] });
+        void refresh("listRules", "explainAccess");
         close();
       }}
       close={close}

@@ -1,10 +1,11 @@
 /** The question whether a user may do something, with the ACL that decides. The question is part of the URL. */
-import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import { type ApiInput, type ApiResult, callApi } from "../../api.ts";
+
+import type { ApiInput, ApiResult } from "../../api.ts";
 import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
-import { ErrorNotice } from "../../parts/notices.tsx";
+import { ReadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
+import { useApi } from "../../reading.ts";
 import {
   type AclOperation,
   type AclResourceType,
@@ -27,6 +28,8 @@ interface FormProps {
   readonly allow: ((form: AclForm) => void) | undefined;
 }
 
+const refreshMs = 10_000;
+
 /** A permission for all operations is one for each of them. */
 const checkedOperations = aclOperations.filter((each): each is AclOperation => each !== "ALL");
 
@@ -42,12 +45,8 @@ export function PermissionCheckForm({ allow }: FormProps) {
   const resourceName = resourceType === "CLUSTER" ? clusterResourceName : name.trim();
   const requested: AccessRequest = { principal: userNameToPrincipal(user), operation, resourceType, resourceName };
   const isWhole = user.trim() !== "" && resourceName !== "";
-  const { data, error } = useQuery({
-    queryKey: ["access", requested],
-    queryFn: ({ signal }) => callApi("explainAccess", requested, signal),
-    enabled: isWhole,
-    placeholderData: keepPreviousData,
-  });
+  const reading = useApi("explainAccess", isWhole ? requested : undefined, { refreshMs });
+  const { data } = reading;
   const field = (key: string) => ({
     className: "field",
     onChange: ({ target }: { readonly target: { readonly value: string } }) =>
@@ -84,8 +83,8 @@ export function PermissionCheckForm({ allow }: FormProps) {
           </LabelledField>
         )}
       </div>
-      {isWhole && error !== null && <ErrorNotice error={error} />}
-      {isWhole && data !== undefined && (
+      {isWhole && <ReadingNotice of={reading} what="the answer" />}
+      {data !== undefined && (
         <Decision requested={requested} explained={data} allow={allow && (() => allow(formFor(requested)))} />
       )}
     </section>

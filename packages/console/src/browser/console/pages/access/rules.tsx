@@ -1,5 +1,5 @@
 /** All ACLs of the cluster. */
-import { useQueryClient } from "@tanstack/react-query";
+
 import { useMemo, useState } from "react";
 import { type ApiResult, callApi } from "../../api.ts";
 import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
@@ -7,6 +7,7 @@ import { FilterInput } from "../../parts/find.tsx";
 import { createWordFilter, sortRows, useListFilterAndSort } from "../../parts/list-view.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { LoadingNotice } from "../../parts/notices.tsx";
+import { useRefresh } from "../../reading.ts";
 import {
   type Acl,
   aclOperationArgument,
@@ -108,7 +109,7 @@ function columnsWith(remove: ((rule: Acl) => void) | undefined): readonly TableC
 }
 
 function RemoveRule({ rule, close }: { readonly rule: Acl; readonly close: () => void }) {
-  const queries = useQueryClient();
+  const refresh = useRefresh();
   const isAllowing = rule.permissionType === "ALLOW";
   return (
     <ConfirmChangeDialog
@@ -118,8 +119,7 @@ function RemoveRule({ rule, close }: { readonly rule: Acl; readonly close: () =>
       isDangerous
       change={() => callApi("removeRule", { rule })}
       done={() => {
-        void queries.invalidateQueries({ queryKey: ["rules"] });
-        void queries.invalidateQueries({ queryKey: ["access"] });
+        void refresh("listRules", "explainAccess");
         close();
       }}
       close={close}

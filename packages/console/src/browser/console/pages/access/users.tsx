@@ -1,5 +1,5 @@
 /** The users with a SCRAM password: they are added, get another password, and are removed. */
-import { useQuery, useQueryClient } from "@tanstack/react-query";
+
 import { useRef, useState } from "react";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
@@ -7,20 +7,23 @@ import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dia
 import { useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
-import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { ReadingNotice } from "../../parts/notices.tsx";
+import { useApi } from "../../reading.ts";
 import { type Acl, formatAclAsSentence } from "./format-acl.ts";
 
 type User = ApiResult<"listUsers">[number];
 type Change = { readonly kind: "add" | "password" | "remove"; readonly name: string };
 
+const refreshMs = 10_000;
+
 export function UsersSection({ rules }: { readonly rules: readonly Acl[] }) {
-  const { data, error } = useQuery({ queryKey: ["users"], queryFn: () => callApi("listUsers", {}) });
-  const queries = useQueryClient();
+  const reading = useApi("listUsers", {}, { refreshMs });
+  const { data } = reading;
   const mayChange = useCanModifyCluster();
   const [change, setChange] = useState<Change>();
   const close = () => setChange(undefined);
   const done = (): void => {
-    void queries.invalidateQueries({ queryKey: ["users"] });
+    void reading.refetch();
     close();
   };
   const rulesOf = (name: string) => rules.filter(({ principal }) => principal === `User:${name}`);
@@ -69,8 +72,7 @@ export function UsersSection({ rules }: { readonly rules: readonly Acl[] }) {
           </button>
         )}
       </div>
-      {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <LoadingNotice what="the users" />}
+      <ReadingNotice of={reading} what="the users" />
       {data !== undefined && data.length > 0 && (
         <VirtualizedTable label="Users" rows={data} columns={columns} keyOf={({ name }) => name} />
       )}

@@ -1,16 +1,17 @@
 /** A streams application: how far it is, its steps and topics, and what its stores have. */
-import { useQuery } from "@tanstack/react-query";
+
 import { useState } from "react";
 import { Link, Redirect } from "wouter";
 import { formatCount, formatRecordCount } from "../../../look/format.ts";
-import { type ApiResult, callApi, RefusedError } from "../../api.ts";
+import { type ApiResult, RefusedError } from "../../api.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { MetricList } from "../../parts/figures.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { ManualLink } from "../../parts/manual-link.tsx";
 import { resourceNameFromUrl } from "../../parts/name-path.ts";
 import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
-import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { ReadingNotice } from "../../parts/notices.tsx";
+import { useApi } from "../../reading.ts";
 import { ScrollableTable } from "../cluster/section.tsx";
 import { GroupStateBadge, groupPagePath } from "../groups/format-group.tsx";
 import { formatTime } from "../topic/format-time.ts";
@@ -25,16 +26,12 @@ const refreshMs = 2000;
 
 export function ApplicationPage() {
   const name = resourceNameFromUrl();
-  const { data, error, refetch } = useQuery({
-    queryKey: ["application", name],
-    queryFn: () => callApi("describeApplication", { group: name }),
-    refetchInterval: refreshMs,
-    retry: false,
-  });
+  const reading = useApi("describeApplication", { group: name }, { refreshMs });
+  const { data, error, refetch } = reading;
   const [rebuild, setRebuild] = useState<"open" | "done">();
   const canModify = useCanModifyCluster();
   // Kafka Streams with the classic protocol has only a group.
-  if (data === undefined && error instanceof RefusedError && error.code === "GROUP_ID_NOT_FOUND")
+  if (error instanceof RefusedError && error.code === "GROUP_ID_NOT_FOUND")
     return <Redirect to={groupPagePath(name)} replace />;
   // The notice ends when the application starts.
   if (rebuild === "done" && data !== undefined && data.instances > 0) setRebuild(undefined);
@@ -63,8 +60,7 @@ export function ApplicationPage() {
           The application is reset. Start it to compute its results again.
         </p>
       )}
-      {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <LoadingNotice what="the application" />}
+      <ReadingNotice of={reading} what="the application" />
       {data !== undefined && <Details key={String(rebuild === "done")} status={data} />}
     </>
   );

@@ -58,8 +58,8 @@ export function StoreLookup({ group, stores }: StoreLookupProps) {
 }
 
 function Rows({ lookup }: { readonly lookup: FeedInput<"storeRows"> }) {
-  const { state, error } = useFeed("storeRows", lookup);
-  if (error !== undefined) return <ErrorNotice error={error} />;
+  const { data: state, error } = useFeed("storeRows", lookup);
+  if (error !== null) return <ErrorNotice error={error} />;
   if (state === undefined) return <LoadingNotice what="the store" />;
   if ("read" in state)
     return (

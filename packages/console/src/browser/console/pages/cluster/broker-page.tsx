@@ -1,16 +1,18 @@
 /** One broker: its load, its disks, and its settings. */
+
 import { nodeOfBroker } from "@samsa/metadata/node-brokers";
-import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
-import { callApi } from "../../api.ts";
 import { PageHeading } from "../../parts/heading.tsx";
+import { ReadingNotice } from "../../parts/notices.tsx";
 import { SettingsTable } from "../../parts/settings-table.tsx";
+import { useCluster } from "../../parts/use-cluster.ts";
 import { BrokersTable } from "./brokers-table.tsx";
 import "./cluster.css";
 import { LogDirectoriesSection } from "./directories.tsx";
 
 export function BrokerPage({ id }: { readonly id: string }) {
-  const { data } = useQuery({ queryKey: ["cluster"], queryFn: () => callApi("describeCluster", {}) });
+  const reading = useCluster();
+  const { data } = reading;
   const broker = data?.brokers.find((each) => String(each.id) === id);
   return (
     <>
@@ -19,6 +21,7 @@ export function BrokerPage({ id }: { readonly id: string }) {
           All brokers
         </Link>
       </PageHeading>
+      <ReadingNotice of={reading} what="the cluster" />
       {broker !== undefined && (
         <>
           <BrokersTable

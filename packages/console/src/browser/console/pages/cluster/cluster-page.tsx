@@ -1,6 +1,7 @@
 /** The whole cluster: brokers and controllers, the replicas of each partition, and what is in progress. */
+
 import { PageHeading } from "../../parts/heading.tsx";
-import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { ReadingNotice } from "../../parts/notices.tsx";
 import { useCluster } from "../../parts/use-cluster.ts";
 import { BrokersTable } from "./brokers-table.tsx";
 import "./cluster.css";
@@ -11,7 +12,8 @@ import { ReplicasSection } from "./replicas.tsx";
 import { TransactionsSection } from "./transactions.tsx";
 
 export function ClusterPage() {
-  const { data, error } = useCluster();
+  const reading = useCluster();
+  const { data } = reading;
   return (
     <>
       <PageHeading title="Cluster" about="Brokers, controllers and replica placement.">
@@ -19,8 +21,7 @@ export function ClusterPage() {
           Replica map
         </a>
       </PageHeading>
-      {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <LoadingNotice what="the cluster" />}
+      <ReadingNotice of={reading} what="the cluster" />
       {data !== undefined && (
         <>
           <p className={`health ${data.health.state}`} role="status">

@@ -1,7 +1,8 @@
 /** The controllers: the leader, and the lag of the other controllers and the brokers in the metadata log. */
-import { useQuery } from "@tanstack/react-query";
+
 import { formatCount, formatDuration } from "../../../look/format.ts";
-import { type ApiResult, callApi } from "../../api.ts";
+import type { ApiResult } from "../../api.ts";
+import { useApi } from "../../reading.ts";
 import { PageSection, ScrollableTable } from "./section.tsx";
 
 type Replica = ApiResult<"describeQuorum">["replicas"][number];
@@ -13,13 +14,9 @@ const lateMs = 10_000;
 const roles = { leader: "Leader", follower: "Voter", observer: "Observer" } as const;
 
 export function ControllersSection() {
-  const response = useQuery({
-    queryKey: ["quorum"],
-    queryFn: () => callApi("describeQuorum", {}),
-    refetchInterval: refreshMs,
-  });
+  const reading = useApi("describeQuorum", {}, { refreshMs });
   return (
-    <PageSection title="Controllers" what="the controllers" response={response}>
+    <PageSection title="Controllers" what="the controllers" reading={reading}>
       {({ leaderId, leaderEpoch, replicas }) => (
         <>
           <p className="sentence">

@@ -1,9 +1,10 @@
 /** The log directories of the brokers, and the disk usage of their volumes. */
-import { useQuery } from "@tanstack/react-query";
+
 import { Link } from "wouter";
 import { formatBytes, formatCount } from "../../../look/format.ts";
-import { type ApiResult, callApi } from "../../api.ts";
+import type { ApiResult } from "../../api.ts";
 import { ErrorNotice } from "../../parts/notices.tsx";
+import { useApi } from "../../reading.ts";
 import { PageSection, ScrollableTable } from "./section.tsx";
 
 type Directory = ApiResult<"describeDirectories">["directories"][number];
@@ -20,13 +21,9 @@ interface DirectoriesProps {
 }
 
 export function LogDirectoriesSection({ broker, absent = [] }: DirectoriesProps) {
-  const response = useQuery({
-    queryKey: ["directories"],
-    queryFn: () => callApi("describeDirectories", {}),
-    refetchInterval: refreshMs,
-  });
+  const reading = useApi("describeDirectories", {}, { refreshMs });
   return (
-    <PageSection title="Disks" what="the directories" response={response}>
+    <PageSection title="Disks" what="the directories" reading={reading}>
       {({ directories, missing }) => (
         <>
           {missing.map((message) => (

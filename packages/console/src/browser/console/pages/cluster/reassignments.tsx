@@ -1,7 +1,8 @@
 /** Ongoing reassignments of partitions, with the progress of each. */
-import { useQuery } from "@tanstack/react-query";
+
 import { formatBytes, formatCount } from "../../../look/format.ts";
-import { type ApiResult, callApi } from "../../api.ts";
+import type { ApiResult } from "../../api.ts";
+import { useApi } from "../../reading.ts";
 import { UsageBar } from "./directories.tsx";
 import { PageSection, ScrollableTable } from "./section.tsx";
 
@@ -12,13 +13,9 @@ const refreshMs = 2000;
 const shownMax = 50;
 
 export function ReassignmentsSection() {
-  const response = useQuery({
-    queryKey: ["reassignments"],
-    queryFn: () => callApi("listReassignments", {}),
-    refetchInterval: refreshMs,
-  });
+  const reading = useApi("listReassignments", {}, { refreshMs });
   return (
-    <PageSection title="Reassignments" what="the reassignments" response={response}>
+    <PageSection title="Reassignments" what="the reassignments" reading={reading}>
       {(underWay) =>
         underWay.length === 0 ? (
           <p className="quiet">No reassignments are in progress.</p>

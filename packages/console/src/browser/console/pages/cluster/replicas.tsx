@@ -3,7 +3,7 @@
  * Leaders are filled, followers are outlined, and replicas out of sync are highlighted. Topics with problems come
  * first.
  */
-import { useQuery } from "@tanstack/react-query";
+
 import { useMemo } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
@@ -12,7 +12,9 @@ import { useRowDetails } from "../../parts/details.ts";
 import { FilterInput } from "../../parts/find.tsx";
 import { createWordFilter, useListFilterAndSort } from "../../parts/list-view.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
+import { MissingDetailsNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
+import { useApi } from "../../reading.ts";
 import { type ReplicaPlacement, replicaStateLabels, replicasOnBroker, sortUnhealthyFirst } from "./placement.ts";
 import { PageSection } from "./section.tsx";
 
@@ -30,17 +32,13 @@ const nameOf = ({ name }: Listed): string => name;
 const describe = (topics: string[], signal: AbortSignal) => callApi("describeReplicas", { topics }, signal);
 
 export function ReplicasSection({ brokers }: { readonly brokers: readonly Broker[] }) {
-  const response = useQuery({
-    queryKey: ["topics"],
-    queryFn: () => callApi("listTopics", {}),
-    refetchInterval: refreshMs,
-  });
+  const reading = useApi("listTopics", {}, { refreshMs });
   const view = useListFilterAndSort(defaultSort, []);
-  const { details, onShown } = useRowDetails(describe);
+  const { details, error, onShown } = useRowDetails(describe);
   const [search, changeSearch] = useSearchParams();
   const from = Math.max(0, Math.min(brokers.length - 1, Number(search.get("from")) || 0));
   const shown = useMemo(() => brokers.slice(from, from + brokersAtOnce), [brokers, from]);
-  const topics = response.data ?? noTopics;
+  const topics = reading.data ?? noTopics;
   const rows = useMemo(() => {
     const matches = createWordFilter(view.find);
     return sortUnhealthyFirst(topics.filter(({ name }) => matches(name)));
@@ -48,12 +46,13 @@ export function ReplicasSection({ brokers }: { readonly brokers: readonly Broker
   const columns = useMemo(() => columnsWith(shown, details), [shown, details]);
   const goTo = (first: string): void => changeSearch((next) => next.set("from", first));
   return (
-    <PageSection title="Replicas" what="the topics" response={response}>
+    <PageSection title="Replicas" what="the topics" reading={reading}>
       {({ length }) =>
         length === 0 ? (
           <p className="quiet">There are no topics yet.</p>
         ) : (
           <>
+            <MissingDetailsNotice error={error} />
             <Legend />
             <div className="find-line">
               <FilterInput what="topics" view={view} found={rows.length} all={topics.length} />

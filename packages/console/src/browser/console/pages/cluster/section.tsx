@@ -1,27 +1,23 @@
 /** A section of the page with its own request, so an error in one does not hide the others. */
+
 import { type ReactNode, useEffect, useRef } from "react";
-import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { ReadingNotice } from "../../parts/notices.tsx";
+import type { Reading } from "../../reading.ts";
 
 interface SectionProps<Data> {
   readonly title: string;
   /** What the section loads, such as "the controllers". */
   readonly what: string;
-  readonly response: { readonly data: Data | undefined; readonly error: Error | null; readonly dataUpdatedAt: number };
+  readonly reading: Reading<Data>;
   readonly children: (data: Data) => ReactNode;
 }
 
-export function PageSection<Data>({ title, what, response, children }: SectionProps<Data>) {
-  const { data, error, dataUpdatedAt } = response;
+export function PageSection<Data>({ title, what, reading, children }: SectionProps<Data>) {
   return (
     <section id={title.toLowerCase().replaceAll(" ", "-")} aria-label={title}>
       <h2 className="section">{title}</h2>
-      {data === undefined && (error === null ? <LoadingNotice what={what} /> : <ErrorNotice error={error} />)}
-      {data !== undefined && error !== null && (
-        <p className="notice warning" role="status">
-          Last updated at {new Date(dataUpdatedAt).toLocaleTimeString("en-GB")}. {error.message}
-        </p>
-      )}
-      {data !== undefined && children(data)}
+      <ReadingNotice of={reading} what={what} />
+      {reading.data !== undefined && children(reading.data)}
     </section>
   );
 }

@@ -1,10 +1,11 @@
 /** Open transactions, and hanging ones, which stay open until somebody aborts them. */
-import { useQuery } from "@tanstack/react-query";
+
 import { useState } from "react";
 import { formatCount, formatDuration } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
 import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { ErrorNotice } from "../../parts/notices.tsx";
+import { isPermissionError, useApi } from "../../reading.ts";
 import { PageSection, ScrollableTable } from "./section.tsx";
 
 type Open = ApiResult<"listOpenTransactions">["transactions"][number];
@@ -19,13 +20,9 @@ const partitionsMax = 12;
 const formatTime = (ms: number): string => new Date(ms).toLocaleString("en-GB");
 
 export function TransactionsSection() {
-  const response = useQuery({
-    queryKey: ["transactions"],
-    queryFn: () => callApi("listOpenTransactions", {}),
-    refetchInterval: refreshMs,
-  });
+  const reading = useApi("listOpenTransactions", {}, { refreshMs });
   return (
-    <PageSection title="Open transactions" what="the transactions" response={response}>
+    <PageSection title="Open transactions" what="the transactions" reading={reading}>
       {({ open, transactions, missing }) => (
         <>
           {missing.map((message) => (
@@ -82,13 +79,11 @@ function formatPartitions(partitions: Open["partitions"]): string {
 }
 
 function HangingOnes() {
-  const { data, refetch } = useQuery({
-    queryKey: ["hanging"],
-    queryFn: () => callApi("findHangingTransactions", {}),
-    refetchInterval: hangingRefreshMs,
-  });
+  const { data, error, refetch } = useApi("findHangingTransactions", {}, { refreshMs: hangingRefreshMs });
   const [ending, setEnding] = useState<Hanging>();
   const mayChange = useCanModifyCluster();
+  if (error !== null && !isPermissionError(error))
+    return <p className="notice warning hanging">Could not check for hanging transactions: {error.message}</p>;
   if (data === undefined || data.hanging.length === 0) return null;
   return (
     <>

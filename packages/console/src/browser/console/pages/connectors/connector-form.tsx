@@ -1,11 +1,13 @@
 /** The form for a new connector, or for the settings of one. The worker lists the settings, and checks them. */
-import { useQuery, useQueryClient } from "@tanstack/react-query";
+
+import { useQuery } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { useLocation } from "wouter";
 import { callApi } from "../../api.ts";
 import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
 import { ErrorNotice, type ErrorWithHint, LoadingNotice } from "../../parts/notices.tsx";
+import { useRefresh } from "../../reading.ts";
 import "./connectors.css";
 import {
   buildConnectorRequest,
@@ -73,7 +75,7 @@ function Fields({ plugin, settings: described, edited }: FieldsProps) {
   const [refusals, setRefusals] = useState<readonly ErrorWithHint[]>([]);
   const [isBusy, setBusy] = useState(false);
   const [, go] = useLocation();
-  const queries = useQueryClient();
+  const refresh = useRefresh();
   const { input, command, problem } = buildConnectorRequest(
     { name, plugin, values, others, kept: edited?.kept },
     settings,
@@ -95,7 +97,7 @@ function Fields({ plugin, settings: described, edited }: FieldsProps) {
       : callApi("editConnector", { ...given, kept }));
     setRefusals(refused);
     if (refused.length > 0) return;
-    await queries.invalidateQueries({ queryKey: ["connectors"] });
+    await refresh("listConnectors");
     go("/connectors");
   };
   const submit = async (): Promise<void> => {

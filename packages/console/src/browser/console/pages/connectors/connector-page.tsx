@@ -1,4 +1,5 @@
 /** One connector: its state with the reason, its progress, and its place in the data flow. */
+
 import { useState } from "react";
 import { formatCount } from "../../../look/format.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
@@ -6,7 +7,7 @@ import { MetricList } from "../../parts/figures.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { resourceNameFromUrl } from "../../parts/name-path.ts";
 import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
-import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { EmptyState, ReadingNotice } from "../../parts/notices.tsx";
 import { type ConnectorAction, ConnectorActionDialog } from "./change-connector.tsx";
 import { ConnectorStateBadge } from "./connector-state.tsx";
 import { ConnectorActions } from "./connectors-page.tsx";
@@ -16,7 +17,8 @@ import { useConnectors } from "./use-connectors.ts";
 
 export function ConnectorPage() {
   const name = resourceNameFromUrl();
-  const { data, error, refetch } = useConnectors();
+  const reading = useConnectors();
+  const { data, refetch } = reading;
   const connector = data?.find((each) => each.name === name);
   const mayChange = useCanModifyCluster();
   const [action, setAction] = useState<ConnectorAction>();
@@ -26,8 +28,7 @@ export function ConnectorPage() {
         {mayChange && connector !== undefined && <ConnectorActions connector={connector} choose={setAction} />}
       </PageHeading>
       <DataFlowNeighbours kind="connector" name={name} />
-      {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <LoadingNotice what="the connector" />}
+      <ReadingNotice of={reading} what="the connector" />
       {data !== undefined && connector === undefined && <EmptyState title="There is no such connector" />}
       {connector !== undefined && (
         <div className="stack">

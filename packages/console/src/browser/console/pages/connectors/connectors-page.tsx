@@ -1,4 +1,5 @@
 /** The connectors of the Connect worker: what they do, how far they are behind, and why some of them do not run. */
+
 import { useMemo, useState } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
@@ -9,7 +10,7 @@ import { PageHeading } from "../../parts/heading.tsx";
 import { createWordFilter, sortRows, useListFilterAndSort } from "../../parts/list-view.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { nameToPathSegment } from "../../parts/name-path.ts";
-import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { EmptyState, ReadingNotice } from "../../parts/notices.tsx";
 import { type ConnectorAction, ConnectorActionDialog, connectorActionLabels } from "./change-connector.tsx";
 import { ConnectorStateBadge, connectorSeverity } from "./connector-state.tsx";
 import { type Connector, formatConnectorLag, isConnectorIdle } from "./format-connector.ts";
@@ -49,7 +50,8 @@ export function ConnectorsPage() {
 }
 
 function Connectors() {
-  const { data, error, refetch } = useConnectors();
+  const reading = useConnectors();
+  const { data, refetch } = reading;
   const view = useListFilterAndSort(byState, ["records", "behind"]);
   const mayChange = useCanModifyCluster();
   const [change, setChange] = useState<Change>();
@@ -74,8 +76,7 @@ function Connectors() {
   const close = (): void => setChange(undefined);
   return (
     <>
-      {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <LoadingNotice what="the connectors" />}
+      <ReadingNotice of={reading} what="the connectors" />
       {data?.length === 0 && (
         <EmptyState title="There is no connector yet">
           <p>Create one here, or by a command. This one copies the rows of a file to a topic:</p>

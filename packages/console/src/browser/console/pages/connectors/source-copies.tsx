@@ -1,4 +1,5 @@
 /** The tables of a database source, their copies, and the results of a verification. */
+
 import { type CopyResult, describeCopyResult, type TableCopies } from "@samsa/health/verification";
 import { skipToken, useMutation, useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
@@ -8,7 +9,8 @@ import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { nameToPathSegment } from "../../parts/name-path.ts";
-import { ErrorNotice } from "../../parts/notices.tsx";
+import { ErrorNotice, ReadingNotice } from "../../parts/notices.tsx";
+import { useApi } from "../../reading.ts";
 import { ConnectorStateBadge } from "./connector-state.tsx";
 import type { Connector } from "./format-connector.ts";
 
@@ -116,15 +118,18 @@ function summaryOf(results: readonly CopyResult[]): string {
 
 /** Shows nothing for a source without tables. */
 export function SourceCopies({ connector, all }: { readonly connector: string; readonly all: readonly Connector[] }) {
-  const { data: tables = [], error: listError } = useQuery({
-    queryKey: ["copies", connector],
-    queryFn: () => callApi("listCopies", { connector }),
-    refetchInterval: ({ state }) =>
-      state.data?.some((each) => !each.is_snapshot_done) ? refreshMs.snapshot : refreshMs.idle,
-  });
+  const reading = useApi(
+    "listCopies",
+    { connector },
+    {
+      refreshMs: (last) => (last?.some((each) => !each.is_snapshot_done) ? refreshMs.snapshot : refreshMs.idle),
+    },
+  );
+  const { data: tables = [] } = reading;
+  const notice = reading.error && <ReadingNotice of={reading} what="the tables" />;
   const { start, report, error, isRunning } = useVerification(connector);
   const mayChange = useCanModifyCluster();
-  if (tables.length === 0) return listError && <ErrorNotice error={listError} />;
+  if (tables.length === 0) return notice;
   const results = report?.results ?? [];
   const byTable = Map.groupBy(results, ({ table }) => table);
   const rows = tables.flatMap((table) =>
@@ -141,6 +146,7 @@ export function SourceCopies({ connector, all }: { readonly connector: string; r
   return (
     <section className="stack" aria-label="Tables and copies">
       <h2>Tables and copies</h2>
+      {notice}
       {mayChange && (
         <div className="actions verification">
           <button type="button" className="button main" disabled={isRunning} onClick={start}>

@@ -1,14 +1,15 @@
 /** Where data comes from and where it goes: connectors, topics, views, queries, applications, groups, tables and queues. */
-import { keepPreviousData, useQuery } from "@tanstack/react-query";
+
 import { useRef } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
-import { type ApiResult, callApi } from "../../api.ts";
+import type { ApiResult } from "../../api.ts";
 import { flowNodePath, flowNodeTitle, ProblemBadge } from "../../parts/flow-nodes.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
-import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { EmptyState, ReadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { useSlashShortcut } from "../../parts/use-slash.ts";
+import { useApi } from "../../reading.ts";
 import { DataFlowDiagram } from "./flow-picture.tsx";
 import "./flow.css";
 
@@ -21,12 +22,8 @@ const problemsMax = 5;
 export function DataFlowPage() {
   const [search, change] = useSearchParams();
   const [find, focus] = [search.get("find") ?? "", search.get("focus")];
-  const { data, error } = useQuery({
-    queryKey: ["flow", find, focus],
-    queryFn: ({ signal }) => callApi("readDataFlow", focus === null ? { find } : { focus }, signal),
-    refetchInterval: refreshMs,
-    placeholderData: keepPreviousData,
-  });
+  const reading = useApi("readDataFlow", focus === null ? { find } : { focus }, { refreshMs, keepsPrevious: true });
+  const { data } = reading;
   const input = useRef<HTMLInputElement>(null);
   useSlashShortcut(input);
   const setFind = (text: string): void =>
@@ -62,8 +59,7 @@ export function DataFlowPage() {
         {focus !== null && <Link href="/flow">Show everything</Link>}
       </search>
       <div className="stack">
-        {error !== null && <ErrorNotice error={error} />}
-        {data === undefined && error === null && <LoadingNotice what="the data flow" />}
+        <ReadingNotice of={reading} what="the data flow" />
         {data?.missing.map((message) => (
           <p key={message} className="notice warning" role="status">
             {message}

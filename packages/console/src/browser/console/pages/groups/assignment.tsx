@@ -8,7 +8,7 @@ import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import type { GroupProgress } from "./format-group.tsx";
 import { RemoveMemberDialog } from "./group-changes.tsx";
 
-type Group = NonNullable<GroupProgress["group"]>;
+type Group = GroupProgress["group"];
 type Member = Group["members"][number];
 
 /** More boxes or rows than this are unreadable. The table below has all of them. */

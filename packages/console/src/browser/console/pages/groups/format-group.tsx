@@ -9,7 +9,7 @@ export type LagForecast = NonNullable<GroupProgress["outlook"]>;
 export const groupPagePath = (name: string): string => `/groups/${nameToPathSegment(name)}`;
 
 /** The `samsa` command for groups of this type. */
-export const groupCommandName = ({ group }: Pick<GroupProgress, "group">): string =>
+export const groupCommandName = ({ group }: { readonly group: GroupProgress["group"] | null }): string =>
   group?.type === "share" ? "share-groups" : "groups";
 
 /** Kafka's group states, with the style and the text that show whether there is a problem. */

@@ -101,7 +101,7 @@ export function DeleteOffsetsDialog({
   );
 }
 
-type Member = NonNullable<GroupProgress["group"]>["members"][number];
+type Member = GroupProgress["group"]["members"][number];
 
 export function RemoveMemberDialog({ name, member, close }: DialogProps & { readonly member: Member }) {
   const { memberId, partitions } = member;

@@ -1,15 +1,17 @@
 /** One group: its members, their partitions, and the lag, with the largest first. */
+
 import { useMemo, useState } from "react";
 import { Link, useLocation } from "wouter";
 import { formatCount, formatDuration, formatRecordCount } from "../../../look/format.ts";
 import { useFeed } from "../../live.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { CountText, countOfKnownParts, Unknown } from "../../parts/count.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { sortRows, useListFilterAndSort } from "../../parts/list-view.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { resourceNameFromUrl } from "../../parts/name-path.ts";
 import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
-import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { EmptyState, ErrorNotice, ReadingNotice } from "../../parts/notices.tsx";
 import { OffsetsNote } from "../../parts/offsets-note.tsx";
 import { GroupAssignmentView } from "./assignment.tsx";
 import {
@@ -35,11 +37,12 @@ const topicsShownMax = 10;
 
 export function GroupPage() {
   const name = resourceNameFromUrl();
-  const { state, error } = useFeed("groupProgress", { group: name });
+  const reading = useFeed("groupProgress", { group: name });
+  const { data: state } = reading;
   return (
     <>
-      <PageHeading title={name} about={state?.group && <About group={state.group} subscription={state.subscription} />}>
-        {state?.group?.type === "streams" && (
+      <PageHeading title={name} about={state && <About group={state.group} subscription={state.subscription} />}>
+        {state?.group.type === "streams" && (
           <Link className="button main" href={applicationPagePath(name)}>
             Steps and stores
           </Link>
@@ -47,19 +50,13 @@ export function GroupPage() {
         <Actions name={name} state={state} />
       </PageHeading>
       <DataFlowNeighbours kind="group" name={name} />
-      {error !== undefined && <ErrorNotice error={error} />}
-      {state?.trouble && <ErrorNotice error={{ message: `${state.trouble} Retrying …` }} />}
-      {state === undefined && error === undefined && <LoadingNotice what="the group" />}
-      {state?.group && <Progress name={name} state={state} />}
+      <ReadingNotice of={reading} what="the group" />
+      {state && <Progress name={name} state={state} />}
     </>
   );
 }
 
-interface AboutProps extends Pick<GroupProgress, "subscription"> {
-  readonly group: NonNullable<GroupProgress["group"]>;
-}
-
-function About({ group, subscription }: AboutProps) {
+function About({ group, subscription }: Pick<GroupProgress, "group" | "subscription">) {
   const { type, state, members, assignor, coordinator } = group;
   return (
     <>
@@ -79,7 +76,7 @@ function Actions({ name, state }: { readonly name: string; readonly state: Group
   const [, go] = useLocation();
   const [reset, setReset] = useState(() => loadLastOffsetReset(name));
   const close = () => setOpen(undefined);
-  if (!useCanModifyCluster() || !state?.group) return null;
+  if (!useCanModifyCluster() || state === undefined) return null;
   const topics = [...new Set(state.partitions.filter(({ offset }) => offset !== null).map(({ topic }) => topic))];
   return (
     <>
@@ -107,7 +104,7 @@ function Actions({ name, state }: { readonly name: string; readonly state: Group
 
 function Progress({ name, state }: { readonly name: string; readonly state: GroupProgress }) {
   const { partitions, outlook, rates } = state;
-  const isShared = state.group?.type === "share";
+  const isShared = state.group.type === "share";
   const view = useListFilterAndSort(worstFirst, ["lag", "waiting"]);
   const rows = useMemo(() => {
     const values = {
@@ -124,10 +121,11 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
     [partitions, trueLags, isShared],
   );
   const lag = partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0);
-  const isLagUnknown = lag === 0 && state.gaps.length > 0;
+  const errors = [...new Set(partitions.flatMap(({ trouble }) => trouble ?? []))];
+  const hasNoOffset = lag === 0 && state.gaps.length > 0;
+  const isLagUnknown = hasNoOffset || errors.length > 0;
   const waitingMs = Math.max(0, ...partitions.map((each) => each.waitingMs ?? 0));
   const forecast = outlook === null ? <span className="quiet">measuring …</span> : formatLagForecast(outlook);
-  const errors = [...new Set(partitions.flatMap(({ trouble }) => trouble ?? []))];
   return (
     <>
       {errors.map((message) => (
@@ -141,11 +139,25 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
       <dl className="figures">
         <div>
           <dt>Lag</dt>
-          <dd>{isLagUnknown ? "no offset" : formatRecordCount(lag)}</dd>
+          <dd>
+            {hasNoOffset ? (
+              "no offset"
+            ) : (
+              <CountText count={countOfKnownParts(lag, errors[0])} format={formatRecordCount} />
+            )}
+          </dd>
         </div>
         <div>
           <dt>Trend</dt>
-          <dd>{rates === null ? <span className="quiet">measuring …</span> : formatLagTrend(rates)}</dd>
+          <dd>
+            {errors.length > 0 ? (
+              "unknown"
+            ) : rates === null ? (
+              <span className="quiet">measuring …</span>
+            ) : (
+              formatLagTrend(rates)
+            )}
+          </dd>
         </div>
         <div>
           <dt>Age of the oldest unconsumed record</dt>
@@ -197,7 +209,13 @@ function columnsOf(
         </Link>
       ),
     },
-    { title: "Lag", width: "5rem", isAmount: true, sortName: "lag", cell: ({ lag }) => amount(lag) },
+    {
+      title: "Lag",
+      width: "5rem",
+      isAmount: true,
+      sortName: "lag",
+      cell: ({ lag, trouble }) => (trouble === null ? amount(lag) : <Unknown reason={trouble} />),
+    },
     ...(trueLags === undefined
       ? sharedColumns
       : [

@@ -1,15 +1,17 @@
 /** All groups of the cluster, with their members and their lag. */
-import { useQuery } from "@tanstack/react-query";
+
 import { useMemo } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
+import { CountText, countOfKnownParts, Unknown } from "../../parts/count.tsx";
 import { useRowDetails } from "../../parts/details.ts";
 import { FilterInput } from "../../parts/find.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { createWordFilter, sortRows, useListFilterAndSort } from "../../parts/list-view.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
-import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { EmptyState, ErrorNotice, MissingDetailsNotice, ReadingNotice } from "../../parts/notices.tsx";
+import { useApi } from "../../reading.ts";
 import { GroupStateBadge, groupPagePath } from "./format-group.tsx";
 import "./groups.css";
 import { useAllGroupLags } from "./all-lags.ts";
@@ -22,13 +24,10 @@ const byName = { by: "name", isDown: false };
 const measure = (groups: string[], signal: AbortSignal) => callApi("measureGroups", { groups }, signal);
 
 export function GroupsPage() {
-  const { data, error } = useQuery({
-    queryKey: ["groups"],
-    queryFn: () => callApi("listGroups", {}),
-    refetchInterval: refreshMs,
-  });
+  const reading = useApi("listGroups", {}, { refreshMs });
+  const { data } = reading;
   const view = useListFilterAndSort(byName, ["lag"]);
-  const { details: measured, onShown } = useRowDetails(measure);
+  const { details: measured, error, onShown } = useRowDetails(measure);
   const groups = data?.groups ?? noGroups;
   const { lags, isWhole } = useAllGroupLags(view.sort.by === "lag" ? groups : noGroups);
   const found = useMemo(() => {
@@ -46,8 +45,8 @@ export function GroupsPage() {
         title="Groups"
         about="The groups of this cluster and their lag. A lag counts offsets, which include transaction markers."
       />
-      {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <LoadingNotice what="the groups" />}
+      <ReadingNotice of={reading} what="the groups" />
+      <MissingDetailsNotice error={error} />
       {data?.missing.map((message) => (
         <ErrorNotice key={message} error={{ message: `Some groups may be missing: ${message}` }} />
       ))}
@@ -81,8 +80,6 @@ const stateOf = ({ state }: Listed): string => state;
 const typeOf = ({ type }: Listed): string => type;
 
 function columnsWith(measured: ReadonlyMap<string, Measured>): TableColumn<Listed>[] {
-  const amount = (value: number | null | undefined) =>
-    value === undefined ? "" : value === null ? "?" : formatCount(value);
   return [
     {
       title: "Group",
@@ -92,15 +89,26 @@ function columnsWith(measured: ReadonlyMap<string, Measured>): TableColumn<Liste
     },
     { title: "State", width: "8rem", sortName: "state", cell: ({ state }) => <GroupStateBadge state={state} /> },
     { title: "Type", width: "5.5rem", sortName: "type", cell: typeOf },
-    { title: "Members", width: "5rem", isAmount: true, cell: ({ name }) => amount(measured.get(name)?.members) },
+    {
+      title: "Members",
+      width: "5rem",
+      isAmount: true,
+      cell: ({ name }) => {
+        const members = measured.get(name)?.members;
+        if (members === null) return <Unknown reason="The group's coordinator does not respond." />;
+        return members !== undefined && formatCount(members);
+      },
+    },
     {
       title: "Lag",
       width: "7rem",
       isAmount: true,
       sortName: "lag",
       cell: ({ name }) => {
-        const { lag, gaps = [] } = measured.get(name) ?? {};
-        return lag === 0 && gaps.length > 0 ? "no offset" : amount(lag);
+        const group = measured.get(name);
+        if (group === undefined) return null;
+        const count = countOfKnownParts(group.lag ?? 0, group.trouble ?? undefined);
+        return group.lag === 0 && group.gaps.length > 0 ? "no offset" : <CountText count={count} />;
       },
     },
     {

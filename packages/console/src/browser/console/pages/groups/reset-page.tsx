@@ -38,7 +38,7 @@ export function ResetOffsetsPage() {
   const way = search.get("to") ?? "earliest";
   const value = search.get("value") ?? "";
   const selection = search.get("topics") ?? "";
-  const { state } = useFeed("groupProgress", { group: name });
+  const { data: state } = useFeed("groupProgress", { group: name });
   const tool = groupCommandName(state ?? { group: null });
   const resetRequest = useMemo(
     () =>
@@ -146,7 +146,7 @@ function Choice({ way, value, selection }: ChoiceProps) {
 interface PreviewProps {
   readonly name: string;
   readonly resetRequest: OffsetResetRequest;
-  readonly group: GroupProgress["group"];
+  readonly group: GroupProgress["group"] | null;
 }
 
 function Preview({ name, resetRequest, group }: PreviewProps) {
@@ -236,7 +236,7 @@ function meaningOf(planned: Planned): string {
 
 interface ExecuteProps {
   readonly name: string;
-  readonly group: GroupProgress["group"];
+  readonly group: GroupProgress["group"] | null;
   readonly resetRequest: OffsetResetRequest;
   readonly planned: readonly Planned[];
   readonly isReady: boolean;

@@ -1,12 +1,13 @@
 /** The start page: the health of the cluster, its throughput, its brokers, and recent changes. */
-import { useQuery } from "@tanstack/react-query";
+
 import { lazy, Suspense } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
-import { type ApiResult, callApi, RefusedError } from "../../api.ts";
+import type { ApiResult } from "../../api.ts";
 import { PageHeading } from "../../parts/heading.tsx";
-import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { ReadingNotice } from "../../parts/notices.tsx";
 import { useCluster } from "../../parts/use-cluster.ts";
+import { isPermissionError, useApi } from "../../reading.ts";
 import { BrokersTable } from "../cluster/brokers-table.tsx";
 import type { Connector } from "../connectors/format-connector.ts";
 import { useConnectors } from "../connectors/use-connectors.ts";
@@ -24,24 +25,16 @@ const throughputRefreshMs = 30_000;
 const Throughput = lazy(() => import("./throughput.tsx"));
 
 export function OverviewPage() {
-  const { data, error } = useCluster();
-  const { data: groups, error: groupsError } = useQuery({
-    queryKey: ["late-groups"],
-    queryFn: () => callApi("findLateGroups", {}),
-    refetchInterval: groupsRefreshMs,
-  });
+  const reading = useCluster();
+  const { data } = reading;
+  const { data: groups, error: groupsError } = useApi("findLateGroups", {}, { refreshMs: groupsRefreshMs });
   const { data: connectors, error: connectorsError } = useConnectors();
-  const { data: platform, error: healthError } = useQuery({
-    queryKey: ["health"],
-    queryFn: () => callApi("readHealth", {}),
-    refetchInterval: healthRefreshMs,
-  });
+  const { data: platform, error: healthError } = useApi("readHealth", {}, { refreshMs: healthRefreshMs });
   const errors = { "the cluster's health": healthError, "the connectors": connectorsError, "the groups": groupsError };
   return (
     <>
       <PageHeading title="Overview" about={data && <Amounts cluster={data} />} />
-      {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <LoadingNotice what="the cluster" />}
+      <ReadingNotice of={reading} what="the cluster" />
       {data !== undefined && (
         <>
           <Health
@@ -49,7 +42,7 @@ export function OverviewPage() {
             groups={groups}
             connectors={connectors}
             platform={platform}
-            failedChecks={error === null ? describeFailedChecks(errors) : undefined}
+            failedChecks={reading.state === "current" ? describeFailedChecks(errors) : undefined}
           />
           {platform !== undefined && <BalancerMoves moves={platform.moves} />}
           <Written />
@@ -67,9 +60,7 @@ export function OverviewPage() {
 /** A user's missing permission is no problem of the cluster. */
 function describeFailedChecks(errors: Readonly<Record<string, Error | null>>): string[] {
   return Object.entries(errors).flatMap(([subject, error]) =>
-    error === null || (error instanceof RefusedError && error.code.endsWith("AUTHORIZATION_FAILED"))
-      ? []
-      : `Could not check ${subject}: ${error.message}`,
+    error === null || isPermissionError(error) ? [] : `Could not check ${subject}: ${error.message}`,
   );
 }
 
@@ -131,18 +122,17 @@ function Amounts({ cluster: { topics, partitions, brokers } }: { readonly cluste
 }
 
 function Written() {
-  const { data } = useQuery({
-    queryKey: ["throughput"],
-    queryFn: () => callApi("readThroughput", {}),
-    refetchInterval: throughputRefreshMs,
-  });
+  const reading = useApi("readThroughput", {}, { refreshMs: throughputRefreshMs });
+  const { data } = reading;
   const total = data?.written.reduce((sum, { records }) => sum + records, 0) ?? 0;
   const minutes = ((data?.written.length ?? 0) * (data?.stepMs ?? 0)) / 60_000;
-  if (data === undefined) return <LoadingNotice what="how much was written" />;
+  const notice = <ReadingNotice of={reading} what="how much was written" />;
+  if (data === undefined) return notice;
   if (data.written.length === 0) return null;
   return (
     <section className="written panel" aria-labelledby="written">
       <h2 id="written">Records written</h2>
+      {notice}
       <p className="quiet">
         {formatCount(total)} in the last {minutes === 1 ? "minute" : `${formatCount(minutes)} minutes`}, by record
         timestamp.{" "}

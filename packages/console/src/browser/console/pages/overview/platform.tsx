@@ -1,12 +1,13 @@
 /** The findings of `samsa health`, the moves of the balancer, and the servers beside the brokers. */
+
 import { canAcknowledge, type OwnedProblem, referencePageOf } from "@samsa/health/problems";
-import { useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
 import { Link } from "wouter";
 import { type ApiResult, callApi } from "../../api.ts";
 import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { ManualLink } from "../../parts/manual-link.tsx";
+import { useRefresh } from "../../reading.ts";
 import { ScrollableTable } from "../cluster/section.tsx";
 
 export type PlatformHealth = ApiResult<"readHealth">;
@@ -62,7 +63,7 @@ function Entry({ finding, others }: { readonly finding: Finding; readonly others
 
 function AcknowledgeButton({ problem: { owner, code } }: { readonly problem: OwnedProblem }) {
   const [isOpen, setOpen] = useState(false);
-  const queries = useQueryClient();
+  const refresh = useRefresh();
   const { kind, name } = owner;
   if (!useCanModifyCluster() || kind === "queue" || kind === "topic") return null;
   return (
@@ -80,7 +81,7 @@ function AcknowledgeButton({ problem: { owner, code } }: { readonly problem: Own
           change={() => callApi("acknowledgeProblems", { kind, name, code })}
           done={() => {
             setOpen(false);
-            void queries.invalidateQueries({ queryKey: ["health"] });
+            void refresh("readHealth");
           }}
           close={() => setOpen(false)}
         >

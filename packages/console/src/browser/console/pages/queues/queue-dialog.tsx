@@ -1,7 +1,8 @@
 /** Confirms a change of a queue or of one of its dead jobs. */
-import { useQueryClient } from "@tanstack/react-query";
+
 import { callApi } from "../../api.ts";
 import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
+import { useRefresh } from "../../reading.ts";
 
 export type QueueChange =
   { readonly action: "redrive" | "empty" } | { readonly action: "retry" | "discard"; readonly id: string };
@@ -36,7 +37,7 @@ const texts = {
 } as const;
 
 export function QueueDialog({ name, change, close }: QueueDialogProps) {
-  const queries = useQueryClient();
+  const refresh = useRefresh();
   const { action } = change;
   const { title, button, about } = texts[action];
   return (
@@ -50,7 +51,7 @@ export function QueueDialog({ name, change, close }: QueueDialogProps) {
       }
       done={() => {
         close();
-        for (const key of ["queues", "dead jobs"]) void queries.invalidateQueries({ queryKey: [key] });
+        void refresh("listQueues", "listDeadJobs");
       }}
       close={close}
     >

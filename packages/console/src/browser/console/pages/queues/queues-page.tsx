@@ -1,14 +1,14 @@
 /** All queues with their counts, and the page of one, with its jobs. */
 
-import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
-import { type ApiResult, callApi } from "../../api.ts";
+import type { ApiResult } from "../../api.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { nameToPathSegment, resourceNameFromUrl } from "../../parts/name-path.ts";
-import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { EmptyState, ReadingNotice } from "../../parts/notices.tsx";
+import { type ApiReading, useApi } from "../../reading.ts";
 import { PageSection, ScrollableTable } from "../cluster/section.tsx";
 import { type QueueChange, QueueDialog } from "./queue-dialog.tsx";
 import { WaitingJobs } from "./waiting-jobs.tsx";
@@ -19,17 +19,17 @@ type Queue = ApiResult<"listQueues">[number];
 const refreshMs = 3000;
 const counts = { Pending: "pending", Delayed: "delayed", Dead: "dead", Workers: "workers" } as const;
 
-function useQueues(): UseQueryResult<ApiResult<"listQueues">> {
-  return useQuery({ queryKey: ["queues"], queryFn: () => callApi("listQueues", {}), refetchInterval: refreshMs });
+function useQueues(): ApiReading<"listQueues"> {
+  return useApi("listQueues", {}, { refreshMs });
 }
 
 export function QueuesPage() {
-  const { data, error } = useQueues();
+  const reading = useQueues();
+  const { data } = reading;
   return (
     <>
       <PageHeading title="Queues" about="Jobs that workers run, with delays and retries." />
-      {error !== null && <ErrorNotice error={error} />}
-      {error === null && data === undefined && <LoadingNotice what="the queues" />}
+      <ReadingNotice of={reading} what="the queues" />
       {data?.length === 0 && (
         <EmptyState title="There is no queue yet">
           <p>A program creates one with its first job:</p>
@@ -85,7 +85,8 @@ function QueueTable({ queues }: { readonly queues: readonly Queue[] }) {
 
 export function QueuePage() {
   const name = resourceNameFromUrl();
-  const { data, error } = useQueues();
+  const reading = useQueues();
+  const { data } = reading;
   const queue = data?.find((each) => each.name === name);
   const dead = queue?.state?.dead ?? 0;
   const mayChange = useCanModifyCluster();
@@ -105,8 +106,7 @@ export function QueuePage() {
           </button>
         )}
       </PageHeading>
-      {error !== null && <ErrorNotice error={error} />}
-      {error === null && data === undefined && <LoadingNotice what="the queue" />}
+      <ReadingNotice of={reading} what="the queue" />
       {data !== undefined && queue === undefined && <EmptyState title="There is no such queue" />}
       {queue !== undefined && <QueueTable queues={[queue]} />}
       {dead > 0 && <DeadJobs name={name} count={dead} choose={mayChange ? setChange : undefined} />}
@@ -127,13 +127,9 @@ interface DeadJobsProps {
 }
 
 function DeadJobs({ name, count, choose }: DeadJobsProps) {
-  const response = useQuery({
-    queryKey: ["dead jobs", name, count],
-    queryFn: () => callApi("listDeadJobs", { name }),
-    placeholderData: (previous) => previous,
-  });
+  const reading = useApi("listDeadJobs", { name }, { refreshMs });
   return (
-    <PageSection title="Dead jobs" what="the dead jobs" response={response}>
+    <PageSection title="Dead jobs" what="the dead jobs" reading={reading}>
       {(jobs) => (
         <>
           <ScrollableTable label="Oldest dead jobs">

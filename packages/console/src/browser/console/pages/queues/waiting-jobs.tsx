@@ -1,8 +1,9 @@
 /** The pending or the delayed jobs of a queue, in pages. */
-import { useQuery } from "@tanstack/react-query";
+
 import { useState } from "react";
 import { formatCount } from "../../../look/format.ts";
-import { type ApiResult, callApi } from "../../api.ts";
+import type { ApiResult } from "../../api.ts";
+import { useApi } from "../../reading.ts";
 import { PageSection, ScrollableTable } from "../cluster/section.tsx";
 
 type Page = ApiResult<"listWaitingJobs">;
@@ -21,19 +22,14 @@ export function WaitingJobs({ name, state, count }: WaitingJobsProps) {
   /** Where each page after the first one begins, up to the current page. */
   const [starts, setStarts] = useState<readonly Position[]>([]);
   const from = starts.at(-1);
-  const response = useQuery({
-    queryKey: ["waiting jobs", name, state, count, from],
-    queryFn: () => callApi("listWaitingJobs", { name, state, ...(from && { from }) }),
-    placeholderData: (previous) => previous,
-    refetchInterval: refreshMs,
-  });
+  const reading = useApi("listWaitingJobs", { name, state, ...(from && { from }) }, { refreshMs, keepsPrevious: true });
   const turnTo = (next: Position | null): void => {
     // While the former page is shown, a second click names the current one.
     if (next !== null && (next.partition !== from?.partition || next.offset !== from.offset))
       setStarts([...starts, next]);
   };
   return (
-    <PageSection title={titles[state]} what={`the ${state} jobs`} response={response}>
+    <PageSection title={titles[state]} what={`the ${state} jobs`} reading={reading}>
       {({ jobs, next, mayHaveFinishedJobs }) => (
         <>
           {jobs.length > 0 && <JobTable state={state} jobs={jobs} />}

@@ -199,7 +199,7 @@ function Register({ draft, base, close }: RegisterProps) {
       change={async () => {
         if (base !== undefined) await requireLatestVersion(subject, base.version);
         const { version } = await callApi("registerSchema", draft);
-        queries.removeQueries({ queryKey: ["schemas"] });
+        for (const key of ["schemas", "listSubjects", "describeSubject"]) queries.removeQueries({ queryKey: [key] });
         go(`${subjectPagePath(subject)}?version=${version}`, { replace: true });
         return [];
       }}

@@ -1,5 +1,5 @@
 /** All subjects of the schema registry, with their latest version, their compatibility level and their topic. */
-import { useQuery } from "@tanstack/react-query";
+
 import { useMemo } from "react";
 import { Link } from "wouter";
 import { type ApiResult, callApi } from "../../api.ts";
@@ -10,7 +10,8 @@ import { FilterInput } from "../../parts/find.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { createWordFilter, useListFilterAndSort } from "../../parts/list-view.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
-import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { EmptyState, MissingDetailsNotice, ReadingNotice } from "../../parts/notices.tsx";
+import { useApi } from "../../reading.ts";
 import { RequireRegistry, schemaTypeLabels, subjectPagePath } from "./registry-parts.tsx";
 
 type Summary = ApiResult<"summarizeSubjects">[number];
@@ -43,13 +44,10 @@ export function SchemasPage() {
 }
 
 function Subjects() {
-  const { data, error } = useQuery({
-    queryKey: ["schemas", "subjects"],
-    queryFn: () => callApi("listSubjects", {}),
-    refetchInterval: refreshMs,
-  });
+  const reading = useApi("listSubjects", {}, { refreshMs });
+  const { data } = reading;
   const view = useListFilterAndSort(byName, []);
-  const { details, onShown } = useRowDetails(summarize);
+  const { details, error, onShown } = useRowDetails(summarize);
   const rows = useMemo(
     () =>
       (data ?? [])
@@ -61,8 +59,8 @@ function Subjects() {
   const columns = useMemo(() => columnsWith(details), [details]);
   return (
     <>
-      {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <LoadingNotice what="the subjects" />}
+      <ReadingNotice of={reading} what="the subjects" />
+      <MissingDetailsNotice error={error} />
       {data?.length === 0 && (
         <EmptyState title="There is no schema yet">
           <p>Producers register their schemas themselves. You can also register one here, or by a command:</p>

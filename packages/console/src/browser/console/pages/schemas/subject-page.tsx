@@ -1,5 +1,5 @@
 /** A subject: one of its versions, the difference to another one, and its compatibility level. */
-import { useQuery } from "@tanstack/react-query";
+
 import { useState } from "react";
 import { Link } from "wouter";
 import { type ApiResult, callApi } from "../../api.ts";
@@ -8,8 +8,9 @@ import { CopyButton } from "../../parts/copy-button.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
 import { resourceNameFromUrl } from "../../parts/name-path.ts";
-import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { ErrorNotice, ReadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
+import { useApi } from "../../reading.ts";
 import { RequireRegistry, SchemaDiff, schemaTypeLabels, subjectPagePath, useSchema } from "./registry-parts.tsx";
 import { formatSchema } from "./schema-text.ts";
 
@@ -32,11 +33,11 @@ export function SubjectPage() {
   );
 }
 
+const refreshMs = 10_000;
+
 function Subject({ subject }: { readonly subject: string }) {
-  const { data, error, refetch } = useQuery({
-    queryKey: ["schemas", "subject", subject],
-    queryFn: () => callApi("describeSubject", { subject }),
-  });
+  const reading = useApi("describeSubject", { subject }, { refreshMs });
+  const { data, refetch } = reading;
   const mayChange = useCanModifyCluster();
   const [level, setLevel] = useState<string>();
   return (
@@ -53,8 +54,7 @@ function Subject({ subject }: { readonly subject: string }) {
           </>
         )}
       </PageHeading>
-      {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <LoadingNotice what="the subject" />}
+      <ReadingNotice of={reading} what="the subject" />
       {data !== undefined && <Versions subject={subject} versions={data.versions} />}
       {level !== undefined && (
         <ConfirmChangeDialog

@@ -1,11 +1,11 @@
 /** The page of the live queries of all SQL servers. It answers why an application's page is slow. */
-import { keepPreviousData, useQuery } from "@tanstack/react-query";
+
 import { formatCount } from "../../../look/format.ts";
-import { callApi } from "../../api.ts";
 import { FilterInput } from "../../parts/find.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { useListFilterAndSort } from "../../parts/list-view.ts";
-import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { EmptyState, LoadingNotice, ReadingNotice } from "../../parts/notices.tsx";
+import { useApi } from "../../reading.ts";
 import { LiveQuery } from "./live-query.tsx";
 import { RequireSqlServer } from "./with-sql-server.tsx";
 import "./sql.css";
@@ -28,25 +28,21 @@ export function LiveQueriesPage() {
 
 function LiveQueries() {
   const view = useListFilterAndSort({ by: "name", isDown: false }, []);
-  const { data, error } = useQuery({
-    queryKey: ["sql", "live queries", view.find],
-    queryFn: () => callApi("listLiveQueries", { find: view.find }),
-    refetchInterval: refreshMs,
-    placeholderData: keepPreviousData,
-  });
-  if (data === undefined && error === null) return <LoadingNotice what="the live queries" />;
+  const reading = useApi("listLiveQueries", { find: view.find }, { refreshMs, keepsPrevious: true });
+  const { data } = reading;
+  if (reading.state === "loading") return <LoadingNotice what="the live queries" />;
   const { statements = [], found = 0, total = 0, missingServers = [] } = data ?? {};
   const hasServers = new Set(statements.map(({ server }) => server)).size > 1;
   return (
     <div className="stack">
       <FilterInput what="live queries" view={view} found={found} all={total} singular="live query" />
-      {error !== null && <ErrorNotice error={error} />}
+      <ReadingNotice of={reading} what="the live queries" />
       {missingServers.map(({ server, reason }) => (
         <p key={server} className="notice warning sql-message">
           The queries of {server} are missing. {reason}
         </p>
       ))}
-      {error === null && total === 0 && (
+      {data?.total === 0 && (
         <EmptyState title="No live queries">
           <p>Open a page of your application. Its queries appear here, and stay for ten minutes after it is closed.</p>
         </EmptyState>

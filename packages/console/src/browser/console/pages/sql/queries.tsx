@@ -1,14 +1,15 @@
 /** The persistent queries: their list, that of the views among them, and the page of one with the rows that it could not process. */
-import { type UseQueryResult, useQuery } from "@tanstack/react-query";
+
 import { Link, Redirect } from "wouter";
 import { formatCount } from "../../../look/format.ts";
-import { type ApiResult, callApi } from "../../api.ts";
+import type { ApiResult } from "../../api.ts";
 import { MetricList } from "../../parts/figures.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { nameToPathSegment, resourceNameFromUrl } from "../../parts/name-path.ts";
 import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
-import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { EmptyState, ErrorNotice, ReadingNotice } from "../../parts/notices.tsx";
+import { type ApiReading, useApi } from "../../reading.ts";
 import { StoredTables } from "./stored-tables.tsx";
 import { RequireSqlServer } from "./with-sql-server.tsx";
 
@@ -16,12 +17,8 @@ type Query = ApiResult<"listQueries">[number];
 
 const refreshMs = 3000;
 
-export function useQueries(): UseQueryResult<readonly Query[]> {
-  return useQuery({
-    queryKey: ["sql", "queries"],
-    queryFn: () => callApi("listQueries", {}),
-    refetchInterval: refreshMs,
-  });
+export function useQueries(): ApiReading<"listQueries"> {
+  return useApi("listQueries", {}, { refreshMs });
 }
 
 const pathOf = ({ id, view }: Query): string =>
@@ -57,12 +54,12 @@ const columns: readonly TableColumn<Query>[] = [
 ];
 
 export function PersistentQueries() {
-  const { data, error } = useQueries();
+  const reading = useQueries();
+  const { data } = reading;
   return (
     <section aria-label="Persistent queries">
       <h2 className="section">Persistent queries</h2>
-      {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <LoadingNotice what="the queries" />}
+      <ReadingNotice of={reading} what="the queries" />
       {data?.length === 0 && (
         <p className="quiet">
           There is none. <code>CREATE MATERIALIZED VIEW … AS SELECT</code> and <code>CREATE STREAM … AS SELECT</code>{" "}
@@ -97,11 +94,18 @@ export function ViewsPage() {
 }
 
 function ViewList() {
-  const { data, error } = useQueries();
-  if (error !== null) return <ErrorNotice error={error} />;
-  if (data === undefined) return <LoadingNotice what="the views" />;
+  const reading = useQueries();
+  return (
+    <section aria-label="List of views">
+      <ReadingNotice of={reading} what="the views" />
+      {reading.data !== undefined && <ViewTable queries={reading.data} />}
+    </section>
+  );
+}
+
+function ViewTable({ queries }: { readonly queries: readonly Query[] }) {
   // While a view is replaced, it has a second query.
-  const views = Array.from(Map.groupBy(data, ({ view }) => view))
+  const views = Array.from(Map.groupBy(queries, ({ view }) => view))
     .flatMap(([view, versions]) => (view === undefined ? [] : versions.slice(0, 1)))
     .sort((one, other) => String(one.view).localeCompare(String(other.view)));
   if (views.length > 0) return <VirtualizedTable label="Views" rows={views} columns={viewColumns} keyOf={pathOf} />;
@@ -131,15 +135,17 @@ export function QueryPage() {
 }
 
 function QueryDetails({ id }: { readonly id: string }) {
-  const { data, error } = useQueries();
+  const reading = useQueries();
+  const { data } = reading;
   const query = data?.find((each) => each.id === id);
-  if (error !== null) return <ErrorNotice error={error} />;
-  if (data === undefined) return <LoadingNotice what="the query" />;
+  const notice = <ReadingNotice of={reading} what="the query" />;
+  if (data === undefined) return notice;
   if (query === undefined) return <EmptyState title="There is no such query" />;
   if (query.view !== undefined) return <Redirect to={pathOf(query)} replace />;
   const { statement, failure } = query;
   return (
     <div className="stack">
+      {notice}
       {failure !== null && <ErrorNotice error={{ message: failure }} />}
       <MetricList values={{ State: <QueryState query={query} />, Lag: formatLag(query) }} />
       <pre className="code-block">{statement}</pre>

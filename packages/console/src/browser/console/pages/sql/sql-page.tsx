@@ -63,15 +63,19 @@ function Statements({ names }: { readonly names: SqlCompletionNames }) {
   const [fromBeginning, setFromBeginning] = useState(true);
   /** The editor's text at the last run. The position of an error is only valid for it. */
   const [textOfRun, setTextOfRun] = useState<string>();
+  const statementsOfRun = useRef<string>(undefined);
   const editor = useRef<EditorView>(null);
   const language = useMemo(() => sqlLanguage(names), [names]);
   const { result, start, stop } = useSqlExecution();
   const queries = useQueryClient();
   const textCount = result?.texts.length ?? 0;
   useEffect(() => {
-    if (textCount > 0) void queries.invalidateQueries({ queryKey: ["sql"] });
+    if (textCount > 0) void queries.invalidateQueries();
   }, [textCount, queries]);
   const isRunning = result?.status === "running";
+  const isWaiting = isRunning && result.columns === null;
+  /** Whether the user has tried another text while the last one was waiting. */
+  const [isRunRefused, setRunRefused] = useState(false);
   const run = (): void => {
     if (editor.current === null) return;
     // The editor may be a keystroke ahead of `text`.
@@ -79,8 +83,14 @@ function Statements({ names }: { readonly names: SqlCompletionNames }) {
     const [all, { from, to }] = [doc.toString(), selection.main];
     // Spaces instead of the text before the selection keep the positions of errors.
     const statements = from === to ? all : all.slice(0, from).replaceAll(/[^\n]/g, " ") + all.slice(from, to);
+    if (statements.trim() === "") return;
     // A second Ctrl+Enter must not repeat an INSERT that is on its way.
-    if (statements.trim() === "" || (isRunning && result.columns === null)) return;
+    if (isWaiting) {
+      if (statements !== statementsOfRun.current) setRunRefused(true);
+      return;
+    }
+    setRunRefused(false);
+    statementsOfRun.current = statements;
     drafts.set(userName, all);
     setTextOfRun(all);
     start({ statements, fromBeginning, dialect });
@@ -140,6 +150,13 @@ function Statements({ names }: { readonly names: SqlCompletionNames }) {
           Ctrl+Enter runs the selection, or everything. Tab completes a name.
         </span>
       </div>
+      {isRunRefused && (
+        <p className="notice warning" role="alert">
+          {isWaiting
+            ? "Nothing was run, because the previous statement is still waiting. Wait for its result, or stop it."
+            : "This is the result of the previous statement. The text in the editor has not run yet."}
+        </p>
+      )}
       {result !== undefined && <SqlResult result={result} />}
     </div>
   );

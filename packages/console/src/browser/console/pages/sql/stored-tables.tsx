@@ -1,10 +1,11 @@
 /** The list of stored tables. Each has a page like a view's. */
-import { useQuery } from "@tanstack/react-query";
+
 import { Link } from "wouter";
-import { type ApiResult, callApi } from "../../api.ts";
+import type { ApiResult } from "../../api.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { nameToPathSegment } from "../../parts/name-path.ts";
-import { ErrorNotice } from "../../parts/notices.tsx";
+import { ReadingNotice } from "../../parts/notices.tsx";
+import { useApi } from "../../reading.ts";
 
 type StoredTable = ApiResult<"listStoredTables">[number];
 
@@ -21,16 +22,13 @@ const columns: readonly TableColumn<StoredTable>[] = [
 ];
 
 export function StoredTables() {
-  const { data, error } = useQuery({
-    queryKey: ["sql", "stored tables"],
-    queryFn: () => callApi("listStoredTables", {}),
-    refetchInterval: refreshMs,
-  });
-  if (error === null && !data?.length) return null;
+  const reading = useApi("listStoredTables", {}, { refreshMs });
+  const { data } = reading;
+  if (reading.error === null && !data?.length) return null;
   return (
     <section aria-label="Stored tables">
       <h2 className="section">Stored tables</h2>
-      {error !== null && <ErrorNotice error={error} />}
+      <ReadingNotice of={reading} what="the stored tables" />
       {data && <VirtualizedTable label="Stored tables" rows={data} columns={columns} keyOf={({ name }) => name} />}
     </section>
   );

@@ -1,15 +1,16 @@
 /** The page of a materialized view or a stored table. Its address has the name, which outlives the query of each version. */
-import { useQuery } from "@tanstack/react-query";
+
 import type { ReactNode } from "react";
 import { Link } from "wouter";
 import { formatCount, formatDuration } from "../../../look/format.ts";
-import { type ApiResult, callApi } from "../../api.ts";
+import type { ApiResult } from "../../api.ts";
 import { useFeed } from "../../live.ts";
 import { MetricList } from "../../parts/figures.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { resourceNameFromUrl } from "../../parts/name-path.ts";
 import { DataFlowNeighbours, TopicReaders } from "../../parts/neighbours.tsx";
 import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { useApi } from "../../reading.ts";
 import { currentMs } from "../flow/flow-picture.tsx";
 import { GraphPicture } from "../flow/graph-picture.tsx";
 import { formatLag, QueryState, RowErrors, useQueries } from "./queries.tsx";
@@ -33,11 +34,7 @@ export function ViewPage() {
 }
 
 function NamedView({ name }: { readonly name: string }) {
-  const { data: view, error } = useQuery({
-    queryKey: ["sql", "view", name],
-    queryFn: () => callApi("describeView", { name }),
-    refetchInterval: refreshMs,
-  });
+  const { data: view, error } = useApi("describeView", { name }, { refreshMs });
   return (
     <>
       <PageHeading title={name} about={view?.guarantee}>
@@ -160,8 +157,9 @@ function formatAge(ms: number | null): string {
 function Rows({ view }: ViewProps) {
   const columns = view.columns.map(({ name }) => name);
   const isLive = view.hasLiveQueries;
-  const { state, error } = useFeed("viewRows", { view: view.name, columns, limit: rowsMax + 1, isLive });
-  if (error !== undefined) return <ErrorNotice error={error} />;
+  const reading = useFeed("viewRows", { view: view.name, columns, limit: rowsMax + 1, isLive });
+  if (reading.error !== null) return <ErrorNotice error={reading.error} />;
+  const { data: state } = reading;
   if (state === undefined) return <LoadingNotice what="the rows" />;
   if ("error" in state) return <ErrorNotice error={{ message: state.error }} />;
   const { length } = state.rows;

@@ -1,16 +1,12 @@
 /** The rows of a table that have changed last, as its topic has them. */
-import { useQuery } from "@tanstack/react-query";
-import { callApi } from "../../api.ts";
+
 import { ErrorNotice } from "../../parts/notices.tsx";
+import { useApi } from "../../reading.ts";
 
 const refreshMs = 5000;
 
 export function NewestRows({ topic, isLatest }: { readonly topic: string; readonly isLatest: boolean }) {
-  const { data: rows = [], error } = useQuery({
-    queryKey: ["newest-rows", topic, isLatest],
-    queryFn: ({ signal }) => callApi("readNewestRows", { topic, isLatest }, signal),
-    refetchInterval: refreshMs,
-  });
+  const { data: rows = [], error } = useApi("readNewestRows", { topic, isLatest }, { refreshMs });
   if (error !== null) return <ErrorNotice error={error} />;
   if (rows.length === 0) return null;
   const names = [...new Set(rows.flatMap((row) => row.map(({ name }) => name)))];

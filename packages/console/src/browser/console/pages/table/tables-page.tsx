@@ -1,6 +1,5 @@
 /** All Iceberg tables with their rows, lag and problems, and the page of one, where it is rebuilt or ended. */
 
-import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useMemo, useState } from "react";
 import { Link, useLocation } from "wouter";
 import { formatBytes, formatCount } from "../../../look/format.ts";
@@ -13,7 +12,8 @@ import { createWordFilter, sortRows, useListFilterAndSort } from "../../parts/li
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { nameToPathSegment, resourceNameFromUrl } from "../../parts/name-path.ts";
 import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
-import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { EmptyState, ReadingNotice } from "../../parts/notices.tsx";
+import { type ApiReading, useApi } from "../../reading.ts";
 import { NewestRows } from "./newest-rows.tsx";
 import { TableStateBadge } from "./table-dialog.tsx";
 
@@ -25,17 +25,22 @@ const nameOf = ({ name }: Table): string => name;
 const severityOf = ({ problem, warnings = [], unfitRows }: Table): number =>
   problem !== null ? 2 : warnings.length > 0 || unfitRows > 0 ? 1 : 0;
 
-function useTables(): UseQueryResult<ApiResult<"listTables">> {
-  return useQuery({ queryKey: ["tables"], queryFn: () => callApi("listTables", {}), refetchInterval: refreshMs });
+function useTables(): ApiReading<"listTables"> {
+  return useApi("listTables", {}, { refreshMs });
 }
 
 /** Shows the children if the catalog runs, and otherwise how to start it. */
 function WithTables({ children }: { readonly children: (tables: readonly Table[]) => ReactNode }) {
-  const { data, error } = useTables();
+  const reading = useTables();
+  const { data } = reading;
   const { data: shown } = useConsoleInfo();
-  if (error !== null) return <ErrorNotice error={error} />;
-  if (data === undefined) return <LoadingNotice what="the tables" />;
-  if (data.tables !== null) return children(data.tables);
+  if (data?.tables !== null)
+    return (
+      <>
+        <ReadingNotice of={reading} what="the tables" />
+        {data !== undefined && children(data.tables)}
+      </>
+    );
   return (
     <EmptyState title="No catalog of tables is running">
       <p>A node with a location for tables starts its catalog with the first table:</p>

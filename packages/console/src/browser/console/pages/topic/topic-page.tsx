@@ -1,4 +1,5 @@
 /** A topic: its records, and above them its log as one line. */
+
 import { useState } from "react";
 import { Link } from "wouter";
 import type { RecordDto } from "../../../../server/records/to-record-dto.ts";
@@ -6,7 +7,8 @@ import { useFeed } from "../../live.ts";
 import { useConsoleInfo } from "../../parts/cluster-command.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
-import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { ErrorNotice, ReadingNotice } from "../../parts/notices.tsx";
+import { TopicId } from "../../reading.ts";
 import { TopicIcebergTable } from "../table/topic-table.tsx";
 import { formatRecordLocation } from "./address.ts";
 import { CopyRecordsDialog } from "./dialogs/copy-dialog.tsx";
@@ -15,13 +17,15 @@ import { ExportRecordsDialog } from "./dialogs/export-dialog.tsx";
 import { loadRecordDraft } from "./dialogs/load-draft.ts";
 import { ProduceDialog } from "./dialogs/produce-dialog.tsx";
 import { TopicLogDiagram } from "./log/log-strip.tsx";
+import { describeUnknownPartitions } from "./log/unknown-partitions.ts";
 import { TopicRecordsView } from "./topic-records.tsx";
 import "./topic-records.css";
 import "./topic.css";
 import { useTopicUrlState } from "./use-topic-address.ts";
 
 export function TopicPage({ topic }: { readonly topic: string }) {
-  const { state: log, error } = useFeed("topicLog", { topic });
+  const reading = useFeed("topicLog", { topic });
+  const { data: log } = reading;
   const address = useTopicUrlState();
   const { data: cluster } = useConsoleInfo();
   const [draft, setDraft] = useState<RecordDraft>();
@@ -33,6 +37,7 @@ export function TopicPage({ topic }: { readonly topic: string }) {
     loadRecordDraft(topic, record).then(setDraft, setFailure);
   };
   const partitions = log?.partitions ?? [];
+  const unknownPartitions = describeUnknownPartitions(partitions);
   const shown = partitions
     .map(({ partition }) => partition)
     .filter((partition) => address.partitions?.has(partition) ?? true);
@@ -67,11 +72,15 @@ export function TopicPage({ topic }: { readonly topic: string }) {
           </>
         )}
       </PageHeading>
-      {[error, failure].map((each) => each !== undefined && <ErrorNotice key={each.message} error={each} />)}
-      {log?.trouble !== undefined && <ErrorNotice error={{ message: log.trouble }} />}
-      {log === undefined && error === undefined && <LoadingNotice what="the log" />}
+      {failure !== undefined && <ErrorNotice error={failure} />}
+      <ReadingNotice of={reading} what="the log" />
+      {unknownPartitions !== undefined && (
+        <p className="notice warning unknown-partitions" role="status">
+          {unknownPartitions} The list and the search lack those records.
+        </p>
+      )}
       {log !== undefined && (
-        <>
+        <TopicId key={log.topicId} value={log.topicId}>
           <div className="topic-places">
             <TopicLogDiagram topic={topic} log={log} address={address} />
             <TopicIcebergTable topic={topic} />
@@ -82,7 +91,7 @@ export function TopicPage({ topic }: { readonly topic: string }) {
             address={address}
             writeAgain={mayWrite ? writeAgain : undefined}
           />
-        </>
+        </TopicId>
       )}
       {/* Last, so that its links are not between the search and the actions for the Tab key. */}
       <DataFlowNeighbours kind="topic" name={topic} />

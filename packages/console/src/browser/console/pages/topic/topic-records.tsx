@@ -1,12 +1,14 @@
 /** The records of a topic as one list, from the first to those that are arriving, and the one that is read. */
+
 import { useQuery } from "@tanstack/react-query";
-import { useCallback, useEffect, useMemo, useRef, useState } from "react";
+import { use, useCallback, useEffect, useMemo, useRef, useState } from "react";
 import type { PartitionLog } from "../../../../server/live/topic-log.ts";
 import type { RecordDto } from "../../../../server/records/to-record-dto.ts";
 import { formatCount } from "../../../look/format.ts";
 import { callApi } from "../../api.ts";
 import { ErrorNotice } from "../../parts/notices.tsx";
 import { useSlashShortcut } from "../../parts/use-slash.ts";
+import { TopicId } from "../../reading.ts";
 import { formatLogPosition, formatRecordLocation, type RecordLocation } from "./address.ts";
 import { useOffsetHistory } from "./log/use-history.ts";
 import { RecordDetails } from "./records/record-details.tsx";
@@ -36,12 +38,14 @@ export function TopicRecordsView({ topic, partitions, address, writeAgain }: Top
   const [selected, setSelected] = useState<RecordLocation>();
   // biome-ignore lint/correctness/useExhaustiveDependencies: the text shows when the set of partitions changes
   const bounds = useMemo(() => boundsOf(partitions, address.partitions), [partitions, filter]);
+  const isPartial =
+    bounds.size < partitions.filter(({ partition }) => address.partitions?.has(partition) !== false).length;
   const history = useOffsetHistory(topic, partitions.length);
   // Rows neither move under the pointer, nor while somebody reads a record.
   const isHeld = isPointedAt || opened !== undefined;
   const records = useRecords({ topic, bounds, history, address, isLive: isLive && !isHeld });
   const { rows } = records;
-  const record = useRecord(topic, opened, rows.records);
+  const record = useRecord(topic, opened, rows.records, partitions);
   const isGone = opened !== undefined && record === null;
   const open = useCallback(
     (position: RecordDto): void => {
@@ -123,17 +127,18 @@ export function TopicRecordsView({ topic, partitions, address, writeAgain }: Top
               close={close}
               jump={goTo}
             />
-            {rows.total === 0 && !rows.isJumping && (
+            {rows.total === 0 && !rows.isJumping && !isPartial && (
               <p className="topic-records-none quiet">No records yet. New ones appear here.</p>
             )}
           </div>
         ) : (
           <SearchResults
-            key={[search.kind, search.text, formatLogPosition(at), filter].join("\n")}
+            key={[search.kind, search.text, formatLogPosition(at), ...bounds.keys()].join("\n")}
             topic={topic}
             search={search}
             at={at}
             bounds={bounds}
+            isPartial={isPartial}
             find={find}
             {...shared}
             close={() => (opened === undefined ? find(undefined) : close())}
@@ -170,12 +175,15 @@ function useRecord(
   topic: string,
   position: RecordLocation | undefined,
   loaded: readonly RecordDto[],
+  partitions: readonly PartitionLog[],
 ): RecordDto | null | undefined {
   const name = position && formatRecordLocation(position);
   const { data } = useQuery({
-    queryKey: ["record", topic, name],
+    queryKey: ["record", topic, use(TopicId), name],
     enabled: position !== undefined,
     staleTime: Number.POSITIVE_INFINITY,
+    // Compaction can remove the record, and a missing one can still be written.
+    gcTime: 0,
     queryFn: async () => {
       const known = loaded.find((record) => formatRecordLocation(record) === name);
       if (known !== undefined || position === undefined) return known ?? null;
@@ -183,7 +191,11 @@ function useRecord(
       return records.find((record) => formatRecordLocation(record) === name) ?? null;
     },
   });
-  return position === undefined ? undefined : data;
+  if (position === undefined) return undefined;
+  const isDeleted = partitions.some(
+    ({ partition, start }) => partition === position.partition && position.offset < start,
+  );
+  return isDeleted ? null : data;
 }
 
 /** When the page opens, the arrow keys already go through the records. */

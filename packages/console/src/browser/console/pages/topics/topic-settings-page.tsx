@@ -1,18 +1,18 @@
 /** Changes a topic: its settings, more partitions, deleting its records, and deleting the topic. */
-import { useQuery } from "@tanstack/react-query";
+
 import { useState } from "react";
 import { Link, useLocation } from "wouter";
 import { formatCount } from "../../../look/format.ts";
-import { callApi } from "../../api.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { SettingsTable } from "../../parts/settings-table.tsx";
+import { useApi } from "../../reading.ts";
 import { AddPartitionsDialog, DeleteTopicDialog, EmptyTopicDialog } from "./topic-changes.tsx";
 
 type Change = "partitions" | "empty" | "delete";
 
 export function TopicSettingsPage({ topic }: { readonly topic: string }) {
-  const { data, refetch } = useQuery({ queryKey: ["topics"], queryFn: () => callApi("listTopics", {}) });
+  const { data, refetch } = useApi("listTopics", {});
   const [open, setOpen] = useState<Change>();
   const [, go] = useLocation();
   const mayChange = useCanModifyCluster();

@@ -1,26 +1,23 @@
 /** What deleting the records of a topic affects: how many there are, who reads them, and whether somebody writes. */
 
-import { useQuery } from "@tanstack/react-query";
 import { Link } from "wouter";
 import type { TopicLog } from "../../../../server/live/topic-log.ts";
 import type { TopicConsumerGroups } from "../../../../server/topic-log/topic-group-offsets.ts";
 import { formatBytes, formatCount } from "../../../look/format.ts";
-import { callApi } from "../../api.ts";
 import { useFeed } from "../../live.ts";
 import { CountReason, RecordCount } from "../../parts/count.tsx";
+import { useApi } from "../../reading.ts";
 import { groupPagePath } from "../groups/format-group.tsx";
 import { useRecordCount } from "../topic/records/use-record-count.ts";
 
 const groupsMax = 8;
 
 export function TopicUsage({ topic }: { readonly topic: string }) {
-  const { state, error } = useFeed("topicLog", { topic });
-  const { data: sizes } = useQuery({ queryKey: ["topic-sizes"], queryFn: () => callApi("readTopicSizes", {}) });
-  const { data: measured } = useQuery({
-    queryKey: ["measured", topic],
-    queryFn: () => callApi("measureTopics", { topics: [topic] }),
-  });
-  if (error !== undefined) return <p className="notice warning">The topic's consumers are unknown: {error.message}</p>;
+  const { data: state, error } = useFeed("topicLog", { topic });
+  const { data: sizes } = useApi("readTopicSizes", {});
+  const { data: measured } = useApi("measureTopics", { topics: [topic] });
+  if (error !== null)
+    return <p className="notice warning">Its records and its consumers are unknown: {error.message}</p>;
   if (state === undefined) return <p className="quiet">Finding the topic's consumers …</p>;
   const bytes = sizes?.partial.includes(topic) ? undefined : sizes?.topics.find(({ name }) => name === topic)?.bytes;
   const written = measured?.[0]?.recordsOfLastMinute ?? 0;

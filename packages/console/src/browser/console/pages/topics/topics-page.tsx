@@ -1,20 +1,22 @@
 /** All topics of the cluster: their size, growth, retention and health. */
-import { useQuery } from "@tanstack/react-query";
+
 import { useCallback, useMemo, useState } from "react";
 import { Link } from "wouter";
 import { formatBytes, formatCount } from "../../../look/format.ts";
 import { type ApiResult, callApi } from "../../api.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { useConsoleInfo } from "../../parts/cluster-command.tsx";
+import { Unknown } from "../../parts/count.tsx";
 import { useRowDetails } from "../../parts/details.ts";
 import { FilterInput } from "../../parts/find.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { createWordFilter, sortRows, useListFilterAndSort } from "../../parts/list-view.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { nameToPathSegment } from "../../parts/name-path.ts";
-import { EmptyState, ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { EmptyState, ErrorNotice, MissingDetailsNotice, ReadingNotice } from "../../parts/notices.tsx";
 import { markersNote } from "../../parts/offsets-note.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
+import { isPermissionError, useApi } from "../../reading.ts";
 import { CreateTopicDialog } from "./create-topic.tsx";
 import { formatRetention } from "./retention.ts";
 import { foldOwnedTopics, type ListedTopic, type TopicRow } from "./topic-rows.ts";
@@ -29,19 +31,13 @@ const measure = (topics: string[], signal: AbortSignal) => callApi("measureTopic
 const nameOf = ({ name }: TopicRow): string => name;
 
 export function TopicsPage() {
-  const { data, error, refetch } = useQuery({
-    queryKey: ["topics"],
-    queryFn: () => callApi("listTopics", {}),
-    refetchInterval: refreshMs,
-  });
-  const { data: disks } = useQuery({
-    queryKey: ["topic-sizes"],
-    queryFn: () => callApi("readTopicSizes", {}),
-    refetchInterval: refreshMs,
-  });
+  const reading = useApi("listTopics", {}, { refreshMs });
+  const { data, refetch } = reading;
+  const ofDisks = useApi("readTopicSizes", {}, { refreshMs });
+  const disks = ofDisks.state === "current" ? ofDisks.data : undefined;
   const [search, changeSearch] = useSearchParams();
   const view = useListFilterAndSort(byName, ["size", "partitions", "health"]);
-  const { details, onShown } = useRowDetails(measure);
+  const { details, error, onShown } = useRowDetails(measure);
   const mayChange = useCanModifyCluster();
   const userName = useConsoleInfo().data?.userName ?? null;
   const hasInternal = search.has("internal");
@@ -96,8 +92,11 @@ export function TopicsPage() {
         )}
       </PageHeading>
       {search.has("create") && <CreateTopicDialog done={() => void refetch()} close={() => mark("create", false)} />}
-      {error !== null && <ErrorNotice error={error} />}
-      {data === undefined && error === null && <LoadingNotice what="the topics" />}
+      <ReadingNotice of={reading} what="the topics" />
+      <MissingDetailsNotice error={error} />
+      {ofDisks.error !== null && reading.error === null && !isPermissionError(ofDisks.error) && (
+        <ErrorNotice error={{ message: `The sizes are not known: ${ofDisks.error.message}` }} />
+      )}
       {disks?.missing.map((message) => (
         <ErrorNotice key={message} error={{ message: `Some sizes are not known: ${message}` }} />
       ))}
@@ -180,10 +179,11 @@ function columnsWith(
       sortName: "size",
       cell: (row) => {
         const bytes = sizeOf(row, sizes);
-        if (bytes === undefined) return "";
+        const isPartial = (row.folded ?? [row]).some(({ name }) => partial.has(name));
+        if (bytes === undefined) return isPartial && <Unknown reason="Its brokers do not respond." />;
         return (
           <span title={`${formatCount(bytes)} bytes`}>
-            {(row.folded ?? [row]).some(({ name }) => partial.has(name)) && "≥ "}
+            {isPartial && "≥ "}
             {formatBytes(bytes)}
           </span>
         );
@@ -196,7 +196,8 @@ function columnsWith(
       cell: ({ name }) => {
         const { recordsOfLastMinute: count, mayIncludeMarkers } = details.get(name) ?? {};
         if (mayIncludeMarkers) return <span title={markersNote}>≤ {formatCount(count ?? 0)}</span>;
-        return count === undefined ? "" : count === null ? "?" : count === 0 ? "–" : `+${formatCount(count)}`;
+        if (count === null) return <Unknown reason="A partition cannot be read." />;
+        return count === undefined ? "" : count === 0 ? "–" : `+${formatCount(count)}`;
       },
     },
     {

@@ -1,7 +1,7 @@
 /** The newest values of a topic, which show what its consumers expect if no registry says so. */
+
 import { shapeSample } from "@samsa/values/json-shape";
-import { useQuery } from "@tanstack/react-query";
-import { callApi } from "../../../api.ts";
+import { useApi } from "../../../reading.ts";
 import { decodeBase64 } from "../values/value-kinds.ts";
 
 /** Empty until they are known, and if they cannot be read. */
@@ -10,11 +10,8 @@ export function useNewestValues(topic: string, partitions: number): string[] {
     partition,
     offset: Number.MAX_SAFE_INTEGER,
   }));
-  const { data } = useQuery({
-    queryKey: ["newest-records", topic, from.length],
-    queryFn: () => callApi("readRecords", { topic, from, direction: "older", limit: shapeSample.records }),
-    enabled: from.length > 0,
-  });
+  const input = { topic, from, direction: "older", limit: shapeSample.records } as const;
+  const { data } = useApi("readRecords", from.length > 0 ? input : undefined);
   return (data?.records ?? []).flatMap(({ value }) =>
     value === null ? [] : [new TextDecoder().decode(decodeBase64(value.base64))],
   );

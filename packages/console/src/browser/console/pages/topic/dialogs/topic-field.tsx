@@ -1,8 +1,8 @@
 /** A field for the name of an existing topic, with suggestions. */
-import { useQuery } from "@tanstack/react-query";
+
 import { useId } from "react";
-import { callApi } from "../../../api.ts";
 import { createWordFilter } from "../../../parts/list-view.ts";
+import { useApi } from "../../../reading.ts";
 
 interface TopicFieldProps {
   readonly topic: string;
@@ -14,7 +14,7 @@ const suggestionsMax = 50;
 
 export function TopicNameInput({ topic, change }: TopicFieldProps) {
   const listId = useId();
-  const { data: topics = [] } = useQuery({ queryKey: ["topics"], queryFn: () => callApi("listTopics", {}) });
+  const { data: topics = [] } = useApi("listTopics", {});
   const isFound = createWordFilter(topic);
   const suggested = topics.filter(({ name, isInternal }) => !isInternal && isFound(name)).slice(0, suggestionsMax);
   return (

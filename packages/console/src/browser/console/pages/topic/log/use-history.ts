@@ -1,7 +1,10 @@
 /** The history of a topic, loaded once for all parts of its page. */
+
 import { useQuery } from "@tanstack/react-query";
+import { use } from "react";
 import type { OffsetsAtTime } from "../../../../../server/operations/records/offsets-at-time.ts";
 import { callApi } from "../../../api.ts";
+import { TopicId } from "../../../reading.ts";
 import { sampleTimestamps } from "./history.ts";
 
 /** The history is reloaded at this interval, so that its end stays close to now. */
@@ -10,7 +13,7 @@ const none: readonly OffsetsAtTime[] = [];
 
 export function useOffsetHistory(topic: string, partitions: number, isRefreshed = false): readonly OffsetsAtTime[] {
   const { data = none } = useQuery({
-    queryKey: ["history", topic, partitions],
+    queryKey: ["history", topic, use(TopicId), partitions],
     refetchInterval: isRefreshed && refreshMs,
     staleTime: refreshMs,
     queryFn: async ({ signal }) => {

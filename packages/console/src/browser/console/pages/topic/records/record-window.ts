@@ -2,8 +2,10 @@
  * The loaded part of a topic: consecutive records, with the positions at both ends from which more can be loaded. When
  * it grows at one end it drops records at the other, so its size stays bounded.
  */
+
 import type { RecordPage } from "../../../../../server/operations/records/read-records.ts";
 import type { PartitionPosition, RecordDto } from "../../../../../server/records/to-record-dto.ts";
+import { isDeletedRecord, type PartitionOffsetRanges } from "./rows.ts";
 
 /** Enough to scroll back a little without loading again. */
 export const windowRecordsMax = 2000;
@@ -56,4 +58,17 @@ export function addNewerRecords(window: LoadedRecordWindow, page: RecordPage): L
     isAtStart: window.isAtStart && forgotten.length === 0,
     isAtEnd: page.isAtEnd,
   };
+}
+
+/** Removes the records before the start of their partitions. The remaining ones count as the newest of the window. */
+export function withoutDeletedRecords(window: LoadedRecordWindow, bounds: PartitionOffsetRanges): LoadedRecordWindow {
+  const records = window.records.filter((record) => !isDeletedRecord(bounds, record));
+  if (records.length === window.records.length) return window;
+  const newer = window.newer.map(({ partition, offset }) => ({
+    partition,
+    offset: Math.max(offset, bounds.get(partition)?.start ?? 0),
+  }));
+  const isAtStart = window.older.every(({ partition, offset }) => offset <= (bounds.get(partition)?.start ?? offset));
+  const serial = window.serial + window.records.length - records.length;
+  return { ...window, records, serial, newer, isAtStart: window.isAtStart || isAtStart };
 }

@@ -7,7 +7,13 @@
  */
 import type { RecordPage } from "../../../../../server/operations/records/read-records.ts";
 import type { PartitionPosition, RecordDto } from "../../../../../server/records/to-record-dto.ts";
-import { addNewerRecords, addOlderRecords, emptyRecordWindow, type LoadedRecordWindow } from "./record-window.ts";
+import {
+  addNewerRecords,
+  addOlderRecords,
+  emptyRecordWindow,
+  type LoadedRecordWindow,
+  withoutDeletedRecords,
+} from "./record-window.ts";
 import { countOffsetsInRanges, countRowsBeforePositions, type PartitionOffsetRanges } from "./rows.ts";
 
 export type LogPosition =
@@ -82,6 +88,11 @@ export class RecordListModel {
   /** Updates the start and the end of the shown partitions. */
   grow(bounds: PartitionOffsetRanges): void {
     this.#bounds = bounds;
+    const remaining = withoutDeletedRecords(this.#window, bounds);
+    if (remaining !== this.#window) {
+      this.#window = remaining;
+      this.#putRight();
+    }
     this.#changed();
   }
 

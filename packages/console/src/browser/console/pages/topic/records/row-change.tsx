@@ -1,8 +1,8 @@
 /** A change event as a row, with the changed fields marked. */
-import { useQuery } from "@tanstack/react-query";
+
 import type { RecordLocation } from "../../../../../server/records/find-record.ts";
 import type { RowChangeDto, RowFieldDto } from "../../../../../server/records/row-change.ts";
-import { callApi } from "../../../api.ts";
+import { useApi } from "../../../reading.ts";
 
 const marks: Readonly<Record<RowChangeDto["operation"], string>> = {
   insert: "mark good",
@@ -38,12 +38,8 @@ export function RowChangeLine({ change: { operation, fields } }: { readonly chan
 }
 
 export function RowChangeDetails({ change, at }: { readonly change: RowChangeDto; readonly at: RecordLocation }) {
-  const { data: compared, isFetching } = useQuery({
-    queryKey: ["compared-row", at],
-    queryFn: ({ signal }) => callApi("compareRow", at, signal),
-    enabled: !change.isCompared,
-    gcTime: 0,
-  });
+  const { data: compared, state } = useApi("compareRow", change.isCompared ? undefined : at);
+  const isFetching = !change.isCompared && state === "loading";
   const { operation, fields, isCompared } = compared ?? change;
   return (
     <section className="row-change">

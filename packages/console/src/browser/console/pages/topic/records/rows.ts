@@ -10,6 +10,10 @@ export type PartitionOffsetRanges = ReadonlyMap<number, { readonly start: number
  */
 export const recordListRowsMax = 400_000;
 
+export function isDeletedRecord(bounds: PartitionOffsetRanges, { partition, offset }: PartitionPosition): boolean {
+  return offset < (bounds.get(partition)?.start ?? 0);
+}
+
 /** The number of offsets, including the gaps from compaction and transactions. */
 export function countOffsetsInRanges(bounds: PartitionOffsetRanges): number {
   return [...bounds.values()].reduce((sum, { start, end }) => sum + Math.max(0, end - start), 0);

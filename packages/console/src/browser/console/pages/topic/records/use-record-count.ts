@@ -1,9 +1,9 @@
 /** The number of records in a topic, without transaction markers and aborted or compacted records if it is small. */
-import { keepPreviousData, useQuery } from "@tanstack/react-query";
+
 import type { Count } from "../../../../../server/count.ts";
 import type { TopicLog } from "../../../../../server/live/topic-log.ts";
-import { callApi } from "../../../api.ts";
 import { countOfKnownParts } from "../../../parts/count.tsx";
+import { useApi } from "../../../reading.ts";
 import { visibleRecordCount } from "../log/to-log-view-input.ts";
 import { describeUnknownPartitions } from "../log/unknown-partitions.ts";
 
@@ -15,7 +15,7 @@ export function useRecordCount(topic: string, log: TopicLog): Count {
     .filter(({ start, highWatermark }) => highWatermark > start)
     .map(({ partition, start: from, highWatermark: to }) => ({ topic, partition, from, to }));
   const { count, isExact } = useCountInRanges(partitions, visibleRecordCount(log));
-  const reason = log.trouble ?? describeUnknownPartitions(log.partitions);
+  const reason = describeUnknownPartitions(log.partitions);
   if (isExact) return countOfKnownParts(count, reason);
   // The upper bound of some partitions is no bound of the topic in either direction.
   return reason === undefined ? { kind: "atMost", value: count } : { kind: "unknown", reason };
@@ -34,16 +34,14 @@ export function useCountInRanges(
   offsets: number,
 ): { readonly count: number; readonly isExact: boolean } {
   const isCounted = offsets > 0 && offsets <= countedMax.offsets && partitions.length <= countedMax.partitions;
-  const { data } = useQuery({
-    queryKey: ["record-count", partitions],
-    async queryFn({ signal }) {
-      const lags = await callApi("countLag", { partitions: [...partitions] }, signal);
-      const count = lags.reduce((rest, { withoutRecord }) => rest - withoutRecord, offsets);
-      return { count, isExact: lags.every(({ isExact }) => isExact) };
-    },
-    enabled: isCounted,
-    placeholderData: keepPreviousData,
-    gcTime: 0,
+  const { state, data } = useApi("countLag", isCounted ? { partitions: [...partitions] } : undefined, {
+    keepsPrevious: true,
   });
-  return (isCounted ? data : undefined) ?? { count: offsets, isExact: offsets === 0 };
+  if (!isCounted || state !== "current") return { count: offsets, isExact: offsets === 0 };
+  // The previous result can be that of records that are deleted by now.
+  const count = Math.max(
+    0,
+    data.reduce((rest, { withoutRecord }) => rest - withoutRecord, offsets),
+  );
+  return { count, isExact: data.every(({ isExact }) => isExact) };
 }

@@ -27,6 +27,7 @@ export function useRecordSelection({ topic, partitions, address: { at, search } 
   const { data: from, error } = useQuery({
     queryKey: ["selection", topic, partitions, formatLogPosition(position)],
     queryFn: () => searchStartPositions(topic, position, partitions),
+    gcTime: 0,
   });
   const selection: RecordSelection | undefined = from && {
     topic,

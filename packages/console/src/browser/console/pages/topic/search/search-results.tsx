@@ -1,16 +1,16 @@
 /** The matches of a search, the newest first, while it is running and afterwards. */
-import { useQuery } from "@tanstack/react-query";
+
 import { type Ref, useMemo, useState } from "react";
 import type { RecordDto } from "../../../../../server/records/to-record-dto.ts";
 import { formatCount } from "../../../../look/format.ts";
-import { callApi } from "../../../api.ts";
 import { ErrorNotice } from "../../../parts/notices.tsx";
 import { markersNote } from "../../../parts/offsets-note.tsx";
+import { useApi } from "../../../reading.ts";
 import type { RecordLocation } from "../address.ts";
 import { formatTime } from "../format-time.ts";
 import { RecordList } from "../records/record-list.tsx";
 import type { LogPosition, RecordListRows } from "../records/records-in-view.ts";
-import type { PartitionOffsetRanges } from "../records/rows.ts";
+import { isDeletedRecord, type PartitionOffsetRanges } from "../records/rows.ts";
 import { useCountInRanges } from "../records/use-record-count.ts";
 import type { RecordSearch } from "./search-query.ts";
 import { type SearchProgress, useSearch } from "./use-search.ts";
@@ -20,6 +20,8 @@ interface SearchResultsProps {
   readonly search: RecordSearch;
   readonly at: LogPosition;
   readonly bounds: PartitionOffsetRanges;
+  /** Whether `bounds` lacks partitions that cannot be read. */
+  readonly isPartial: boolean;
   readonly list: Ref<HTMLDivElement>;
   readonly selected: RecordLocation | undefined;
   readonly select: (record: RecordDto) => void;
@@ -30,8 +32,9 @@ interface SearchResultsProps {
 
 const nothing = (): void => {};
 
-export function SearchResults({ topic, search, at, bounds, find, ...list }: SearchResultsProps) {
-  const { found, start, progress, error, lacksSchemas } = useSearch({ topic, search, at, bounds });
+export function SearchResults({ topic, search, at, bounds, isPartial, find, ...list }: SearchResultsProps) {
+  const { found: matches, start, progress, error, lacksSchemas } = useSearch({ topic, search, at, bounds });
+  const found = useMemo(() => matches.filter((record) => !isDeletedRecord(bounds, record)), [matches, bounds]);
   // The ends at the start of the search. The progress counts offsets, which include transaction markers.
   const [ends] = useState(bounds);
   const ranges = start
@@ -62,7 +65,8 @@ export function SearchResults({ topic, search, at, bounds, find, ...list }: Sear
     <div className="topic-records-list">
       <div className="topic-records-status">
         <p role="status" title={isComplete && isExact ? undefined : markersNote}>
-          {formatProgress(found.length, at, counted)}
+          {bounds.size > 0 && formatProgress(found.length, at, counted)}
+          {isPartial && (bounds.size > 0 ? ". Not all partitions were searched." : "No partition can be searched.")}
         </p>
         {progress.isRunning && (
           <button type="button" className="button small" onClick={progress.stop}>
@@ -112,11 +116,7 @@ export function SearchResults({ topic, search, at, bounds, find, ...list }: Sear
 }
 
 function MissingFields({ topic, filter }: { readonly topic: string; readonly filter: string }) {
-  const { data: fields = [] } = useQuery({
-    queryKey: ["missing-fields", topic, filter],
-    queryFn: ({ signal }) => callApi("findMissingFields", { topic, filter }, signal),
-    gcTime: 0,
-  });
+  const { data: fields = [] } = useApi("findMissingFields", { topic, filter });
   if (fields.length === 0) return null;
   return <p className="notice">None of the newest records has the field {fields.join(" or ")}.</p>;
 }
