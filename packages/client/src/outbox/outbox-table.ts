@@ -2,7 +2,7 @@
 
 /** The table has a schema of its own, because ORMs drop the tables in `public` that their models lack. */
 export const outboxSchema = "samsa_outbox";
-export const outboxTable = `${outboxSchema}.messages`;
+export const outboxTable: string = `${outboxSchema}.messages`;
 
 /** The statements that create the table of `addToOutbox`, for a migration. They can be repeated. */
 export const outboxStatements: readonly string[] = [
@@ -20,11 +20,10 @@ export const outboxStatements: readonly string[] = [
   -- The connector writes the other columns.
   position bigint,
   delivered_at timestamptz,
-  refused_by text,
-  error text
+  refusals jsonb
 );`,
   `CREATE INDEX IF NOT EXISTS messages_order ON ${outboxTable} (position, number);`,
-  `CREATE INDEX IF NOT EXISTS messages_refused ON ${outboxTable} (position) WHERE error IS NOT NULL;`,
+  `CREATE INDEX IF NOT EXISTS messages_refused ON ${outboxTable} (position) WHERE refusals IS NOT NULL;`,
 ];
 
 /** What the connector's role needs. The table need not be in the publication. `role` is the name without quotes. */
