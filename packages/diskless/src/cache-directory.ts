@@ -3,7 +3,7 @@
  *
  * Invariant: only the content of a marked directory is ever deleted.
  */
-import { disklessCacheMarkerFile, type FileLock, type FileSystem } from "@samsa/env";
+import { completed, disklessCacheMarkerFile, type FileLock, type FileSystem } from "@samsa/env";
 import { JournaledFileTree } from "./file-tree.ts";
 import { DisklessError } from "./stored-format.ts";
 
@@ -125,9 +125,7 @@ export class CacheDirectory {
   async unmark(tree: JournaledFileTree): Promise<void> {
     for (const { path } of tree.files.values()) {
       const file = await this.#files.open(`${this.path}/${path}`, "write");
-      await new Promise<void>((resolve, reject) => file.sync((error) => (error ? reject(error) : resolve()))).finally(
-        () => file.close(),
-      );
+      await completed((done) => file.sync(done)).finally(() => file.close());
     }
     for (const path of tree.directories()) await this.#files.syncDirectory(`${this.path}/${path}`);
     await this.#files.syncDirectory(this.path);

@@ -36,6 +36,14 @@ export function formatDecimal(digits: bigint, scale: number): string {
   return `${digits < 0n ? "-" : ""}${text.slice(0, -scale)}.${text.slice(-scale)}`;
 }
 
+/** For the text of a decimal or a time: `1.50` becomes `1.5`, and `12:00:00.000` becomes `12:00:00`. */
+export function withoutTrailingZeros(text: string): string {
+  if (!text.includes(".")) return text;
+  let end = text.length;
+  while (text[end - 1] === "0") end--;
+  return text.slice(0, text[end - 1] === "." ? end - 1 : end);
+}
+
 /** The digits at another scale; undefined if digits other than 0 would be lost. */
 export function rescaleDecimalExactly({ digits, scale }: Decimal, to: number): bigint | undefined {
   if (to === scale || digits === 0n) return digits;

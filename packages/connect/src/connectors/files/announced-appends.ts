@@ -5,7 +5,7 @@
  * has those bytes at the next start, the sink continues behind these records.
  */
 import { hash } from "node:crypto";
-import type { File } from "@samsa/env";
+import { completed, type File } from "@samsa/env";
 import type { PartitionOffset, SettingDefinitions, SinkContext, SinkRecord } from "../../connector/index.ts";
 import type { ReadAheadContext } from "../../connector/read-ahead.ts";
 
@@ -20,9 +20,6 @@ interface AnnouncedAppend {
   readonly sha256: string;
   readonly nextOffset: number;
 }
-
-export const syncFile = (file: File): Promise<void> =>
-  new Promise((resolve, reject) => file.sync((error) => (error ? reject(error) : resolve())));
 
 /** `records`: those of one partition, which the bytes stand for. */
 export async function announceAppend(
@@ -54,7 +51,7 @@ export async function offsetsAfterAppends(context: AppendingContext, path: strin
   if (announced.length === 0) return [];
   const file = context.files.openNow(path, "append", { isForOtherPrograms: true });
   try {
-    await syncFile(file);
+    await completed((done) => file.sync(done));
     const offsets = announced.map(({ topic, partition, offset, metadata }): PartitionOffset => {
       const { position, length, sha256, nextOffset } = JSON.parse(
         metadata.slice(metadataPrefix.length),

@@ -1,5 +1,5 @@
 /** Topics into files: lines of text, JSON Lines and CSV. Records are appended, also by several workers at once. */
-import { type File, FileSystemError, messageOf } from "@samsa/env";
+import { completed, type File, FileSystemError, messageOf } from "@samsa/env";
 import { createProblem } from "@samsa/health/problems";
 import {
   getOwnField,
@@ -18,7 +18,7 @@ import { toJsonValue } from "../../converters/json-values.ts";
 import { valueToTextBytes } from "../../converters/value-text.ts";
 import { problemReporterOf } from "../../problems/problem-reporter.ts";
 import { serializeOrRefuse } from "../serialize-or-refuse.ts";
-import { type AppendingContext, announceAppend, offsetsAfterAppends, syncFile } from "./announced-appends.ts";
+import { type AppendingContext, announceAppend, offsetsAfterAppends } from "./announced-appends.ts";
 import { escapeCsvFormula, unescapeCsvFormula } from "./csv-formulas.ts";
 import { type CsvLayout, detectCsvLayout } from "./csv-layout.ts";
 import {
@@ -147,7 +147,7 @@ async function withFile(
       if (context.isOnlyTask) await announceAppend(context, file, records, bytes);
       appendBytes(file, bytes);
     }, file);
-    await syncFile(file);
+    await completed((done) => file.sync(done));
     // A folder that cannot be read, or that is on some network drives, cannot be synced.
     if (size === 0) await files.syncDirectory(path.replace(/[^/\\]*$/, "")).catch(() => {});
   } finally {

@@ -14,6 +14,7 @@ import {
   type Type,
   toBufferView,
   UnconvertibleValue,
+  withoutTrailingZeros,
 } from "@samsa/values";
 import type { Schema } from "../../connector/index.ts";
 import type { ValueForm } from "../../connector/rows/comparable.ts";
@@ -134,13 +135,6 @@ function numberText(value: unknown): string | undefined {
   if (plainNumber.test(text)) return withoutTrailingZeros(text);
   const decimal = parseDecimal(text);
   return decimal && withoutTrailingZeros(formatDecimal(decimal.digits, decimal.scale));
-}
-
-function withoutTrailingZeros(text: string): string {
-  if (!text.includes(".")) return text;
-  let end = text.length;
-  while (text[end - 1] === "0") end--;
-  return text.slice(0, text[end - 1] === "." ? end - 1 : end);
 }
 
 function decimalText(type: Type, value: unknown): string {

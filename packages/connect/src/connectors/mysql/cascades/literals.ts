@@ -1,4 +1,5 @@
 /** Compares values of the binlog with those of queries, which have other types and forms. */
+import { withoutTrailingZeros } from "@samsa/values";
 import { type MysqlDatabase, quoted } from "../database.ts";
 import { uuidText } from "../records/column-codec.ts";
 import type { MysqlColumn } from "../records/table-mapping.ts";
@@ -18,12 +19,11 @@ export function literalOf({ type }: MysqlColumn, value: unknown): string {
   if (base === "year") return String(Number(text) === 1900 ? 0 : Number(text));
   if (/^(?:tiny|small|medium|big)?int$/.test(base)) return String(BigInt(text));
   if (base === "float" || base === "double") return Number(text).toExponential();
-  if (base === "decimal") return withoutLastZeros(text);
-  return textLiteral(/^(?:date|time)/.test(base) ? withoutLastZeros(text) : text);
+  if (base === "decimal") return withoutTrailingZeros(text);
+  return textLiteral(/^(?:date|time)/.test(base) ? withoutTrailingZeros(text) : text);
 }
 
 const textLiteral = (text: string): string => `_utf8mb4 X'${Buffer.from(text).toString("hex")}'`;
-const withoutLastZeros = (text: string): string => (text.includes(".") ? text.replace(/\.?0*$/, "") : text);
 
 /**
  * Returns a text for each list of literals, which is the same for those that a foreign key of the columns takes as equal.
