@@ -36,6 +36,13 @@ interface TableChange extends ChangedRow {
   readonly table: string;
 }
 
+/** The foreign keys come from the catalog, at `keysPosition`. Before that position, the tables can have had other keys. */
+type ReaderState =
+  | { readonly name: "past the keys" }
+  | { readonly name: "before the keys"; readonly keysPosition: BinlogPosition }
+  /** Rows were deleted or updated there, so the cascades that were found for them are only a guess. */
+  | { readonly name: "has used later keys"; readonly keysPosition: BinlogPosition };
+
 export class CascadeFinder implements AsyncDisposable {
   readonly #reading: MysqlSourceRun;
   readonly #views: ReadViews;
@@ -45,10 +52,7 @@ export class CascadeFinder implements AsyncDisposable {
   readonly #shapes = new Map<ChildTable, MysqlTableMapping>();
   /** A statement may have changed the foreign keys or their tables. */
   #areKeysOutdated = true;
-  /** Where the foreign keys were read. Before that, the tables can have had other ones. */
-  #keysPosition: BinlogPosition | undefined;
-  /** Rows were deleted or updated before `#keysPosition`. */
-  #hasEarlierChanges = false;
+  #reader: ReaderState = { name: "past the keys" };
   /** The end of the transaction that is being read. */
   #end: BinlogPosition;
 
@@ -84,7 +88,8 @@ export class CascadeFinder implements AsyncDisposable {
       reading.position = { ...reading.position, hasCascades: false };
       return;
     }
-    this.#keysPosition = await readBinlogEnd(reading.database);
+    const name = this.#reader.name === "past the keys" ? "before the keys" : this.#reader.name;
+    this.#reader = { name, keysPosition: await readBinlogEnd(reading.database) };
     this.#byParent = Map.groupBy(found.keys, ({ parent }) => parent);
     const byChild = [...Map.groupBy(found.keys, ({ child }) => child)];
     this.#recent = new Map(byChild.map(([child, keys]) => [fullTableName(child), new RecentChanges(child, keys)]));
@@ -112,10 +117,8 @@ export class CascadeFinder implements AsyncDisposable {
     const { next } = this.#views;
     this.#end = end;
     if (next !== undefined && !isAtOrAfterPosition(next.end, end)) await this.#promote();
-    if (this.#keysPosition !== undefined && !isAtOrAfterPosition(this.#keysPosition, end)) {
-      this.#keysPosition = undefined;
-      this.#hasEarlierChanges = false;
-    }
+    if (this.#reader.name !== "past the keys" && !isAtOrAfterPosition(this.#reader.keysPosition, end))
+      this.#reader = { name: "past the keys" };
   }
 
   /** Call it between transactions. `isIdle`: no event is waiting. */
@@ -133,7 +136,7 @@ export class CascadeFinder implements AsyncDisposable {
     if (!this.isEnabled) return false;
     if (changes[0]?.before) {
       if (this.#areKeysOutdated) await this.refresh();
-      this.#hasEarlierChanges ||= this.#keysPosition !== undefined;
+      if (this.#reader.name === "before the keys") this.#reader = { ...this.#reader, name: "has used later keys" };
     }
     if (this.#areKeysOutdated || !this.#isLinked(table)) return false;
     if (!isPartial && table.columns !== undefined) return true;
@@ -179,7 +182,7 @@ export class CascadeFinder implements AsyncDisposable {
     if (!this.isEnabled) return;
     const { database, isRead } = this.#reading;
     // The keys were read after this statement, so earlier changes can have had other effects.
-    if (this.#hasEarlierChanges && (dropsKeys || movesTables))
+    if (this.#reader.name === "has used later keys" && (dropsKeys || movesTables))
       for (const table of tables) {
         if (dropsKeys) this.#readAgain(table);
         this.#missChildrenOf(table);
