@@ -73,6 +73,40 @@ test("texts that are equal in a loose collation are one group, and a key still s
   assert.equal(await select(`SELECT id FROM people WHERE name COLLATE "C" = 'ann'`), '["b"]');
 });
 
+test("the strings and names in a jsonb have the database's collation, whatever that of their column was", async () => {
+  const { run, select } = await openShop(american, { name: "C" });
+  for (const value of ["to_jsonb(name)", "jsonb_build_object(name, 1)", "ARRAY[jsonb_build_array(name)]"])
+    assert.equal(await select(`SELECT id FROM people ORDER BY ${value}`), '["b"] ["c"] ["a"]', value);
+  await run("CREATE MATERIALIZED VIEW documents AS SELECT id, to_jsonb(name) AS data FROM people");
+  await run("CREATE MATERIALIZED VIEW first AS SELECT id FROM documents ORDER BY data LIMIT 1");
+  assert.equal(await select("SELECT * FROM first"), '["b"]');
+  for (const condition of [`data > '"b"'`, `'"b"' < data`, `data BETWEEN '"b"' AND '"zz"'`, `data = '"Zoe"'`])
+    assert.equal(await select(`SELECT id FROM documents WHERE ${condition}`), '["a"]', condition);
+  assert.equal(await select("SELECT count(*) FROM (SELECT data FROM documents GROUP BY data) AS t"), "[3]");
+});
+
+test("searches in a text follow the collations of MySQL as far as it does", async () => {
+  const { run, select, insert } = await openShop(undefined, { id: "utf8mb4_bin", name: "utf8mb4_0900_ai_ci" });
+  insert("public.people", { id: "D", name: "Éß a" });
+  const positions = ["A", "è", "e", "ss", "ß ", "a ", ""].map((part) => `strpos(name, '${part}')`);
+  assert.equal(await select(`SELECT ${positions} FROM people WHERE id = 'D'`), "[4,1,0,2,2,0,1]");
+  assert.equal(
+    await select(`SELECT position('N' IN name), name ~ '^A', replace(name, 'N', ''), regexp_replace(name, 'N', '', 'g'),
+      strpos(name COLLATE "C", 'N'), strpos(id, 'B'), id ~ 'B' FROM people WHERE id = 'b'`),
+    '[2,true,"ann","a",0,0,false]',
+  );
+  for (const index of ["", "CREATE INDEX ON people (name)"]) {
+    if (index) await run(index);
+    assert.equal(await select("SELECT id FROM people WHERE starts_with(name, 'aN') ORDER BY id"), '["b"] ["c"]');
+  }
+});
+
+test("searches in a nondeterministic collation of PostgreSQL are refused", async () => {
+  const { select } = await openShop(american, { name: "und-u-ks-level2 nondeterministic" });
+  for (const call of ["strpos(name, 'a')", "replace(name, 'a', '')", "name ~ 'a'", "string_to_array(name, 'a')"])
+    await assert.rejects(select(`SELECT ${call} FROM people`), /not supported in the collation/, call);
+});
+
 test("a collation without sort keys sorts a SELECT, and is refused in a view", async () => {
   const { run, select } = await openShop({ time_zone: "UTC", collation: "ja_JP.utf8" });
   assert.equal(await select("SELECT max(name) FROM people"), '["Zoe"]');

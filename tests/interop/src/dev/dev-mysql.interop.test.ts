@@ -2,7 +2,7 @@
 import { after, test } from "node:test";
 import { BinlogServer, mysqlVersion } from "../connect/binlog-server.ts";
 import { eventuallyEquals } from "../connect/conditions.ts";
-import { compareRandomQueries, randomRows } from "./collated-queries.ts";
+import { compareRandomQueries, connectToCopy, randomRows, textsOf } from "./collated-queries.ts";
 import { DevProject, follow } from "./dev-project.ts";
 
 const server = await BinlogServer.start({}, mysqlVersion, { TZ: "America/Chicago" });
@@ -49,5 +49,20 @@ test("random queries over texts have the server's rows, also live and in views",
   await using project = await DevProject.create(server.url("texts").replace("mariadb:", "mysql:"));
   project.start();
   await project.printed(/Ready/);
-  await compareRandomQueries(project, async (query) => (await admin.query(query))[0] as Record<string, unknown>[]);
+  const inDatabase = async (query: string) => (await admin.query(query))[0] as Record<string, unknown>[];
+  await compareRandomQueries(project, inDatabase);
+  await using copy = connectToCopy(project);
+  for (const part of ["a", "É", "ss", "ß", "o ", "Bä"]) {
+    const calls = ["name", "other"].flatMap((column) => [
+      `position('${part}' IN ${column})`,
+      `replace(${column}, '${part}', '-')`,
+      // Only MySQL folds ß to ss here.
+      ...(/[sß]/.test(part) ? [] : [`regexp_replace(${column}, '^${part}', '-')`]),
+    ]);
+    const query = `SELECT ${calls.map((call, at) => `${call} AS c${at}`)} FROM people ORDER BY id`;
+    await eventuallyEquals(
+      async () => [query, textsOf(await copy.unsafe(query))],
+      [query, textsOf(await inDatabase(query))],
+    );
+  }
 });

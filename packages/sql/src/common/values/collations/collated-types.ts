@@ -11,11 +11,15 @@ export const isCollatable = ({ kind, variant = "varchar", name }: SqlType): bool
 /** Equal types stay one object, by which the items of a long list share their casts. */
 const lastCollated = new WeakMap<SqlType, SqlType>();
 
-/** Gives it to the texts in a type. The origin `constant` replaces no other collation. */
+/**
+ * Gives it to the texts in a type. The origin `constant` replaces no other collation. The strings in a `jsonb` take only
+ * that origin, because PostgreSQL always sorts them by the database's collation.
+ */
 export function withCollation(type: SqlType, collation: Collation, collationOrigin: CollationOrigin): SqlType {
   const hasIt = (each: SqlType): boolean => each.collation === collation && each.collationOrigin === collationOrigin;
   return mapScalarSqlTypes(type, (each) => {
-    if (!isCollatable(each) || hasIt(each) || (collationOrigin === "constant" && each.collation)) return each;
+    const takesIt = isCollatable(each) || (each.variant === "jsonb" && collationOrigin === "constant");
+    if (!takesIt || hasIt(each) || (collationOrigin === "constant" && each.collation)) return each;
     const last = lastCollated.get(each);
     const collated = last && hasIt(last) ? last : { ...each, collation, collationOrigin };
     lastCollated.set(each, collated);
@@ -61,9 +65,13 @@ export function withCollationOf(values: readonly { readonly type: SqlType | null
 
 /** The rules by which the values of a text type are compared. Undefined for the order of code points. */
 export function collationOf({ collation, variant }: SqlType): Collation | undefined {
-  if (collation === undefined || collation === codePointCollation) return undefined;
+  if (collation === undefined || collation === codePointCollation || variant === "jsonb") return undefined;
   return variant === "char" ? ignoringPadding(collation) : collation;
 }
+
+/** The same for the strings and names in a `jsonb`. */
+export const jsonbCollationOf = ({ collation, variant }: SqlType): Collation | undefined =>
+  variant === "jsonb" && collation !== codePointCollation ? collation : undefined;
 
 /** Throws if it has none. */
 export function requireKeys({ name, keyOf }: Collation): NonNullable<Collation["keyOf"]> {

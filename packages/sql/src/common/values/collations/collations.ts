@@ -17,10 +17,12 @@ const knownMax = 1000;
 const known = new Map<string, Collation>();
 const keysByLanguage = new Map<string, UnicodeKeys>();
 
+export const isMysqlCollation = (name: string): boolean => /_(?:ci|cs|bin|ks)$/.test(name);
+
 /** One that has no keys here lacks a `version`. */
 export function findCollation(name: string): Collation {
   if (codePointNames.test(name)) return codePointCollation;
-  const isMysql = /_(?:ci|cs|bin|ks)$/.test(name);
+  const isMysql = isMysqlCollation(name);
   const collation = known.get(name) ?? {
     name,
     ...((isMysql || name.endsWith(nondeterministic)) && { isLoose: true }),

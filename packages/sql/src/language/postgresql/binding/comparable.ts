@@ -2,7 +2,12 @@
 
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import type { ValueConversion } from "../../../common/values/casts.ts";
-import { collatedPartOf, collationOf } from "../../../common/values/collations/collated-types.ts";
+import {
+  collatedPartOf,
+  collationOf,
+  isCollatable,
+  jsonbCollationOf,
+} from "../../../common/values/collations/collated-types.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import { versionOf } from "../../settings/statement-version.ts";
 import { type ComparisonUse, comparisonKeyOf, isCaseless } from "../expressions/comparison-keys.ts";
@@ -83,11 +88,12 @@ export function keyScalar(node: SyntaxNode, value: Scalar, use: ComparisonUse): 
   if (keyOf === undefined) return value;
   const key = computedScalar(value.text, tupleType, [value], ([own = null]) => keyOf(own));
   const { column, strictIn } = value;
-  const collation = collationOf(collatedPartOf(value.type));
+  const part = collatedPartOf(value.type);
+  const collation = collationOf(part) ?? (use === "order" ? jsonbCollationOf(part) : undefined);
   if (collation?.version === undefined) return { ...key, strictIn };
   // A view stores these keys, so its fingerprint has their version.
   const text = `${value.text} COLLATE ${collation.version}`;
-  const isOfText = value.type.kind === "VARCHAR" && !isCitext(value.type) && (use === "order" || collation.isLoose);
+  const isOfText = isCollatable(value.type) && !isCitext(value.type) && (use === "order" || collation.isLoose);
   return {
     ...key,
     text,

@@ -162,7 +162,7 @@ function callBounds(name: string, [first, second, third]: readonly Expression[],
     const prefix = (): string => String(operand.evaluate([])).split(/[%_\\]/, 1)[0] ?? "";
     if (operand.isLiteral && prefix() === "") return unbounded;
     const bounds = boundsOf(column, "range", () => [[{ column, operator: "begins with", value: prefix() }]]);
-    return name === "LIKE" ? inCollationOf([subject, operand], bounds, false) : bounds;
+    return inCollationOf([subject, operand], bounds, false);
   }
   if (third?.type !== "text" || third.value !== "=") return unbounded;
   const hasTexts =

@@ -2,7 +2,7 @@
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { decimalOfText, type ValueConversion } from "../../../common/values/casts.ts";
-import { collationOf, requireKeys } from "../../../common/values/collations/collated-types.ts";
+import { collationOf, jsonbCollationOf, requireKeys } from "../../../common/values/collations/collated-types.ts";
 import { rescaleDecimal } from "../../../common/values/decimals.ts";
 import type { Interval } from "../../../common/values/intervals.ts";
 import { splitJsonArray, splitJsonObject } from "../../../common/values/json-parts.ts";
@@ -60,9 +60,12 @@ function nonNullKeyOf(type: SqlType, use: ComparisonUse): ((value: never) => Sql
         "undefined_function",
         "Values of the type json cannot be compared, sorted or grouped. Use ::jsonb or ->>.",
       );
-    case "jsonb":
+    case "jsonb": {
+      const ofStrings = use === "order" ? jsonbCollationOf(type) : undefined;
+      const stringKeyOf = ofStrings ? requireKeys(ofStrings) : (text: string) => text;
       // PostgreSQL has an empty array before all scalars, but only at the top.
-      return (json: string) => (json === "[]" ? [] : jsonbKey(json));
+      return (json: string) => (json === "[]" ? [] : jsonbKey(json, stringKeyOf));
+    }
     case "enum":
       return use === "order" ? enumKeyOf(type) : undefined;
     case "char":
@@ -93,14 +96,16 @@ function enumKeyOf(type: SqlType): (label: string) => number {
 }
 
 /** The kinds have this order: null, string, number, boolean, array, object. A longer array or object is greater. */
-function jsonbKey(json: string): Row {
+function jsonbKey(json: string, stringKeyOf: (text: string) => SqlValue): Row {
+  const keyOf = (item: string): Row => jsonbKey(item, stringKeyOf);
   if (json === "null") return [0];
-  if (json.startsWith('"')) return [1, JSON.parse(json)];
+  if (json.startsWith('"')) return [1, stringKeyOf(JSON.parse(json))];
   if (json === "true" || json === "false") return [3, json];
   const items = splitJsonArray(json);
-  if (items !== undefined) return [4, items.length, items.map(jsonbKey)];
+  if (items !== undefined) return [4, items.length, items.map(keyOf)];
   const fields = splitJsonObject(json);
-  if (fields !== undefined) return [5, fields.size, Array.from(fields, ([key, item]) => [key, jsonbKey(item)])];
+  if (fields !== undefined)
+    return [5, fields.size, Array.from(fields, ([key, item]) => [stringKeyOf(key), keyOf(item)])];
   const { digits, scale } = decimalOfText(json);
   return [2, Number(json), rescaleDecimal(digits, scale, numericType.scale)];
 }

@@ -16,6 +16,7 @@ import { added, prepared, simple } from "../overloads.ts";
 import { inPlaceOf } from "../template-values.ts";
 import { textOf } from "../texts.ts";
 import { types } from "../types.ts";
+import { mysqlCollationOf } from "./loose-searches.ts";
 import { like } from "./patterns.ts";
 import { join, split } from "./text.ts";
 
@@ -124,14 +125,15 @@ const concatenation = prepared("||,array_cat", "array array", (...given) => {
 const append = onItem("array_append", (items, value) => [...(items ?? []), value]);
 const prepend = onItem("array_prepend", (items, value) => [value, ...(items ?? [])]);
 
-const stringToArray = prepared("string_to_array", "text text text?", (...values) =>
-  lenient(types["text[]"], values, ([text, separator, forNull]) => {
+const stringToArray = prepared("string_to_array", "text text text?", (...values) => {
+  mysqlCollationOf("string_to_array", values);
+  return lenient(types["text[]"], values, ([text, separator, forNull]) => {
     if (typeof text !== "string") return null;
     return (typeof separator === "string" && text !== "" ? split(text, separator) : [...text]).map((item) =>
       item === forNull ? null : item,
     );
-  }),
-);
+  });
+});
 
 function replaceItems(given: Argument, old: Argument, next: Argument): CompiledExpression {
   const [array] = withItem(withItem(given, old)[0], next);

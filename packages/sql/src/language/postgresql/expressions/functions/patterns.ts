@@ -3,9 +3,9 @@
 import { messageOf } from "@samsa/env";
 import { RE2JS } from "re2js";
 import { conditionError } from "../../../../common/parser/sql-state.ts";
-import { requireKeys, withCollationOf } from "../../../../common/values/collations/collated-types.ts";
+import { withCollationOf } from "../../../../common/values/collations/collated-types.ts";
 import { checkTextLength, checkValueSize } from "../../../../common/values/limits.ts";
-import type { Collation, SqlType } from "../../../../common/values/sql-type.ts";
+import type { SqlType } from "../../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../../common/values/sql-value.ts";
 import type { Overload } from "../../../expressions/calls/overload.ts";
 import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
@@ -15,6 +15,7 @@ import { constantOf, strict } from "../evaluation.ts";
 import { added, bySettings, onlyPostgresql, prepared } from "../overloads.ts";
 import { caseRulesOf } from "../texts.ts";
 import { types } from "../types.ts";
+import { foldingIn, mysqlCollationOf } from "./loose-searches.ts";
 import { compileSimplePattern, isSimpleText } from "./simple-patterns.ts";
 
 /** Caches what `prepare` makes of a text. A constant is prepared at once, so that a wrong one refuses the statement. */
@@ -28,19 +29,6 @@ export function preparing<Result>(
   return cached;
 }
 
-/** As in MySQL, each character matches those that are equal to it. The first one that occurs stands for them all. */
-function foldingIn(collation: Collation, inCase: (text: string) => string, signs: string): (text: string) => string {
-  const keyOf = requireKeys(collation);
-  const [byKey, byCharacter] = [new Map<string, string>(), new Map(Array.from(signs, (sign) => [sign, sign]))];
-  const fold = (character: string): string => {
-    const key = String(keyOf(`${character}.`));
-    if (!byKey.has(key)) byKey.set(key, character);
-    byCharacter.set(character, byKey.get(key) as string);
-    return byKey.get(key) as string;
-  };
-  return (text) => Array.from(inCase(text), (character) => byCharacter.get(character) ?? fold(character)).join("");
-}
-
 export function like(
   operator: string,
   value: CompiledExpression,
@@ -51,7 +39,8 @@ export function like(
   if ([...escapeSign].length > 1) throw conditionError("invalid_escape_sequence", "ESCAPE requires one character.");
   const { collation } = withCollationOf([value, pattern], types.text);
   const inCase = operator === "ILIKE" ? caseRulesOf(caseRules).lower : (text: string) => text;
-  const fold = collation?.isLoose ? foldingIn(collation, inCase, `%_${escapeSign}`) : inCase;
+  const inCollation = collation?.isLoose ? foldingIn(collation, `%_${escapeSign}`) : undefined;
+  const fold = inCollation ? (text: string) => inCollation(inCase(text)) : inCase;
   const matcherOf = preparing(pattern, (text) => {
     if (escapeSign !== "" && text.replaceAll(escapeSign + escapeSign, "\0").endsWith(escapeSign))
       throw conditionError("invalid_escape_sequence", "The pattern of LIKE cannot end with its escape character.");
@@ -113,11 +102,14 @@ function searching(
   call: (search: Search, third: string) => SqlValue,
 ): Overload {
   return prepared(names, parameters, (...values) => {
-    const flags = constantOf(
+    const given = constantOf(
       values[parameters.split(" ").indexOf("text?")] ?? compiledLiteral(types.text, names === "~*" ? "i" : ""),
     );
-    if (typeof flags !== "string" || /[^gin]/.test(flags))
+    if (typeof given !== "string" || /[^gin]/.test(given))
       throw conditionError("feature_not_supported", "The flags must be a constant with the letters g, i and n.");
+    // MySQL's regular expressions ignore case in such a collation, but never accents.
+    const isCaseless = mysqlCollationOf("A regular expression", values.slice(0, 2))?.name.endsWith("_ci");
+    const flags = isCaseless ? `${given}i` : given;
     const compile = preparing(values[1] as CompiledExpression, (pattern) => ({
       general: compilePattern(pattern, flags),
       simple: flags === "" && values[1]?.isLiteral ? compileSimplePattern(pattern) : undefined,

@@ -3,14 +3,16 @@
 import { hash } from "node:crypto";
 import { conditionError } from "../../../../common/parser/sql-state.ts";
 import { checkTextLength } from "../../../../common/values/limits.ts";
+import type { Collation } from "../../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../../common/values/sql-value.ts";
 import type { Argument, Overload } from "../../../expressions/calls/overload.ts";
 import { quoteName } from "../../parser/words.ts";
 import { cast } from "../conversions.ts";
-import { lenient, strict } from "../evaluation.ts";
+import { type Implementation, lenient, strict } from "../evaluation.ts";
 import { added, bySettings, prepared, simple } from "../overloads.ts";
 import { caseRulesOf, textOf } from "../texts.ts";
 import { types } from "../types.ts";
+import { foldingIn, mysqlCollationOf, positionIn } from "./loose-searches.ts";
 
 const surrogate = /[\ud800-\udfff]/;
 
@@ -28,6 +30,31 @@ function substring(text: string, first: number, count = Number.POSITIVE_INFINITY
 function position(text: string, part: string): number {
   const index = text.indexOf(part);
   return index === -1 ? 0 : lengthOf(text.slice(0, index)) + 1;
+}
+
+/** A function that looks for one text in another. `inMysql` returns it for a collation of MySQL. */
+function searching(
+  name: string,
+  parameters: string,
+  result: "integer" | "boolean" | "text",
+  exact: Implementation,
+  inMysql: (collation: Collation) => Implementation = () => exact,
+): Overload {
+  return {
+    ...simple(name, parameters, result, exact),
+    compile(...values) {
+      const collation = mysqlCollationOf(name, values);
+      return strict(types[result], values, collation ? inMysql(collation) : exact);
+    },
+  };
+}
+
+const withPartFirst = (find: typeof position) => (part: string, text: string) => find(text, part);
+
+/** It has the result of LIKE. */
+function startsWithIn(collation: Collation): Implementation {
+  const fold = foldingIn(collation);
+  return (text: string, start: string) => fold(text).startsWith(fold(start));
 }
 
 function trimming(name: "ltrim" | "rtrim" | "btrim"): Overload {
@@ -148,16 +175,23 @@ export const textFunctions: readonly Overload[] = [
   simple("substring,substr", "text integer integer?", "text", substring),
   simple("left,::", "text integer", "text", (text: string, count: number) => slice(text, 0, count)),
   simple("right", "text integer", "text", (text: string, count: number) => (count === 0 ? "" : slice(text, -count))),
-  simple("strpos", "text text", "integer", position),
-  simple("position", "text text", "integer", (part: string, text: string) => position(text, part)),
-  simple("starts_with", "text text", "boolean", (text: string, start: string) => text.startsWith(start)),
+  searching("strpos", "text text", "integer", position, positionIn),
+  searching("position", "text text", "integer", withPartFirst(position), (each) => withPartFirst(positionIn(each))),
+  searching(
+    "starts_with",
+    "text text",
+    "boolean",
+    (text: string, start: string) => text.startsWith(start),
+    startsWithIn,
+  ),
   ...(["ltrim", "rtrim", "btrim"] as const).map(trimming),
   ...(["lpad", "rpad"] as const).map(padding),
   simple("repeat", "text integer", "text", repeat),
   simple("reverse", "text", "text", (text: string) => [...text].reverse().join("")),
-  simple("replace", "text text text", "text", replace),
+  // MySQL's REPLACE and SUBSTRING_INDEX compare exactly.
+  searching("replace", "text text text", "text", replace),
   simple("translate", "text text text", "text", translate),
-  simple("split_part", "text text integer", "text", splitPart),
+  searching("split_part", "text text integer", "text", splitPart),
   simple("ascii", "text", "integer", (text: string) => text.codePointAt(0) ?? 0),
   simple("chr", "integer", "text", (code: number) => {
     if (code >= 0 && code <= 0x10ffff) return String.fromCodePoint(code);

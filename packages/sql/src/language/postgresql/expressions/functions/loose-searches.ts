@@ -1,0 +1,54 @@
+/** Searches in texts whose collation takes different texts as equal, such as `a` and `A`. */
+
+import { conditionError } from "../../../../common/parser/sql-state.ts";
+import { requireKeys, withCollationOf } from "../../../../common/values/collations/collated-types.ts";
+import { isMysqlCollation } from "../../../../common/values/collations/collations.ts";
+import type { Collation } from "../../../../common/values/sql-type.ts";
+import type { CompiledExpression } from "../../../expressions/compiled.ts";
+import { types } from "../types.ts";
+
+/** Returns the collation of the values if it is one of MySQL. Throws for a nondeterministic one of PostgreSQL. */
+export function mysqlCollationOf(name: string, values: readonly CompiledExpression[]): Collation | undefined {
+  const { collation } = withCollationOf(values, types.text);
+  if (!collation?.isLoose) return undefined;
+  if (isMysqlCollation(collation.name)) return collation;
+  throw conditionError(
+    "feature_not_supported",
+    `${name} is not supported in the collation ${collation.name}. Use LIKE, or COLLATE "C" to compare exactly.`,
+  );
+}
+
+/** Spaces at the end count in a search, so a dot follows them. */
+function unpaddedKeysOf(collation: Collation): (text: string) => string {
+  const keyOf = requireKeys(collation);
+  return (text) => String(keyOf(`${text}.`));
+}
+
+/** As in MySQL, each character matches those that are equal to it. The first one that occurs stands for them all. */
+export function foldingIn(collation: Collation, signs = ""): (text: string) => string {
+  const keyOf = unpaddedKeysOf(collation);
+  const [byKey, byCharacter] = [new Map<string, string>(), new Map(Array.from(signs, (sign) => [sign, sign]))];
+  const fold = (character: string): string => {
+    const key = keyOf(character);
+    if (!byKey.has(key)) byKey.set(key, character);
+    byCharacter.set(character, byKey.get(key) as string);
+    return byKey.get(key) as string;
+  };
+  return (text) => Array.from(text, (character) => byCharacter.get(character) ?? fold(character)).join("");
+}
+
+/** MySQL's LOCATE compares the part with each substring that has as many bytes. So `é` matches `È`, but not `e`. */
+export function positionIn(collation: Collation): (text: string, part: string) => number {
+  const keyOf = unpaddedKeysOf(collation);
+  const bytesOf = collation.name.startsWith("utf8") ? Buffer.byteLength : (text: string) => text.length;
+  return (text, part) => {
+    if (part === "") return 1;
+    const [characters, wanted, wantedBytes] = [[...text], keyOf(part), bytesOf(part)];
+    for (let start = 0, end = 0, bytes = 0; start < characters.length; start++) {
+      while (bytes < wantedBytes && end < characters.length) bytes += bytesOf(characters[end++] as string);
+      if (bytes === wantedBytes && keyOf(characters.slice(start, end).join("")) === wanted) return start + 1;
+      bytes -= bytesOf(characters[start] as string);
+    }
+    return 0;
+  };
+}
