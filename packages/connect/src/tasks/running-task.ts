@@ -7,10 +7,13 @@ import { ConfigurationRefused } from "../connector/index.ts";
 import type { ConnectorState } from "../storage/statuses.ts";
 import { type TaskProgressListener, TaskStopped, taskStopTimeoutMs, whenAborted } from "./task-context.ts";
 
-/** After a run that got nothing done, as during an outage. Such a run is cheap to repeat. */
-const idlePauseMs = { min: 1000, max: 8000 };
-/** After a run that failed in the middle of its work. The next run may repeat that work, such as a snapshot. */
-const busyPauseMs = { min: 1000, max: 300_000 };
+/** By what the failed run has done. */
+const pauseMsAfter = {
+  /** The next run continues at the committed offsets, so it is cheap. */
+  records: { min: 1000, max: 8000 },
+  /** It has failed in a snapshot or right after one, and the next run may read whole tables again. */
+  snapshot: { min: 1000, max: 300_000 },
+};
 const trialMs = 10_000;
 /** More than a source or a sink waits for its connector. */
 const stopMsMax = 2 * taskStopTimeoutMs;
@@ -69,17 +72,16 @@ export class RunningTask {
   async #run(): Promise<void> {
     const { clock, run, report, confirmed } = this.#options;
     const { signal } = this.#stopping;
-    const retries = { idle: 0, busy: 0 };
+    const retries = { records: 0, snapshot: 0 };
     while (!signal.aborted) {
       const sinceMs = clock.monotonicMs();
       const progress = this.#progress(signal);
-      let kind = "idle" as keyof typeof retries;
-      const worked = (): void => {
-        kind = "busy";
-        progress.worked();
+      let snapshotEndMs = Number.NEGATIVE_INFINITY;
+      const readsSnapshot = (isReading: boolean): void => {
+        snapshotEndMs = isReading ? Number.POSITIVE_INFINITY : clock.monotonicMs();
       };
       try {
-        await run(signal, { ...progress, worked });
+        await run(signal, { ...progress, readsSnapshot });
         return;
       } catch (error) {
         progress.working();
@@ -94,9 +96,10 @@ export class RunningTask {
           await whenAborted(signal);
           return;
         }
-        if (clock.monotonicMs() - sinceMs > busyPauseMs.max) retries.busy = 0;
-        if (kind === "busy") retries.idle = 0;
-        const pauseMs = backoffMs(kind === "busy" ? busyPauseMs : idlePauseMs, retries[kind]++);
+        for (const each of ["records", "snapshot"] as const)
+          if (clock.monotonicMs() - sinceMs > pauseMsAfter[each].max) retries[each] = 0;
+        const kind = clock.monotonicMs() < snapshotEndMs + trialMs ? "snapshot" : "records";
+        const pauseMs = backoffMs(pauseMsAfter[kind], retries[kind]++);
         this.#reportRetry(`${traceOf(error)}\nThe task starts again in ${Math.round(pauseMs / 1000)} s.`);
         await sleep(clock, pauseMs, { signal });
       }
@@ -113,7 +116,7 @@ export class RunningTask {
   }
 
   /** The reports of one run. */
-  #progress(signal: AbortSignal): TaskProgressListener {
+  #progress(signal: AbortSignal): Omit<TaskProgressListener, "readsSnapshot"> {
     const { clock, report } = this.#options;
     let isRunning = false;
     let trial: Timer | undefined;

@@ -238,8 +238,11 @@ class SourceTask {
         storageTopics: storage.topics,
         problems,
         reportSnapshot: (snapshot) => {
+          const isReading = snapshot !== undefined;
+          // A meter without tables reports only its end.
+          if (isReading || this.#queue.isInSnapshot) progress.readsSnapshot(isReading);
           this.#lag.reportSnapshot(snapshot);
-          this.#queue.isInSnapshot = snapshot !== undefined;
+          this.#queue.isInSnapshot = isReading;
         },
         reportCatalogVersion: (version) => this.#lag.reportCatalogVersion(version),
         reportAlive: this.#stalls.reportAlive,

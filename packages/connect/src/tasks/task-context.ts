@@ -19,6 +19,8 @@ export interface TaskProgressListener {
   readonly worked: () => void;
   /** The task has begun work. After a failure only its success shows that the task runs again. */
   readonly working: () => void;
+  /** The task begins or ends to read whole tables, which it may have to read again after a failure. */
+  readonly readsSnapshot: (isReading: boolean) => void;
   /** The task retries its work by itself. It counts as failed until it has worked. */
   readonly retrying: (reason: string) => void;
 }
