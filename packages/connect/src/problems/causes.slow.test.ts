@@ -83,7 +83,7 @@ test("a MaskField that misses the row in an envelope is transform-mismatch until
     "connector.class": "changes",
     transforms: "mask",
     "transforms.mask.type": "org.apache.kafka.connect.transforms.MaskField$Value",
-    "transforms.mask.fields": "card",
+    "transforms.mask.fields": "pin",
   });
   await raisesAndEnds(opened, "mask", "transform-mismatch");
 });

@@ -4,6 +4,7 @@ import { isPlainObject, setOwnField } from "@samsa/values";
 import type { Data, Schema, SchemaField } from "../connector/index.ts";
 import { timestampSchema } from "../connector/values/logical-names.ts";
 import { toPlainForm } from "../converters/plain-forms.ts";
+import { refuseFieldsInRows } from "./hidden-fields.ts";
 import {
   getStructFieldData,
   type NamedFieldData,
@@ -162,6 +163,7 @@ const replaceField = defineTransformPlugin({
       const data = record[side];
       if (data.value === null) return record;
       const value = requireChangeableValue(data, named, "ReplaceField", replacesNull, report);
+      refuseFieldsInRows(value, exclude, "ReplaceField");
       if (include.length === 0) reportUnhiddenGetters(data, exclude, "ReplaceField", report);
       const changed = withRenamedFields({ ...data, value }, rename, schemas);
       if (names.size > 0 && Object.keys(changed.value as object).length < Object.keys(value).filter(isKept).length)

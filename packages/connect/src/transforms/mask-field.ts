@@ -1,11 +1,11 @@
 /** Kafka's `MaskField`. */
-import { envelopeOperationOf, isRawJsonNumber, type Type } from "@samsa/values";
+import { isRawJsonNumber, type Type } from "@samsa/values";
 import type { Data } from "../connector/index.ts";
 import { logicalTypeNames } from "../connector/values/logical-names.ts";
 import { valueTypeOfConnectData } from "../connector/values/types.ts";
 import { hasToJson, isDate, toPlainForm } from "../converters/plain-forms.ts";
 import { castValue } from "./cast-values.ts";
-import { isChangeEvent } from "./debezium-unwrap.ts";
+import { isEnvelope, refuseFieldsInRows } from "./hidden-fields.ts";
 import {
   getStructFieldData,
   hasOwnField,
@@ -52,8 +52,9 @@ export const maskFieldTransform: TransformPlugin = defineTransformPlugin({
       // A toJSON among the properties can copy them into other fields, so it must not read the old values.
       const given = data.schema === undefined && hasOwnField(data.value, "toJSON") ? mask(data, fields) : data;
       const value = requireChangeableValue(given, fields, "MaskField", replacesNull, report);
+      refuseFieldsInRows(value, fields, "MaskField");
       const hasField = fields.some((name) => Object.hasOwn(value, name));
-      if (!hasField && isChangeEvent({ value: { ...value, op: envelopeOperationOf(value) } })) report?.(unmasked);
+      if (!hasField && isEnvelope(value)) report?.(unmasked);
       reportUnhiddenGetters(data, fields, "MaskField", report);
       const names = given === data ? fields : fields.filter((name) => Object.hasOwn(value, name));
       return { ...record, [side]: mask({ ...given, value }, names) };

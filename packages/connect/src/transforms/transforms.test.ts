@@ -238,9 +238,12 @@ test("Cast reads a decimal in the encoding that the field's type declares", () =
   assert.deepEqual(cast("decimal as message", { scale: 2, value: "BM4=" }, "int32"), { price: 12 });
 });
 
-test("MaskField reports that it does not mask the fields within Debezium's envelope", () => {
+test("MaskField and ReplaceField refuse an envelope whose row has the field that they should hide", () => {
   const mask = { type: "MaskField", fields: "price" };
-  assert.match(applied(mask, deletion(1, order)).problems, /not masked price/);
+  for (const settings of [mask, { type: "ReplaceField", exclude: "source,price" }])
+    assert.throws(() => applied(settings, deletion(1, order)), /cannot hide price/);
+  assert.match(applied({ ...mask, fields: "card" }, deletion(1, order)).problems, /not masked card/);
+  assert.equal(applied({ type: "ReplaceField", exclude: "source,card" }, deletion(1, order)).problems, "");
   assert.equal(applied(mask, recordOf(order)).problems, "");
 });
 
