@@ -4,6 +4,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createRealWorld, silentLogger } from "@samsa/env";
 import { builtInConnectors } from "../connectors/built-in.ts";
+import { capturedTableFilter as mysqlTableFilter } from "../connectors/mysql/settings.ts";
+import { capturedTableFilter as postgresTableFilter } from "../connectors/postgresql/settings.ts";
 import type { StringMap } from "../storage/configurations.ts";
 import { type ConnectorConfiguration, readConnectorConfiguration } from "./connector-configuration.ts";
 import { buildConfigValidationResult } from "./describe-settings.ts";
@@ -89,6 +91,24 @@ test("a new connector's configuration gets Samsa's defaults, such as snapshot.on
   assert.deepEqual(withCreationDefaults(config, created), created);
   assert.deepEqual(withCreationDefaults(config, config), config);
   assert.equal((await read(config)).own["snapshot.on.alter"], false);
+});
+
+test("a new source of a SQL database leaves out migration tables that it does not name, and a stored one keeps them", async () => {
+  for (const type of ["postgresql", "mysql", "mariadb"]) {
+    const stored = { name: "shop", "connector.class": type, url: `${type}://db/shop`, profile: "copy" };
+    const readTables = async (config: StringMap): Promise<string[]> => {
+      const { own } = await readConnectorConfiguration(config, context);
+      const isRead = (type === "postgresql" ? postgresTableFilter : mysqlTableFilter)(own as never);
+      return ["users", "SequelizeMeta", "_prisma_migrations"].filter((table) =>
+        isRead({ schema: "shop", database: "shop", table }),
+      );
+    };
+    const created = withCreationDefaults(stored, undefined);
+    assert.deepEqual(await readTables(withCreationDefaults(stored, created)), ["users"]);
+    assert.equal((await readTables(withCreationDefaults(stored, stored))).length, 3);
+    const named = { ...created, "table.include.list": ".*,shop.SequelizeMeta" };
+    assert.deepEqual(await readTables(named), ["users", "SequelizeMeta"]);
+  }
 });
 
 test("a connector's secrets are masked in error messages, including substrings of a setting and encoded forms", async () => {

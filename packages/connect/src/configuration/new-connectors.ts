@@ -5,20 +5,21 @@ import { compileRegex } from "../transforms/patterns.ts";
 import type { ConnectorConfiguration, FrameworkSettings } from "./connector-configuration.ts";
 import { hasOutbox, keepsHistory } from "./copy-profile.ts";
 
+const sqlSourceDefaults: StringMap = { profile: "copy", "snapshot.on.alter": "true", "skip.migration.tables": "true" };
+
 /** With these, a copy equals its source. A Java class keeps its formats. */
 const defaultsByClass: ReadonlyMap<string, StringMap> = new Map([
   [
     "postgresql",
     {
-      profile: "copy",
+      ...sqlSourceDefaults,
       "include.unknown.datatypes": "true",
       "reselect.generated.columns": "true",
       "varbit.handling.mode": "string",
-      "snapshot.on.alter": "true",
     },
   ],
-  ["mariadb", { profile: "copy", "snapshot.on.alter": "true" }],
-  ["mysql", { profile: "copy", "snapshot.on.alter": "true" }],
+  ["mariadb", sqlSourceDefaults],
+  ["mysql", sqlSourceDefaults],
   ["mongodb", { profile: "copy" }],
   ["postgresql-sink", { "decode.keys": "true" }],
   ["redis", { "decode.keys": "true", "hash.replace": "true" }],

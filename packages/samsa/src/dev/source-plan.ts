@@ -20,12 +20,6 @@ export interface TableSelection {
   readonly excludeColumn?: readonly string[] | undefined;
 }
 
-/** The tables in which tools record their migrations. Some have no key. */
-const migrationTables = [
-  ...["_prisma_migrations", "__drizzle_migrations", "kysely_migration", "kysely_migration_lock", "knex_migrations"],
-  ...["knex_migrations_lock", "SequelizeMeta", "typeorm_metadata", "mikro_orm_migrations", "pgmigrations"],
-  ...["schema_migrations", "ar_internal_metadata", "django_migrations", "alembic_version", "flyway_schema_history"],
-];
 /** They belong to Supabase's own roles, so the application's role cannot publish their tables. */
 const supabaseSchemas = "auth,storage,_?realtime,supabase_.*,vault,pgsodium,net,cron,extensions";
 /** Its command line uses this port for the local database. */
@@ -40,13 +34,14 @@ export function planSource(given: URL, selection: TableSelection, readFile: (pat
   const { url, certificates } = isPostgres ? takeCertificates(given, readFile) : { url: given, certificates: {} };
   const secretSettings = Object.entries({ url: url.href, ...certificates });
   const variableOf = (setting: string): string => `SAMSA_DEV_${setting.replace("database.", "").toUpperCase()}`;
-  const ownTables = migrationTables.map(tablePatternOf);
   const settings = {
     "topic.prefix": "dev",
     "producer.override.compression.type": "lz4",
     "snapshot.on.lost.position": "true",
-    "table.exclude.list": [...ownTables, ...exclude.map(tablePatternOf)].join(),
-    "optional.exclusions": [...ownTables, supabaseSchemas].join(),
+    // The connector of an earlier start can be stored without it.
+    "skip.migration.tables": "true",
+    "optional.exclusions": supabaseSchemas,
+    ...(exclude.length > 0 && { "table.exclude.list": exclude.map(tablePatternOf).join() }),
     ...(column.length > 0 && { "column.include.list": column.map(columnPatternOf).join() }),
     ...(excludeColumn.length > 0 && { "column.exclude.list": excludeColumn.map(columnPatternOf).join() }),
     ...(isPostgres && { "slot.temporary": "true", "skip.unreadable.tables": "true" }),

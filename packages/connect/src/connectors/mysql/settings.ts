@@ -16,6 +16,7 @@ import {
   tableDefinitionsSetting,
   tombstonesOnDeleteSetting,
 } from "../debezium/common-settings.ts";
+import { isSkippedMigrationTable, skipMigrationTablesSetting } from "../debezium/migration-tables.ts";
 import { tableNameMatcher } from "../debezium/table-names.ts";
 import { trustedCertificatesSetting } from "../trusted-certificates.ts";
 import { decodeUrlPart, percentEncodingHint } from "../url-parts.ts";
@@ -90,6 +91,7 @@ export const mysqlSettingDefinitions = {
     importance: "high",
   },
   "table.exclude.list": tables("Regular expressions for the tables to exclude."),
+  "skip.migration.tables": skipMigrationTablesSetting,
   "statement.ignore.list": tables(
     "Regular expressions for tables that are not read, as database.table, whose logged statements change no table that is read. The status does not name them.",
   ),
@@ -269,6 +271,7 @@ export function capturedTableFilter(config: MysqlSettings): (name: TableName) =>
     !systemDatabases.has(database) &&
     (only === undefined || only === database) &&
     ofDatabase(database) &&
+    !isSkippedMigrationTable(config, database, table) &&
     ofTable(`${database}.${table}`);
 }
 

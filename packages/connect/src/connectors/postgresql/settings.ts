@@ -15,6 +15,7 @@ import {
   tableDefinitionsSetting,
   tombstonesOnDeleteSetting,
 } from "../debezium/common-settings.ts";
+import { isSkippedMigrationTable, skipMigrationTablesSetting } from "../debezium/migration-tables.ts";
 import { tableNameMatcher } from "../debezium/table-names.ts";
 import { formatTableName, type TableName } from "./catalog/table-catalog.ts";
 import { defaultPostgresPort, type PostgresAddress, parsePostgresUrl, sslModes } from "./connections/address.ts";
@@ -108,6 +109,7 @@ export const postgresSettingDefinitions = {
     group: "Tables",
     doc: "Regular expressions for the tables to exclude.",
   },
+  "skip.migration.tables": skipMigrationTablesSetting,
   "skip.unreadable.tables": {
     type: "boolean",
     default: false,
@@ -336,7 +338,10 @@ export function postgresAddressOf(settings: PostgresSettings): PostgresAddress {
 export function capturedTableFilter(settings: PostgresSettings): (name: TableName) => boolean {
   const ofSchema = tableNameMatcher(settings["schema.include.list"], settings["schema.exclude.list"]);
   const ofTable = tableNameMatcher(settings["table.include.list"], settings["table.exclude.list"]);
-  return (name) => ofSchema(name.schema) && ofTable(formatTableName(name));
+  return (name) =>
+    ofSchema(name.schema) &&
+    ofTable(formatTableName(name)) &&
+    !isSkippedMigrationTable(settings, name.schema, name.table);
 }
 
 export const topicPrefixOf = (settings: PostgresSettings, connector: string): string =>
