@@ -257,6 +257,33 @@ const cases: Cases = {
     await copy.run("DELETE FROM teams");
   },
 
+  async "a second snapshot waits for a pause that outlasts a restart, and other tables continue"(services) {
+    if (areCascadesLogged) return;
+    const copy = await Copy.start(services, "paused", teams, teamTables);
+    const { shop } = copy;
+    const dueAt = async (dueMs: number): Promise<void> => {
+      await shop.stop();
+      const { offsets } = (await shop.request("GET", "offsets")) as { offsets: { offset: Fields }[] };
+      const stored = offsets.find(({ offset }) => "samsa_replacement_due" in offset);
+      assert(stored !== undefined);
+      const offset = { ...stored.offset, samsa_replacement_due: dueMs };
+      await shop.request("PATCH", "offsets", { offsets: [{ ...stored, offset }] });
+    };
+    await copy.whileStopped("DELETE FROM posts WHERE author = 4");
+    await dueAt(Date.now() + 600_000);
+    const [before, marks] = [{ ...copy.readRows }, await shop.follow("marks")];
+    await shop.sql.query("DELETE FROM posts WHERE author = 5");
+    await shop.request("PUT", "resume");
+    for (const id of [100, 101]) {
+      await shop.sql.query(`INSERT INTO marks VALUES (${id})`);
+      await eventuallyEquals(async () => (await marks()).at(-1), `c(id)${id}`);
+    }
+    assert.deepEqual(copy.readRows, before);
+    await dueAt(0);
+    await shop.request("PUT", "resume");
+    await copy.run("DO 0");
+  },
+
   async "a chain passes through tables that are not read"(services) {
     const settings = {
       "table.include.list": "partly.marks,partly.notes",

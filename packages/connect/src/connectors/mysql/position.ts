@@ -53,6 +53,8 @@ export interface MysqlSourcePosition extends BinlogPosition {
   readonly rekeyed?: readonly string[];
   /** The tables whose next snapshot ends with deletions for the rows that it lacks. */
   readonly replaced?: readonly string[];
+  /** Until this time of the wall clock, the tables of `replaced` wait for their snapshot. */
+  readonly replacementDueMs?: number;
   /** The topics have the changes of foreign keys. Debezium and earlier versions leave them out. */
   readonly hasCascades?: boolean;
   /** The primary key up to which the rows are written, in a table of `begun` or for the request with this id. */
@@ -98,6 +100,7 @@ export function sourceOffsetToBinlogPosition(offset: SourceOffset | undefined): 
     ...(typeof offset.samsa_outdated === "string" && { outdatedColumns: JSON.parse(offset.samsa_outdated) }),
     ...(offset.samsa_rekeyed !== undefined && { rekeyed: listIn<string>(offset.samsa_rekeyed) }),
     ...(offset.samsa_replaced !== undefined && { replaced: listIn<string>(offset.samsa_replaced) }),
+    ...(typeof offset.samsa_replacement_due === "number" && { replacementDueMs: offset.samsa_replacement_due }),
     ...(offset.samsa_cascades === true && { hasCascades: true }),
   };
   return { position, isForeign, isInSnapshot };
@@ -132,6 +135,7 @@ export function binlogPositionToSourceOffset(position: MysqlSourcePosition, time
     }),
     ...(position.rekeyed?.length ? { samsa_rekeyed: JSON.stringify(position.rekeyed) } : {}),
     ...(position.replaced?.length ? { samsa_replaced: JSON.stringify(position.replaced) } : {}),
+    ...(position.replacementDueMs === undefined ? {} : { samsa_replacement_due: position.replacementDueMs }),
     ...(position.hasCascades ? { samsa_cascades: true } : {}),
     ...(position.lastKey?.request || begun.includes(position.lastKey?.table ?? "")
       ? { samsa_last_key: JSON.stringify(position.lastKey) }

@@ -157,7 +157,8 @@ export class BinlogChangeReader {
     const within = transaction === undefined ? {} : betweenTransactions;
     reading.position = { ...reading.position, ...this.#transactions.position, ...within };
     await reading.cascades.advance(!this.#transactions.hasWaiting);
-    if (reading.position.replaced?.length) this.haveTablesChanged = true;
+    const { replaced, replacementDueMs = 0 } = reading.position;
+    if (replaced?.length && clock.nowMs() >= replacementDueMs) this.haveTablesChanged = true;
     await this.#lag.report(transaction === undefined && !this.#transactions.hasWaiting);
     const { fill } = reading.records;
     // Also after events between transactions, which may have been waiting at the end of the last one.

@@ -42,6 +42,8 @@ import { type MysqlSourceContext, MysqlSourceRun, type SourceBatches, topicPrefi
 /** A larger transaction is read twice. */
 const heldBytesMax = 32 * 1024 * 1024;
 const namedTablesMax = 10;
+/** After foreign keys have caused a snapshot, their next one waits for a multiple of its duration. Other tables continue. */
+const replacementPause = { factor: 4, msMin: 1000, msMax: 3_600_000 };
 
 /** `version`: the connector's, for the records. */
 export async function* readSnapshotAndBinlog(
@@ -230,9 +232,20 @@ async function* updateTables(
   if (!isSnapshotNeeded) return false;
   const isStopped = reading.unreadTables.length > 0;
   if (isStopped) transactions.stop();
+  const [hasReplacements, startMs] = [Boolean(reading.position.replaced?.length), reading.context.clock.monotonicMs()];
   yield* writeSnapshot(reading, tables, end);
   await reading.database.query("ROLLBACK");
+  if (hasReplacements) yield* pauseReplacements(reading, startMs);
   return isStopped;
+}
+
+/** The pause is a part of the position, so it also holds for a source that keeps restarting. */
+async function* pauseReplacements(reading: MysqlSourceRun, startMs: number): SourceBatches {
+  const { clock } = reading.context;
+  const { factor, msMin, msMax } = replacementPause;
+  const pauseMs = Math.min(Math.max(factor * (clock.monotonicMs() - startMs), msMin), msMax);
+  reading.position = { ...reading.position, replacementDueMs: Math.ceil(clock.nowMs() + pauseMs) };
+  yield reading.batch();
 }
 
 async function streamOpener({ context, database }: MysqlSourceRun): Promise<BinlogStreamOpener> {
