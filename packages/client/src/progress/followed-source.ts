@@ -122,9 +122,10 @@ export class FollowedSource {
       return { connector, ends: undefined, completeMs: 0, fault: { kind: "unknown", reason } };
     };
     const { snapshot } = this.reader;
-    if (snapshot?.state === "running") return unknown("has not finished its snapshot. samsa connect shows its state");
     if (snapshot !== undefined) {
       const reason = snapshot.differences?.[topic] ?? snapshot.differences?.[""];
+      if (reason === undefined && snapshot.state === "running")
+        return unknown("has not finished its snapshot. samsa connect shows its state");
       const evidence =
         reason === undefined ? { endedMs: this.#learntMs } : { fault: { kind: "differs", reason } as const };
       return { connector, ends: undefined, completeMs: 0, ...evidence };

@@ -52,7 +52,8 @@ export function keepsHistory(config: StringMap): boolean {
 export const repairsTables = ({ plugin, written, own }: ConnectorConfiguration): boolean =>
   hasCopyProfile({ plugin, written }) &&
   own["snapshot.mode"] === "initial" &&
-  own["snapshot.on.alter"] === true &&
+  // MongoDB has no migrations.
+  own["snapshot.on.alter"] !== false &&
   !keepsHistory(written);
 
 export function copyProfileDefaults(

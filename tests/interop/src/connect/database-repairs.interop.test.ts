@@ -74,6 +74,17 @@ cases.set("a truncated partition leaves the copy of a table without a key", asyn
   await untilHealthy(shop);
 });
 
+cases.set("after its slot was dropped, the copy gets the changes that it has missed", async (create) => {
+  const shop = await create(items);
+  await addCopy(shop);
+  await shop.stop();
+  await eventually(() => shop.sql.unsafe("SELECT pg_drop_replication_slot('samsa_' || current_database())"));
+  await shop.sql.unsafe("UPDATE items SET id = 3 WHERE id = 2");
+  await shop.request("PUT", "/resume");
+  await shop.untilCopied("items");
+  await untilHealthy(shop);
+});
+
 cases.set("after VACUUM FULL of a partition, the problem ends and no row is deleted", async (create, { kafka }) => {
   const shop = await create(items);
   await addCopy(shop);

@@ -49,6 +49,8 @@ export const connectSuites: readonly Suite[] = [
       },
       { name: "interrupted-sinks", needs: ["mongodb", "redis", "search"] },
       { name: "managed-databases", needs: ["postgres-server"], core: true },
+      { name: "lost-positions", needs: ["postgres-server", "mariadb", "mongodb"] },
+      ...onMysql("lost-positions", "lost-positions", ["postgres-server", "mongodb"]),
       { name: "reset-copies", needs: ["postgres-server", "mysql-8.4", "mongodb"], environment: { SAMSA_MYSQL: "8.4" } },
     ],
   ),

@@ -59,7 +59,7 @@ export const snapshotOnLostPositionSetting = {
   type: "boolean",
   default: false,
   group: "Replication",
-  doc: "Whether all rows are read again if the database no longer has the changes after the stored position. snapshot.mode=when_needed enables it.",
+  doc: "Whether all rows are read again if the database no longer has the changes after the stored position. A copy does that anyway, unless the database was replaced. snapshot.mode=when_needed enables it.",
 } as const;
 
 export const propagateSourceTypeSetting = {

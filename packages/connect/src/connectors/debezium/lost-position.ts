@@ -1,11 +1,24 @@
-/** Debezium's `snapshot.mode=when_needed`: a source whose position is lost begins again, as after a reset of its offsets. */
+/** A source whose position is lost begins again, as after a reset of its offsets. */
+import { createProblem } from "@samsa/health/problems";
 import { ConfigurationRefused, type SourceBatch, type SourceContext } from "../../connector/index.ts";
 import type { InternalSourceContext } from "../../connector/internal-source-context.ts";
 import { isExclusionList, knownTablesKind, tablesBeforeResetKind } from "../../connector/rows/table-lists.ts";
+import { problemReporterOf, repairable } from "../../problems/problem-reporter.ts";
 import type { snapshotOnLostPositionSetting } from "./common-settings.ts";
 
 /** The database no longer has the changes after the stored position. */
 export class PositionLost extends ConfigurationRefused {}
+
+/**
+ * The database is the one that was read before, so a copy may take a snapshot without asking. Any other database can be a
+ * mistake, and its snapshot would delete the rows that only the copy still has.
+ */
+export class PositionExpired extends PositionLost {}
+
+/** Readers fail until the snapshots of all tables have ended it. */
+export const expiredPositionProblem = repairable(
+  createProblem("changes-missing", "", "The database no longer has the changes after the stored position."),
+);
 
 type Context = Pick<
   SourceContext<{ "snapshot.on.lost.position": typeof snapshotOnLostPositionSetting }>,
@@ -13,6 +26,7 @@ type Context = Pick<
 > &
   InternalSourceContext;
 
+/** A second loss in one run is final, because a log that is too short for a snapshot would cause endless snapshots. */
 export async function* readAgainIfPositionLost<Given extends Context>(
   context: Given,
   read: (context: Given) => AsyncIterable<SourceBatch>,
@@ -20,7 +34,13 @@ export async function* readAgainIfPositionLost<Given extends Context>(
   try {
     return yield* read(context);
   } catch (error) {
-    if (!(error instanceof PositionLost && context.config["snapshot.on.lost.position"])) throw error;
+    if (!(error instanceof PositionLost)) throw error;
+    if (!context.config["snapshot.on.lost.position"]) {
+      if (!(error instanceof PositionExpired) || context.offerRepairs === undefined) throw error;
+      // All tables wait for the new snapshot.
+      context.offerRepairs(() => []);
+      problemReporterOf(context).raise(expiredPositionProblem);
+    }
   }
   context.logger.warn("The database no longer has the changes after the stored position, so a snapshot begins.");
   // The records that are still queued belong before the snapshot.

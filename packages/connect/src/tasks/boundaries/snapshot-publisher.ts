@@ -6,6 +6,7 @@
  */
 import type { Producer } from "@samsa/client";
 import { type SnapshotProgress, sourceProgressKeys } from "@samsa/client/internals";
+import { repairsTables } from "../../configuration/copy-profile.ts";
 import type { TopicRouting } from "../../connector/context.ts";
 import type { SnapshotSource } from "../../connector/rows/boundaries.ts";
 import type { TaskContext } from "../task-context.ts";
@@ -50,25 +51,29 @@ export class SnapshotPublisher {
     return this.#options.source.continues !== true;
   }
 
-  /** Whether `publish` would write. A complete snapshot changes too, as after a problem was acknowledged. */
+  /** Whether `publish` would write. The differences change too, as after a problem was acknowledged. */
   isDue(state: SnapshotProgress["state"]): boolean {
     const last = this.#published;
-    if (last?.state !== state) return true;
-    return state === "complete" && JSON.stringify(last.differences) !== JSON.stringify(this.#findDifferences());
+    return last?.state !== state || JSON.stringify(last.differences) !== JSON.stringify(this.#findDifferences());
   }
 
   async publish(state: SnapshotProgress["state"]): Promise<void> {
     if (!this.isDue(state)) return;
-    await this.#write({ state, ...(state === "complete" && { differences: this.#findDifferences() }) });
+    await this.#write({ state, differences: this.#findDifferences() });
   }
 
   #findDifferences(): Record<string, string> {
-    const { connectorName: connector, problems } = this.#context;
+    const { connectorName: connector, problems, configuration } = this.#context;
     const { source, routing } = this.#options;
     const routes = new TopicRoutes(routing);
     const differences = new Map<string, string>();
-    for (const { code, subject } of problems.stored.filter(isDifference)) {
-      const reason = `The connector ${connector} reports ${code}${subject && ` for ${subject}`}, which samsa health explains. Reset its offsets to read the tables again, or end it with samsa health acknowledge connector ${connector}.`;
+    for (const problem of problems.stored.filter(isDifference)) {
+      const { code, subject } = problem;
+      const remedy =
+        repairsTables(configuration) && problems.isRepairable(problem)
+          ? "It reads the tables again by itself, and samsa connect shows the progress."
+          : `Reset its offsets to read the tables again, or end it with samsa health acknowledge connector ${connector}.`;
+      const reason = `The connector ${connector} reports ${code}${subject && ` for ${subject}`}, which samsa health explains. ${remedy}`;
       // The subject is a table, a topic, or empty for all.
       for (const topic of [subject, ...routes.targetsOf([source.topicOf(subject)])]) differences.set(topic, reason);
     }

@@ -220,14 +220,10 @@ test("a new slot has failover, unless slot.failover is false", async () => {
   assert.deepEqual(slots, ["samsa_plain,false", "samsa_shop,true"]);
 });
 
-test("after a lost slot, a reset of the offsets removes the rows that were deleted meanwhile", async () => {
+test("after a lost slot, the copy loses the rows that were deleted meanwhile", async () => {
   await stop("shop");
   await eventually(() => inShop("SELECT pg_drop_replication_slot('samsa_shop')"));
   await inShop("DELETE FROM t3 WHERE id = 1; DELETE FROM t4; DELETE FROM log WHERE n > 5; INSERT INTO t3 VALUES (60)");
-  await connector("PUT", "shop/resume");
-  await untilStatus("shop", /slot samsa_shop was dropped.*delete its offsets/);
-  await stop("shop");
-  await connector("DELETE", "shop/offsets");
   await connector("PUT", "shop/resume");
   for (const table of ["t3", "t4", "log", "kinds"]) await untilCopied(table);
   await untilHealthy("shop");

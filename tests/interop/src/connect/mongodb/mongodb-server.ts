@@ -22,11 +22,11 @@ export class MongodbServer {
   }
 
   /** Starts a replica set of one node that requires a login. */
-  static async start(): Promise<MongodbServer> {
+  static async start({ oplogMegabytes = 0 } = {}): Promise<MongodbServer> {
     const [port = 0] = await freePorts(1);
     const server = new MongodbServer(port);
     writeFileSync(join(server.#directory, "key"), "keyofthereplicaset", { mode: 0o600 });
-    await server.start();
+    await server.start({ oplogMegabytes });
     await using first = new MongoClient(`mongodb://127.0.0.1:${port}/?directConnection=true`);
     const admin = first.db("admin");
     await admin.command({ replSetInitiate: { _id: "rs0", members: [{ _id: 0, host: `127.0.0.1:${port}` }] } });
@@ -49,10 +49,11 @@ export class MongodbServer {
     await this.#daemon?.end("SIGKILL");
   }
 
-  async start({ isStandalone = false, isShard = false } = {}): Promise<void> {
+  async start({ isStandalone = false, isShard = false, oplogMegabytes = 0 } = {}): Promise<void> {
     const network = ["--bind_ip", "127.0.0.1", "--port", String(this.#port), "--nounixsocket"];
     const replication = isStandalone ? [] : ["--replSet", "rs0", "--keyFile", join(this.#directory, "key")];
     if (isShard) replication.push("--shardsvr");
+    if (oplogMegabytes > 0) replication.push("--oplogSize", String(oplogMegabytes));
     const storage = ["--dbpath", this.#directory, "--wiredTigerCacheSizeGB", "0.5"];
     this.#daemon = startDaemon(join(paths.mongodb, "bin", "mongod"), [...network, ...replication, ...storage]);
     await this.#daemon.printed(/Waiting for connections/, 120_000);

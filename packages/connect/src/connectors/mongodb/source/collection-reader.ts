@@ -25,7 +25,7 @@ import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { createSchemaField, sanitizeTopicName } from "../../debezium/envelope-schema.ts";
 import { WithdrawnColumns } from "../../debezium/exclusions/withdrawn-columns.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
-import { PositionLost } from "../../debezium/lost-position.ts";
+import { expiredPositionProblem, PositionExpired, PositionLost } from "../../debezium/lost-position.ts";
 import { PublishedDefinitions } from "../../debezium/published-definitions.ts";
 import { ReplacedRows } from "../../debezium/replaced-rows.ts";
 import { sharedTopicProblems } from "../../debezium/table-names.ts";
@@ -161,8 +161,17 @@ export class CollectionReader {
       yield* this.#follow(listedTime);
     } catch (error) {
       if (!isChangeStreamHistoryLost(error)) throw error;
-      throw this.#lost(`The oplog no longer has the connector's position (${messageOf(error)}).`);
+      const lost = this.#lost(`The oplog no longer has the connector's position (${messageOf(error)}).`);
+      throw (await this.#isSameServer()) ? new PositionExpired(lost.message) : lost;
     }
+  }
+
+  /** The oplog of a recreated server also begins after the position, but its collections have other ids. */
+  async #isSameServer(): Promise<boolean> {
+    const uuids = new Set((await this.#server.collections()).map(({ uuid }) => uuid));
+    return (
+      this.#known.size === 0 || [...this.#known.values()].some(({ uuid }) => uuid !== undefined && uuids.has(uuid))
+    );
   }
 
   /** The documents are written again without the fields that are now excluded. It also yields the first position. */
@@ -281,6 +290,8 @@ export class CollectionReader {
         isVerified = true;
         this.#verify();
         yield* this.#missingSnapshots();
+        await this.#context.waitUntilCommitted?.();
+        this.#problems.end(expiredPositionProblem.code, expiredPositionProblem.subject);
         // The cursor may have expired during the snapshots.
         break;
       }

@@ -4,7 +4,7 @@ import ZongJi, { type BinlogEvent as LibraryEvent } from "@vlasky/zongji";
 import { messageWithCauses } from "../../../connect-error.ts";
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import { estimateValueBytes } from "../../../connector/values/value-bytes.ts";
-import { PositionLost } from "../../debezium/lost-position.ts";
+import { PositionExpired, PositionLost } from "../../debezium/lost-position.ts";
 import { silenceMsMax, silentConnectionError } from "../../silent-connection.ts";
 import { mysqlConnectionOptions, sessionTimeoutVariablesSql } from "../database.ts";
 import { emptyGtidSet } from "../gtids.ts";
@@ -68,6 +68,7 @@ interface Connection {
 /** The server's codes for a position that is not in its binlog, and for a file that is not there. */
 const lostPosition =
   /ER_MASTER_FATAL_ERROR_READING_BINLOG|Could not find|purged|not in the (?:master|source)'s binlog|has more GTIDs|position > file size|bogus data|anonymous transaction/i;
+const purgedPosition = /Could not find first log file|purged/i;
 
 export class BinlogStream implements BinlogEventStream {
   readonly #zongji: ZongJi;
@@ -234,7 +235,6 @@ function readable(error: unknown): unknown {
   if (ConfigurationRefused.is(error)) return error;
   const reason = messageWithCauses(error);
   if (!lostPosition.test(reason)) return error;
-  return new PositionLost(
-    `The server no longer has the changes since the last one that was read: ${reason}. ${resetOffsetsHint}`,
-  );
+  const message = `The server no longer has the changes since the last one that was read: ${reason}. ${resetOffsetsHint}`;
+  return purgedPosition.test(reason) ? new PositionExpired(message) : new PositionLost(message);
 }

@@ -21,6 +21,8 @@ export async function* writeSnapshot(
   const unfinished = new Set(reading.unreadTables);
   const unread = tables.filter((each) => unfinished.has(fullTableName(each)));
   using meter = new SnapshotMeter(reading.context, await estimateRows(database, unread));
+  // Readers get the faults of the tables with a boundary.
+  reading.markBoundary();
   for (const table of unread) {
     const name = fullTableName(table);
     // Without it, the table could not be altered until the end of the snapshot.
@@ -58,6 +60,7 @@ async function* writeTable(
     yield reading.batch();
     yield* reading.definitions.store(reading.tables);
   }
+  const isFirstCopy = reading.replacedRows.needsRepair(name) && !(await tableTopicsHaveRecords(context, shape.topic));
   reading.problems.beginSnapshot(name);
   reading.noteKey(shape);
   const origin = snapshotChangeOrigin(reading, start);
@@ -90,7 +93,10 @@ async function* writeTable(
   }
   const deletions = reading.replacedRows.finish(name, () => records.ofTruncate(shape, origin));
   records.append(deletions);
-  reading.problems.endSnapshot(name, { hasTruncated: hasTruncated || deletions.length > 0 });
+  reading.problems.endSnapshot(name, {
+    hasTruncated: hasTruncated || isFirstCopy || deletions.length > 0,
+    listTables: () => [...reading.tables.keys()],
+  });
   context.logger.info(`The rows of ${name} are read`, { rows });
 }
 

@@ -5,7 +5,7 @@ import type { SourceContext } from "../../../connector/index.ts";
 import { repairable } from "../../../problems/problem-reporter.ts";
 import { droppedTableProblems } from "../../debezium/dropped-tables.ts";
 import { differentDebeziumKeysProblem } from "../../debezium/earlier-rows.ts";
-import { PositionLost } from "../../debezium/lost-position.ts";
+import { PositionExpired, PositionLost } from "../../debezium/lost-position.ts";
 import { parseMessageKeyColumns } from "../../debezium/table-names.ts";
 import { formatTableName, listDifferentDebeziumKeys, listTables } from "../catalog/table-catalog.ts";
 import { findTablesAlteredSinceSlot } from "../catalog/type-catalog.ts";
@@ -88,7 +88,10 @@ export async function resolveStoredPosition(
     throw new PositionLost(`the stored position belongs to another server or database. ${resnapshotHint}`);
   }
   if (state === undefined) {
-    throw new PositionLost(`the replication slot ${slot.name} was dropped, and changes were lost. ${resnapshotHint}`);
+    const message = `the replication slot ${slot.name} was dropped, and changes were lost. ${resnapshotHint}`;
+    // After a change of slot.name, the earlier slot would keep the database's log for ever.
+    const isKnown = identity !== undefined && offset.samsa_database === identity && offset.samsa_slot === slot.name;
+    throw isKnown ? new PositionExpired(message) : new PositionLost(message);
   }
   const writtenLsn = BigInt(offset.samsa_written_lsn ?? furthestLsnOf(stored));
   const sharedLsn = findSharedLogEnd(offset, timelines, state.confirmedLsn);
@@ -98,7 +101,7 @@ export async function resolveStoredPosition(
       : { position: stored, origin: "stored", writtenLsn, warnings: [] };
   const { lsn } = start.position;
   if (state.isLost || (isOffsetWrittenBySamsa(offset) && state.confirmedLsn > lsn)) {
-    throw new PositionLost(
+    throw new PositionExpired(
       `the replication slot ${slot.name} no longer has the changes since the last stop. ${resnapshotHint}`,
     );
   }
