@@ -410,14 +410,15 @@ test("a write of several rows succeeds after its transactional id has expired", 
     new WritingServers(testSeed, 1, expiring),
   ));
 
-test("a row is written although the brokers cannot create the topic of transactions", () => {
+test("a write is refused while the brokers cannot create the topic of transactions", () => {
   const settings = { "transaction.state.log.replication.factor": "3" };
   return new WritingServers(testSeed, 1, settings).play(async (servers) => {
     await servers.define("CREATE TABLE notes (id serial PRIMARY KEY, text text)");
-    for (const [index, host] of sqlHosts.entries())
-      assert.deepEqual(await servers.connect(host)("INSERT INTO notes (text) VALUES ('a') RETURNING id"), [
-        `${index + 1}`,
-      ]);
+    for (const host of sqlHosts)
+      await assert.rejects(
+        servers.connect(host)("INSERT INTO notes (text) VALUES ('a')"),
+        /cannot create __transaction_state.*transaction.state.log.replication.factor/,
+      );
     assert((await servers.client().admin().topics.describe(["__transaction_state"]))[0]?.error !== undefined);
   });
 });

@@ -128,24 +128,38 @@ test("an invalid forwarded write is refused", async () => {
     );
 });
 
-test("a server without a transactional id and the status topic writes single rows, and warns once", async () => {
+const allowIds = (name: UserName) =>
+  admin.admin().acls.create([
+    {
+      principal: `User:${name}`,
+      resourceType: "TRANSACTIONAL_ID",
+      resourceName: "_samsa-sql-default_query_writes-",
+      patternType: "PREFIXED",
+      operation: "WRITE",
+    },
+  ]);
+
+test("a server refuses writes until it has the ACLs of a fence, and names them", async () => {
   await allow("limited", "_samsa-sql-default_-statements", "ALL");
-  const warnings: string[] = [];
-  const anna = logIn(await open("limited", "limited:1", warnings), "anna");
-  for (const n of ["1", "2"]) assert.equal(await run(anna, "UPDATE orders SET n = n + 1 WHERE id = 1 RETURNING n"), n);
-  assert.equal(warnings.filter((warning) => warning.includes("are not fenced")).length, 1);
+  const anna = logIn(await open("limited", "limited:1"), "anna");
+  const update = () => run(anna, "UPDATE orders SET n = n + 1 WHERE id = 1 RETURNING n");
+  await assert.rejects(
+    update(),
+    /needs WRITE on the transactional ids that begin with _samsa-sql-default_query_writes-/,
+  );
+  await allowIds("limited");
+  await assert.rejects(update(), /needs READ and WRITE on the topic orders/);
+  await allow("limited", "orders", "READ", "WRITE");
+  assert.equal(await update(), "1");
 });
 
-test("a server without READ on a table commits several rows, and warns once that they are not fenced", async () => {
+test("a server without READ on a table cannot check its fence, and so refuses a commit of several rows", async () => {
   await allow("blind", "_samsa-sql-default_-statements", "ALL");
   await allow("blind", "orders", "WRITE");
-  const ids = { resourceType: "TRANSACTIONAL_ID", resourceName: "_samsa-sql-", patternType: "PREFIXED" } as const;
-  await admin.admin().acls.create([{ ...ids, principal: "User:blind", operation: "WRITE" }]);
-  const warnings: string[] = [];
-  const anna = logIn(await open("blind", "blind:1", warnings), "anna");
-  for (const n of [7, 8]) assert.equal(await run(anna, `UPDATE orders SET n = ${n} RETURNING n`), `${n},${n},${n}`);
-  assert.equal(await run(owner, "SELECT sum(n) FROM orders"), "24");
-  assert.equal(warnings.filter((warning) => warning.includes("Give this server READ on it")).length, 1);
+  await allowIds("blind");
+  const anna = logIn(await open("blind", "blind:1"), "anna");
+  await assert.rejects(run(anna, "UPDATE orders SET n = 7"), /No row was written.* READ and WRITE on the topic orders/);
+  assert.equal(await run(owner, "SELECT sum(n) FROM orders"), "4");
 });
 
 test("a server forwards no login to an endpoint that only the status topic names, and takes over the writes", async () => {

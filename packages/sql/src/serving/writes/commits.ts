@@ -10,7 +10,7 @@ import {
   type TopicFence,
   topicSizeLimits,
 } from "@samsa/client/internals";
-import { type Logger, messageOf } from "@samsa/env";
+import { messageOf } from "@samsa/env";
 import { conditionError } from "../../common/parser/sql-state.ts";
 import type { CommitPart, CommitParts } from "../../engine/epochs/commit-log.ts";
 import type { ServiceEpochs } from "../../engine/epochs/service-epochs.ts";
@@ -19,10 +19,11 @@ import type { AuthenticatedUser } from "../../engine/users/user.ts";
 import { explainRefusal, type RecordProducer } from "../../engine/users/user-producer.ts";
 import { type AcknowledgedCommits, endsOfRecord } from "../reads/commits/acknowledged-commits.ts";
 import { awaitStable } from "../reads/views/fresh-reads.ts";
+import { explainFenceRefusal } from "./fence-refusals.ts";
 import { OwnerChanged } from "./retry-write.ts";
 import { hasConcurrentWrite, type ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
-import { isLost, isPermanentRefusal, type TableFence } from "./table-fences.ts";
+import type { TableFence } from "./table-fences.ts";
 import type { TableRecord } from "./table-records.ts";
 
 /** The clients of whoever writes. They have the user's credentials, if there is one. */
@@ -89,9 +90,6 @@ export class Commits {
   readonly #tables: TableCache;
   /** By topic, the end of the Kafka transaction that is under way. */
   readonly #open = new Map<string, Promise<void>>();
-  readonly #logger: Logger;
-  /** The fences that have had their warning. */
-  readonly #unverified = new WeakSet<object>();
   /** The fences before which no commit of another server is open. */
   readonly #settled = new WeakSet<TopicFence>();
   readonly #idle: BytesProducer[] = [];
@@ -103,9 +101,7 @@ export class Commits {
     serverId: string,
     { epochs, acknowledged }: CommitListeners,
     tables: TableCache,
-    logger: Logger,
   ) {
-    this.#logger = logger;
     this.#kafka = kafka;
     this.#idPrefix = idPrefix;
     this.#ownIdPrefix = `${idPrefix}${serverId}-`;
@@ -119,7 +115,7 @@ export class Commits {
     const [first, second] = records;
     if (first === undefined) return;
     const { topic } = first.source;
-    const fence = scope.fences.get(topic) ?? "unfenced";
+    const fence = scope.fences.get(topic);
     const hasOtherLocks = scope.locked.size > (scope.locked.has(topic) ? 1 : 0);
     if (second !== undefined || fence instanceof SharedFence || hasOtherLocks) return this.writeSeveral(records, scope);
     const { partition, offset } = await this.#writeOne(first, fence, scope.credentials);
@@ -148,12 +144,12 @@ export class Commits {
    * A former owner's commit can rest on its locks in the fenced table, and have all its records in other topics. It has
    * checked the fence after these records, so it is open by now, or will fail.
    */
-  async awaitFormerOwners(fence: TopicFence): Promise<void> {
+  async awaitFormerOwners(topic: string, fence: TopicFence): Promise<void> {
     if (this.#settled.has(fence)) return;
     const open = await this.#openCommitsOfOthers().catch((error: unknown) =>
-      isPermanentRefusal(error) ? [] : Promise.reject(error),
+      Promise.reject(explainFenceRefusal(error, topic, this.#idPrefix)),
     );
-    await Promise.all([...new Set(open.flatMap(({ topics }) => topics))].map((topic) => this.abortAbandoned(topic)));
+    await Promise.all([...new Set(open.flatMap(({ topics }) => topics))].map((each) => this.abortAbandoned(each)));
     this.#settled.add(fence);
   }
 
@@ -171,11 +167,11 @@ export class Commits {
 
   async #writeOne(
     record: TableRecord,
-    fence: TopicFence | "unfenced",
+    fence: TopicFence | undefined,
     { kafka, producer, user }: WriteCredentials,
   ): ReturnType<RecordProducer["send"]> {
     const { topic } = record.source;
-    if (fence === "unfenced")
+    if (fence === undefined)
       try {
         return await producer.send(topic, recordToSend(record));
       } catch (error) {
@@ -196,7 +192,7 @@ export class Commits {
     if (credentials.user !== undefined) await requirePermissions(credentials.user, { writes: topics });
     const othersOf = (): Promise<void>[] => topics.flatMap((topic) => this.#open.get(topic) ?? []);
     for (let others = othersOf(); others.length > 0; others = othersOf()) await others[0];
-    if (topics.some((topic) => isLost(fences.get(topic) ?? "unfenced"))) throw new OwnerChanged();
+    if (topics.some((topic) => fences.get(topic)?.isLost)) throw new OwnerChanged();
     const done = Promise.withResolvers<void>();
     for (const topic of topics) this.#open.set(topic, done.promise);
     let ends: TopicEnds;
@@ -262,39 +258,33 @@ export class Commits {
 
   /** Throws OwnerChanged if the transaction must be aborted. */
   async #verify(topic: string, records: SeveralRecords, ends: TopicEnds, scope: CommitScope): Promise<void> {
-    const fence = scope.fences.get(topic) ?? "unfenced";
-    if (fence === "unfenced") return;
+    const fence = scope.fences.get(topic);
+    if (fence === undefined) return;
     const deadline = this.#deadline(transactionTimeoutMs);
-    if (!(fence instanceof SharedFence)) return this.#verifyExclusive(topic, fence, ends, deadline);
+    const checking =
+      fence instanceof SharedFence
+        ? this.#verifyShared(topic, fence, records, { read: scope.read, ends }, deadline)
+        : verifyExclusive(fence, ends.get(topic) ?? [], deadline);
+    const isValid = await checking.catch((error: unknown) =>
+      Promise.reject(explainFenceRefusal(error, topic, this.#idPrefix)),
+    );
+    if (!isValid) throw new OwnerChanged();
+  }
+
+  async #verifyShared(
+    topic: string,
+    fence: SharedFence,
+    records: SeveralRecords,
+    offsets: Parameters<typeof hasConcurrentWrite>[1],
+    deadline: Deadline,
+  ): Promise<boolean> {
     assert(!("batches" in records), "a load has its tables alone");
     const own = records.filter(({ source }) => source.topic === topic);
     const [isValid, hasConflict] = await Promise.all([
       fence.verify(deadline),
-      hasConcurrentWrite(own, { read: scope.read, ends }, { kafka: this.#kafka, deadline }).catch((error: unknown) =>
-        isPermanentRefusal(error) ? this.#warnOfUnverified(topic, fence, error) : Promise.reject(error),
-      ),
+      hasConcurrentWrite(own, offsets, { kafka: this.#kafka, deadline }),
     ]);
-    if (!isValid || hasConflict) throw new OwnerChanged();
-  }
-
-  async #verifyExclusive(topic: string, fence: TopicFence, ends: TopicEnds, deadline: Deadline): Promise<void> {
-    const partitions = ends.get(topic)?.flatMap((end, partition) => (end > 0 ? partition : [])) ?? [];
-    try {
-      await fence.renew(deadline);
-      if (!(await fence.verify(partitions, deadline))) throw new OwnerChanged();
-    } catch (error) {
-      if (!isPermanentRefusal(error)) throw error;
-      this.#warnOfUnverified(topic, fence, error);
-    }
-  }
-
-  /** A server may be allowed to write a topic but not to read it. */
-  #warnOfUnverified(topic: string, fence: object, error: unknown): void {
-    if (this.#unverified.has(fence)) return;
-    this.#unverified.add(fence);
-    this.#logger.warn(
-      `Commits of several rows to the topic ${topic} are not fenced. Give this server READ on it, or send its writes to one server: ${messageOf(error)}`,
-    );
+    return isValid && !hasConflict;
   }
 
   #createProducer(timeoutMs: number): BytesProducer {
@@ -313,6 +303,13 @@ export class Commits {
   #deadline(timeoutMs: number): Deadline {
     return new Deadline(this.#kafka.cluster.world.clock, timeoutMs);
   }
+}
+
+/** `ends` is zero for a partition without a record of the commit. */
+async function verifyExclusive(fence: TopicFence, ends: readonly number[], deadline: Deadline): Promise<boolean> {
+  const partitions = ends.flatMap((end, partition) => (end > 0 ? partition : []));
+  await fence.renew(deadline);
+  return fence.verify(partitions, deadline);
 }
 
 function recordToSend({ key, value, timestamp, keptPartition }: TableRecord) {

@@ -6,7 +6,7 @@
 
 import type { Kafka } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
-import { isPermanentRefusal } from "./table-fences.ts";
+import { isPermanentRefusal } from "./fence-refusals.ts";
 
 /** An owner registers its endpoint while it names itself in the status topic, so the id can appear a little later. */
 const timeoutMs = 3000;

@@ -10,7 +10,8 @@ import { messageOf } from "@samsa/env";
 import { sqlStatusNames } from "@samsa/health/problems";
 import type { StatusTopic } from "../../engine/status/status-topic.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import { isPermanentRefusal, type TableFence } from "./table-fences.ts";
+import { isPermanentRefusal } from "./fence-refusals.ts";
+import type { TableFence } from "./table-fences.ts";
 import { counterOf } from "./table-records.ts";
 
 interface Entry {
@@ -31,8 +32,13 @@ export class RetiredNumbers {
   }
 
   /** No deleted row had a higher number. */
-  async highest(source: DataSource, column: string, fence: TableFence, deadline: Deadline): Promise<bigint> {
-    const holder = typeof fence === "object" ? fence : source;
+  async highest(
+    source: DataSource,
+    column: string,
+    fence: TableFence | undefined,
+    deadline: Deadline,
+  ): Promise<bigint> {
+    const holder = fence ?? source;
     if (!this.#followed.has(holder))
       // A server that may not use the topic has deleted no such row.
       await this.#catchUp(deadline).catch((error: unknown) => isPermanentRefusal(error) || Promise.reject(error));

@@ -6,17 +6,17 @@
  * one fence instead, and check each commit (`shared-writes.ts`).
  */
 
-import { type Kafka, KafkaError } from "@samsa/client";
+import type { Kafka } from "@samsa/client";
 import { Deadline, describeFence, isSameEpoch, SharedFence, TopicFence } from "@samsa/client/internals";
-import { type Logger, messageOf, type Timer } from "@samsa/env";
+import type { Timer } from "@samsa/env";
 import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
 import { isGuarded } from "../../language/sources/constraints.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { isUncommitted } from "../../language/sources/uncommitted-tables.ts";
+import { explainFenceRefusal, isPermanentRefusal } from "./fence-refusals.ts";
 import { TransactionSupport } from "./transaction-support.ts";
 
-/** `unfenced` if the server lacks a permission, or the cluster has no transactions. */
-export type TableFence = TopicFence | SharedFence | "unfenced";
+export type TableFence = TopicFence | SharedFence;
 
 type FenceMode = "exclusive" | "any";
 
@@ -51,12 +51,6 @@ const idleMsMax = 3_600_000;
 /** A stream has no keys, serial columns or locks. */
 export const needsOwner = (source: DataSource): boolean => source.kind === "TABLE" && !isUncommitted(source);
 
-export function isPermanentRefusal(error: unknown): boolean {
-  return KafkaError.is(error) && /AUTHORIZATION_FAILED$|^UNSUPPORTED|^INVALID_REQUEST$/.test(error.code);
-}
-
-export const isLost = (fence: TableFence): boolean => fence !== "unfenced" && fence.isLost;
-
 /**
  * Conflicts are found by the bytes of keys. So no constraint may compare other values, and a serial number must be the
  * whole key, or two rows could get it.
@@ -79,7 +73,6 @@ export interface FollowedStatements {
 export class TableFences {
   readonly #kafka: Kafka;
   readonly #idPrefix: string;
-  readonly #logger: Logger;
   readonly #abortAbandoned: (topic: string) => void;
   readonly #transactions: TransactionSupport;
   readonly #statements: FollowedStatements;
@@ -88,24 +81,17 @@ export class TableFences {
   readonly #confirmed = new WeakMap<TopicFence, number>();
   #acquiredCount = 0;
 
-  constructor(
-    kafka: Kafka,
-    idPrefix: string,
-    logger: Logger,
-    statements: FollowedStatements,
-    abortAbandoned: (topic: string) => void,
-  ) {
+  constructor(kafka: Kafka, idPrefix: string, statements: FollowedStatements, abortAbandoned: (topic: string) => void) {
     this.#statements = statements;
     this.#kafka = kafka;
     this.#idPrefix = idPrefix;
-    this.#logger = logger;
     this.#abortAbandoned = abortAbandoned;
-    this.#transactions = new TransactionSupport(kafka, `${idPrefix}table-`, logger);
+    this.#transactions = new TransactionSupport(kafka, `${idPrefix}table-`);
   }
 
   /** Takes the table from its owner, unless this server has it as far as it knows. */
   async acquire(source: DataSource, deadline: Deadline, wanted: FenceMode = "any"): Promise<TableFence> {
-    if (await this.#transactions.isMissing(deadline)) return "unfenced";
+    await this.#transactions.require(deadline);
     const mode = canBeShared(source) ? wanted : "exclusive";
     const entry = this.#entryOf(source.topic);
     if (entry.fence instanceof TopicFence) await entry.fence.renew(deadline);
@@ -123,19 +109,19 @@ export class TableFences {
    * Whether the fence was still held at some time after this server took its other fences, and after its last statement.
    * A holder that only reads the table would not notice its loss otherwise.
    */
-  async confirm(fence: TopicFence, deadline: Deadline): Promise<boolean> {
+  async confirm(topic: string, fence: TopicFence, deadline: Deadline): Promise<boolean> {
     const progress = this.#acquiredCount + this.#statements.lastStatement();
     if (fence.isLost || this.#confirmed.get(fence) === progress) return !fence.isLost;
     // A new holder fences all partitions, so the first one tells.
     const isHeld = await fence
       .verify([0], deadline)
-      .catch((error: unknown) => isPermanentRefusal(error) || Promise.reject(error));
+      .catch((error: unknown) => Promise.reject(explainFenceRefusal(error, topic, this.#idPrefix)));
     if (isHeld) this.#confirmed.set(fence, progress);
     return isHeld;
   }
 
   #isUsable({ fence, acquiredMs }: TableEntry, mode: FenceMode): boolean {
-    if (fence === undefined || isLost(fence)) return false;
+    if (fence === undefined || fence.isLost) return false;
     return !(fence instanceof SharedFence) || (mode === "any" && this.#nowMs - acquiredMs < sharedMs);
   }
 
@@ -167,11 +153,7 @@ export class TableFences {
         else if (entry.fence instanceof TopicFence) this.#abortAbandoned(topic);
       }
     } catch (error) {
-      if (!isPermanentRefusal(error)) throw error;
-      this.#logger.warn(
-        `Writes to the topic ${topic} are not fenced until this server restarts, so send them to one server: ${messageOf(error)}`,
-      );
-      entry.fence = "unfenced";
+      throw explainFenceRefusal(error, topic, this.#idPrefix);
     }
     entry.source = source;
   }
@@ -185,7 +167,7 @@ export class TableFences {
   ): Promise<TableFence | undefined> {
     const kafka = this.#kafka;
     const fence = { topic, transactionalId: `${this.#idPrefix}table-${topic}` };
-    const former = entry.fence === "unfenced" ? undefined : entry.fence;
+    const former = entry.fence;
     const isSharingOver = former instanceof SharedFence && !former.isLost;
     // Brokers before 3.0 cannot describe it, so their tables are never shared.
     const describe = async (): ReturnType<typeof describeFence> =>

@@ -51,15 +51,15 @@ export class TableWriter {
   #unreachable: { readonly id: string; readonly untilMs: number } | undefined;
 
   constructor(options: TableWriterOptions) {
-    const { kafka, logger, prefix } = options;
+    const { kafka, prefix } = options;
     const { random } = kafka.cluster.world;
     const idPrefix = `${prefix}writes-`;
     this.#options = options;
     this.#id = random.bytes(8).toString("hex");
-    const commits = new Commits(kafka, idPrefix, this.#id, options, this.tables, logger);
+    const commits = new Commits(kafka, idPrefix, this.#id, options, this.tables);
     // If that fails, the coordinator aborts them after their timeout.
     const abortAbandoned = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
-    const fences = new TableFences(kafka, idPrefix, logger, options, abortAbandoned);
+    const fences = new TableFences(kafka, idPrefix, options, abortAbandoned);
     const retired = new RetiredNumbers(kafka, options.statusTopic);
     this.#state = { locks: new RowLocks(), fences, commits, retired, tables: this.tables, slots: new WeakMap() };
     this.#registry = new OwnerRegistry(kafka, idPrefix);

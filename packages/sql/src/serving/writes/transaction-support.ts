@@ -1,10 +1,10 @@
 /**
- * Finds out whether the cluster can have transactions. Apache Kafka with fewer than three brokers cannot, unless it is
- * configured for that. While their topic is missing, no server has a fence that an unfenced write could bypass.
+ * Refuses writes while the cluster cannot have transactions, instead of letting them wait for a fence until they time
+ * out. Apache Kafka with fewer than three brokers cannot, unless it is configured for that.
  */
 import type { Kafka } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
-import type { Logger } from "@samsa/env";
+import { conditionError } from "../../common/parser/sql-state.ts";
 
 const stateTopic = "__transaction_state";
 /** The brokers create the topic at the first search for a coordinator. */
@@ -14,27 +14,29 @@ const checkIntervalMs = 1000;
 export class TransactionSupport {
   readonly #kafka: Kafka;
   readonly #transactionalId: string;
-  readonly #logger: Logger;
   #state: "unknown" | "missing" | "available" = "unknown";
   #checking: Promise<void> | undefined;
   #nextCheckMs = Number.NEGATIVE_INFINITY;
 
-  constructor(kafka: Kafka, transactionalId: string, logger: Logger) {
+  constructor(kafka: Kafka, transactionalId: string) {
     this.#kafka = kafka;
     this.#transactionalId = transactionalId;
-    this.#logger = logger;
   }
 
-  /** False if the coordinator is only unavailable, because another server can have a fence then. */
-  async isMissing(deadline: Deadline): Promise<boolean> {
-    if (this.#state === "available") return false;
+  /** Resolves if the coordinator is only unavailable. */
+  async require(deadline: Deadline): Promise<void> {
+    if (this.#state === "available") return;
     if (this.#kafka.cluster.world.clock.monotonicMs() >= this.#nextCheckMs) {
       this.#checking ??= this.#check().finally(() => {
         this.#checking = undefined;
       });
       await deadline.within(this.#checking, "The brokers did not describe their transactions");
     }
-    return this.#state === "missing";
+    if (this.#state === "missing")
+      throw conditionError(
+        "object_not_in_prerequisite_state",
+        `Writes to a table need transactions, but the brokers cannot create ${stateTopic}. Start more brokers, or lower transaction.state.log.replication.factor and transaction.state.log.min.isr.`,
+      );
   }
 
   async #check(): Promise<void> {
@@ -43,10 +45,6 @@ export class TransactionSupport {
       this.#state = "available";
       return;
     }
-    if (this.#state === "unknown")
-      this.#logger.warn(
-        `Writes are not fenced while the brokers cannot create ${stateTopic}, so send them to one server. Check transaction.state.log.replication.factor.`,
-      );
     [this.#state, this.#nextCheckMs] = ["missing", clock.monotonicMs() + checkIntervalMs];
   }
 

@@ -13,7 +13,7 @@ import { OwnerChanged } from "./retry-write.ts";
 import { LockOwner, type RowLocks } from "./row-locks.ts";
 import { ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
-import { isLost, needsOwner, type TableFence, type TableFences } from "./table-fences.ts";
+import { needsOwner, type TableFence, type TableFences } from "./table-fences.ts";
 import { highestNumber, type TableRecord } from "./table-records.ts";
 
 export interface LeaseWait {
@@ -90,7 +90,7 @@ export class LocalLease implements WriteLease {
     const { topic } = source;
     const deadline = this.#deadline(wait);
     const held = this.#fences.get(topic);
-    if (held !== undefined && isLost(held)) throw new OwnerChanged();
+    if (held?.isLost) throw new OwnerChanged();
     // The servers that share a table know only of each other's records.
     const acquire = () => this.#state.fences.acquire(source, deadline, isLock ? "exclusive" : "any");
     if ((isLock || isGuarded(source)) && held instanceof SharedFence)
@@ -98,7 +98,7 @@ export class LocalLease implements WriteLease {
     const fence = held ?? (await acquire());
     this.#fences.set(topic, fence);
     if (isLock && fence instanceof TopicFence) {
-      await this.#state.commits.awaitFormerOwners(fence);
+      await this.#state.commits.awaitFormerOwners(topic, fence);
       this.#locked.add(topic);
     }
     this.#state.locks.watch(this.#owner);
@@ -111,7 +111,10 @@ export class LocalLease implements WriteLease {
     const [{ fences }, deadline] = [this.#state, this.#deadline(wait)];
     const held = this.#fences.get(source.topic);
     const fence = held instanceof TopicFence ? held : await fences.acquire(source, deadline, "exclusive");
-    if (held instanceof SharedFence || (fence instanceof TopicFence && !(await fences.confirm(fence, deadline))))
+    if (
+      held instanceof SharedFence ||
+      (fence instanceof TopicFence && !(await fences.confirm(source.topic, fence, deadline)))
+    )
       throw new OwnerChanged();
     this.#fences.set(source.topic, fence);
   }
@@ -119,7 +122,7 @@ export class LocalLease implements WriteLease {
   async reserve(source: DataSource, given: SerialRequest, wait: LeaseWait): Promise<bigint> {
     const options = { kafka: this.#credentials.kafka, signal: wait.signal, deadline: this.#deadline(wait) };
     const { tables, slots, retired } = this.#state;
-    const fence = this.#fences.get(source.topic) ?? "unfenced";
+    const fence = this.#fences.get(source.topic);
     const bound = await retired.highest(source, given.column, fence, options.deadline);
     const request = { ...given, above: highestNumber([given.above, bound]) };
     if (request.isRetiring) {
@@ -130,7 +133,7 @@ export class LocalLease implements WriteLease {
       return number;
     }
     // A large TRUNCATE on another server has taken the fence, and a refused commit would use up the first numbers.
-    if (typeof fence === "object" && tables.isRestarted(source, request.column)) {
+    if (fence !== undefined && tables.isRestarted(source, request.column)) {
       const checking =
         fence instanceof TopicFence ? fence.verify([0], options.deadline) : fence.verify(options.deadline);
       // The commit reports a refusal.
