@@ -127,6 +127,31 @@ for (const release of releasesSince("0.12")) {
     await assert.rejects(db.run`REFRESH TABLE cities`, /is not stored/);
   });
 
+  test(`the plan for the tables of ${release} names each constraint that is not enforced, with its statement`, async () => {
+    await using stored = await openStoredNode(`defaults/${release}`);
+    await using db = await openService(stored, "samsa-sql", { dialect: "postgresql" });
+    const file = declarations
+      .replace("parts int)", "parts int CHECK (parts > 0))")
+      .replace("INDEX by_name", "UNIQUE $&");
+    const notices: string[] = [];
+    const onNotice = (notice: string): void => void notices.push(notice);
+    assert.deepEqual(await db.apply(file, { dryRun: true, onNotice }), []);
+    const statements = notices.flatMap((notice) => /is not enforced.* run: (.*);$/s.exec(notice)?.[1] ?? []);
+    assert.deepEqual(statements, [
+      "CREATE UNIQUE INDEX IF NOT EXISTS by_name ON people (name)",
+      "ALTER TABLE cities ADD CHECK (parts > 0)",
+      "ALTER TABLE people ADD UNIQUE (mail)",
+      "ALTER TABLE people ADD FOREIGN KEY (city) REFERENCES cities",
+    ]);
+    await db.run`DELETE FROM people WHERE name = 'Max'`;
+    for (const text of statements) await db.run(Object.assign([text], { raw: [text] }));
+    await assert.rejects(db.run`INSERT INTO people (name) VALUES ('ann')`, /by_name/);
+    await assert.rejects(db.run`UPDATE cities SET parts = 0`, /cities_parts_check/);
+    notices.length = 0;
+    assert.deepEqual(await db.apply(file, { onNotice }), []);
+    assert.doesNotMatch(notices.join(), /not enforced/);
+  });
+
   test(`the tables of ${release} get the constraints of their file with its next change`, async () => {
     await using stored = await openStoredNode(`defaults/${release}`);
     await using db = await openService(stored, "samsa-sql", { dialect: "postgresql" });

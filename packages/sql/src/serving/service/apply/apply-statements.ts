@@ -25,7 +25,7 @@ import type { ApplyEvent } from "./changes.ts";
 import { changeOf, type InSession, isCreate, readDeclarations, withType } from "./declarations.ts";
 import { openMigrationsOf } from "./declared-migrations.ts";
 import { listsValues, withEarlierParts } from "./declared-sources.ts";
-import { lostConstraintsWarning, withoutLostConstraints } from "./former-files.ts";
+import { lostConstraintWarnings, withoutLostConstraints } from "./former-files.ts";
 import { planChanges, type Step } from "./plan-changes.ts";
 import { reportProgress } from "./progress.ts";
 
@@ -66,7 +66,7 @@ async function* applyAll(statements: readonly Statement[], context: ApplyContext
       if ("notices" in statement) yield* (statement.notices ?? []).map((warning) => ({ warning }));
     const former = withoutLostConstraints(completed, state.catalogue);
     const isFormer = former !== undefined && planSteps(former, context).length === 0;
-    if (isFormer) yield { warning: lostConstraintsWarning };
+    if (isFormer) yield* lostConstraintWarnings(completed, state.catalogue).map((warning) => ({ warning }));
     steps = isFormer ? [] : planSteps(completed, context);
   } catch (error) {
     const needsDatabase = ({ statement }: InSession): boolean =>
