@@ -7,7 +7,7 @@
  *
  * Invariant: once `acquire` has resolved, no earlier holder can append, and its `verify` returns false.
  */
-import { compression, RecordBatchWriter } from "@samsa/protocol/records";
+import { compression, type HeaderToWrite, RecordBatchWriter } from "@samsa/protocol/records";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { TopicInfo } from "../cluster/cluster-metadata.ts";
 import type { Deadline } from "../cluster/deadline.ts";
@@ -24,6 +24,7 @@ export interface FencedRecord {
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
   readonly timestamp: number;
+  readonly headers?: readonly HeaderToWrite[] | undefined;
   /** By default the one that a producer would choose. */
   readonly partition?: number | undefined;
 }
@@ -266,7 +267,7 @@ export class TopicFence {
     try {
       deadline.throwIfEnded(`writing to ${this.#topic.name}-${partition}`);
       const writer = new RecordBatchWriter(batch.reduce((sum, { record }) => sum + bytesOf(record), 0) + 128);
-      for (const { record } of batch) writer.append(record.timestamp, record.key, record.value);
+      for (const { record } of batch) writer.append(record.timestamp, record.key, record.value, record.headers);
       const bytes = writer.finish({
         compression: compression.NONE,
         producerId,
@@ -292,8 +293,11 @@ export class TopicFence {
   }
 }
 
-const bytesOf = ({ key, value }: FencedRecord): number =>
-  recordOverheadBytes + (key?.length ?? 0) + (value?.length ?? 0);
+function bytesOf({ key, value, headers }: FencedRecord): number {
+  let bytes = recordOverheadBytes + (key?.length ?? 0) + (value?.length ?? 0);
+  if (headers !== undefined) for (const header of headers) bytes += header.key.length + (header.value?.length ?? 0);
+  return bytes;
+}
 
 /** Takes at least one record, and only those of one client. */
 function takeBatch(queue: QueuedRecord[]): QueuedRecord[] {

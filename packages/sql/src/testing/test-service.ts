@@ -209,7 +209,9 @@ export class TestService {
     const { source: observed, scales, begin } = observeScales(source);
     const decoder = new SourceChangeDecoder({ source: observed }, () => {});
     const rows = new Map<string, Row | null>();
-    const added = own.flatMap((each) => (each.source.topic === source.topic ? { ...each.record, timestamp: 0 } : []));
+    const added = own.flatMap((each) =>
+      each.source.topic === source.topic ? { key: each.record.key, value: each.record.value, timestamp: 0 } : [],
+    );
     for (const [offset, record] of [...this.records(source.topic), ...added].entries()) {
       begin(record.value);
       const change = decoder.changeOf({ headers: [], ...record }, { partition: 0, offset });

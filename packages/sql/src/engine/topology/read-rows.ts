@@ -1,15 +1,16 @@
 /** Decodes the records of a topic into a stream or table of rows. */
+
 import { keyValueStore, type Stream, type ValueType } from "@samsa/streams";
-import { typesHeaderName } from "@samsa/values";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import type { Row } from "../../common/values/sql-value.ts";
 import type { ReadNode } from "../../language/planning/plan-nodes.ts";
 import { columnsWithRole, type DataSource, type KeyWindow } from "../../language/sources/source.ts";
 import { rowValueType } from "../../storage/formats/row-bytes.ts";
+import { withoutDescribingHeaders } from "../records/describing-headers.ts";
 import { type RowStreamOrTable, type SerializedKey, tombstoneRow } from "../records/flow.ts";
 import type { TopologyContext } from "../records/graph-context.ts";
 import { partitionOfKey } from "../records/partition-samples.ts";
-import { createRowReader, type RecordHeader, rawBytesValueType, serializedKeyType } from "../records/row-reader.ts";
+import { createRowReader, rawBytesValueType, serializedKeyType } from "../records/row-reader.ts";
 import { isRowDeletedByTruncate, SourceChangeDecoder, type SourceRecord } from "../records/source-changes.ts";
 import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "../records/source-keys.ts";
 import { storedRowType } from "./stored-row-type.ts";
@@ -100,7 +101,7 @@ function rowsOf(records: Records, changeOf: ChangeOf, rowType: ValueType<Row>): 
         const result = {
           key: change.key as never,
           value: change.row ?? tombstoneRow,
-          headers: passedOn(record.headers),
+          headers: withoutDescribingHeaders(record.headers),
         };
         forward(record.timestamp < 0 ? { ...result, timestamp: 0 } : result);
       },
@@ -137,7 +138,7 @@ function rekeyedRows(
           return previous;
         });
         const position = { partition: context.origin?.partition ?? context.partition, timestamp: record.timestamp };
-        const headers = passedOn(record.headers);
+        const headers = withoutDescribingHeaders(record.headers);
         const emit = (key: SerializedKey, row: Row | null): void => {
           store?.put(
             key,
@@ -158,11 +159,4 @@ function rekeyedRows(
     }),
     { ...types, value: rowType, stores: handle === undefined ? [] : [handle] },
   );
-}
-
-/** These headers describe the bytes of the input record, which results do not have. */
-const describingHeaders: ReadonlySet<string> = new Set([typesHeaderName, "__key_schema_id", "__value_schema_id"]);
-
-function passedOn<Header extends RecordHeader>(headers: readonly Header[]): readonly Header[] {
-  return headers.length === 0 ? headers : headers.filter(({ key }) => !describingHeaders.has(key));
 }

@@ -312,8 +312,8 @@ async function verifyExclusive(fence: TopicFence, ends: readonly number[], deadl
   return fence.verify(partitions, deadline);
 }
 
-function recordToSend({ key, value, timestamp, keptPartition }: TableRecord) {
-  return { key, value, timestamp, ...(keptPartition !== undefined && { partition: keptPartition }) };
+function recordToSend({ key, value, timestamp, headers, keptPartition }: TableRecord) {
+  return { key, value, timestamp, ...headers, ...(keptPartition !== undefined && { partition: keptPartition }) };
 }
 
 function timeoutOf(records: SeveralRecords): number {

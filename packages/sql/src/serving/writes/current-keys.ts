@@ -1,6 +1,7 @@
 /** Scans a table's keys as a transaction sees them, in limited memory: for TRUNCATE, COPY and ADD COLUMN. */
 
 import { toBufferView } from "@samsa/values";
+import { entryBytes } from "../../common/values/value-bytes.ts";
 import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import { readTopicRecords } from "../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../language/sources/source.ts";
@@ -39,6 +40,32 @@ export async function* readCurrentKeys(source: DataSource, options: CurrentRowsO
     });
   for await (const records of pending?.loadedRecordsOf(source) ?? [])
     yield records.map(({ key }) => ({ key: key as Buffer, partition: -1 }));
+}
+
+/**
+ * Yields the committed records that need a tombstone beside those of `readCurrentKeys`, because they have another
+ * partition or spelling than the last record of their key. See `live-records.ts`.
+ */
+export async function* readScatteredKeys(source: DataSource, options: CurrentRowsOptions): KeyBatches {
+  const { ends } = await fetchStableEnds(source.topic, options);
+  if ((source.ownsTopic && ends.length === 1) || options.pending?.truncationOf(source.topic)) return;
+  /** The last one is that of the row, and undefined after a deletion. */
+  type Places = readonly (readonly [key: string, partition: number] | undefined)[];
+  const placesOf = ({ key: bytes, value, partition }: StoredRecord, before: Places = []): Places | null => {
+    const key = bytes?.toString("latin1") ?? "";
+    const others = before.filter((each) => each !== undefined && (each[0] !== key || each[1] !== partition));
+    return value === null && others.length === 0 ? null : [...others, value === null ? undefined : [key, partition]];
+  };
+  const bytesOf = (places: Places): number =>
+    places.reduce((sum, each) => sum + entryBytes + (each?.[0].length ?? 0), 0);
+  for await (const entries of readLatestInPasses(source, { ...options, pending: undefined }, placesOf, bytesOf))
+    yield entries.flatMap(([id, places]) =>
+      places.flatMap((each, at) =>
+        each === undefined || (at === places.length - 1 && each[0] === id)
+          ? []
+          : { key: Buffer.from(each[0], "latin1"), partition: each[1] },
+      ),
+    );
 }
 
 /** It decodes no values, so it also finds the rows with bad ones. */

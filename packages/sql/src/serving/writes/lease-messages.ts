@@ -11,13 +11,14 @@ import { isPlainObject } from "@samsa/values";
 
 export const leaseRequestProperty = "request.samsa.write";
 
-/** The name of the stream or table, the key and the value in Base64, the timestamp, and a kept partition. */
+/** The name of the stream or table, the key and the value in Base64, the timestamp, a kept partition, and the headers. */
 export type EncodedRecord = readonly [
   source: string,
   key: string | null,
   value: string | null,
   timestamp: number,
-  partition?: number,
+  partition?: number | null,
+  headers?: readonly (readonly [name: string, value: string | null])[],
 ];
 
 export type LeaseOperation =
@@ -75,12 +76,15 @@ const listOf =
   (check: Check): Check =>
   (value) =>
     Array.isArray(value) && value.every(check);
+const isBytes: Check = (value) => value === null || isText(value);
+const isHeader: Check = (value) => Array.isArray(value) && isText(value[0]) && isBytes(value[1]);
 const isRecord: Check = (value) =>
   Array.isArray(value) &&
   isText(value[0]) &&
-  [value[1], value[2]].every((bytes) => bytes === null || isText(bytes)) &&
+  [value[1], value[2]].every(isBytes) &&
   Number.isSafeInteger(value[3]) &&
-  isCount(value[4] ?? 0);
+  isCount(value[4] ?? 0) &&
+  listOf(isHeader)(value[5] ?? []);
 
 const common = { server: isText, lease: isText, isFirst: isBoolean, after: Number.isSafeInteger };
 const fieldsByType: Readonly<Record<LeaseOperation["type"], Readonly<Record<string, Check>>>> = {

@@ -1,26 +1,28 @@
 /**
  * A table over a topic of other producers need not declare all fields, and the topic's other readers need them. So an
- * UPDATE changes only the assigned fields of the row's record.
+ * UPDATE changes only the assigned fields of the row's record, and keeps its headers. It also keeps the spelling of
+ * the key, by which compaction finds the former record.
  */
 
 import { isPlainObject, parseExactJson, printJson, typesHeaderName } from "@samsa/values";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { conditionError } from "../../common/parser/sql-state.ts";
+import { withoutDescribingHeaders } from "../../engine/records/describing-headers.ts";
 import { partitionRangesOf, type StoredRecord } from "../../engine/topics/topic-records.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { hasWrappedColumns } from "../../storage/formats/create-format.ts";
 import { schemaMismatchReports } from "../../storage/formats/typed/unread-fields.ts";
 import type { PendingWrites } from "./pending-writes.ts";
-import { readBetween, type TableReadOptions } from "./table-records.ts";
+import { keyIdentifier, readBetween, type TableReadOptions } from "./table-records.ts";
 import type { ReplacedRecord, WrittenRow } from "./write-target.ts";
 
-type Options = Pick<TableReadOptions, "kafka" | "signal"> & { readonly pending: PendingWrites };
+type Options = Pick<TableReadOptions, "kafka" | "signal"> & { readonly pending: PendingWrites | undefined };
 type Members = Record<string, unknown>;
 
 /** Records that are further apart get their own request. */
 const gapOffsetsMax = 2000;
 
-const positionOf = ({ partition, offset }: Pick<StoredRecord, "partition" | "offset">): string =>
+export const positionOf = ({ partition, offset }: Pick<StoredRecord, "partition" | "offset">): string =>
   `${partition} ${offset}`;
 
 export async function withOtherFields(
@@ -30,13 +32,15 @@ export async function withOtherFields(
 ): Promise<readonly WrittenRow[]> {
   const { valueFormat } = source;
   if (!written.some(({ record }) => record.replaced)) return written;
-  if (valueFormat.name !== "JSON") return requireAllFields(source).then(() => written);
-  if (!hasWrappedColumns(valueFormat, columnsWithRole(source, "value"), "value")) return written;
+  if (valueFormat.name !== "JSON") await requireAllFields(source);
+  const mergesFields =
+    valueFormat.name === "JSON" && hasWrappedColumns(valueFormat, columnsWithRole(source, "value"), "value");
+  const idOf = keyIdentifier(source);
   const open = new Map(
     written.flatMap(({ record: { replaced } }, at) => (replaced ? [[positionOf(replaced), at]] : [])),
   );
   const merged = [...written];
-  for await (const batch of readReplaced(
+  for await (const batch of readAtPositions(
     source,
     written.flatMap(({ record }) => record.replaced ?? []),
     options,
@@ -46,7 +50,13 @@ export async function withOtherFields(
       const each = written[at];
       if (each === undefined) continue;
       open.delete(positionOf(old));
-      merged[at] = { ...each, record: { ...each.record, value: mergeValues(old, each.record, source) } };
+      const { record } = each;
+      const isSameKey = old.key !== null && record.key !== null && idOf(old.key) === idOf(record.key);
+      // The rows of a transaction's load have the position of its next record.
+      if (old.partition < 0 && !isSameKey) continue;
+      const key = isSameKey ? Buffer.from(old.key) : record.key;
+      const value = mergesFields ? mergeValues(old, record, source) : record.value;
+      merged[at] = { ...each, record: { ...record, key, value, headers: keptHeadersOf(old) } };
     }
   options.signal.throwIfAborted();
   if (open.size > 0)
@@ -56,6 +66,13 @@ export async function withOtherFields(
       options,
     );
   return merged;
+}
+
+/** They are copied, because a buffer would keep its whole response alive. */
+function keptHeadersOf({ headers }: StoredRecord): StoredRecord["headers"] {
+  const kept = withoutDescribingHeaders(headers?.headers ?? []);
+  if (kept.length === 0) return undefined;
+  return { headers: kept.map(({ key, value }) => ({ key, value: value && Buffer.from(value) })) };
 }
 
 /** A record with a schema is encoded as a whole. */
@@ -75,14 +92,14 @@ async function requireAllFields(source: DataSource): Promise<void> {
 }
 
 /** Also yields other records. Those of the transaction have the partition -1. */
-async function* readReplaced(
+export async function* readAtPositions(
   { topic }: DataSource,
-  all: readonly ReplacedRecord[],
+  all: readonly Pick<ReplacedRecord, "partition" | "offset">[],
   { pending, kafka, signal }: Options,
 ): AsyncGenerator<readonly StoredRecord[]> {
   for (const [partition, own] of Map.groupBy(all, (each) => each.partition)) {
     const offsets = own.map(({ offset }) => offset).sort((one, other) => one - other);
-    if (partition < 0) yield offsets.flatMap((offset) => pending.records[offset] ?? []);
+    if (partition < 0) yield offsets.flatMap((offset) => pending?.records[offset] ?? []);
     else
       for (const { start, end } of rangesOf(offsets)) {
         const only = (offset: number): number[] => [...Array<number>(partition).fill(0), offset];
@@ -118,13 +135,11 @@ async function requireExpired(
 
 function mergeValues(
   old: StoredRecord,
-  { key, value, replaced }: WrittenRow["record"],
+  { value, replaced }: WrittenRow["record"],
   source: DataSource,
 ): Uint8Array | null {
   const [before, after] = [parseMembers(old.value), parseMembers(value)];
-  // The rows of a transaction's load have the position of its next record.
-  const isOtherRow = old.partition < 0 && !(key && old.key?.equals(key));
-  if (before === undefined || after === undefined || isOtherRow) return value;
+  if (before === undefined || after === undefined) return value;
   // The new record lacks the header that gives the old values their meaning.
   const isTyped = old.headers?.headers.some((header) => header.key === typesHeaderName);
   for (const { name } of columnsWithRole(source, "value")) {

@@ -8,7 +8,7 @@ import type { DataSource } from "../../language/sources/source.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
 import type { Claim } from "./constraints/claims.ts";
 import { rowNameOf } from "./row-locks.ts";
-import type { TableRecord } from "./table-records.ts";
+import { headerBytesOf, type TableRecord } from "./table-records.ts";
 import type { WriteLease } from "./write-lease.ts";
 
 /**
@@ -64,8 +64,8 @@ export interface WriteMark {
 
 export const keyIdOfRow = (row: string): string => row.slice(row.indexOf(" ") + 1);
 
-export const pendingBytesOf = ({ key, value }: TableRecord): number =>
-  8 * entryBytes + 3 * (key?.length ?? 0) + (value?.length ?? 0);
+export const pendingBytesOf = ({ key, value, headers }: TableRecord): number =>
+  8 * entryBytes + 3 * (key?.length ?? 0) + (value?.length ?? 0) + headerBytesOf(headers);
 
 /** Each can have an open file. */
 const loadsMax = 1000;

@@ -23,7 +23,7 @@ import {
   leaseTimeoutMs,
 } from "./lease-messages.ts";
 import { OwnerChanged } from "./retry-write.ts";
-import type { TableRecord } from "./table-records.ts";
+import { headerBytesOf, type TableRecord } from "./table-records.ts";
 import type { LeaseWait, SerialRequest, WriteLease } from "./write-lease.ts";
 
 /** The value of the entry in the status topic. */
@@ -110,7 +110,8 @@ export class RemoteLease implements WriteLease {
   async commit(all: readonly TableRecord[]): Promise<void> {
     const chunks = chunksOf(
       all,
-      ({ source, key, value }) => source.name.length + (key?.length ?? 0) + (value?.length ?? 0),
+      ({ source, key, value, headers }) =>
+        source.name.length + (key?.length ?? 0) + (value?.length ?? 0) + headerBytesOf(headers),
     );
     for (const records of chunks)
       await this.#request({ type: records === chunks.at(-1) ? "commit" : "add", records: records.map(encodeRecord) });
@@ -196,8 +197,12 @@ export class RemoteLease implements WriteLease {
 /** JSON has no infinity. */
 const finite = (timeoutMs: number): number => Math.min(timeoutMs, Number.MAX_SAFE_INTEGER);
 
-function encodeRecord({ source, key, value, timestamp, keptPartition }: TableRecord): EncodedRecord {
+function encodeRecord({ source, key, value, timestamp, headers, keptPartition }: TableRecord): EncodedRecord {
   const fields = [source.name, key?.toString("base64") ?? null, value?.toString("base64") ?? null, timestamp] as const;
+  const encodedHeaders = headers?.headers.map(
+    (header) => [header.key, header.value === null ? null : Buffer.from(header.value).toString("base64")] as const,
+  );
+  if (encodedHeaders !== undefined) return [...fields, keptPartition ?? null, encodedHeaders];
   return keptPartition === undefined ? fields : [...fields, keptPartition];
 }
 

@@ -193,7 +193,7 @@ async function execute(
 }
 
 function addRecord(
-  [name, key, value, timestamp, partition]: EncodedRecord,
+  [name, key, value, timestamp, partition, headers]: EncodedRecord,
   served: ServedLease,
   context: LeaseContext,
 ): void {
@@ -205,7 +205,7 @@ function addRecord(
     key: decode(key),
     value: decode(value),
     timestamp,
-    headers: undefined,
+    headers: headers && { headers: headers.map(([key, value]) => ({ key, value: decode(value) })) },
     keptPartition: partition ?? undefined,
   };
   served.memory.add(pendingBytesOf(record));

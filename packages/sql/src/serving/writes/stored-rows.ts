@@ -79,15 +79,33 @@ export function readStoredKeys(
   return withCurrentCopy(source, options, take, async ({ store, taken: { newer, stored, partitions } }) => {
     const rows = await decode(source, newer, partitions, options);
     const keep = partitionKeeper(source, partitions, options);
-    const convert = storeKeyConverter(source);
-    for (let first = 0; first < stored.length; first += keysPerRead) {
-      const prefixes = stored.slice(first, first + keysPerRead).map((key) => rowsPrefix + convert(key));
-      const ranges = mergeRanges(prefixes.map((prefix) => [prefix, prefix + afterAllKeys]));
-      for await (const entries of entriesOf(store, { ranges }, options))
-        for (const entry of entries) rows.push(keep(store.rowOf(entry)));
-    }
+    const storeKeys = stored.map(storeKeyConverter(source));
+    for await (const entries of entriesOfKeys(store, storeKeys, options))
+      for (const entry of entries) rows.push(keep(store.rowOf(entry)));
     return rows;
   });
+}
+
+/** Those of the copy alone. `ids` are those of the records' keys. */
+export function readEntriesOfIds(
+  source: DataSource,
+  store: StoreReader,
+  ids: readonly string[],
+  options: CurrentRowsOptions,
+): AsyncIterable<readonly StoreEntry[]> {
+  return entriesOfKeys(store, ids.map(storeKeyReader(source)), options);
+}
+
+async function* entriesOfKeys(
+  store: StoreReader,
+  storeKeys: readonly string[],
+  options: CurrentRowsOptions,
+): AsyncGenerator<readonly StoreEntry[]> {
+  for (let first = 0; first < storeKeys.length; first += keysPerRead) {
+    const prefixes = storeKeys.slice(first, first + keysPerRead).map((key) => rowsPrefix + key);
+    const ranges = mergeRanges(prefixes.map((prefix) => [prefix, prefix + afterAllKeys]));
+    yield* entriesOf(store, { ranges }, options);
+  }
 }
 
 /** For reads by any ranges. Its cost grows with the newer records, but not with the table. */

@@ -133,7 +133,7 @@ export class TableCache {
   }
 }
 
-class CachedTable {
+export class CachedTable {
   /** Undefined for a stream, for keys with a schema, and beyond the limit of the memory. */
   latest: LatestByKey<PackedRecord> | undefined;
   /**
@@ -141,6 +141,8 @@ class CachedTable {
    * added since, or its producer has another partitioner. It outlasts `latest` if the memory is short.
    */
   keptPartitions: LatestByKey<number> | undefined;
+  /** Whether a record has replaced one with another partition or spelling of its key, which compaction keeps. */
+  hasScatteredKeys = false;
   /** By the names of the serial columns. */
   readonly highest: Map<string, bigint>;
   readonly #source: DataSource;
@@ -223,6 +225,7 @@ class CachedTable {
     if (origin === this.#origin) return;
     const source = this.#source;
     [this.#origin, this.#nextOffsets] = [origin, []];
+    this.hasScatteredKeys = false;
     this.close();
     if (source.kind !== "TABLE" || hasIrreproducibleKeyBytes(source)) return;
     this.latest = new LatestByKey(source.name, this.#memory, packedBytes);
@@ -237,6 +240,8 @@ class CachedTable {
       this.#nextOffsets[partition] = offset + 1;
       if (key === null) continue;
       const id = idOf(key, headers?.headers);
+      const old = this.latest?.items.get(id);
+      if (old && (old.partition !== partition || old.key !== key.toString("latin1"))) this.hasScatteredKeys = true;
       try {
         this.keptPartitions?.set(id, partitionByKey(key, this.#partitionCount) === partition ? null : partition);
         this.latest?.set(id, value && packRecord(record, key, value));

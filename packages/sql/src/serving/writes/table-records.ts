@@ -4,6 +4,7 @@ import type { Kafka } from "@samsa/client";
 import { type Deadline, fetchHighWatermarks, type TopicEnds } from "@samsa/client/internals";
 import { toBufferView } from "@samsa/values";
 import type { SqlValue } from "../../common/values/sql-value.ts";
+import { entryBytes } from "../../common/values/value-bytes.ts";
 import { keyWithoutWindow, type RecordHeader } from "../../engine/records/row-reader.ts";
 import { createKeyNormalizer, hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
 import type { TopicReadOptions } from "../../engine/topics/topic-records.ts";
@@ -91,6 +92,10 @@ export function highestNumber(values: readonly (SqlValue | undefined)[]): bigint
   return values
     .map((value) => BigInt((value ?? 0) as number | bigint))
     .reduce((one, other) => (other > one ? other : one), 0n);
+}
+
+export function headerBytesOf(headers: StoredRecord["headers"]): number {
+  return headers?.headers.reduce((sum, { key, value }) => sum + entryBytes + key.length + (value?.length ?? 0), 0) ?? 0;
 }
 
 export interface TableRecord extends Omit<StoredRecord, "partition" | "offset"> {

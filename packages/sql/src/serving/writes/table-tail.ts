@@ -20,6 +20,8 @@ import {
 export interface TailState {
   /** The latest record of each key, also a tombstone. It changes once the event loop runs. */
   readonly records: ReadonlyMap<string, StoredRecord>;
+  /** By partition, the offsets from which it has all records. */
+  readonly starts: readonly number[];
   /** By partition, the offsets before which it has all records. */
   readonly ends: readonly number[];
   /** By the names of the serial columns, the highest values in the records so far. */
@@ -75,9 +77,8 @@ export class TableTail {
         options.signal.throwIfAborted();
       }
       for (const [partition, end] of ends.entries()) next[partition] = Math.max(starts[partition] ?? 0, end);
-      return {
-        taken: take({ records: this.#latest.items, ends: [...next], highest: this.#highest, counted: this.#counted }),
-      };
+      const range = { starts: step.ends, ends: [...next] };
+      return { taken: take({ records: this.#latest.items, ...range, highest: this.#highest, counted: this.#counted }) };
     });
   }
 

@@ -14,6 +14,7 @@ import { withoutTrailingZeros, withTrailingZeros } from "../../common/values/tra
 import { formatSqlValue } from "../../common/values/value-text.ts";
 import { keyNameOf } from "../../engine/catalogue/constraints/define-constraint.ts";
 import { isText } from "../../engine/catalogue/wider-types.ts";
+import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import type { CompiledExpression } from "../../language/expressions/compiled.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { hasSubquery } from "../../language/postgresql/binding/expression-binder.ts";
@@ -55,8 +56,9 @@ export interface ReplacedRecord {
 }
 
 export interface WrittenRow {
-  /** It has `replaced` if other producers can have given the row further fields, and the rows if its table has constraints. */
-  readonly record: RecordToInsert & RowChange & { readonly replaced?: ReplacedRecord };
+  /** It has `replaced` if other producers can have given the row further fields or headers, and the rows if its table has constraints. */
+  readonly record: RecordToInsert &
+    RowChange & { readonly replaced?: ReplacedRecord } & Partial<Pick<StoredRecord, "headers">>;
   readonly row: Row;
 }
 
@@ -131,11 +133,11 @@ export function updateRow(
       "Changing the PRIMARY KEY of a row is not supported. Use DELETE and INSERT.",
       "feature_not_supported",
     );
-  if (source.constraints) return { ...written, record: { ...written.record, before: row } };
-  if (source.ownsTopic) return written;
+  const record = source.constraints ? { ...written.record, before: row } : written.record;
+  if (source.ownsTopic) return { ...written, record };
   const pseudo = (name: string): number => Number(row[fields.findLastIndex((field) => field.name === name)]);
   const replaced = { partition: pseudo("ROWPARTITION"), offset: pseudo("ROWOFFSET"), assigned: [...setters.keys()] };
-  return { ...written, record: { ...written.record, replaced } };
+  return { ...written, record: { ...record, replaced } };
 }
 
 /** Each plan compiles its own, because they can use `now()`. */

@@ -14,7 +14,7 @@ import type { DeleteAction, WriteRows } from "../../../language/statements/postg
 import { RecordSpool } from "../../copy/record-spool.ts";
 import { hasSmallTopic } from "../../reads/pull/restoring-table.ts";
 import { hasCurrentCopy } from "../../writes/current-copy.ts";
-import { readCurrentKeys } from "../../writes/current-keys.ts";
+import { readCurrentKeys, readScatteredKeys } from "../../writes/current-keys.ts";
 import type { PendingWrites } from "../../writes/pending-writes.ts";
 import type { PlannedWrite } from "../../writes/plan-write.ts";
 import { ReadOutdated } from "../../writes/retry-write.ts";
@@ -116,6 +116,7 @@ function addTombstones(
     await using stack = new AsyncDisposableStack();
     const spool = stack.use(new RecordSpool(world, state.stateDirectory));
     const timestamp = Math.floor(world.clock.nowMs());
+    let count = 0;
     await fetchWriterSchemas(source);
     await withCurrentRows(access, async (options) => {
       const atOwner = { lease, wait: leaseWaitOf(session, signal) };
@@ -123,8 +124,14 @@ function addTombstones(
         const next = await reserveNumbers(source, { column, count: 0, above: 0n }, atOwner, options);
         await retireNumbers(source, { column, highest: next - 1n }, atOwner);
       }
-      for await (const keys of readCurrentKeys(source, options))
-        await spool.add(keys.map(({ key, partition }) => ({ key, value: null, line: partition, timestamp })));
+      async function addAll(batches: ReturnType<typeof readCurrentKeys>): Promise<void> {
+        for await (const keys of batches)
+          if (keys.length > 0)
+            await spool.add(keys.map(({ key, partition }) => ({ key, value: null, line: partition, timestamp })));
+      }
+      await addAll(readCurrentKeys(source, options));
+      count = spool.count;
+      await addAll(readScatteredKeys(source, options));
     }).catch((error: unknown) => Promise.reject(error instanceof ViewTaskMoved ? new ReadOutdated() : error));
     stack.move();
     pending.addLoad({
@@ -135,6 +142,6 @@ function addTombstones(
       truncation: restartsIdentity ? "restart identity" : "continue identity",
       timestamp,
     });
-    return spool.count;
+    return count;
   });
 }

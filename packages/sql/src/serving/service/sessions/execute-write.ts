@@ -24,9 +24,10 @@ import { waitDeadlineOf } from "../../reads/views/common-epoch.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import { hasCaselessKey, lockNamerOf } from "../../writes/caseless-keys.ts";
 import { findMatches } from "../../writes/constraints/find-matches.ts";
-import { withAllSpellings } from "../../writes/current-copy.ts";
+import { hasCurrentCopy, withAllSpellings } from "../../writes/current-copy.ts";
 import { readCurrentRows } from "../../writes/current-rows.ts";
 import type { RecordToInsert } from "../../writes/insert-values.ts";
+import { findLiveRecords, type LiveRecord } from "../../writes/live-records.ts";
 import { withOtherFields } from "../../writes/other-fields.ts";
 import { keyIdOfRow, PendingWrites, type WriteBasis } from "../../writes/pending-writes.ts";
 import type { PlannedWrite } from "../../writes/plan-write.ts";
@@ -34,13 +35,14 @@ import { ReadOutdated } from "../../writes/retry-write.ts";
 import { rowNameOf } from "../../writes/row-locks.ts";
 import { reserveNumbers, retireNumbers } from "../../writes/serial-numbers.ts";
 import { tableChangedError } from "../../writes/served-leases.ts";
-import type { TableReader } from "../../writes/table-cache.ts";
+import type { CachedTable, TableReader } from "../../writes/table-cache.ts";
 import { needsOwner } from "../../writes/table-fences.ts";
 import { highestNumber, keyIdentifier } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
 import type { WriteRequest, WrittenRow } from "../../writes/write-target.ts";
 import { checkAgain, checkDeferred } from "../constraints/commit-checks.ts";
 import { addEnforcing, type Enforcement, type ValueLocker } from "../constraints/enforce-constraints.ts";
+import { withCurrentRows } from "../copy/whole-table.ts";
 import type { StatementRunOptions } from "../engine.ts";
 import { createResultCheck } from "../problems/wrong-results.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
@@ -73,6 +75,7 @@ interface TargetReads {
   readonly tables: TableReader;
   /** The end offsets at the first read. */
   ends: readonly number[] | undefined;
+  cached?: CachedTable;
   keptPartitions?: ReadonlyMap<string, number> | undefined;
   /** Replaces `keptPartitions` for a stored table. It has only the rows that were read, by their names. */
   readonly storedPartitions: Map<string, number>;
@@ -229,23 +232,51 @@ async function addRecords(
     return written;
   }
   const basis = basisOf(source, reads);
+  const live = await liveRecordsOfDeleted(written, source, reads, context, options);
   const adding = mapIncrementally(written, ({ record }, index) => {
-    const { key, value, timestamp = Math.floor(world.clock.nowMs()) } = record;
+    const { value, headers, timestamp = Math.floor(world.clock.nowMs()) } = record;
     const row = names[index];
-    const position = { partition: -1, offset: pending.records.length, timestamp };
-    pending.add({
-      source,
-      basis,
-      row,
-      keptPartition: row === undefined ? undefined : keptPartitionOf(row, reads, pending),
-      key: key && toBufferView(key),
-      value: value && toBufferView(value),
-      headers: undefined,
-      ...position,
-    });
+    const own = row === undefined ? undefined : pending.latest.get(row);
+    // The commit also writes the transaction's earlier records of the row.
+    const hasOwnRecord = own !== undefined || pending.loads.length > 0;
+    const key = own?.key ?? (record.key && toBufferView(record.key));
+    const kept = row === undefined ? undefined : keptPartitionOf(row, reads, pending);
+    const others = live[index] ?? [];
+    const places =
+      hasOwnRecord || others.length === 0
+        ? [...others.filter((each) => each.partition !== kept || !key?.equals(each.key)), { key, partition: kept }]
+        : others;
+    for (const place of places)
+      pending.add({
+        source,
+        basis,
+        row,
+        keptPartition: place.partition,
+        key: place.key,
+        value: value && toBufferView(value),
+        headers,
+        partition: -1,
+        offset: pending.records.length,
+        // Timestamps order the records of different partitions, and the key can get a new row in this millisecond.
+        timestamp: place === places.at(-1) ? timestamp : timestamp - 1,
+      });
   });
   await runInSlices(adding, world.clock);
   return written;
+}
+
+/** Returns none if each row's tombstone is enough. A statement deletes all its rows or none. */
+async function liveRecordsOfDeleted(
+  written: readonly WrittenRow[],
+  source: DataSource,
+  { cached, ends }: TargetReads,
+  context: WriteContext,
+  { signal }: WriteOptions,
+): Promise<readonly LiveRecord[][]> {
+  if (source.kind !== "TABLE" || written[0]?.record.value !== null) return [];
+  if (source.ownsTopic && hasCurrentCopy(source) && ends?.length === 1) return [];
+  const keys = written.map(({ record }) => record.key as Uint8Array);
+  return withCurrentRows({ ...context, source, signal }, (options) => findLiveRecords(source, keys, options, cached));
 }
 
 function trackReads(
@@ -258,6 +289,7 @@ function trackReads(
     const table = await writer.tables.current(source, options);
     if (source !== target) return table;
     reads.ends ??= options.ownEnds?.get(source.topic) ?? table.ends;
+    reads.cached = table;
     reads.keptPartitions = table.keptPartitions?.items;
     return table;
   };
