@@ -138,7 +138,7 @@ describe("imported tables", async () => {
     for (const part of ["AS greatest", "AS found"]) assert((await statementOf(part)).rowsRead < 100);
   });
 
-  test("a driver and an import without keep_schemas have the trailing zeros too, but a view does not", async () => {
+  test("a driver, an import without keep_schemas and a view have the trailing zeros too", async () => {
     const results = [
       own`SELECT total FROM carts WHERE id = 2`,
       exact.live`SELECT total FROM old_carts WHERE id = 2`.read({ fresh: true }),
@@ -146,7 +146,7 @@ describe("imported tables", async () => {
     ];
     assert.deepEqual(
       (await Promise.all(results)).flatMap((rows) => [...rows]),
-      [{ total: "1.500" }, { total: "1.500" }, { total: "1.5" }],
+      [{ total: "1.500" }, { total: "1.500" }, { total: "1.500" }],
     );
   });
 

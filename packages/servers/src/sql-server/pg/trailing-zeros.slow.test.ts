@@ -77,3 +77,52 @@ test("numbers that differ only in their scale are one key and one unique value",
   assert.equal(await run("SELECT rate FROM rates WHERE rate = 0.500"), "0.50");
   assert.equal(await run("DELETE FROM rates WHERE other = 1; SELECT count(*) FROM rates"), "0");
 });
+
+for (const [name, tableProperties, viewProperties] of [
+  ["shared", "", ""],
+  ["alone", "WITH (STORED = false)", ""],
+  ["staged", "", "WITH (TASKS = 2)"],
+] as const)
+  test(`a view keeps the scales of its rows and groups, also for the next view: ${name}`, async () => {
+    const steps: (readonly [text: string, expected: string])[] = [
+      [`CREATE TABLE @ (id int PRIMARY KEY, team int, price numeric) ${tableProperties}`, ""],
+      ["SET samsa.fresh = on; INSERT INTO @ VALUES (1, 1, 1.50), (2, 1, 2.500), (3, 2, 1.5), (4, 2, NULL)", ""],
+      [
+        `CREATE MATERIALIZED VIEW @_rows ${viewProperties} AS
+          SELECT a.id, a.id::numeric AS plain, a.price, a.price + b.price AS pair FROM @ a JOIN @ b ON b.id = a.team`,
+        "",
+      ],
+      [
+        `CREATE MATERIALIZED VIEW @_teams ${viewProperties} AS
+          SELECT team, sum(price) AS total, max(price) AS most FROM @ GROUP BY team`,
+        "",
+      ],
+      [`CREATE MATERIALIZED VIEW @_prices ${viewProperties} AS SELECT price, count(*) AS n FROM @ GROUP BY price`, ""],
+      [`CREATE MATERIALIZED VIEW @_next ${viewProperties} AS SELECT total * 2 AS twice FROM @_teams`, ""],
+      [
+        "SELECT concat(plain, '|', price, '|', pair) FROM @_rows ORDER BY id",
+        "1|1.50|3.00 2|2.500|4.000 3|1.5|4.000 4||",
+      ],
+      ["SELECT concat(total, '|', most) FROM @_teams ORDER BY total", "1.5|1.5 4.000|2.500"],
+      ["SELECT price FROM @_prices WHERE price = 1.500 AND n = 2", "1.50"],
+      ["SELECT twice FROM @_next ORDER BY 1", "3.0 8.000"],
+      ["SELECT total FROM @_teams WHERE team = 1 EMIT CHANGES LIMIT 1", "4.000"],
+      ["DELETE FROM @ WHERE id = 2; UPDATE @ SET price = 1.5000 WHERE id = 3", ""],
+      ["SELECT total FROM @_teams ORDER BY team", "1.50 1.5000"],
+      ["SELECT price FROM @_prices WHERE n = 2", "1.5000"],
+      ["SELECT twice::text FROM @_next ORDER BY 1", "3.00 3.0000"],
+    ];
+    for (const [text, expected] of steps)
+      assert.equal(await run(text.replaceAll("@", name)), expected, `${text}: ${client.reports}`);
+  });
+
+test("a stream keeps the scale, also in a push query and in the windows of a view", async () => {
+  await run("CREATE STREAM sales (at timestamptz, price numeric, WATERMARK FOR at AS at - interval '1 second')");
+  await run("INSERT INTO sales VALUES ('2026-01-01Z', 1.50), ('2026-01-01Z', 2.0)");
+  await run(`CREATE MATERIALIZED VIEW daily AS SELECT window_start, sum(price) AS total
+    FROM TUMBLE(sales, at, interval '1 day') GROUP BY window_start, window_end`);
+  assert.equal(await run("SELECT price FROM sales ORDER BY price"), "1.50 2.0", String(client.reports));
+  assert.equal(await run("SET samsa.fresh = on; SELECT total FROM daily"), "3.50", String(client.reports));
+  await run("SET auto.offset.reset = earliest");
+  assert.equal(await run("SELECT price FROM sales WHERE price < 2 EMIT CHANGES LIMIT 1"), "1.50");
+});

@@ -131,7 +131,11 @@ function planView(create: CreateView, context: PlanContext): PlannedView {
   const onCorrection = (): void => {
     hasCorrections = true;
   };
-  const plan = planStandardQuery(create, { ...context, onCorrection }, "view");
+  const plan = planStandardQuery(
+    create,
+    { ...context, onCorrection, showsScales: versionOf(context).keepsScales },
+    "view",
+  );
   const timed = plan.sources.filter(({ watermark }) => watermark !== undefined);
   const eventTimes = timed.flatMap((source) => {
     const other = plan.sources.find(
@@ -187,6 +191,7 @@ function defineView(create: CreateView, plan: StandardPlan, topic: string): Data
     ...(collations.size > 0 && { collations }),
     ...(labels.size > 0 && { labels }),
     ...((plan.database ?? collations.size > 0) && { database: { collation: "C", ...plan.database } }),
+    ...(fields.some(({ scale }) => scale) && { keepsScales: true }),
     name: create.name.name,
     kind: "TABLE",
     isReadOnly: true,

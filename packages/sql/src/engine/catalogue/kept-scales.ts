@@ -1,4 +1,4 @@
-/** Decides which tables with their own topic keep the scales of their numbers. See `scaledColumnsOf`. */
+/** Decides which tables and streams with their own topic keep the scales of their numbers. See `scaledColumnsOf`. */
 
 import { versionOf } from "../../language/settings/statement-version.ts";
 import { hasJsonFields } from "../../language/sources/source.ts";
@@ -14,8 +14,10 @@ export function withKeptScales(
   let { catalogue } = outcome;
   for (const source of outcome.catalogue.sources.values()) {
     const old = before.sources.get(source.name);
-    if (source === old || source.keepsScales || source.kind !== "TABLE" || !source.ownsTopic) continue;
-    if (hasJsonFields(source) && (old === undefined ? versionOf(options).keepsScales : old.keepsScales))
+    if (source === old || source.keepsScales || !source.ownsTopic) continue;
+    const { name, isWrapped } = source.valueFormat;
+    const hasFields = source.kind === "TABLE" ? hasJsonFields(source) : name === "JSON" && isWrapped !== false;
+    if (hasFields && (old === undefined ? versionOf(options).keepsScales : old.keepsScales))
       catalogue = withSource(catalogue, { ...source, keepsScales: true });
   }
   return catalogue === outcome.catalogue ? outcome : { ...outcome, catalogue };

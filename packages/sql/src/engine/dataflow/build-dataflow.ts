@@ -42,7 +42,7 @@ import { expandFlow, extendFlow, filterFlow, renameFlow, scanFlow, unionFlow } f
 import { SharedFlows } from "./shared-flows.ts";
 
 export interface ViewDataflow {
-  /** The view's topic. Its rows have the fields, and then the key's columns that are none. */
+  /** The view's topic. Its rows have the fields, their scales, and then the key's columns that are none. */
   readonly root: RepartitionNode;
   readonly key: readonly number[];
   /** Undefined if the rows are only in the topic. */
@@ -66,7 +66,7 @@ export function storesResult({ isAppendOnly, isStored, final, fields }: Standard
 export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewDataflow {
   const { relation, fields, key, final } = plan;
   const times = final === undefined ? [] : [final];
-  const outputs = fields.map(({ column }) => column);
+  const outputs = [...fields.map(({ column }) => column), ...fields.flatMap(({ scale }) => scale ?? [])];
   const layout = [...outputs, ...distinctColumns(key, times).filter((column) => !outputs.includes(column))];
   const indexOf = indexIn({ layout });
   const { context, flow: rows } = buildFlow(plan, { columns: layout, times }, partitions);

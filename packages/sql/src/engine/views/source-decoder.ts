@@ -4,6 +4,7 @@ import { messageOf } from "@samsa/env";
 import type { ExtractedRecord } from "@samsa/streams/internals";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import type { PlannedExpression } from "../../language/planning/plan-nodes.ts";
+import { relationOfSource } from "../../language/planning/read-source.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { ColumnFit } from "../../storage/formats/column-fits.ts";
 import type { Circuit } from "../dataflow/circuit.ts";
@@ -11,6 +12,7 @@ import type { ScanNode } from "../dataflow/nodes.ts";
 import type { TableRecord } from "../dataflow/operators/latest-rows.ts";
 import { type Emit, pickColumns, type RowOrigin } from "../dataflow/operators/operator.ts";
 import type { ProcessingError, ProcessingLog } from "../records/graph-context.ts";
+import { observeScales } from "../records/record-scales.ts";
 import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../records/retyped-columns.ts";
 import type { RowFailures } from "../records/row-failures.ts";
 import { serializedKeyType } from "../records/row-reader.ts";
@@ -121,8 +123,12 @@ export function createSourceDecoder(
   guard?: MigrationGuard,
 ): SourceDecoder {
   const nodes = scans.map(({ node }) => node);
-  const planned = decoderOf(source, nodes, log, guard !== undefined);
-  const wideningNow = followWidening(source, nodes, log, guard);
+  const width = relationOfSource(source, source.name).columns.length;
+  const readsScales = nodes.some(({ columns }) => columns.some((at) => at >= width));
+  const observed = readsScales ? observeScales(source) : undefined;
+  const withScales = (row: Row): Row => (observed === undefined ? row : [...row, ...observed.scales]);
+  const planned = decoderOf(observed?.source ?? source, nodes, log, guard !== undefined);
+  const wideningNow = followWidening(source, observed?.source ?? source, nodes, log, guard);
   const stopsAt = (fits: DecodedRecord["fits"], { partition, offset }: DecoderOrigin, timestamp: number): boolean => {
     if (fits === undefined || guard === undefined) return false;
     guard.observe(source, fits, { partition, offset, timestamp });
@@ -145,10 +151,11 @@ export function createSourceDecoder(
     if (guard?.isStopped) return;
     if (stopsAt(decoder.fits, origin, record.timestamp) || change === undefined) return;
     const { partition } = origin;
+    const whole = change === "truncate" ? null : change.row && withScales(change.row);
     for (const scan of scans) {
       const { node, emit } = scan;
       const { columns, key } = node;
-      const row = change === "truncate" ? null : change.row && pickColumns(change.row, columns);
+      const row = whole && pickColumns(whole, columns);
       if (key === undefined) {
         if (row !== null) emitAt(scan, row, record.timestamp);
       } else if (change === "truncate") emit([null, partition, record.timestamp, null, []] satisfies TableRecord, 1);
@@ -160,12 +167,14 @@ export function createSourceDecoder(
   };
   return (record, origin) => {
     if (guard?.isStopped) return;
+    observed?.begin(record.value);
     if (origin.decoded?.source !== source) return decodeAndEmit(record, origin);
     const { row, fits, error, timestamp } = origin.decoded;
     if (error !== undefined) log(error);
     if (stopsAt(fits, origin, timestamp) || row === null) return;
     planned.complete(row, record, origin);
-    for (const scan of scans) emitAt(scan, pickColumns(row, scan.node.columns), record.timestamp);
+    const whole = withScales(row);
+    for (const scan of scans) emitAt(scan, pickColumns(whole, scan.node.columns), record.timestamp);
   };
 }
 
@@ -176,9 +185,10 @@ interface Widening {
   check(record: SourceRecord, origin: DecoderOrigin, row: Row | undefined): void;
 }
 
-/** The function returns undefined while the table has the types of the plan. */
+/** The function returns undefined while the table has the types of the plan. `observed` notes the scales of `source`. */
 function followWidening(
   source: DataSource,
+  observed: DataSource,
   scans: readonly ScanNode[],
   log: ProcessingLog,
   guard: MigrationGuard | undefined,
@@ -192,7 +202,7 @@ function followWidening(
     const unread = all.filter((each) => !read.includes(each));
     const wide = decoderOf(withTypes(source, all), scans, () => {}, false);
     return {
-      decoder: unread.length === 0 ? undefined : decoderOf(withTypes(source, unread), scans, log),
+      decoder: unread.length === 0 ? undefined : decoderOf(withTypes(observed, unread), scans, log),
       check(record, origin, row) {
         if (read.length === 0 || (source.envelope && row) || wide.changeOf(record, origin) === undefined) return;
         const unfit = read.find((each) => row === undefined || !keepsValue(each, row, wide.lastRow));

@@ -3,8 +3,9 @@
 import { nullKeyHeaderName, printTypesHeader, toBufferView, typesHeaderName } from "@samsa/values";
 import type { StructField } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
+import { withTrailingZeros } from "../../common/values/trailing-zeros.ts";
 import { columnsAsWritten } from "../../language/sources/field-names.ts";
-import { type DataSource, generatedKeyName } from "../../language/sources/source.ts";
+import { type DataSource, generatedKeyName, scaledColumnsOf, scalePositionsOf } from "../../language/sources/source.ts";
 import { ByteWriter } from "../../storage/formats/byte-writer.ts";
 import {
   isNaturalNumber,
@@ -60,7 +61,7 @@ export function viewRecordFormat(view: DataSource, key: readonly number[], hasTy
     keyValuesOf,
     // A compacted topic needs a key, so that of the NULL group is the text `null`.
     keyOf: encoder(keys.length === 1 ? writeSingleKey : jsonFieldsByteWriter(keys, keyIndexes)),
-    valueOf: encoder(jsonFieldsByteWriter(values, [...values.keys()])),
+    valueOf: encoder(withScales(jsonFieldsByteWriter(values, [...values.keys()]), view)),
     headersFor: (hasNullKey) => (hasNullKey ? nullKeyHeaders : headers),
     headersOf: (row) => (!isGenerated && keyIndexes.some((index) => row[index] === null) ? nullKeyHeaders : headers),
   };
@@ -83,6 +84,19 @@ export function encodeViewRecord(
     reason: `The row is left out of the topic, because it has more than ${bytesMax} bytes.`,
   });
   return key.length > bytesMax ? undefined : { key, value: null, headers };
+}
+
+function withScales(write: JsonByteWriter<Row>, view: DataSource): JsonByteWriter<Row> {
+  const positions = scalePositionsOf(view);
+  const scaled = scaledColumnsOf(view).map(
+    (column, at) => [view.columns.indexOf(column), column.type, positions[at] as number] as const,
+  );
+  if (scaled.length === 0) return write;
+  return (into, row) => {
+    const printed = [...row];
+    for (const [at, type, scaleAt] of scaled) printed[at] = withTrailingZeros(row[at] ?? null, type, row[scaleAt]);
+    write(into, printed);
+  };
 }
 
 function encoder(write: JsonByteWriter<Row>): (row: Row) => Buffer {

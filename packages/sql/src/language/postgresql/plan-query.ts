@@ -29,7 +29,7 @@ import type { PlanContext } from "../planning/plan-context.ts";
 import { type DatabaseSettings, mergeSettings } from "../settings/database-settings.ts";
 import { dialectOf, type RuleName, rulesOf } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
-import { printedResult } from "./binding/kept-scales.ts";
+import { printedResult, scaleScalar } from "./binding/kept-scales.ts";
 import { bindQuery } from "./binding/query.ts";
 import type { BindContext, Field, QueryKind } from "./binding/scope.ts";
 import { withDatabase } from "./binding/sources.ts";
@@ -50,6 +50,8 @@ import { splitDisjunctions } from "./rules/split-disjunction.ts";
 export interface ResultField extends Pick<Field, "name" | "written" | "column" | "nestedNames"> {
   readonly type: SqlType;
   readonly isKey: boolean;
+  /** Set for each `numeric` of a view that keeps scales. Its rows have these columns after the fields. */
+  readonly scale?: Column;
   /** Undefined for that of the database. */
   readonly collation?: Collation;
 }
@@ -170,31 +172,56 @@ function planWithSettings(given: QueryToPlan, plan: PlanContext, kind: QueryKind
       "A query that keeps running must read a stream, a table or a view.",
       "feature_not_supported",
     );
+  // A view is read again by other queries, so it keeps its scales apart.
+  const printed = bound.fields.map(({ column }) =>
+    kind === "view" ? undefined : printedResult(column, context.scales),
+  );
   // Clients get instants in UTC.
-  const results = bound.fields.map(({ column }) =>
+  const results = bound.fields.map(({ column }, index) =>
     dialectOf(plan).hasExactTypes
-      ? (printedResult(column, context.scales) ?? {
+      ? (printed[index] ?? {
           ...columnScalar(column),
           type: withZone(withoutCollation(exactType(column.type)), undefined),
         })
       : resultScalar(column),
   );
+  const keepsScales = kind === "view" && bound.fields.some(({ column }) => context.scales.has(column));
+  const scaled = keepsScales ? results.filter(({ type }) => type.variant === "numeric") : [];
   const joined = rulesOf(plan, kind).reduce((relation, name) => rules[name](relation, query), bound.relation);
-  const { input: relation, columns } = withColumns(joined, results);
+  const { input: unscaled, columns } = withColumns(joined, results);
+  const { input: relation, columns: scales } = withColumns(
+    unscaled,
+    scaled.map((result) => scaleScalar(result, context.scales)),
+  );
+  // A push query finds the row that a change replaces by its key, in which the zeros do not count.
+  const compared = columns.map((column, index) =>
+    kind === "push" && printed[index] ? (bound.fields[index] as Field).column : column,
+  );
   // In a record's key, JSON would look like several columns, and its null like NULL.
   const isNested = (type: SqlType): boolean => ["ARRAY", "MAP", "STRUCT"].includes(type.kind) || isJsonType(type);
-  const plain = columns.filter((_, index) => !isNested((results[index] as Scalar).type));
+  const plain = compared.filter((_, index) => !isNested((results[index] as Scalar).type));
   const kept = plan.keptKey?.map((index) => columns[index] as Column);
   const isKept = kept !== undefined && isUniqueKey(kept, relation, { usesConstraints: true });
   const keys = isKept ? [kept] : relation.keys;
   const outputKey = keys.find((key) => key.length > 0 && isSubset(key, plain));
   const fields = bound.fields.map(({ name, written, nestedNames }, index): ResultField => {
     const column = columns[index] as Column;
-    const isKey = outputKey?.includes(column) === true && columns.indexOf(column) === index;
+    const own = compared[index] as Column;
+    const isKey = outputKey?.includes(own) === true && compared.indexOf(own) === index;
+    const scale = scales[scaled.indexOf(results[index] as Scalar)];
     const { collation, collationOrigin = "constant" } = collatedPartOf(column.type);
     const isDefault = collationOrigin === "constant" || collation?.name === plan.database?.collation;
     const { type } = results[index] as Scalar;
-    return { name, written, nestedNames, column, type, isKey, ...(collation && !isDefault && { collation }) };
+    return {
+      name,
+      written,
+      nestedNames,
+      column,
+      type,
+      isKey,
+      ...(scale && { scale }),
+      ...(collation && !isDefault && { collation }),
+    };
   });
   const final = emit === "FINAL" ? finalColumn(relation, query, kind) : undefined;
   const isAppendOnly = relation.isAppendOnly || final !== undefined;

@@ -44,7 +44,7 @@ export interface DataSource {
   readonly collations?: ReadonlyMap<string, string>;
   /** By the same names, the labels of MySQL's ENUM columns. */
   readonly labels?: ReadonlyMap<string, readonly string[]>;
-  /** By KEEP_SCALES, or by the version that has created its own topic. See `scaledColumnsOf`. */
+  /** By KEEP_SCALES, or by the version that has created its own topic or its view. See `scaledColumnsOf`. */
   readonly keepsScales?: true;
   /** The source has an envelope, or is the result of a query over such a source, directly or not. */
   readonly isOfDatabase?: true;
@@ -182,7 +182,13 @@ export function columnsWithRole({ columns }: Pick<DataSource, "columns">, role: 
   return columns.filter((column) => column.role === role);
 }
 
-/** The `numeric` columns without a precision whose scales a table keeps. These follow each row that a SELECT or a write reads. */
+/** The positions of the scales in the rows of a view's dataflow, in the order of `scaledColumnsOf`. They follow its fields. */
+export function scalePositionsOf(view: DataSource): number[] {
+  const fieldCount = view.columns.filter(({ name }) => !isGeneratedKey(view, name)).length;
+  return scaledColumnsOf(view).map((_, at) => fieldCount + at);
+}
+
+/** The `numeric` columns without a precision whose scales a source keeps. These follow each row that a SELECT or a write reads. */
 export function scaledColumnsOf({ keepsScales, columns }: DataSource): SourceColumn[] {
   return keepsScales ? columns.filter(({ type, role }) => type.variant === "numeric" && role !== "computed") : [];
 }

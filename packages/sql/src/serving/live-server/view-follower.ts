@@ -8,6 +8,7 @@ import { isLoaded } from "../../engine/epochs/log-tails.ts";
 import type { ServiceEpochs } from "../../engine/epochs/service-epochs.ts";
 import { StepRecords } from "../../engine/epochs/step-records.ts";
 import type { TrackedView } from "../../engine/epochs/tracked-view.ts";
+import { observeScales } from "../../engine/records/record-scales.ts";
 import { SourceChangeDecoder } from "../../engine/records/source-changes.ts";
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import { Frontier } from "../../live-client/frontier.ts";
@@ -182,7 +183,8 @@ export class ViewFollower {
   async #readSteps(): Promise<void> {
     const { target: source, problems } = this.#view.running;
     const { signal } = this.#ending;
-    const decoder = new SourceChangeDecoder({ source }, problems.note, true);
+    const { source: observed, scales, begin } = observeScales(source);
+    const decoder = new SourceChangeDecoder({ source: observed }, problems.note, true);
     const keyColumns = relationOfSource(source, source.name).columns.flatMap(({ isKey }, index) =>
       isKey ? [index] : [],
     );
@@ -202,11 +204,13 @@ export class ViewFollower {
             : this.#become({ name: "reading", step: last, due: new Set<FollowingSubscriber>() });
         for await (const batch of records.upTo(step.ends, signal))
           for (const record of batch) {
+            begin(record.value);
             const change = decoder.changeOf({ ...record, headers: record.headers?.headers ?? [] }, record);
             if (typeof change !== "object") continue;
             const key = keyOfColumns(decoder.lastRow, keyColumns);
-            for (const subscriber of this.router.find(key, change.row)) {
-              subscriber.take(key, change.row);
+            const row = change.row && scales.length > 0 ? [...change.row, ...scales] : change.row;
+            for (const subscriber of this.router.find(key, row)) {
+              subscriber.take(key, row);
               due.add(subscriber);
             }
             if (slice.isOver) await slice.pause();

@@ -262,7 +262,7 @@ export class SqlService implements SqlEngine {
         plan: {
           ...sessionPlanContext(catalogue, functions, session.properties),
           isPendingColumn: pendingColumnsOf(this.#parts.state.epochs, session.properties, statement.emit === undefined),
-          showsScales: statement.emit === undefined && sessionDialectOf(session.properties).hasExactTypes,
+          showsScales: sessionDialectOf(session.properties).hasExactTypes,
         },
       };
       if (user !== undefined && statement.type === "select")

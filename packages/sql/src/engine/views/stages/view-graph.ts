@@ -13,7 +13,7 @@ import {
   viewTasksOf,
   watermarkOptionsOf,
 } from "../../../language/settings/settings.ts";
-import { type DataSource, generatedKeyName } from "../../../language/sources/source.ts";
+import { type DataSource, generatedKeyName, scalePositionsOf } from "../../../language/sources/source.ts";
 import { keyBytes } from "../../../storage/stores/operator-store.ts";
 import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
 import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
@@ -116,11 +116,13 @@ function addSourceTopic(
 }
 
 export function materializedRows(
-  { columns }: DataSource,
+  view: DataSource,
   storedBy: ResultKey,
   store: string,
   format: ViewParts["format"],
 ): MaterializedRows {
+  const { columns } = view;
+  const scales = scalePositionsOf(view);
   const indexesOf = (role: "key" | "value"): number[] =>
     [...columns.keys()].filter((index) => columns[index]?.role === role);
   const [keys, values] = [indexesOf("key"), indexesOf("value")];
@@ -136,7 +138,14 @@ export function materializedRows(
     hasOwnKeys: true,
     keyOf: columns.at(-1)?.name === generatedKeyName ? undefined : storeKeyOf,
     rowOf(_key, { value: row, timestamp }) {
-      return [...pickColumns(row, values), timestamp, null, null, ...format.keyValuesOf(row)];
+      return [
+        ...pickColumns(row, values),
+        timestamp,
+        null,
+        null,
+        ...format.keyValuesOf(row),
+        ...pickColumns(row, scales),
+      ];
     },
   };
 }

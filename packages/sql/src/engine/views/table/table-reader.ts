@@ -13,6 +13,7 @@ import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { newRow } from "../../../common/values/new-row.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
+import { relationOfSource } from "../../../language/planning/read-source.ts";
 import type { DataSource, StoredTable } from "../../../language/sources/source.ts";
 import type { DecodeValue } from "../../../storage/stores/lsm/entry.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
@@ -395,7 +396,11 @@ const prefixOf = (lookup: TableLookup | undefined): string =>
 function readerOf({ scan }: TableUse): Pick<Use, "rowOf" | "decode"> {
   const stored = [...scan.source.columns.map(({ name }) => name), "ROWOFFSET"];
   const names = columnNamesOf(scan);
-  const positions = names.map((name) => stored.indexOf(name));
+  const width = relationOfSource(scan.source, scan.source.name).columns.length;
+  // The scales follow both the columns of a scan and those of a stored row.
+  const positions = scan.columns.map((index, at) =>
+    index < width ? stored.indexOf(names[at] as string) : stored.length + index - width,
+  );
   const ofEntry = names.map((name) => ["ROWTIME", "ROWPARTITION"].indexOf(name));
   const integers = names.flatMap((_, at) =>
     scan.source.columns[positions[at] as number]?.type.kind === "INT" ? at : [],

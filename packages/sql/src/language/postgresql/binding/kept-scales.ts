@@ -1,5 +1,5 @@
 /**
- * Carries the scales of `numeric` columns without a precision through a SELECT or a live query. Each is an integer
+ * Carries the scales of `numeric` columns without a precision through a query. Each is an integer
  * column beside its value's, which no condition, key or order reads. So the query keeps its indexes and joins. A value
  * that has lost that column is printed without trailing zeros.
  */

@@ -11,6 +11,8 @@ import { createGroupAggregator, nullGroupKeyReason } from "../../../engine/topol
 import { expandTableFunctionRows } from "../../../engine/topology/row-nodes.ts";
 import { dialectHint, standardResults, standardRows } from "../../../language/ksqldb/differences.ts";
 import type { AggregateNode, JoinNode, JoinSide, PlanNode, ReadNode } from "../../../language/planning/plan-nodes.ts";
+import { relationOfSource } from "../../../language/planning/read-source.ts";
+import { scaledColumnsOf } from "../../../language/sources/source.ts";
 import { rowValueType } from "../../../storage/formats/row-bytes.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 
@@ -34,8 +36,10 @@ export async function* executePullNode(node: PlanNode, context: PullQueryContext
   switch (node.type) {
     case "read": {
       // The scales would follow each row, and so move the columns of a join's other side.
-      const { keepsScales, ...source } = node.source;
-      yield* context.read(keepsScales ? { ...node, source } : node);
+      const { source } = node;
+      const width = relationOfSource(source, source.name).columns.length;
+      if (scaledColumnsOf(source).length === 0) yield* context.read(node);
+      else for await (const rows of context.read(node)) yield rows.map((row) => row.slice(0, width));
       return;
     }
     case "filter":

@@ -3,12 +3,15 @@
  * client: the caller passes the function that sends the request.
  */
 
+import { parseExactJson } from "@samsa/values";
 import { printIdentifier } from "../../../common/parser/names.ts";
 import { hasExactType } from "../../../common/values/postgresql-types.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
+import { scaleOf } from "../../../engine/records/record-scales.ts";
 import { relationOfSource } from "../../../language/planning/read-source.ts";
 import { dialectSetting, variableSubstitutionSetting } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
+import { scaledColumnsOf } from "../../../language/sources/source.ts";
 import { readJsonWithExactRetry } from "../../../storage/formats/json-digits.ts";
 import { jsonValueReader } from "../../../storage/formats/json-readers.ts";
 import type { LookupKey } from "./key-lookup.ts";
@@ -65,15 +68,17 @@ export function createRemoteKeyLookup(send: QueryForwarder, signal: AbortSignal)
     const dialect = columns.some(({ type }) => hasExactType(type)) ? "postgresql" : "auto";
     const body = forwardedBody(sql, dialect);
     const readers = new Map(selected.map(({ name, type }) => [name, jsonValueReader(type, name)]));
+    const scaled = scaledColumnsOf(source).map((column) => selected.findIndex(({ name }) => name === column.name));
     const rows: Row[] = [];
     for await (const line of send({ endpoint, body, signal })) {
       if (!isRowLine(endpoint, line)) continue;
+      const exact = scaled.length === 0 ? [] : (parseExactJson(line, "text") as unknown[]);
       readJsonWithExactRetry(line, true, (json) => {
         // The response has only the requested columns, which are those with a reader.
         const values = (json as unknown[]).values();
         const read = ({ name }: { readonly name: string }): SqlValue =>
           readers.get(name)?.(values.next().value) ?? null;
-        rows.push(columns.map(read));
+        rows.push([...columns.map(read), ...scaled.map((at) => scaleOf(exact[at]))]);
       });
     }
     return rows;

@@ -11,6 +11,7 @@ import { type Catalogue, emptyCatalogue } from "../../../engine/catalogue/catalo
 import { QueryErrorLog } from "../../../engine/running/query-error-log.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { dialectSetting } from "../../../language/settings/settings.ts";
+import { dialectOf } from "../../../language/settings/statement-version.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { withoutFrontier } from "../../../live-client/frontier.ts";
 import {
@@ -412,9 +413,7 @@ export class LiveQueries implements LiveSource {
       return this.#plans.find(query, version) ?? this.#plan(written, visible, { ...this.#options, properties: own });
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
-      const context = this.#contextOf(visible, own);
-      const plan = { ...context.plan, showsScales: true };
-      return this.#plans.create(query, version, { ...context, plan });
+      return this.#plans.create(query, version, this.#contextOf(visible, own));
     }
   }
 
@@ -428,7 +427,8 @@ export class LiveQueries implements LiveSource {
   }
 
   #contextOf({ catalogue }: CatalogueAndQueries, given: ReadonlyMap<string, string>): Omit<SelectContext, "text"> {
-    return { catalogue, properties: given, plan: sessionPlanContext(catalogue, this.#parts.functions, given) };
+    const plan = sessionPlanContext(catalogue, this.#parts.functions, given);
+    return { catalogue, properties: given, plan: { ...plan, showsScales: dialectOf(plan).hasExactTypes } };
   }
 
   #classify(error: unknown): Failure {
