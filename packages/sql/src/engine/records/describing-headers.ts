@@ -1,9 +1,15 @@
 /** Some headers describe the bytes of their record, so they are wrong for a record that is encoded again. */
 
 import { typesHeaderName } from "@samsa/values";
+import { nullDocumentsHeaderName } from "./null-documents.ts";
 import type { RecordHeader } from "./row-reader.ts";
 
-const describingHeaders: ReadonlySet<string> = new Set([typesHeaderName, "__key_schema_id", "__value_schema_id"]);
+const describingHeaders: ReadonlySet<string> = new Set([
+  typesHeaderName,
+  nullDocumentsHeaderName,
+  "__key_schema_id",
+  "__value_schema_id",
+]);
 
 export function withoutDescribingHeaders<Header extends RecordHeader>(headers: readonly Header[]): readonly Header[] {
   return headers.length === 0 ? headers : headers.filter(({ key }) => !describingHeaders.has(key));

@@ -42,6 +42,7 @@ import {
   type RowFormat,
 } from "../../storage/formats/row-format.ts";
 import type { SerializedKey } from "./flow.ts";
+import { nullDocumentsReader } from "./null-documents.ts";
 import { createKeyQuoter } from "./plain-keys.ts";
 
 export interface RecordHeader {
@@ -97,6 +98,7 @@ export function createRowReader(source: DataSource, needed?: readonly number[], 
     source.kind === "TABLE" &&
     source.valueFormat.name.startsWith("JSON") &&
     hasWrappedColumns(source.valueFormat, columnsWithRole(source, "value"), "value");
+  const readNullDocuments = nullDocumentsReader(columnsWithRole(source, "value"));
   return {
     keysAt,
     timeAt,
@@ -115,8 +117,10 @@ export function createRowReader(source: DataSource, needed?: readonly number[], 
       const row = newRow(width);
       if (key !== null)
         decoders.key?.(toBufferView(keyWithoutWindow(key)), row, keysAt, recordOriginFromHeaders("key", headers));
-      if (value !== undefined && !notes.isTombstone)
+      if (value !== undefined && !notes.isTombstone) {
         decoders.value(toBufferView(value), row, 0, recordOriginFromHeaders("value", headers));
+        readNullDocuments?.(row, headers);
+      }
       // A table without a key has got one later. But a deletion also lacks its key if the replica identity does.
       if (key === null && decoders.isOfTypedTable) notes.hasOtherKey = notes.operation !== "d" || followsOtherKey;
       if (key !== null && "startMs" in key) {

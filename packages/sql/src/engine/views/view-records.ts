@@ -17,6 +17,7 @@ import {
 import { structTypeOfColumns } from "../../storage/formats/typed/sql-types.ts";
 import { pickColumns } from "../dataflow/operators/operator.ts";
 import type { ProcessingLog } from "../records/graph-context.ts";
+import { nullDocumentsHeaderName, nullDocumentsWriter } from "../records/null-documents.ts";
 import type { RecordHeader } from "../records/row-reader.ts";
 import { rowBytesMax } from "./stages/change-batches.ts";
 
@@ -28,7 +29,8 @@ export interface ViewRecordFormat {
   readonly keyOf: (row: Row) => Buffer;
   readonly valueOf: (row: Row) => Buffer;
   readonly headersOf: (row: Row) => readonly RecordHeader[];
-  readonly headersFor: (hasNullKey: boolean) => readonly RecordHeader[];
+  /** `nullDocuments` is the value of that header. */
+  readonly headersFor: (hasNullKey: boolean, nullDocuments: string | undefined) => readonly RecordHeader[];
 }
 
 const out = new ByteWriter();
@@ -57,13 +59,20 @@ export function viewRecordFormat(view: DataSource, key: readonly number[], hasTy
   });
   const headers = hasTypesHeader ? [{ key: typesHeaderName, value: Buffer.from(types) }] : [];
   const nullKeyHeaders = [...headers, { key: nullKeyHeaderName, value: Buffer.from("true") }];
+  const nullDocumentsOf = nullDocumentsWriter(values);
+  const headersFor: ViewRecordFormat["headersFor"] = (hasNullKey, nullDocuments) => {
+    const usual = hasNullKey ? nullKeyHeaders : headers;
+    if (nullDocuments === undefined) return usual;
+    return [...usual, { key: nullDocumentsHeaderName, value: Buffer.from(nullDocuments) }];
+  };
   return {
     keyValuesOf,
     // A compacted topic needs a key, so that of the NULL group is the text `null`.
     keyOf: encoder(keys.length === 1 ? writeSingleKey : jsonFieldsByteWriter(keys, keyIndexes)),
     valueOf: encoder(withScales(jsonFieldsByteWriter(values, [...values.keys()]), view)),
-    headersFor: (hasNullKey) => (hasNullKey ? nullKeyHeaders : headers),
-    headersOf: (row) => (!isGenerated && keyIndexes.some((index) => row[index] === null) ? nullKeyHeaders : headers),
+    headersFor,
+    headersOf: (row) =>
+      headersFor(!isGenerated && keyIndexes.some((index) => row[index] === null), nullDocumentsOf(row)),
   };
 }
 

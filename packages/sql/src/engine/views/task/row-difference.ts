@@ -5,6 +5,7 @@ import { nullKeyHeaderName, toBufferView, typesHeaderName } from "@samsa/values"
 import { groupPrefix, type OperatorStore } from "../../../storage/stores/operator-store.ts";
 import { compareKeys } from "../../../storage/stores/sort-keys.ts";
 import type { Work } from "../../dataflow/operators/operator.ts";
+import { nullDocumentsIn } from "../../records/null-documents.ts";
 import type { RecordHeader } from "../../records/row-reader.ts";
 import type { ViewRecordFormat } from "../view-records.ts";
 
@@ -22,6 +23,7 @@ interface Change {
   /** The value of the next version. */
   value?: Buffer | null;
   timestamp?: number;
+  nullDocuments?: string | null;
 }
 
 type Entry = readonly [
@@ -30,6 +32,7 @@ type Entry = readonly [
   digest: string | null,
   value: Uint8Array | null,
   timestamp?: number | null,
+  nullDocuments?: string | null,
 ];
 
 /** Changes are sorted before they are stored, so that each block is read once for this many bytes. */
@@ -56,16 +59,20 @@ export class RowDifference {
     const change = this.#changeOf(record);
     change.value = record.value;
     change.timestamp = timestamp;
+    change.nullDocuments = nullDocumentsIn(record.headers) ?? null;
   }
 
   *save(): Work {
     for (const [name, change] of [...this.#changes].sort(([one], [other]) => compareKeys(one, other))) {
       const stored = this.#store.get(name) as Entry | undefined;
       const { key, hasNullKey, digest = stored?.[2] ?? null, value = stored?.[3] ?? null } = change;
+      const { nullDocuments = stored?.[5] ?? null } = change;
       const timestamp = change.timestamp ?? stored?.[4] ?? null;
       yield this.#store.put(
         name,
-        (digest ?? value) === null ? undefined : ([key, hasNullKey, digest, value, timestamp] satisfies Entry),
+        (digest ?? value) === null
+          ? undefined
+          : ([key, hasNullKey, digest, value, timestamp, nullDocuments] satisfies Entry),
       );
     }
     this.#changes.clear();
@@ -76,11 +83,11 @@ export class RowDifference {
   /** Removes the saved keys, and yields the record of each that differs, or else undefined. A deletion gets `newestMs`. */
   *take(newestMs: number): Generator<(ComparedRecord & { readonly timestamp: number }) | undefined, void, undefined> {
     for (const [name, entry] of this.#store.scan("\x01", "")) {
-      const [key, hasNullKey, digest, value, timestamp] = entry as Entry;
+      const [key, hasNullKey, digest, value, timestamp, nullDocuments] = entry as Entry;
       const record = {
         key: toBufferView(key),
         value: value && toBufferView(value),
-        headers: this.#format.headersFor(hasNullKey),
+        headers: this.#format.headersFor(hasNullKey, nullDocuments ?? undefined),
         timestamp: timestamp ?? newestMs,
       };
       this.#store.put(name, undefined);
@@ -102,9 +109,10 @@ export class RowDifference {
   }
 }
 
-/** It includes the types, because the same JSON can be a number or a time. */
+/** It includes the types, because the same JSON can be a number or a time, and which nulls are documents. */
 function digestOf({ value, headers }: ComparedRecord): string | null {
   if (value === null) return null;
   const types = headers.find(({ key }) => key === typesHeaderName)?.value;
-  return hash("sha256", types ? Buffer.concat([Buffer.from(types), value]) : value, "base64").slice(0, digestLength);
+  const parts = [types, nullDocumentsIn(headers)].flatMap((part) => (part ? Buffer.from(part) : []));
+  return hash("sha256", Buffer.concat([...parts, value]), "base64").slice(0, digestLength);
 }
