@@ -42,8 +42,8 @@ test("a failed migration keeps the table and the column that it has dropped", as
   );
   assert.equal(await run("SELECT note FROM orders", other), "a");
   assert.equal(await run("ROLLBACK; BEGIN; SAVEPOINT s; DROP TABLE orders; ROLLBACK TO s; COMMIT"), "");
-  const again = "DROP TABLE orders; CREATE TABLE orders (n int); INSERT INTO orders VALUES (1)";
-  assert.equal(await run(`${again}; SELECT n / 0 FROM orders`), "E:22012");
+  const again = "DROP TABLE orders; CREATE TABLE orders (n int)";
+  assert.equal(await run(`${again}; SELECT 1 / count(n) FROM orders`), "E:22012");
   assert.equal(await run("SELECT note FROM orders"), "a");
   assert.equal(await run(move), "");
   assert.equal(await run("SELECT cents FROM purchases; SELECT * FROM orders", other), "5 E:42P01");
@@ -107,14 +107,32 @@ test("a transaction gives the name of an index that it has dropped to a new one"
   assert.equal(await run("INSERT INTO slots VALUES (3, 1, 2)"), "E:23505");
 });
 
-test("a seed script runs again, and others read the former rows until its COMMIT", async () => {
-  const seed = (name: string): string => `
+test("a table with rows is not dropped and filled again in one transaction, and both remedies work", async () => {
+  await run("CREATE TABLE colours (name text); INSERT INTO colours VALUES ('red')");
+  const again = "DROP TABLE colours; CREATE TABLE colours (name text)";
+  for (const begin of ["", "BEGIN;"]) {
+    assert.equal(await run(`${begin} ${again}; INSERT INTO colours VALUES ('blue')`), "E:0A000");
+    assert.match(String(client.reports), /Use TRUNCATE/);
+    await run("ROLLBACK");
+    assert.equal(await run("SELECT * FROM colours", other), "red");
+  }
+  assert.equal(await run("TRUNCATE colours; INSERT INTO colours VALUES ('green'); SELECT * FROM colours"), "green");
+  assert.equal(await run(`BEGIN; ${again}; SELECT count(*) FROM colours`), "0");
+  assert.equal(await run("SELECT * FROM colours", other), "green");
+  assert.equal(await run("COMMIT; INSERT INTO colours VALUES ('blue'); SELECT * FROM colours"), "blue");
+  const seeding = `${again}; COMMIT; INSERT INTO colours VALUES ('pink'); SELECT * FROM colours`;
+  assert.equal(await run(seeding), "pink");
+});
+
+test("a transaction fills the tables whose CREATE waits for its COMMIT", async () => {
+  const schema = (name: string): string => `
     DROP TABLE IF EXISTS books, authors;
     DROP TYPE IF EXISTS genre;
     CREATE TYPE genre AS ENUM ('novel', '${name}');
     CREATE TABLE authors (id serial PRIMARY KEY, name text UNIQUE);
     CREATE TABLE books (author int REFERENCES authors ON DELETE CASCADE, genre genre);
-    CREATE INDEX ON books (author);
+    CREATE INDEX ON books (author)`;
+  const seed = (name: string): string => `${schema(name)};
     INSERT INTO authors (name) VALUES ('${name}'), ('gone');
     INSERT INTO authors VALUES (3, 'third');
     INSERT INTO authors (name) VALUES ('last');
@@ -123,9 +141,9 @@ test("a seed script runs again, and others read the former rows until its COMMIT
     UPDATE authors SET name = 'next' WHERE id = 4;
     SELECT setval('authors_id_seq', 20)`;
   const read = "SELECT concat(id, name, genre) FROM authors JOIN books ON author = id ORDER BY id";
-  assert.equal(await run(seed("a")), "20");
+  assert.equal(await run(schema("a")), "");
   assert.equal(await run(`BEGIN; ${seed("b")}; ${read}`), "20 1bb 3thirdb 4nextb");
-  assert.equal(await run(read, other), "1aa 3thirda 4nexta");
+  assert.equal(await run(read, other), "");
   const refused = {
     "INSERT INTO authors VALUES (1)": "E:23505",
     "INSERT INTO authors (name) VALUES ('next')": "E:23505",
@@ -140,8 +158,9 @@ test("a seed script runs again, and others read the former rows until its COMMIT
   assert.equal(await run(read, other), "1bb 3thirdb 4nextb");
   assert.equal(await run("INSERT INTO authors (name) VALUES ('new') RETURNING id", other), "21");
   const further = "CREATE TABLE prizes (author int REFERENCES authors DEFERRABLE INITIALLY DEFERRED)";
+  assert.equal(await run(schema("b")), "");
   assert.equal(await run(`${seed("c")}; ${further}; INSERT INTO prizes VALUES (2)`), "20 E:23503");
-  assert.equal(await run(read), "1bb 3thirdb 4nextb");
+  assert.equal(await run(read), "");
   assert.equal(await run(`${seed("c")}; ${further}; INSERT INTO prizes VALUES (1)`), "20");
   assert.equal(await run(`${read}; SELECT * FROM prizes`, other), "1cc 3thirdc 4nextc 1");
 });
@@ -151,7 +170,7 @@ test("a table is rebuilt through a second one, with a parent that stays", async 
   await run("INSERT INTO teams VALUES (1); INSERT INTO players VALUES (5, 1)");
   const rebuild = `
     CREATE TABLE saved (id int, team int); INSERT INTO saved SELECT * FROM players; DROP TABLE players;
-    CREATE TABLE players (id bigint, team int REFERENCES teams); INSERT INTO players SELECT * FROM saved;
+    CREATE TABLE players (id bigint, team int REFERENCES teams); COMMIT; INSERT INTO players SELECT * FROM saved;
     ALTER TABLE players RENAME id TO number; INSERT INTO teams VALUES (2); INSERT INTO players VALUES (6, 2);
     ALTER TABLE players ADD PRIMARY KEY (number); DROP TABLE saved`;
   assert.equal(await run(rebuild), "", String(client.reports));

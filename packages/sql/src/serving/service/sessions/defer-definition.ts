@@ -103,20 +103,23 @@ export async function deferDefinition(
   // At COMMIT, a violation would come after the rows and the earlier definitions.
   if (addition !== undefined) await lockAndCheck(addition);
   const addsConstraints = addition !== undefined;
-  const newTable = newTableOf(statement, outcome, deferred.length);
+  const newTable = await newTableOf(statement, outcome, deferred.length, { committed, kafka });
   transaction.deferred = [...deferred, { apply, run, addsConstraints, newTable, unusable: isUsable ? [] : redefined }];
   return outcome.message;
 }
 
 /** Its records must be valid in the topic that it gets, so they need no schema and no earlier rows. */
-function newTableOf(
+async function newTableOf(
   statement: CatalogueStatement,
   { catalogue, newTopic }: StatementOutcome,
   number: number,
-): UncommittedTable | undefined {
+  { committed, kafka }: Pick<WriteContext, "kafka"> & { readonly committed: Catalogue },
+): Promise<UncommittedTable | undefined> {
   const table = statement.type === "create source" ? catalogue.sources.get(statement.name.name) : undefined;
   if (table?.kind !== "TABLE" || newTopic?.isAdopted !== false || !hasJsonFields(table)) return undefined;
-  return { name: table.name, topic: uncommittedTopicOf(table.topic, number), highest: new Map() };
+  const former = committed.sources.get(table.name);
+  const replacesRows = former !== undefined && (await hasRecords(kafka, former.topic));
+  return { name: table.name, topic: uncommittedTopicOf(table.topic, number), highest: new Map(), replacesRows };
 }
 
 /** For a DROP of several names, the outcome is that of the last. */

@@ -49,7 +49,7 @@ import type { SelectOptions } from "../selects/start-select.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
 import { commitLoads } from "./commit-loads.ts";
 import { awaitOwnWrites, ownRowsOptions } from "./own-writes.ts";
-import { committedSourceOf, uncommittedTableOf } from "./planned-catalogue.ts";
+import { committedSourceOf, refilledTableError, uncommittedTableOf } from "./planned-catalogue.ts";
 import { createRowErrorLog } from "./row-error-log.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
 import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withOwner } from "./write-owner.ts";
@@ -215,6 +215,7 @@ async function addRecords(
   );
   const rows = (await runInSlices(sorting, world.clock)).map(({ key }) => key);
   const uncommitted = uncommittedTableOf(source, session);
+  if (uncommitted?.replacesRows && written.length > 0) throw refilledTableError(uncommitted);
   if (!uncommitted && !(await lease.lock(rows, lockWaitOf(session, options.signal)))) throw new ReadOutdated();
   // A row that it has waited for can have a field that the plan would not write back.
   const committed = committedSourceOf(source);

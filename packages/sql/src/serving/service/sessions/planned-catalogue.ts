@@ -63,6 +63,14 @@ export function uncommittedTableOf({ topic }: DataSource, session: Session): Unc
   return deferred?.find(({ newTable }) => newTable?.topic === topic)?.newTable;
 }
 
+/** COMMIT would drop the former rows before it writes the new ones. Readers would find none in between, also after a crash. */
+export function refilledTableError({ name }: UncommittedTable): Error {
+  return conditionError(
+    "feature_not_supported",
+    `${defaultSpelling(name)} cannot be dropped, created again and filled in one transaction. Use TRUNCATE and ALTER TABLE to replace its rows atomically, or put a COMMIT before this statement.`,
+  );
+}
+
 export function changedNames(before: Catalogue, after: Catalogue): string[] {
   return (["sources", "plainViews", "types"] as const).flatMap((part) =>
     [...new Set([...(before[part]?.keys() ?? []), ...(after[part]?.keys() ?? [])])].filter(

@@ -30,6 +30,8 @@ export interface UncommittedTable {
   readonly topic: string;
   /** By the names of its serial columns, the highest numbers that it has given out. */
   readonly highest: Map<string, bigint>;
+  /** The transaction has dropped a table of that name with rows. */
+  readonly replacesRows: boolean;
 }
 
 /** Takes back something that a definition has added at once. */
