@@ -106,7 +106,6 @@ for (const [name, tableProperties, viewProperties] of [
       ["SELECT concat(total, '|', most) FROM @_teams ORDER BY total", "1.5|1.5 4.000|2.500"],
       ["SELECT price FROM @_prices WHERE price = 1.500 AND n = 2", "1.50"],
       ["SELECT twice FROM @_next ORDER BY 1", "3.0 8.000"],
-      ["SELECT total FROM @_teams WHERE team = 1 EMIT CHANGES LIMIT 1", "4.000"],
       ["DELETE FROM @ WHERE id = 2; UPDATE @ SET price = 1.5000 WHERE id = 3", ""],
       ["SELECT total FROM @_teams ORDER BY team", "1.50 1.5000"],
       ["SELECT price FROM @_prices WHERE n = 2", "1.5000"],
@@ -116,13 +115,11 @@ for (const [name, tableProperties, viewProperties] of [
       assert.equal(await run(text.replaceAll("@", name)), expected, `${text}: ${client.reports}`);
   });
 
-test("a stream keeps the scale, also in a push query and in the windows of a view", async () => {
+test("a stream keeps the scale, also in the windows of a view", async () => {
   await run("CREATE STREAM sales (at timestamptz, price numeric, WATERMARK FOR at AS at - interval '1 second')");
   await run("INSERT INTO sales VALUES ('2026-01-01Z', 1.50), ('2026-01-01Z', 2.0)");
   await run(`CREATE MATERIALIZED VIEW daily AS SELECT window_start, sum(price) AS total
     FROM TUMBLE(sales, at, interval '1 day') GROUP BY window_start, window_end`);
   assert.equal(await run("SELECT price FROM sales ORDER BY price"), "1.50 2.0", String(client.reports));
   assert.equal(await run("SET samsa.fresh = on; SELECT total FROM daily"), "3.50", String(client.reports));
-  await run("SET auto.offset.reset = earliest");
-  assert.equal(await run("SELECT price FROM sales WHERE price < 2 EMIT CHANGES LIMIT 1"), "1.50");
 });

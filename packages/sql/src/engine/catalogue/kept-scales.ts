@@ -1,7 +1,6 @@
-/** Decides which tables and streams with their own topic keep the scales of their numbers. See `scaledColumnsOf`. */
+/** Decides which tables and streams in JSON keep the scales of their numbers. See `scaledColumnsOf`. */
 
 import { versionOf } from "../../language/settings/statement-version.ts";
-import { hasJsonFields } from "../../language/sources/source.ts";
 import { type Catalogue, withSource } from "./catalogue.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
 
@@ -14,9 +13,9 @@ export function withKeptScales(
   let { catalogue } = outcome;
   for (const source of outcome.catalogue.sources.values()) {
     const old = before.sources.get(source.name);
-    if (source === old || source.keepsScales || !source.ownsTopic) continue;
-    const { name, isWrapped } = source.valueFormat;
-    const hasFields = source.kind === "TABLE" ? hasJsonFields(source) : name === "JSON" && isWrapped !== false;
+    // A connector's table has KEEP_SCALES instead.
+    if (source === old || source.keepsScales || source.declaration === undefined || source.envelope) continue;
+    const hasFields = source.valueFormat.name === "JSON" && source.valueFormat.isWrapped !== false;
     if (hasFields && (old === undefined ? versionOf(options).keepsScales : old.keepsScales))
       catalogue = withSource(catalogue, { ...source, keepsScales: true });
   }

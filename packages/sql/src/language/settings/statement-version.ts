@@ -53,7 +53,7 @@ const version1 = {
   sharesTasks: false,
   /** A new table is stored unless it has STORED = false, and a replaced one stays as it is. */
   storesTables: false,
-  /** A new view, and a new table or stream with its own topic, keep the trailing zeros of each `numeric`. */
+  /** A new view, and a new table or stream in JSON, keep the trailing zeros of each `numeric`. */
   keepsScales: false,
   /** The settings whose default for a persistent query is not that of `sessionSettings`. */
   queryDefaults: { "processing.guarantee": "at_least_once", "samsa.watermarks": "false" } as Record<string, string>,

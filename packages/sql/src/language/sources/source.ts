@@ -44,7 +44,7 @@ export interface DataSource {
   readonly collations?: ReadonlyMap<string, string>;
   /** By the same names, the labels of MySQL's ENUM columns. */
   readonly labels?: ReadonlyMap<string, readonly string[]>;
-  /** By KEEP_SCALES, or by the version that has created its own topic or its view. See `scaledColumnsOf`. */
+  /** By KEEP_SCALES, or by the version that has created it. See `scaledColumnsOf`. */
   readonly keepsScales?: true;
   /** The source has an envelope, or is the result of a query over such a source, directly or not. */
   readonly isOfDatabase?: true;

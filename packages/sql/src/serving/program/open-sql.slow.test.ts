@@ -80,3 +80,31 @@ test("insert writes all rows of an array or none, and keeps the zeros of a numer
   await assert.rejects(db.insert("parts", [{ id: 2, price: 2 }, valid].values()), /Duplicate key/);
   assert.deepEqual(await db.all`SELECT * FROM parts ORDER BY id`, [valid, { id: 2, price: "2" }]);
 });
+
+test("push queries and live queries keep the zeros of a numeric, also in a key", async (t) => {
+  await using opened = await openSql({ ...options, serviceId: "zeros" });
+  const db = opened.with({ properties: { "auto.offset.reset": "earliest" } });
+  await db.run`CREATE TABLE fees (id int PRIMARY KEY, fee numeric); CREATE STREAM paid (fee numeric);
+    CREATE MATERIALIZED VIEW by_fee AS SELECT fee, sum(fee) AS total FROM fees GROUP BY fee;
+    CREATE MATERIALIZED VIEW kinds WITH (RETENTION_MS = 86400000) AS SELECT fee FROM paid;
+    INSERT INTO fees VALUES (1, 1.50); INSERT INTO paid VALUES (2.50);`;
+  assert.deepEqual(await db.all`SELECT fee FROM paid EMIT CHANGES LIMIT 1`, [{ fee: "2.50" }]);
+  assert.deepEqual(await db.all`SELECT fee FROM kinds EMIT CHANGES LIMIT 1`, [{ fee: "2.50" }]);
+  const pushed = [
+    db.changes`SELECT fee, total FROM by_fee EMIT CHANGES`,
+    db.changes`SELECT fee, sum(fee) AS total FROM fees GROUP BY fee EMIT CHANGES`,
+  ];
+  for (const changes of pushed)
+    assert.deepEqual((await changes.next()).value, { row: { fee: "1.50", total: "1.50" }, isDeletion: false });
+  const live = db.live`SELECT total FROM by_fee`;
+  t.after(live.subscribe(() => {}));
+  const expectTotal = (total: string) =>
+    t.waitFor(() => assert.deepEqual(live.getSnapshot().rows, [{ total }]), { timeout: 60_000 });
+  await expectTotal("1.50");
+  await db.run`INSERT INTO fees VALUES (2, 1.5)`;
+  await expectTotal("3.00");
+  for (const changes of pushed) {
+    assert.deepEqual((await changes.next()).value, { row: { fee: "1.50", total: "3.00" }, isDeletion: false });
+    await changes.return();
+  }
+});
