@@ -70,3 +70,27 @@ test("a scale is read from a text and from a VariableScaleDecimal, up to the pla
   const prices = ["1.50", "100", "-0.000", "NaN", null, { scale: 3, value: "Bdw=" }, `1.${"0".repeat(50)}`];
   assert.deepEqual(prices.map(scaleOf), [2, null, 3, null, null, 3, 40]);
 });
+
+test("a view keeps scales unless 0.12 has created it, and the distinct rows of a stream still only accumulate", async () => {
+  const { service, run, tableOf } = openShop();
+  await run("CREATE STREAM paid (fee numeric) WITH (KAFKA_TOPIC = 'paid')");
+  service.version = 4;
+  await run("CREATE MATERIALIZED VIEW earlier AS SELECT fee FROM paid");
+  service.version = postgresqlVersion;
+  await run(`CREATE MATERIALIZED VIEW later AS SELECT fee FROM paid;
+    CREATE MATERIALIZED VIEW kinds AS SELECT DISTINCT fee FROM paid;
+    CREATE MATERIALIZED VIEW groups AS SELECT fee FROM paid GROUP BY fee;
+    INSERT INTO paid VALUES (1.50), (1.500)`);
+  const valuesOf = (topic: string): string =>
+    service
+      .records(topic)
+      .map(({ value }) => value)
+      .join(" ");
+  assert.deepEqual(["earlier", "later", "kinds", "groups"].map(valuesOf), [
+    '{"fee":1.5} {"fee":1.5}',
+    '{"fee":1.50} {"fee":1.500}',
+    '{"fee":1.5}',
+    '{"fee":1.5}',
+  ]);
+  assert.deepEqual([tableOf("KINDS").view?.isAppendOnly, tableOf("GROUPS").view?.isAppendOnly], [true, true]);
+});

@@ -26,7 +26,7 @@ import {
   tupleType,
   withoutRow,
 } from "../relations/scalar.ts";
-import { greatestScales } from "./kept-scales.ts";
+import { dropsScalesOfGroups, forgetLostScales, greatestScales } from "./kept-scales.ts";
 import type { BindContext } from "./scope.ts";
 
 /** Throws StatementError if the type cannot be compared. */
@@ -69,7 +69,7 @@ export function distinctRows(
   node: SyntaxNode,
   input: Relation,
   columns: readonly Column[],
-  context: Pick<BindContext, "scales" | "plan">,
+  context: Pick<BindContext, "scales" | "plan" | "kind">,
   outerKeys: readonly Column[] = [],
 ): Relation {
   const [relation, keys] = withGroupingKeys(node, input, columns, context);
@@ -77,9 +77,14 @@ export function distinctRows(
     .filter((column) => !keys.includes(column))
     .map((column) => ({ column, isDescending: false, areNullsFirst: false }));
   const all = [...outerKeys, ...keys];
-  return order.length === 0
-    ? aggregate(relation, all, greatestScales(keys, context.scales))
-    : firstRows(relation, all, order, 1)[0];
+  if (order.length > 0) return firstRows(relation, all, order, 1)[0];
+  const groups = aggregate(
+    relation,
+    all,
+    dropsScalesOfGroups(relation, context) ? [] : greatestScales(keys, context.scales),
+  );
+  forgetLostScales(groups, context.scales);
+  return groups;
 }
 
 /** Returns the value itself if it is its own key. */

@@ -11,7 +11,7 @@ import { bindAggregateCall, bindAggregateCalls, isAggregateCall } from "./aggreg
 import { hasSpellings } from "./comparable.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 import { aggregateSets, bindGroupingCall, type GroupingSets } from "./grouping-sets.ts";
-import { forgetLostScales, groupScaleCall, withScales } from "./kept-scales.ts";
+import { dropsScalesOfGroups, forgetLostScales, groupScaleCall, withScales } from "./kept-scales.ts";
 import { findOuterAggregates, requireOwnAggregate } from "./outer-aggregates.ts";
 import { overWholeSessions } from "./session-groups.ts";
 
@@ -59,7 +59,8 @@ export function bindGroups(
   const spelled = keys.filter(
     ({ column }) => hasSpellings(column.type, binder.context) && !sets.flat().includes(column),
   );
-  const scaled = keys.filter(({ column }) => scales.has(column));
+  const dropsScales = calls.length === 0 && dropsScalesOfGroups(binder.relation, binder.context);
+  const scaled = dropsScales ? [] : keys.filter(({ column }) => scales.has(column));
   const own = calls.map((call) => withScales(call, binder));
   const all = [
     ...own.flatMap((each) => each.calls),

@@ -50,6 +50,13 @@ export function greatestScales(columns: readonly Column[], scales: KeptScales): 
   });
 }
 
+/**
+ * Whether groups without aggregates lose the scales of their keys. A later row with more zeros would change the group
+ * of a stream, which then could not be the input of a window.
+ */
+export const dropsScalesOfGroups = ({ isAppendOnly }: Relation, { kind }: Pick<BindContext, "kind">): boolean =>
+  isAppendOnly && kind !== "pull";
+
 /** An aggregate can pass on a value without its scale. */
 export function forgetLostScales({ columns }: Relation, scales: KeptScales): void {
   for (const [column, scale] of scales) if (columns.includes(column) && !columns.includes(scale)) scales.delete(column);
