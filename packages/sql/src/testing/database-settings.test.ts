@@ -90,6 +90,7 @@ test("searches in a text follow the collations of MySQL as far as it does", asyn
   insert("public.people", { id: "D", name: "Éß a" });
   const positions = ["A", "è", "e", "ss", "ß ", "a ", ""].map((part) => `strpos(name, '${part}')`);
   assert.equal(await select(`SELECT ${positions} FROM people WHERE id = 'D'`), "[4,1,0,2,2,0,1]");
+  assert.equal(await select("SELECT strpos('xeñ' || name, 'É') FROM people WHERE id = 'a'"), "[2]");
   assert.equal(
     await select(`SELECT position('N' IN name), name ~ '^A', replace(name, 'N', ''), regexp_replace(name, 'N', '', 'g'),
       strpos(name COLLATE "C", 'N'), strpos(id, 'B'), id ~ 'B' FROM people WHERE id = 'b'`),

@@ -37,16 +37,20 @@ export function foldingIn(collation: Collation, signs = ""): (text: string) => s
   return (text) => Array.from(text, (character) => byCharacter.get(character) ?? fold(character)).join("");
 }
 
-/** MySQL's LOCATE compares the part with each substring that has as many bytes. So `é` matches `È`, but not `e`. */
+/** MySQL's LOCATE compares the part with each substring that has as many bytes. So `é` matches `È`, but `e` does not. */
 export function positionIn(collation: Collation): (text: string, part: string) => number {
   const keyOf = unpaddedKeysOf(collation);
   const bytesOf = collation.name.startsWith("utf8") ? Buffer.byteLength : (text: string) => text.length;
+  // These collations ignore a character that the substring cuts, and the others then find no match.
+  const ignoresCutCharacter = /_0900_|_unicode_/.test(collation.name);
   return (text, part) => {
     if (part === "") return 1;
     const [characters, wanted, wantedBytes] = [[...text], keyOf(part), bytesOf(part)];
     for (let start = 0, end = 0, bytes = 0; start < characters.length; start++) {
       while (bytes < wantedBytes && end < characters.length) bytes += bytesOf(characters[end++] as string);
-      if (bytes === wantedBytes && keyOf(characters.slice(start, end).join("")) === wanted) return start + 1;
+      const isCut = bytes > wantedBytes;
+      const isCompared = isCut ? ignoresCutCharacter : bytes === wantedBytes;
+      if (isCompared && keyOf(characters.slice(start, end - Number(isCut)).join("")) === wanted) return start + 1;
       bytes -= bytesOf(characters[start] as string);
     }
     return 0;
