@@ -59,9 +59,13 @@ test("qualified, inherited and partitioned tables have PostgreSQL's rows, also a
     "SELECT * FROM payments WHERE id = 1",
     "SELECT * FROM ONLY payments",
     "SELECT * FROM events",
-    "SELECT table_name::text FROM information_schema.tables WHERE table_schema IN ('billing', 'drizzle')",
+    "SELECT table_name::text FROM information_schema.tables WHERE table_schema = 'billing'",
   ];
   for (const query of queries) await assertSame(query);
+  assert.equal(
+    await read("SELECT table_name::text FROM information_schema.tables WHERE table_name LIKE '%migrations'"),
+    "",
+  );
   await database.unsafe(`INSERT INTO auth.users VALUES (2, 'bo@x'); UPDATE payments SET cents = cents * 2;
     UPDATE billing."Invoice" SET status = 'open'; UPDATE events SET day = 12 WHERE day = 1; UPDATE "user" SET rowtime = 'night'`);
   await servers.replace(0);
