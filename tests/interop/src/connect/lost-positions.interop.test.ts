@@ -162,6 +162,13 @@ describe("a lost position", { concurrency: true }, () => {
     await assertFails("recreated", topic, /another server or database/);
   });
 
+  test("a copy of PostgreSQL fails if its publication is gone too, which may have had column lists", async () => {
+    const topic = await copyAndStop(postgresSource, "unpublished");
+    await dropSlot("unpublished");
+    await inPostgres("unpublished", "DROP PUBLICATION samsa_unpublished");
+    await assertFails("unpublished", topic, /was dropped/);
+  });
+
   test("a copy of PostgreSQL fails with another slot.name, because its earlier slot would stay", async () => {
     const topic = await copyAndStop(postgresSource, "renamed");
     const config = JSON.parse(await connector("GET", "renamed/config"));

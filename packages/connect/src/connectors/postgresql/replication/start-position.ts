@@ -79,7 +79,7 @@ export async function resolveStoredPosition(
   { database: identity, timelines }: ServerIdentity,
 ): Promise<StartPosition | undefined> {
   const { config } = context;
-  const { database, slot } = replication;
+  const { database, slot, publication } = replication;
   const stored = sourceOffsetToWalPosition(offset);
   if (offset === undefined || stored === undefined) return undefined;
   const state = await slot.state();
@@ -87,11 +87,14 @@ export async function resolveStoredPosition(
   if (identity !== undefined && (offset.samsa_database ?? identity) !== identity) {
     throw new PositionLost(`the stored position belongs to another server or database. ${resnapshotHint}`);
   }
+  // A new publication would lack the column lists and row filters of a dropped one, and so copy what these kept out.
+  const expired = async (message: string): Promise<PositionLost> =>
+    (await publication.state()) === undefined ? new PositionLost(message) : new PositionExpired(message);
   if (state === undefined) {
     const message = `the replication slot ${slot.name} was dropped, and changes were lost. ${resnapshotHint}`;
     // After a change of slot.name, the earlier slot would keep the database's log for ever.
     const isKnown = identity !== undefined && offset.samsa_database === identity && offset.samsa_slot === slot.name;
-    throw isKnown ? new PositionExpired(message) : new PositionLost(message);
+    throw isKnown ? await expired(message) : new PositionLost(message);
   }
   const writtenLsn = BigInt(offset.samsa_written_lsn ?? furthestLsnOf(stored));
   const sharedLsn = findSharedLogEnd(offset, timelines, state.confirmedLsn);
@@ -101,7 +104,7 @@ export async function resolveStoredPosition(
       : { position: stored, origin: "stored", writtenLsn, warnings: [] };
   const { lsn } = start.position;
   if (state.isLost || (isOffsetWrittenBySamsa(offset) && state.confirmedLsn > lsn)) {
-    throw new PositionExpired(
+    throw await expired(
       `the replication slot ${slot.name} no longer has the changes since the last stop. ${resnapshotHint}`,
     );
   }
