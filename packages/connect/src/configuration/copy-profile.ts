@@ -30,8 +30,14 @@ export const publishesDefinitions = (written: StringMap): boolean =>
 const transformNamesOf = (config: StringMap): string[] =>
   (config.transforms ?? "").split(",").map((name) => name.trim());
 
-export const hasOutbox = (config: StringMap): boolean =>
-  transformNamesOf(config).some((name) => findPlugin([outboxEventRouter], config[`transforms.${name}.type`] ?? ""));
+const outboxTransformsOf = (config: StringMap): string[] =>
+  transformNamesOf(config).filter((name) => findPlugin([outboxEventRouter], config[`transforms.${name}.type`] ?? ""));
+
+export const hasOutbox = (config: StringMap): boolean => outboxTransformsOf(config).length > 0;
+
+/** Whether all rows of the source become events, so that it has no copies. */
+export const hasOnlyOutbox = (config: StringMap): boolean =>
+  outboxTransformsOf(config).some((name) => !config[`transforms.${name}.predicate`]);
 
 /** Whether the source is an outbox, or an archive: its topics keep what the tables have lost. */
 export function keepsHistory(config: StringMap): boolean {

@@ -25,6 +25,7 @@ const storedMax = 200;
 const currentMax = 100;
 const tracedMax = 10;
 const detailLengthMax = 2000;
+const codesOfCopies: readonly ProblemCode[] = ["rows-outdated", "rows-not-deleted", "partition-rewritten"];
 
 export interface TaskProblemsOptions {
   readonly storage: Pick<WorkerStorage, "offsets" | "storeOffsets">;
@@ -34,6 +35,8 @@ export interface TaskProblemsOptions {
   readonly taskCount: number;
   /** A hash of the connector's settings. */
   readonly settings: string;
+  /** Its rows become events. So no copy can differ from a table, and a snapshot repairs without a truncate record. */
+  readonly hasOnlyOutbox?: boolean;
   readonly logger: Logger;
   readonly hide: (text: string) => string;
   readonly onChange: () => void;
@@ -104,6 +107,7 @@ export class TaskProblems implements ProblemReporter {
   }
 
   readonly raise = (problem: RaisedProblem): void => {
+    if (this.#options.hasOnlyOutbox && codesOfCopies.includes(problem.code)) return;
     this.#snapshots.get(problem.subject)?.add(problem.code);
     if (needsAllTables(problem)) this.#raisedAfter.set(problemKey(problem), this.#snapshotCount);
     const known = this.#known.get(problemKey(problem)) ?? [];
@@ -174,7 +178,8 @@ export class TaskProblems implements ProblemReporter {
     this.#lastSnapshots.set(table, { number: ++this.#snapshotCount, isRepaired: false });
   }
 
-  endSnapshot(table: string, { hasTruncated, listTables }: SnapshotResult): void {
+  endSnapshot(table: string, { listTables, ...result }: SnapshotResult): void {
+    const hasTruncated = result.hasTruncated || this.#options.hasOnlyOutbox === true;
     const later = this.#snapshots.get(table);
     this.#snapshots.delete(table);
     for (const code of problemCodes) {

@@ -109,6 +109,11 @@ export interface SourceInterceptor {
   };
   /** Set if the source reads a table again when its topic differs. It resolves when the signal is aborted. */
   readonly repair?: (options: TableRepairOptions) => Promise<void>;
+  /** See `PublishedEvents`. */
+  readonly published?: {
+    without(records: readonly OutgoingRecord[]): Promise<OutgoingRecord[]>;
+    noteCommitted(records: readonly OutgoingRecord[]): void;
+  };
   readonly routing: TopicRouting;
   /** Returns the record to write. */
   transformed(given: ConnectRecord, changed: ConnectRecord | undefined): ConnectRecord | undefined;

@@ -443,6 +443,7 @@ class SourceTask {
     // It reports changed keys, which must be known before keys are deleted.
     const notes = await this.#options.interceptor.takeNotes();
     toSend = (await this.#options.interceptor.topics?.beforeSend(toSend, this.#sendAlone)) ?? toSend;
+    toSend = (await this.#options.interceptor.published?.without(toSend)) ?? toSend;
     const lastBatches = [...new Map(batches.map((batch) => [batch.partitionId, batch])).values()];
 
     const sharedNotes = notes.map((each) => ({
@@ -463,6 +464,7 @@ class SourceTask {
         toSend = this.#replaced(toSend, refused);
       }
     }
+    this.#options.interceptor.published?.noteCommitted(toSend);
     if (!this.#isStartDeferred) this.#context.progress.worked();
     counts.records += toSend.filter(({ given }) => given !== undefined).length;
     const newest = batches.at(-1)?.records.at(-1)?.timestampMs;

@@ -5,8 +5,10 @@
  * Invariant: only one change is carried out at a time, and the tasks of an older configuration have ended before those
  * of a newer one start.
  */
+
 import type { Logger } from "@samsa/env";
 import { type ConnectorConfiguration, readConnectorConfiguration } from "../configuration/connector-configuration.ts";
+import { hasOnlyOutbox } from "../configuration/copy-profile.ts";
 import { formatSettingError } from "../configuration/describe-settings.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import { isClearedByRestart } from "../problems/cleared-by-restart.ts";
@@ -180,6 +182,7 @@ export class ConnectorTasks {
       connector: this.#name,
       taskCount: startedFor?.tasks.length ?? 1,
       settings: shortJsonHash(settingsMatchingPattern(configuration, /./)),
+      hasOnlyOutbox: hasOnlyOutbox(configuration.written),
       logger: this.#logger,
       publish: (reported) => this.#report(task, reported),
     });

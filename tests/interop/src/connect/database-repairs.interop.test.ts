@@ -109,7 +109,8 @@ for (const [kind, settings, topic] of [
     const count = async () => (await readTopicValues(kafka, topic.replace("NAME", shop.name))).split("\n").length;
     await eventually(async () => assert.equal(await count(), 3));
     await shop.sql.unsafe("TRUNCATE high; DROP TABLE low");
-    await shop.untilStatus(/^(?=.*was truncated).*dropped or detached/);
+    // An outbox has no copies that could keep those rows.
+    if (kind === "an archive") await shop.untilStatus(/^(?=.*was truncated).*dropped or detached/);
     // A repair would be requested before the survey that finds this.
     await shop.sql.unsafe("CREATE TABLE unread (id int)");
     await shop.untilStatus(/public.unread has no primary key/);
