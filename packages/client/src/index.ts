@@ -123,7 +123,14 @@ export type { CompressionName, ProducerOptions } from "./producer/producer-optio
 export type { Transaction } from "./producer/transactions/transaction.ts";
 export type { DeadJob, DeadJobsOptions } from "./queue/dead-jobs.ts";
 export type { Queue } from "./queue/queue.ts";
-export type { AddJobOptions, EmptyQueueOptions, Job, QueueOptions, WorkOptions } from "./queue/queue-options.ts";
+export type {
+  AddJobOptions,
+  EmptyQueueOptions,
+  Job,
+  QueueOptions,
+  RecurringJob,
+  WorkOptions,
+} from "./queue/queue-options.ts";
 export type { QueueCounts } from "./queue/queue-state.ts";
 export type { ShareConsumer } from "./share-consumer/share-consumer.ts";
 export type { ShareConsumerOptions } from "./share-consumer/share-consumer-options.ts";

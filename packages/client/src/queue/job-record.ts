@@ -5,6 +5,10 @@ import type { ReceivedRecord } from "../consumer/received-record.ts";
 export const delayedTopicOf = (queue: string): string => `${queue}.delayed`;
 export const deadTopicOf = (queue: string): string => `${queue}.dead`;
 export const removedTopicOf = (queue: string): string => `${queue}.dead.removed`;
+export const recurringTopicOf = (queue: string): string => `${queue}.recurring`;
+
+/** The due time of a recurring job, in milliseconds since 1970. Unlike `samsa.job.at`, a retry keeps it. */
+export const dueTimeHeader = "samsa.recurring.at";
 
 /** Each level is a partition of the topic for delayed jobs. */
 export const delayLevels = 20;

@@ -18,7 +18,7 @@ import type { ShareConsumer, UndecodedRecordHandler } from "../share-consumer/sh
 import { messageOfThrown, stackOf } from "../stack-of.ts";
 import { createRecordOrigin, prepareDeserialization } from "../values/prepare-record.ts";
 import { bytes, decodeValue, type ValueType } from "../values/value-type.ts";
-import { copyJob, type JobFields, readJobFields, type StoredJob } from "./job-record.ts";
+import { copyJob, dueTimeHeader, type JobFields, readJobFields, type StoredJob } from "./job-record.ts";
 import { failingDelivery, type JobRun, JobRuns } from "./job-runs.ts";
 import type { JobWriter } from "./job-writer.ts";
 import type { Job, WorkOptions } from "./queue-options.ts";
@@ -35,7 +35,7 @@ export interface JobRunnerContext<Value> {
   readonly type: ValueType<Value>;
 }
 
-type WorkSettings = Required<Omit<WorkOptions, "timeoutMs" | "removeFinished">>;
+type WorkSettings = Required<Omit<WorkOptions, "recurring" | "removeFinished" | "timeoutMs">>;
 
 interface Running {
   readonly run: JobRun;
@@ -175,11 +175,13 @@ export class JobRunner<Value> implements UndecodedRecordHandler {
       throw new PermanentError(messageOf(error), { cause: error });
     }
     const runs = this.#runs;
+    const dueTime = record.headers[dueTimeHeader];
     return handler({
       id,
       value,
       headers: record.headers,
       attempt: attempt.attempt,
+      ...(dueTime && { dueAtMs: Number(dueTime.toString()) }),
       get signal() {
         return runs.signalOf(run);
       },

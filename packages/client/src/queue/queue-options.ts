@@ -3,10 +3,13 @@
 import {
   abortSignalRule,
   booleanRule,
+  isObject,
   minimumRule,
   type OptionRules,
   objectRule,
   oneOfRule,
+  requiredRule,
+  stringRule,
   wholeNumberRule,
 } from "../check-options.ts";
 import type { CallOptions } from "../cluster/deadline.ts";
@@ -33,8 +36,20 @@ export interface AddJobOptions extends CallOptions {
   readonly transaction?: Transaction<any, any>;
 }
 
+/** A job that the workers of a queue add at each due time. */
+export interface RecurringJob<Value = unknown> {
+  /** The due times, such as `30 2 * * *`: minute, hour, day, month and weekday. A sixth field in front has the second. */
+  readonly cron: string;
+  /** The time zone of `cron`, such as `Europe/Oslo`; UTC by default. */
+  readonly timeZone?: string;
+  /** The value of each job; `{}` by default. */
+  readonly value?: Value;
+  /** Which due times get a job afterwards, if no worker ran then: `all` by default, or only the `last` one. */
+  readonly missed?: "all" | "last";
+}
+
 /** The options of `queue.work`. */
-export interface WorkOptions {
+export interface WorkOptions<Value = never> {
   /** The number of jobs that this worker runs at a time; 10 by default. */
   readonly concurrency?: number;
   /** After so many failed attempts a job is dead; 10 by default. */
@@ -55,6 +70,11 @@ export interface WorkOptions {
    * another group that reads the queue's topic.
    */
   readonly removeFinished?: boolean;
+  /**
+   * Jobs that are added once for each due time, however many workers have them, by their names. There are none by
+   * default. Such a job has the id `NAME@TIME`.
+   */
+  readonly recurring?: Readonly<Record<string, RecurringJob<Value>>>;
 }
 
 /** Selects the jobs that are deleted from a queue. */
@@ -71,12 +91,15 @@ export interface Job<Value> {
   readonly headers: RecordHeaders;
   /** 1 for the first attempt. */
   readonly attempt: number;
+  /** The time for which a recurring job was added, in milliseconds since 1970. Other jobs have none. */
+  readonly dueAtMs?: number;
   /** Aborts at the timeout, and when the job's lock is lost, because another worker may then run the job. */
   readonly signal: AbortSignal;
 }
 
 /** A hundred years. */
 const delayMsMax = 3_155_760_000_000;
+const recurringJobsMax = 1000;
 
 export const queueOptionRules: OptionRules<QueueOptions<never>> = { value: objectRule };
 
@@ -89,7 +112,7 @@ export const addJobOptionRules: OptionRules<AddJobOptions> = {
   signal: abortSignalRule,
 };
 
-export const workOptionRules: OptionRules<WorkOptions> = {
+export const workOptionRules: OptionRules<WorkOptions<unknown>> = {
   concurrency: wholeNumberRule(1),
   attempts: minimumRule(1),
   backoffMs: minimumRule(0),
@@ -97,4 +120,18 @@ export const workOptionRules: OptionRules<WorkOptions> = {
   timeoutMs: minimumRule(0),
   onBadJob: oneOfRule("dead", "retry"),
   removeFinished: booleanRule,
+  recurring: {
+    admits: (jobs) =>
+      isObject(jobs) &&
+      Object.keys(jobs).length <= recurringJobsMax &&
+      Object.keys(jobs).every((name) => /^[\w.:-]{1,100}$/.test(name)),
+    expected: `an object with at most ${recurringJobsMax} names, each of at most 100 letters, digits and . : _ -`,
+  },
+};
+
+export const recurringJobRules: OptionRules<RecurringJob> = {
+  cron: requiredRule(stringRule),
+  timeZone: stringRule,
+  value: { admits: () => true, expected: "anything" },
+  missed: oneOfRule("all", "last"),
 };

@@ -1,4 +1,4 @@
-/** One call of `work`: a share consumer that runs the due jobs, and a consumer that moves the delayed ones. */
+/** One call of `work`: it runs the due jobs, moves the delayed ones, and adds the recurring ones. */
 import { Deadline } from "../cluster/deadline.ts";
 import { defaultBackoffMs } from "../consumer/running/backoff.ts";
 import { defaultConcurrency } from "../consumer/running/retries.ts";
@@ -7,6 +7,7 @@ import { DelayMover, type DelayMoverContext } from "./delay-mover.ts";
 import { removeFinishedJobs } from "./finished-jobs.ts";
 import { JobRunner, type JobRunnerContext } from "./job-runner.ts";
 import type { Job, WorkOptions } from "./queue-options.ts";
+import { RecurringJobs, type Schedule } from "./recurring-jobs.ts";
 
 /** A fetch reads this much of the log, however few jobs it acquires. */
 const fetchBytesMin = 32_768;
@@ -17,6 +18,7 @@ const leaveMsMax = 3000;
 export interface QueueWorkerContext<Value> extends JobRunnerContext<Value>, DelayMoverContext {
   /** See the share consumer's setting. */
   readonly waitsLongWhenIdle: boolean;
+  readonly schedules: readonly Schedule[];
 }
 
 /** What `kafka.close()` needs of a worker. */
@@ -32,7 +34,11 @@ export class QueueWorker<Value> {
   #leaving: Promise<void> | undefined;
   #handingOver: Promise<void> | undefined;
 
-  constructor(context: QueueWorkerContext<Value>, handler: (job: Job<Value>) => unknown, options: WorkOptions) {
+  constructor(
+    context: QueueWorkerContext<Value>,
+    handler: (job: Job<Value>) => unknown,
+    options: WorkOptions<unknown>,
+  ) {
     const { kafka, queue } = context;
     this.#context = context;
     const concurrency = options.concurrency ?? defaultConcurrency;
@@ -74,9 +80,9 @@ export class QueueWorker<Value> {
 
   async #run(consumer: ShareConsumer<unknown, unknown>, concurrency: number): Promise<void> {
     const { signal } = this.#stopping;
-    const { waitsLongWhenIdle } = this.#context;
+    const { waitsLongWhenIdle, schedules } = this.#context;
     const running = consumer.runUndecoded(this.#runner, { concurrency, waitsLongWhenIdle }, signal);
-    // If one of the two fails, the other ends too.
+    // If one of them fails, the others end too.
     const outcomes = await Promise.allSettled([
       Promise.race([running, this.#abandoned.promise]).finally(async () => {
         this.#stopping.abort();
@@ -84,6 +90,8 @@ export class QueueWorker<Value> {
         await consumer.close();
       }),
       this.#moveDelayedJobs(signal).finally(() => this.#stopping.abort()),
+      schedules.length > 0 &&
+        new RecurringJobs(this.#context, schedules).run(signal).finally(() => this.#stopping.abort()),
     ]);
     for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
   }

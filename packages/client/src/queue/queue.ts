@@ -33,6 +33,7 @@ import {
   type Job,
   type QueueOptions,
   queueOptionRules,
+  recurringJobRules,
   type WorkOptions,
   workOptionRules,
 } from "./queue-options.ts";
@@ -45,6 +46,7 @@ import {
 } from "./queue-setup.ts";
 import { type QueueCounts, readQueueCounts } from "./queue-state.ts";
 import { QueueWorker, type StoppableWorker } from "./queue-worker.ts";
+import { parseSchedule, type Schedule } from "./recurring-jobs.ts";
 import { withRemovalLock } from "./removal-markers.ts";
 
 export interface QueueContext {
@@ -67,8 +69,9 @@ const closeGraceMs = 2000;
 export class Queue<Value, Input = never> {
   /** The name that `kafka.queue` got. */
   readonly name: string;
+  /** @internal */
+  readonly valueType: ValueType<Value>;
   readonly #context: QueueContext;
-  readonly #type: ValueType<Value>;
   readonly #completeHeaders: (headers: JobToWrite["headers"]) => JobToWrite["headers"];
   readonly #writer: JobWriter;
   readonly #dead: DeadJobs;
@@ -89,8 +92,8 @@ export class Queue<Value, Input = never> {
     checkOptions("kafka.queue", options as QueueOptions<never>, queueOptionRules);
     this.name = name;
     this.#context = context;
-    this.#type = options.value ?? json<Value>();
-    this.#completeHeaders = createTypeHeaderAppender({ key: textOrBytes, value: this.#type });
+    this.valueType = options.value ?? json<Value>();
+    this.#completeHeaders = createTypeHeaderAppender({ key: textOrBytes, value: this.valueType });
     this.#writer = new JobWriter(name, kafka.producer(jobProducerOptions), world, logger);
     this.#dead = new DeadJobs(kafka, name, this.#writer);
   }
@@ -135,13 +138,20 @@ export class Queue<Value, Input = never> {
    * @example
    * await mails.work(({ value, signal }) => sendMail(value.to, signal), { concurrency: 5 });
    */
-  async work(handler: (job: Job<Value>) => unknown, options: WorkOptions = {}): Promise<void> {
+  async work(handler: (job: Job<Value>) => unknown, options: WorkOptions<Value | Input> = {}): Promise<void> {
     const { kafka, world, logger, workers } = this.#context;
     checkOptions("queue.work", options, workOptionRules);
     if (this.#closing !== undefined) throw new KafkaError("CLOSED", "the queue is closed");
     let waitsLongWhenIdle = false;
+    const schedules: Schedule[] = [];
     try {
-      await this.#createTopics();
+      for (const [name, job] of Object.entries(options.recurring ?? {})) {
+        checkOptions(`queue.work: the recurring job ${name}`, job, recurringJobRules);
+        const value = (job.value === undefined ? {} : job.value) as Value;
+        schedules.push(await parseSchedule(name, job, this.#createJob(value, {}), world.clock.nowMs()));
+      }
+      const recordBytesMax = await this.#createTopics();
+      for (const { job } of schedules) this.#checkSize(job, recordBytesMax - reservedBytes);
       const refusal = await configureQueueGroup(kafka.admin(), this.name);
       if (refusal !== undefined) logger.warn(refusal.message);
       // Apache Kafka does not read from a connection while its fetch waits, so that fetch could acquire jobs after its
@@ -157,8 +167,9 @@ export class Queue<Value, Input = never> {
       logger,
       queue: this.name,
       writer: this.#writer,
-      type: this.#type,
+      type: this.valueType,
       waitsLongWhenIdle,
+      schedules,
     };
     const worker = new QueueWorker(context, handler, options);
     this.#workers.add(worker);
@@ -313,7 +324,7 @@ export class Queue<Value, Input = never> {
       attempt: 1,
       error: undefined,
       key: null,
-      value: validateKeyOrValue(encodeValue(this.#type, value, what), what),
+      value: validateKeyOrValue(encodeValue(this.valueType, value, what), what),
       headers: this.#completeHeaders(withoutJobHeaders(validateHeaders(headers, this.name) ?? [])),
     };
   }
