@@ -115,6 +115,9 @@ export { KafkaError, type KafkaErrorCode, type SchemaIssue } from "./kafka-error
 export type { KafkaOptions } from "./kafka-options.ts";
 export type { GroupIdentity, OffsetToCommit } from "./offsets/group-identity.ts";
 export type { TopicPartition, TopicPartitionOffset } from "./offsets/topic-partition.ts";
+export { addToOutbox, type OutboxEvent, type OutboxJob } from "./outbox/add-to-outbox.ts";
+export type { DatabaseTransaction } from "./outbox/database-transaction.ts";
+export { outboxStatements } from "./outbox/outbox-table.ts";
 export type { Delivery, SentRecord } from "./producer/delivery.ts";
 export type { MultiRecordSendResult } from "./producer/multi-record-send-result.ts";
 export type { PartitionChoice, Partitioner, PartitionerName } from "./producer/partitioners/partitioner.ts";

@@ -100,6 +100,7 @@ export { listOffsetsForTimestamp, listOffsetsTimestamps } from "./offsets/list-o
 export { resolvedTopicOf } from "./offsets/resolved-topic.ts";
 export { isRetriableGroupError } from "./offsets/retriable-errors.ts";
 export { formatTopicPartition } from "./offsets/topic-partition.ts";
+export { parseOutboxHeaders } from "./outbox/outbox-headers.ts";
 export { outboxGrants, outboxSchema, outboxStatements, outboxTable } from "./outbox/outbox-table.ts";
 export type { FencedWriter, FencedWriterOptions, RecordToAppend } from "./producer/fenced-writer.ts";
 export { kafkajsLegacyHash } from "./producer/partitioners/kafkajs-legacy-hash.ts";
@@ -154,8 +155,9 @@ export {
 } from "./progress/view-progress.ts";
 export { readLastProgress, ViewSteps } from "./progress/view-steps.ts";
 export { waitForSink } from "./progress/wait-for-sink.ts";
-export { deadTopicOf, delayedTopicOf, readJobFields } from "./queue/job-record.ts";
+export { deadTopicOf, delayedTopicOf, headersOfJob, readJobFields, withoutJobHeaders } from "./queue/job-record.ts";
 export { type PartitionRange, readRange, readRanges } from "./queue/offset-ranges.ts";
+export { createQueueTopics, recreateDeletedTopics, refuseTopicOfEvents } from "./queue/queue-setup.ts";
 export {
   findQueueNames,
   listQueueNames,

@@ -15,6 +15,7 @@ const defaults: StringMap = {
   "include.unknown.datatypes": "true",
   "reselect.generated.columns": "true",
   "column.propagate.source.type": ".*",
+  "outbox.enabled": "true",
 };
 
 /** A custom connector can have a setting of the same name. */

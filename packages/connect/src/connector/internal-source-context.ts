@@ -2,6 +2,7 @@
 
 import type { ProblemReporter } from "../problems/problem-reporter.ts";
 import type { BoundaryOpener, SnapshotSource } from "./rows/boundaries.ts";
+import type { OutboxWriter } from "./rows/outbox.ts";
 import type { SnapshotCounts } from "./snapshot-meter.ts";
 
 export interface InternalSourceContext {
@@ -45,6 +46,7 @@ export interface InternalSourceContext {
   readonly reportSnapshot?: (counts: SnapshotCounts | undefined) => void;
   /** Takes a text that changes with the definitions of the database's tables. */
   readonly reportCatalogVersion?: (version: string) => void;
+  readonly outbox?: OutboxWriter;
   readonly openBoundaries?: BoundaryOpener;
   /** After the first call, the task is stalled if the source neither calls it nor yields for a minute. */
   readonly reportAlive?: () => void;

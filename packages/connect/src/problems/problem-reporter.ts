@@ -28,6 +28,8 @@ export interface ProblemReporter {
   setCurrent(problems: readonly Problem[]): void;
   /** The same for the waits of a source, which begin and end between the calls of `setCurrent`. */
   setWaits(problems: readonly Problem[]): void;
+  /** The same for the outbox of a source. */
+  setOutbox(problems: readonly Problem[]): void;
   /** The snapshot repairs what was raised for the table until now. */
   beginSnapshot(table: string): void;
   endSnapshot(table: string, result: SnapshotResult): void;

@@ -59,8 +59,8 @@ export class TaskProblems implements ProblemReporter {
   /** By `problemKey`: the number of snapshots when a problem of the whole source was last raised. */
   readonly #raisedAfter = new Map<string, number>();
   #snapshotCount = 0;
-  /** The arguments of `setCurrent` and `setWaits`, which `#current` merges. */
-  #given: Readonly<Record<"causes" | "waits", readonly Problem[]>> = { causes: [], waits: [] };
+  /** The arguments of `setCurrent`, `setWaits` and `setOutbox`, which `#current` merges. */
+  #given: Readonly<Record<"causes" | "waits" | "outbox", readonly Problem[]>> = { causes: [], waits: [], outbox: [] };
   #current: readonly Problem[] = [];
   /** Undefined after a change. */
   #listed: readonly Problem[] | undefined;
@@ -100,7 +100,7 @@ export class TaskProblems implements ProblemReporter {
   /** Call it before each run of the task. */
   beginRun(): void {
     const { storage, connector, settings } = this.#options;
-    this.#given = { causes: [], waits: [] };
+    this.#given = { causes: [], waits: [], outbox: [] };
     this.#current = [];
     for (const { partition, offset } of storage.offsets.of(connector))
       if (isProblemNote(partition) && (offset.settings ?? settings) !== settings) this.#write(partition, undefined);
@@ -162,8 +162,13 @@ export class TaskProblems implements ProblemReporter {
     this.#updateCurrent();
   }
 
+  setOutbox(problems: readonly Problem[]): void {
+    this.#given = { ...this.#given, outbox: problems };
+    this.#updateCurrent();
+  }
+
   #updateCurrent(): void {
-    const current = mergeProblems([...this.#given.waits, ...this.#given.causes])
+    const current = mergeProblems([...this.#given.outbox, ...this.#given.waits, ...this.#given.causes])
       .slice(0, currentMax)
       .map((each) => this.#withoutSecrets(each));
     if (JSON.stringify(current) === JSON.stringify(this.#current)) return;

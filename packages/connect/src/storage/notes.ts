@@ -18,6 +18,9 @@ export const snapshotRequestKind = "snapshot requested";
 /** Replaces a connector's name for the notes on topics and targets, which outlast their connectors. */
 export const keyFormatsConnectorName = "samsa/keys";
 
+/** Replaces a connector's name for its position in the outbox, which a reset of its offsets must not move. */
+export const outboxConnectorName = "samsa/outbox";
+
 export const noteKeys = {
   problem: (task: number, code: ProblemCode, subject: string) => ({ samsa: problemNoteKind, task, code, subject }),
   begun: ({ topic, partition }: TopicPartition) => ({ samsa: begunPartitionKind, topic, partition }),

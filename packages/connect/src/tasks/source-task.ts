@@ -16,7 +16,7 @@ import { ConfigurationRefused } from "../connector/index.ts";
 import type { InternalSourceContext } from "../connector/internal-source-context.ts";
 import type { BoundaryMarker, BoundarySource, SnapshotSource } from "../connector/rows/boundaries.ts";
 import { definitionNoteKind, parseDefinitionNote } from "../connector/rows/table-definition.ts";
-import { keyFormatsConnectorName } from "../storage/notes.ts";
+import { keyFormatsConnectorName, outboxConnectorName } from "../storage/notes.ts";
 import type { SourceOffsetStore } from "../storage/offsets.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { type BadRecord, BadRecordReporter, deadLetterWithoutPayload, type FailureStage } from "./bad-records.ts";
@@ -25,6 +25,7 @@ import { announceSource, mayUseProgressTopic } from "./boundaries/progress-topic
 import { SnapshotPublisher } from "./boundaries/snapshot-publisher.ts";
 import { CommitPacing } from "./commit-pacing.ts";
 import type { OutgoingRecord, SharedNote, SourceInterceptor, SourceWriter, TransactionSender } from "./interceptors.ts";
+import { TaskOutboxWriter } from "./outbox/outbox-writer.ts";
 import { findRejectedRecords, isRecordRejectedError, isRecordTooLargeError } from "./refused-records.ts";
 import { type RoutedRecord, recordSizeInBytes, type StoredPosition, sendRecords } from "./send-records.ts";
 import { createSnapshotRequestReader } from "./snapshot-requests.ts";
@@ -170,17 +171,22 @@ class SourceTask {
       this.#wake();
     };
     signal.addEventListener("abort", stop, { once: true });
-    const reading = this.#read(ending.signal);
+    const outbox = this.#createOutboxWriter();
+    const reading = this.#read(ending.signal, outbox);
     this.#requestSnapshots(ending.signal);
     // The records of the lost offsets are probably lost, too, as after a restore of the brokers' data.
     const { offsets, topic } = this.#options.storage;
     const rollback = Promise.withResolvers<never>();
-    const removeListener = offsets.onRollback(this.#context.connectorName, () => {
+    const onRollback = (): void => {
       const reason = `${topic} has lost its last records, so the source continues at its stored offsets.`;
       this.#context.problems.raise(
         createProblem("offsets-lost", "", `${reason} Topics that have not lost theirs get those records twice.`),
       );
       rollback.reject(new Error(reason));
+    };
+    const removeListener = offsets.onRollback(this.#context.connectorName, onRollback);
+    const removeOutboxListener = offsets.onRollback(outboxConnectorName, () => {
+      if (outbox.position !== undefined) onRollback();
     });
     const { writers } = this.#options;
     const writer: SourceWriter = (work) => this.#inTurn(() => work(this.#sendAlone));
@@ -191,6 +197,7 @@ class SourceTask {
     } finally {
       if (writers.get(this.#context.connectorName) === writer) writers.delete(this.#context.connectorName);
       removeListener();
+      removeOutboxListener();
       this.#boundaries?.close();
       signal.removeEventListener("abort", stop);
       this.#lag.end();
@@ -226,7 +233,7 @@ class SourceTask {
     timer.cancel();
   }
 
-  async #read(signal: AbortSignal): Promise<void> {
+  async #read(signal: AbortSignal, outbox: TaskOutboxWriter): Promise<void> {
     const { connectorName, progress, problems, kafka, configuration } = this.#context;
     const { connector, storage, interceptor, sourcesOf } = this.#options;
     const offsetOf = (partition: SourcePartition) => storage.offsets.get(connectorName, partition);
@@ -266,6 +273,7 @@ class SourceTask {
           if (this.#snapshot !== undefined) this.#snapshot.unread = reasons;
         },
         openBoundaries: (source) => this.#openBoundaries(source as BoundarySource<unknown>, signal),
+        outbox,
         deferStart: () => this.#deferStart(signal),
         hasTypesHeader,
         publishesDefinitions: publishesDefinitions(configuration.written),
@@ -305,6 +313,22 @@ class SourceTask {
     this.#hasEnded = true;
     this.#pacing.hurry();
     this.#wake();
+  }
+
+  /** The outbox has transactions of its own, which pass neither the transforms nor the boundaries of the tables. */
+  #createOutboxWriter(): TaskOutboxWriter {
+    const { storage, sourcesOf } = this.#options;
+    return new TaskOutboxWriter(this.#context, {
+      stored: storage.offsets.of(outboxConnectorName),
+      storageTopics: storage.topics,
+      sourcesOf,
+      producer: this.#producer,
+      inTurn: (work) => this.#context.watch(this.#inTurn(work)),
+      recordsOfNote: (note) => {
+        storage.noteWrite(false);
+        return this.#recordsOfOffset({ ...note, owner: outboxConnectorName, offsetJson: printJson(note.offset) });
+      },
+    });
   }
 
   async #openBoundaries(
@@ -517,18 +541,7 @@ class SourceTask {
     boundary: () => Boundary | undefined,
   ): Promise<void> {
     const { storage } = this.#options;
-    const positions = newest.flatMap(({ owner = this.#context.connectorName, partition, offset, offsetJson }) =>
-      storage.offsets.recordsForAllKeys(owner, partition, offset).map(
-        ({ key, value: _, ...location }): RoutedRecord => ({
-          topic: storage.topic,
-          record: {
-            ...location,
-            key: Buffer.from(key),
-            value: offsetJson === undefined ? null : Buffer.from(offsetJson),
-          },
-        }),
-      ),
-    );
+    const positions = newest.flatMap((each) => this.#recordsOfOffset(each));
     // A database's position is read only at a start.
     const isReadBack =
       this.#boundaries === undefined || newest.some(({ owner, partition }) => owner ?? partition.samsa);
@@ -537,6 +550,19 @@ class SourceTask {
     // The transaction can have taken long.
     if (positions.length > 0 && isReadBack) storage.noteWrite(true);
     for (const [index, { offset }] of stored.entries()) toSend[index]?.given?.onStored?.(offset);
+  }
+
+  #recordsOfOffset({
+    owner = this.#context.connectorName,
+    partition,
+    offset,
+    offsetJson,
+  }: OffsetToStore): RoutedRecord[] {
+    const { offsets, topic } = this.#options.storage;
+    const value = offsetJson === undefined ? null : Buffer.from(offsetJson);
+    return offsets
+      .recordsForAllKeys(owner, partition, offset)
+      .map(({ key, ...location }) => ({ topic, record: { ...location, key: Buffer.from(key), value } }));
   }
 
   /** A connector that loses the permission for its progress topic continues without boundaries. */

@@ -52,6 +52,18 @@ export const problemKinds = {
     text: "A part of the source is not read.",
     remedy: "Fix the cause, or exclude that part.",
   },
+  "outbox-not-read": {
+    severity: "critical",
+    ends: "cause",
+    text: "A source cannot use the outbox of its database, so events and jobs wait there.",
+    remedy: "Fix the cause; the source then continues by itself.",
+  },
+  "outbox-rows-refused": {
+    severity: "critical",
+    ends: "cause",
+    text: "Some events or jobs of an outbox cannot be delivered. They stay in the database, and the others continue.",
+    remedy: "Fix the cause and restart the connector, or delete those rows.",
+  },
   "topic-missing": {
     severity: "notice",
     ends: "cause",

@@ -44,7 +44,7 @@ export function planSource(given: URL, selection: TableSelection, readFile: (pat
     ...(exclude.length > 0 && { "table.exclude.list": exclude.map(tablePatternOf).join() }),
     ...(column.length > 0 && { "column.include.list": column.map(columnPatternOf).join() }),
     ...(excludeColumn.length > 0 && { "column.exclude.list": excludeColumn.map(columnPatternOf).join() }),
-    ...(isPostgres && { "slot.temporary": "true", "skip.unreadable.tables": "true" }),
+    ...(isPostgres && { "slot.temporary": "true", "skip.unreadable.tables": "true", "outbox.topics": "*" }),
     ...(schemas.length > 0 && { "schema.include.list": schemas.map(patternOf).join() }),
     ...(schemas.length === 0 && isSupabase(url) && { "schema.exclude.list": supabaseSchemas }),
   };

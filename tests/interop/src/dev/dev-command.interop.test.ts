@@ -5,6 +5,7 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { Kafka, outboxStatements } from "@samsa/client";
 import postgres from "postgres";
 import { eventuallyEquals } from "../connect/conditions.ts";
 import { PostgresServer } from "../connect/postgres-server.ts";
@@ -92,6 +93,23 @@ test("a project goes live, follows a migration and a dropped database, and a kil
   assert.deepEqual(readdirSync(project.directory).sort(), [".env", "first.mjs", "node_modules"]);
   assert.deepEqual(readdirSync(project.temporaryDirectory), []);
   assert.doesNotMatch(project.daemon.output(), new RegExp(`${password}|Kafka|KAFKA|ERROR`));
+});
+
+test("an outbox that a migration adds is delivered, is no table, and a refused row is printed", async () => {
+  await using project = await createProject("outbox");
+  project.start();
+  await project.printed(/Ready: 1 table is live/);
+  await execute(
+    urlOf("outbox"),
+    `${outboxStatements.join("")} INSERT INTO samsa_outbox.messages (kind, topic, value)
+       VALUES ('job', 'connect-configs', '1'), ('job', 'mails', '2')`,
+  );
+  await using kafka = new Kafka({ brokers: `127.0.0.1:${project.port + 3}` });
+  const values: unknown[] = [];
+  void kafka.queue("mails").work(({ value }) => values.push(value));
+  await eventuallyEquals(() => values, [2]);
+  await project.printed(/Warning: The queue "connect-configs" lacks the row .* It is an internal topic./);
+  assert.doesNotMatch(project.daemon.output(), /Changed: /);
 });
 
 test("no port serves another account", async () => {

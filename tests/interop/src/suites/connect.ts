@@ -123,6 +123,12 @@ export const connectSuites: readonly Suite[] = [
       { name: "database-events", needs: ["postgres-server"] },
       { name: "database-partitions", needs: ["postgres-server"] },
       { name: "database-repairs", needs: ["postgres-server"], core: true },
+      { name: "outbox", needs: ["postgres-server", "builders", "orms"], core: true },
+      {
+        name: "outbox-kills",
+        needs: ["postgres-server", "builders"],
+        short: { environment: { SAMSA_CONNECT_KILLS: "1" } },
+      },
       { name: "database-names", needs: ["postgres-server"] },
       { name: "database-truncates", needs: ["postgres-server"] },
       { name: "database-standbys", needs: ["postgres-server"] },

@@ -1,4 +1,5 @@
 /** The connector's settings. Names and meanings are those of Debezium's connector for PostgreSQL. */
+import { outboxSchema } from "@samsa/client/internals";
 import type { SettingRules, Settings } from "../../connector/index.ts";
 import {
   databaseHostnameSetting,
@@ -134,6 +135,18 @@ export const postgresSettingDefinitions = {
     default: "",
     group: "Topics",
     doc: "Columns for the key instead of the primary key, as schema.table:column,column;schema.table:column.",
+  },
+  "outbox.enabled": {
+    type: "boolean",
+    default: false,
+    group: "Topics",
+    doc: "Whether the connector delivers the events and jobs of addToOutbox. With profile=copy it does by default.",
+  },
+  "outbox.topics": {
+    type: "list",
+    default: [],
+    group: "Topics",
+    doc: "The queues and topics that the outbox may write besides PREFIX.NAME. * stands for any characters.",
   },
   "slot.name": {
     type: "string",
@@ -339,6 +352,7 @@ export function capturedTableFilter(settings: PostgresSettings): (name: TableNam
   const ofSchema = tableNameMatcher(settings["schema.include.list"], settings["schema.exclude.list"]);
   const ofTable = tableNameMatcher(settings["table.include.list"], settings["table.exclude.list"]);
   return (name) =>
+    name.schema !== outboxSchema &&
     ofSchema(name.schema) &&
     ofTable(formatTableName(name)) &&
     !isSkippedMigrationTable(settings, name.schema, name.table);

@@ -21,6 +21,7 @@ import type { PostgresAddress } from "../connections/address.ts";
 import { type ReplicationMessage, ReplicationStream } from "../connections/replication-stream.ts";
 import type { PostgresSession } from "../connections/session.ts";
 import { atOneMoment, openSourceSession } from "../connections/source-session.ts";
+import { OutboxDelivery } from "../outbox/outbox-delivery.ts";
 import {
   furthestLsnOf,
   type PostgresOffset,
@@ -204,6 +205,13 @@ export class PostgresSourceRun {
         parts.survey.readable.filter((table) => table.published && !parts.loading.has(table)).map(formatTableName),
       );
       await this.#measureLag(running);
+      await using outbox = OutboxDelivery.start(this.#context, {
+        address: this.#options.address,
+        database: this.#options.database,
+        catalogVersion: () => this.#schedule.last.catalogVersion,
+        tableTopics: () => [...this.#tables.topics, ...this.#tables.faults.keys()],
+        onFailure: (error) => items.fail(error),
+      });
       items.add(this.#received(running));
       items.add(this.#surveys());
       items.add(this.#requestedSurveys());
@@ -212,6 +220,7 @@ export class PostgresSourceRun {
       while (isWholeRun || parts.loading.unfinished.length > 0) {
         yield* this.#take(await items.next(), running);
         this.#markBoundary(running);
+        outbox?.notePosition(stream.serverLsn);
       }
       const { topics, faults } = this.#tables;
       const unread = [...faults].filter(([topic]) => !topics.includes(topic));

@@ -1,0 +1,169 @@
+/**
+ * The statements on the outbox table.
+ *
+ * Invariant: positions become visible in their order, because rows get them after their commit and under a lock. So one
+ * position says which rows a connector has passed, whatever becomes of the slot, and a dump of the database keeps it.
+ */
+import { outboxSchema, outboxTable } from "@samsa/client/internals";
+import type {
+  OutboxDestination,
+  OutboxMessage,
+  OutboxPosition,
+  OutboxRefusals,
+} from "../../../connector/rows/outbox.ts";
+import type { PostgresSession } from "../connections/session.ts";
+import type { Queries } from "../connections/statements.ts";
+
+const batchRowsMax = 1000;
+const batchBytesMax = 8 * 1024 * 1024;
+const rowBytesMax = 16 * 1024 * 1024;
+const refusedDestinationsMax = 1000;
+const keptFor = "7 days";
+
+/** A longer name is invalid anyway. */
+const destinationColumns = "kind, left(topic, 250) AS topic";
+/** `$1` is the connector's name. */
+const isRefused = "(refusals IS NOT NULL AND refusals ? $1)";
+
+export interface RefusedRows extends OutboxDestination {
+  readonly count: number;
+  /** Of the first row. */
+  readonly id: string;
+  readonly reason: string;
+}
+
+interface StoredRow extends Omit<OutboxMessage, "refusal"> {
+  readonly bytes: number;
+  readonly isRefused: boolean;
+}
+
+export type OutboxAccess = "missing" | "denied" | "granted";
+
+export async function readOutboxAccess(database: Queries): Promise<OutboxAccess> {
+  const [table] = await database.query<{ isGranted: boolean }>(
+    `SELECT has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
+            AND has_table_privilege(c.oid, 'UPDATE') AND has_table_privilege(c.oid, 'DELETE') AS "isGranted"
+       FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1 AND relname = $2`,
+    [outboxSchema, outboxTable.slice(outboxSchema.length + 1)],
+  );
+  return table === undefined ? "missing" : table.isGranted ? "granted" : "denied";
+}
+
+export class OutboxRows {
+  readonly #database: PostgresSession;
+  readonly #connector: string;
+
+  constructor(database: PostgresSession, connector: string) {
+    this.#database = database;
+    this.#connector = connector;
+  }
+
+  /** Writes nothing, because each write moves the log, which wakes the connector again. */
+  async probe(): Promise<{ readonly hasNew: boolean; readonly last: OutboxPosition | null }> {
+    const [row] = await this.#database.query<{ hasNew: boolean; last: OutboxPosition | null }>(
+      `SELECT (SELECT number FROM ${outboxTable} WHERE position IS NULL ORDER BY position, number LIMIT 1) IS NOT NULL AS "hasNew",
+              (SELECT json_build_object('position', position::text, 'id', id) FROM ${outboxTable}
+                WHERE position IS NOT NULL ORDER BY position DESC LIMIT 1) AS last`,
+    );
+    return row ?? { hasNew: false, last: null };
+  }
+
+  /**
+   * Gives positions to a batch of new rows, in the order of their inserts. Positions are at least the time in
+   * microseconds, so they also grow for other connectors after the table was emptied or restored.
+   */
+  async assignPositions(after: string): Promise<void> {
+    await this.#database.transaction({ mode: "ISOLATION LEVEL READ COMMITTED" }, async (transaction) => {
+      transaction.send(`SELECT FROM pg_advisory_xact_lock(hashtext('${outboxTable}'))`);
+      transaction.send(
+        `WITH batch AS (
+           SELECT id, row_number() OVER (ORDER BY number) AS place FROM (
+             SELECT id, number FROM ${outboxTable} WHERE position IS NULL
+              ORDER BY position, number LIMIT ${batchRowsMax} FOR UPDATE SKIP LOCKED) unplaced)
+         UPDATE ${outboxTable} message SET delivered_at = now(), position = place + (
+           SELECT greatest(max(position), $1::int8, (extract(epoch FROM now()) * 1e6)::int8) FROM ${outboxTable})
+           FROM batch WHERE message.id = batch.id`,
+        [after],
+      );
+    });
+  }
+
+  /** Returns the next batch. It omits the rows that are refused already, which `retry` moves to the end. */
+  async read(after: string): Promise<{ messages: OutboxMessage[]; end: OutboxPosition } | undefined> {
+    const ifSmall = (column: string): string => `CASE WHEN bytes <= ${rowBytesMax} THEN ${column} END`;
+    const rows = await this.#database.query<StoredRow>(
+      `SELECT id, position::text, ${destinationColumns}, bytes::float8, ${isRefused} AS "isRefused",
+              ${ifSmall("key")} AS key, ${ifSmall("value")} AS value, ${ifSmall("headers::text")} AS headers,
+              least(greatest(ceil(extract(epoch FROM due_at)::float8 * 1000), 0), ${Number.MAX_SAFE_INTEGER}) AS "dueAtMs"
+         FROM (SELECT *, sum(bytes) OVER (ORDER BY position) - bytes AS bytes_before FROM (
+                 SELECT *, coalesce(octet_length(key), 0)::int8 + coalesce(octet_length(value), 0)
+                           + coalesce(octet_length(headers::text), 0) AS bytes
+                   FROM ${outboxTable} WHERE position > $2::int8 ORDER BY position LIMIT ${batchRowsMax}) next) summed
+        WHERE bytes_before < ${batchBytesMax} ORDER BY summed.position`,
+      [this.#connector, after],
+    );
+    const end = rows.at(-1);
+    const refusalOf = ({ bytes }: StoredRow): string | undefined =>
+      bytes > rowBytesMax ? `It has ${bytes} bytes, and a row may have ${rowBytesMax}.` : undefined;
+    const messages = rows.filter((row) => !row.isRefused).map((row) => ({ ...row, refusal: refusalOf(row) }));
+    return end && { messages, end };
+  }
+
+  async refuse(refusals: OutboxRefusals): Promise<void> {
+    await this.#database.query(
+      `UPDATE ${outboxTable} SET refusals = coalesce(refusals, '{}') || jsonb_build_object($1::text, refused.value)
+         FROM json_each_text($2::text::json) refused WHERE id = refused.key::uuid`,
+      [this.#connector, JSON.stringify(Object.fromEntries(refusals))],
+    );
+  }
+
+  listRefused(): Promise<RefusedRows[]> {
+    return this.#database.query<RefusedRows>(
+      `SELECT DISTINCT ON (1, 2) ${destinationColumns}, id, refusals ->> $1::text AS reason,
+              count(*) OVER (PARTITION BY kind, left(topic, 250))::float8 AS count
+         FROM ${outboxTable} WHERE ${isRefused} ORDER BY 1, 2, position LIMIT ${refusedDestinationsMax}`,
+      [this.#connector],
+    );
+  }
+
+  /** Makes the refused rows of a destination new again. */
+  async retry({ kind, topic }: OutboxDestination): Promise<void> {
+    await this.#database.query(
+      `UPDATE ${outboxTable} SET refusals = nullif(refusals - $1::text, '{}'), position = NULL, delivered_at = NULL
+        WHERE ${isRefused} AND kind = $2 AND topic = $3`,
+      [this.#connector, kind, topic],
+    );
+  }
+
+  /**
+   * Returns the last of these positions that belongs to this outbox. The rows up to there that none of their connectors
+   * has delivered count as refused by this one.
+   */
+  async takeOver(positions: ReadonlyMap<string, OutboxPosition>): Promise<OutboxPosition | undefined> {
+    const others = JSON.stringify(Array.from(positions, ([connector, position]) => ({ connector, ...position })));
+    const [last] = await this.#database.query<OutboxPosition>(
+      `WITH other AS (
+         SELECT connector, position, id FROM json_to_recordset($2::text::json) AS given (connector text, position int8, id text)
+          WHERE EXISTS (SELECT FROM ${outboxTable} passed WHERE passed.position = given.position AND passed.id::text = given.id)),
+       marked AS (
+         UPDATE ${outboxTable} message SET refusals = coalesce(refusals, '{}') || jsonb_build_object($1::text,
+                  (SELECT coalesce(min(message.refusals ->> connector), 'It is not delivered yet.') FROM other))
+          WHERE position <= (SELECT max(position) FROM other) AND NOT EXISTS (
+            SELECT FROM other WHERE message.position <= other.position AND NOT coalesce(message.refusals ? connector, false)))
+       SELECT position::text, id FROM other ORDER BY other.position DESC LIMIT 1`,
+      [this.#connector, others],
+    );
+    return last;
+  }
+
+  /** Deletes a batch of the old rows up to the position, and returns whether more may follow. */
+  async removeDelivered(upTo: string, { keepsAllRefused }: { readonly keepsAllRefused: boolean }): Promise<boolean> {
+    const removed = await this.#database.query(
+      `DELETE FROM ${outboxTable} WHERE delivered_at < now() - interval '${keptFor}' AND id = ANY(ARRAY(
+         SELECT id FROM ${outboxTable} WHERE position <= $2::int8 AND NOT ${isRefused} ${keepsAllRefused ? "AND refusals IS NULL" : ""}
+          ORDER BY position LIMIT ${batchRowsMax})) RETURNING 1`,
+      [this.#connector, upTo],
+    );
+    return removed.length === batchRowsMax;
+  }
+}
