@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { test } from "node:test";
+import { outboxStatements } from "@samsa/client";
 import { guidesWithPrograms } from "./programs.ts";
 import { stepsOf } from "./steps.ts";
 
@@ -49,6 +50,7 @@ test("each guide has tested steps, unless it is listed here", () => {
     ...guidesWithPrograms,
     "client-in-pages",
     "event-sourcing",
+    "events-and-jobs",
     "moving",
     "streams-examples",
     "testing",
@@ -59,4 +61,8 @@ test("each guide has tested steps, unless it is listed here", () => {
   const listed = [...examplesInOtherTests, ...runAsDrills, ...needOtherSystems, ...withoutSteps];
   for (const page of docs.filter((each) => /^docs\/(start|develop|operate)\//.test(each)))
     assert(stepsOf(read(page)).length > 0 || listed.includes(basename(page, ".md")), page);
+});
+
+test("the guide to events and jobs has the statements of the outbox", () => {
+  assert(read("docs/develop/events-and-jobs.md").includes(outboxStatements.join("\n")));
 });
