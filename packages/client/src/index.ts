@@ -3,6 +3,7 @@ import "#checked-classes";
 
 export type { TlsOptions } from "@samsa/env";
 export { type Logger, silentLogger } from "@samsa/env";
+export { addToOutbox } from "#outbox";
 export type { Acl, AclFilter, AclsAdmin, AclToCreate } from "./admin/access/acls.ts";
 export type { AuthorizedOperations } from "./admin/access/authorized-operations.ts";
 export type {
@@ -115,7 +116,7 @@ export { KafkaError, type KafkaErrorCode, type SchemaIssue } from "./kafka-error
 export type { KafkaOptions } from "./kafka-options.ts";
 export type { GroupIdentity, OffsetToCommit } from "./offsets/group-identity.ts";
 export type { TopicPartition, TopicPartitionOffset } from "./offsets/topic-partition.ts";
-export { addToOutbox, type OutboxEvent, type OutboxJob } from "./outbox/add-to-outbox.ts";
+export type { OutboxEvent, OutboxJob } from "./outbox/add-to-outbox.ts";
 export type { DatabaseTransaction } from "./outbox/database-transaction.ts";
 export { outboxStatements } from "./outbox/outbox-table.ts";
 export type { Delivery, SentRecord } from "./producer/delivery.ts";
