@@ -12,6 +12,9 @@ const purposes: ReadonlyMap<number, ConnectionPurpose> = new Map<number, Connect
   [apiKey.LIST_OFFSETS, "requests"],
   [apiKey.OFFSET_FOR_LEADER_EPOCH, "requests"],
   [apiKey.OFFSET_FETCH, "requests"],
+  // Monitoring sends these regularly, and without a quorum they get no response.
+  [apiKey.DESCRIBE_QUORUM, "quorum"],
+  [apiKey.LIST_PARTITION_REASSIGNMENTS, "quorum"],
   [apiKey.OFFSET_COMMIT, "commits"],
   [apiKey.INIT_PRODUCER_ID, "transactions"],
   [apiKey.ADD_PARTITIONS_TO_TXN, "transactions"],

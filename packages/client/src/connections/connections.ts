@@ -23,6 +23,7 @@ import { DeadConnectionDetector } from "./dead-connections.ts";
 export type ConnectionPurpose =
   | "requests"
   | "administration"
+  | "quorum"
   | "commits"
   | "heartbeats"
   | "in-sync sets"

@@ -1,8 +1,4 @@
-/**
- * Requests the state of a cluster.
- *
- * Invariant: the controller is requested last, because without a quorum its requests block their connection.
- */
+/** Requests the state of a cluster. */
 import { type Admin, type Kafka, KafkaError, type Outcome } from "@samsa/client";
 import {
   type DeadLetterTopic,
