@@ -15,6 +15,7 @@ export {
   permittedTopics,
   type TopicPermission,
 } from "./admin/access/permission-checks.ts";
+export { fetchPrincipalStanding } from "./admin/access/principal-standing.ts";
 export type { Quota } from "./admin/access/quotas.ts";
 export type { ConfigEntry } from "./admin/configs.ts";
 export { stalledMemberTag } from "./admin/groups/describe-streams-group.ts";

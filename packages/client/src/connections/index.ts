@@ -32,6 +32,7 @@ export {
   type FailedLink,
   type IneffectiveSetting,
   type PeerServerRequest,
+  type PrincipalStanding,
   type ProcessorUsage,
   type ServerDescription,
   type ServerState,

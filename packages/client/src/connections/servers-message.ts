@@ -129,6 +129,13 @@ export interface BrokerHealth {
   readonly ineffectiveSettings: readonly IneffectiveSetting[];
 }
 
+/** What decides about a principal's requests besides the ACLs. Kafka's protocol does not report these settings. */
+export interface PrincipalStanding {
+  readonly isSuperUser: boolean;
+  /** `allow.everyone.if.no.acl.found`. */
+  readonly allowsWithoutAcl: boolean;
+}
+
 export interface BrokerServersReport {
   readonly brokerId: number;
   /** The user of this connection, such as `User:anna`. */
@@ -140,6 +147,8 @@ export interface BrokerServersReport {
   readonly health?: BrokerHealth;
   /** Only from a diskless node, and for users who may describe the cluster. */
   readonly journal?: JournalStatus;
+  /** That of the requested `principal`; only for users who may describe the cluster. */
+  readonly standing?: PrincipalStanding;
   /** The response to `serverRequest`; undefined if the server does not run, or has none. */
   readonly serverResponse?: string | undefined;
 }
@@ -156,6 +165,8 @@ export interface DescribeServersRequest extends DescribeClusterRequest {
   readonly includeHealth?: boolean;
   /** Requires `includeServers` and CLUSTER_ACTION, and excludes `includeHealth`. */
   readonly serverRequest?: PeerServerRequest;
+  /** Asks for the standing of this principal. Requires `includeServers`, and excludes the two fields above. */
+  readonly principal?: string;
 }
 
 export interface DescribeServersResponse extends DescribeClusterResponse {
@@ -165,6 +176,8 @@ export interface DescribeServersResponse extends DescribeClusterResponse {
 /** Kafka numbers its own tags from 0. */
 const tag = 9093;
 const healthText = "health";
+/** The principal follows in base64, because a space would make the text a request for a server. */
+const principalPrefix = "principal=";
 const brokerEndpoints = 1;
 const brokerBytesMin = 11;
 
@@ -175,8 +188,10 @@ export const describeServersRequest: MessageCodec<DescribeServersRequest> = {
     writer.bool(message.includeClusterAuthorizedOperations ?? false);
     writer.uvarint(1);
     const begin = writer.beginTaggedField(tag);
-    const { includeHealth, serverRequest } = message;
-    const text = serverRequest && `${serverRequest.server} ${serverRequest.text}`;
+    const { includeHealth, serverRequest, principal } = message;
+    const text = serverRequest
+      ? `${serverRequest.server} ${serverRequest.text}`
+      : principal && principalPrefix + Buffer.from(principal).toString("base64");
     writer.compactString(text ?? (includeHealth === true ? healthText : ""), "includeServers");
     writer.endTaggedField(begin);
   },
@@ -191,6 +206,9 @@ export const describeServersRequest: MessageCodec<DescribeServersRequest> = {
       includeFencedBrokers: false,
       includeServers: text !== undefined,
       ...(text === healthText && { includeHealth: true }),
+      ...(text?.startsWith(principalPrefix) && {
+        principal: Buffer.from(text.slice(principalPrefix.length), "base64").toString(),
+      }),
       ...(serverText !== undefined && { serverRequest: { server, text: serverText } }),
     };
   },

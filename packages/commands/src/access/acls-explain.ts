@@ -4,6 +4,7 @@
  */
 import type { Admin, Kafka } from "@samsa/client";
 import type { BrokerServersReport } from "@samsa/client/connections";
+import { fetchPrincipalStanding } from "@samsa/client/internals";
 import {
   type AccessDecision,
   type AccessQuery,
@@ -45,13 +46,28 @@ export async function explainAcls(
     aclResourcesForAccessQuery(query).map((each) => acls.list({ ...each, patternType: "MATCH" })),
   );
   const covering = lists.flat();
+  const action = `${operation} ${resourceType} ${resourceName}`;
+  if ((await fetchPrincipalStanding(kafka, principal))?.isSuperUser) {
+    const decision = {
+      host: options.host ?? aclWildcard,
+      isAllowed: true,
+      rule: null,
+      elsewhere: [],
+      isSuperUser: true,
+    };
+    return printResult(
+      terminal,
+      options,
+      decision,
+      () => `${principal} is allowed to ${action}: it is a super user.\n`,
+    );
+  }
   const login = covering.some(isOfGroup) && principal.startsWith("User:") ? await describeLogin(kafka) : undefined;
   // Only the provider knows the groups of other users.
   const isCaller = login?.principal === principal;
   const decision = explainAccess(covering, { ...query, groups: new Set(isCaller ? login.groups : []) });
   const asMember = login?.groups === undefined || isCaller ? undefined : decisionsOfMembers(covering, query, decision);
   const { elsewhere, ...fromHost } = decision;
-  const action = `${operation} ${resourceType} ${resourceName}`;
   printResult(terminal, options, { ...decision, ...(asMember && { asMember }) }, () =>
     [
       ...[fromHost, ...elsewhere].map((decision) => sentence(principal, action, decision)),

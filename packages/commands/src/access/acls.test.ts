@@ -100,6 +100,7 @@ test("samsa acls explain shows the deciding ACL: DENY overrides ALLOW, and ACLs 
   );
   await acls("remove", "--force", "--cluster");
   await assertOutput("explain User:shop READ group:g", "the resource has no ACLs", "super.users");
+  await assertOutput("explain User:ANONYMOUS READ group:g", "is allowed to READ GROUP g: it is a super user");
   const { output } = await acls("explain", "User:shop", "WRITE", "topic:orders", "--json");
   const { isAllowed, rule } = JSON.parse(output) as { isAllowed: boolean; rule: { resourceName: string } };
   assert.deepEqual([isAllowed, rule.resourceName], [true, "ord"]);

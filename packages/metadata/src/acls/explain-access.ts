@@ -9,7 +9,8 @@ import {
 } from "@samsa/protocol/acl-codes";
 import { AclIndex } from "../image/acl-index.ts";
 import { decideByAcls } from "./acl-decision.ts";
-import { normalizeHostAddress } from "./host-address.ts";
+import { isAddressRange } from "./address-range.ts";
+import { hostAddressToBytes, normalizeHostAddress } from "./host-address.ts";
 import { type AclWithEnumNames, aclFromNames } from "./named-acl.ts";
 
 interface Resource {
@@ -65,9 +66,14 @@ export function explainAccess(covering: readonly AclWithEnumNames[], query: Acce
     return { host, isAllowed: decision?.isAllowed ?? null, rule };
   };
   const decision = decide(normalizeHostAddress(query.host ?? aclWildcard));
-  const others = query.host === undefined ? new Set(covering.map(({ host }) => host)) : [];
+  const others = query.host === undefined ? new Set(covering.map(({ host }) => host).filter(canMatchClient)) : [];
   return {
     ...decision,
     elsewhere: [...others].map(decide).filter(({ isAllowed }) => isAllowed !== decision.isAllowed),
   };
+}
+
+/** Brokers compare the text of a client's address, so an ACL with a host name or another spelling never applies. */
+function canMatchClient(host: string): boolean {
+  return isAddressRange(host) || (hostAddressToBytes(host) !== undefined && normalizeHostAddress(host) === host);
 }

@@ -10,8 +10,9 @@ import {
   type DescribeServersResponse,
   describeServersRequest,
   describeServersResponse,
+  type PrincipalStanding,
 } from "@samsa/client/connections";
-import { readGroupsClaim } from "@samsa/metadata/configuration";
+import { readAuthorizerSettings, readGroupsClaim } from "@samsa/metadata/configuration";
 import { errorCode } from "@samsa/protocol";
 import { authorizedClusterOperations, authorizedOperationsOmitted } from "../../authorization/authorized-operations.ts";
 import { clusterResource } from "../../authorization/authorizer.ts";
@@ -66,6 +67,11 @@ function describe(exchange: DescribeServersExchange, services: NodeServices, ser
         principal: `${connection.principal.type}:${connection.principal.name}`,
         ...(hasGroups && { groups: [...(connection.principal.groups ?? [])] }),
         servers: services.config.describeServers?.() ?? [],
+        // Such a user can also list all ACLs.
+        ...(request.principal !== undefined &&
+          connection.allows("DESCRIBE", clusterResource, "choice") && {
+            standing: standingOf(request.principal, services),
+          }),
         ...(serverResponse !== undefined && { serverResponse }),
         ...(request.includeHealth === true &&
           connection.allows("DESCRIBE", clusterResource, "choice") && { health: services.health() }),
@@ -74,6 +80,14 @@ function describe(exchange: DescribeServersExchange, services: NodeServices, ser
       },
     }),
   });
+}
+
+function standingOf(principal: string, { config }: NodeServices): PrincipalStanding {
+  const settings = readAuthorizerSettings(config.properties);
+  return {
+    isSuperUser: settings?.superUsers.has(principal) ?? false,
+    allowsWithoutAcl: settings?.allowsWithoutAcl ?? true,
+  };
 }
 
 type DescribeServersExchange = RequestResponseExchange<DescribeServersRequest, DescribeServersResponse>;

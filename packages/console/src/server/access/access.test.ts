@@ -40,16 +40,20 @@ test("the console's server adds, lists and removes a SCRAM user", async () => {
 test("the console's permission check names the ACL that allows or denies the operation", async () => {
   const { context } = running;
   const explain = (principal: string) => explainAccess.handle(context, { ...orders, operation: "READ", principal });
-  assert.deepEqual(await explain("User:alice"), { isAllowed: false, because: "no-rule", rule: null, elsewhere: [] });
+  const known = { rule: null, elsewhere: [], mayBeSuperUser: false };
+  assert.deepEqual(await explain("User:alice"), { ...known, isAllowed: false, because: "no-rule" });
+  assert.deepEqual(await explain("User:ANONYMOUS"), { ...known, isAllowed: true, because: "super-user" });
   const rule = { ...allowed, principal: "User:alice" };
   assert.deepEqual(await addRules.handle(context, { rules: [rule] }), []);
   assert.deepEqual(await listRules.handle(context, {}), [rule]);
-  assert.deepEqual(await explain("User:alice"), { isAllowed: true, because: "rule", rule, elsewhere: [] });
+  assert.deepEqual(await explain("User:alice"), { ...known, isAllowed: true, because: "rule", rule });
   assert.equal((await explain("User:ben")).because, "no-rule-allows");
   const denied = { ...rule, host: "10.0.0.1", permissionType: "DENY" } as const;
-  assert.deepEqual(await addRules.handle(context, { rules: [denied] }), []);
+  const neverMatching = { ...denied, host: "localhost" };
+  assert.deepEqual(await addRules.handle(context, { rules: [denied, neverMatching] }), []);
   assert.deepEqual((await explain("User:alice")).elsewhere, [{ host: "10.0.0.1", isAllowed: false, rule: denied }]);
-  for (const each of [rule, denied]) assert.deepEqual(await removeRule.handle(context, { rule: each }), []);
+  for (const each of [rule, denied, neverMatching])
+    assert.deepEqual(await removeRule.handle(context, { rule: each }), []);
   assert.deepEqual(await listRules.handle(context, {}), []);
 });
 

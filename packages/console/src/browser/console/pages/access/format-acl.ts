@@ -46,9 +46,9 @@ const flags: Readonly<Record<AclResourceType, string>> = {
 /** The name of the only cluster in ACLs. */
 export const clusterResourceName = "kafka-cluster";
 
-/** Names without a type are those of users. */
+/** A user's name can have a colon, so only these two prefixes are types. */
 export const userNameToPrincipal = (name: string): string =>
-  /^[^:]+:./.test(name.trim()) ? name.trim() : `User:${name.trim()}`;
+  /^(User|Group):./.test(name.trim()) ? name.trim() : `User:${name.trim()}`;
 
 export const principalToUserName = (principal: string): string => {
   if (principal === "User:*") return "everybody";

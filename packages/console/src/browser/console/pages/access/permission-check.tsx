@@ -108,10 +108,11 @@ interface DecisionProps {
 }
 
 function Decision({ requested, explained, allow }: DecisionProps) {
-  const { isAllowed, because, rule, elsewhere } = explained;
+  const { isAllowed, because, rule, elsewhere, mayBeSuperUser } = explained;
   const { principal, operation, resourceType, resourceName } = requested;
   const response = isAllowed === null ? "That depends" : isAllowed ? "Yes" : "No";
   const reason = {
+    "super-user": "The user is in the brokers' super.users, so no ACL applies.",
     rule: "This ACL decides:",
     "no-rule-allows": "No ACL allows it.",
     "no-rule": "There is no ACL for it.",
@@ -124,6 +125,9 @@ function Decision({ requested, explained, allow }: DecisionProps) {
       <p>
         <strong className={isAllowed === true ? "yes" : "no"}>{response}</strong>: {principalToUserName(principal)}{" "}
         {isAllowed === false ? "may not" : "may"} {formatOperationOnResource(operation, requested)}. {reason}
+        {isAllowed !== true &&
+          mayBeSuperUser &&
+          " That holds unless the user is in super.users, which this cluster does not reveal."}
         {isAllowed === null && " If the brokers' allow.everyone.if.no.acl.found is true, it is allowed."}
       </p>
       {rule !== null && <p className="rule">{formatAcl(rule)}</p>}
@@ -133,9 +137,6 @@ function Decision({ requested, explained, allow }: DecisionProps) {
           {other !== null && <>: {formatAcl(other)}</>}.
         </p>
       ))}
-      {isAllowed !== true && (
-        <p className="quiet small">Users in the brokers' super.users are allowed everything, regardless of ACLs.</p>
-      )}
       {isAllowed !== true && rule === null && allow !== undefined && (
         <button type="button" className="button" onClick={allow}>
           Allow it
