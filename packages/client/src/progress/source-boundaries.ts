@@ -94,6 +94,16 @@ export class SourceBoundaries {
     return this.#writersOfTopic(topic)[0]?.reader.source;
   }
 
+  /** The progress of this connector that has arrived so far. It waits for no request. */
+  progressOfConnector(connector: string): SourceProgress | undefined {
+    if (this.#kafka.cluster.world.clock.monotonicMs() - this.#discoveredMs >= discoveryIntervalMs)
+      this.#discoverLater();
+    const all = [...this.#sources.values()].flatMap(({ reader }) => reader.source ?? []);
+    // Two groups of workers can use the same name.
+    const [only, ...others] = all.filter((source) => source.connector === connector);
+    return others.length === 0 ? only : undefined;
+  }
+
   /** Call it after `latest` or `fresh`, which read the evidence. */
   completenessOf(
     topic: string,

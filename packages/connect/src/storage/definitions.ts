@@ -22,3 +22,18 @@ export function createDefinitionReader({ configurations, offsets, ofSources }: W
     caughtUp: async () => (sources().length > 0 ? ofSources.caughtUp() : undefined),
   };
 }
+
+/** Returns the deleted sources that have left the definition of one of these topics, unless one of `sources` writes it now. */
+export function findDeletedSources(
+  { configurations, offsets, statuses }: WorkerStorage,
+  sources: readonly string[],
+  topics: readonly string[],
+): string[] {
+  const deleted = offsets.connectors.filter((name) => configurations.get(name) === undefined);
+  if (deleted.length === 0) return [];
+  const defines = (name: string, topic: string): boolean =>
+    parseDefinitionNote(offsets.get(name, noteKeys.definition(topic))) !== undefined;
+  const written = new Set(sources.flatMap((name) => statuses.topics(name)));
+  const orphans = topics.filter((topic) => !written.has(topic) && !sources.some((name) => defines(name, topic)));
+  return deleted.filter((name) => orphans.some((topic) => defines(name, topic)));
+}

@@ -107,6 +107,11 @@ export class SourceOffsetStore {
     }
   }
 
+  /** Includes those that were deleted. */
+  get connectors(): string[] {
+    return [...this.#connectors.keys()];
+  }
+
   of(connector: string): readonly StoredOffset[] {
     const stored = this.#connectors.get(connector)?.values() ?? [];
     return [...stored].flatMap((kept) => newestOffset(kept) ?? []);

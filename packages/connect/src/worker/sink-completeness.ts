@@ -31,6 +31,8 @@ interface SinkCompletenessOptions {
   readonly listQueries: QueryLister | undefined;
   /** Returns the settings for the sink's group and topics. */
   readonly subscriptionOf: (name: string) => Promise<StringMap>;
+  /** Returns the deleted connectors that have copied tables to these topics, unless another one does that now. */
+  readonly deletedSourcesOf: (topics: readonly string[]) => readonly string[];
 }
 
 const problemsTimeoutMs = 2000;
@@ -53,15 +55,28 @@ export class SinkCompleteness {
     return this.#probeOf(`sink ${name}`, () => this.#describe(name)).read(waitMs);
   }
 
+  /** The time up to which a database source has written its database's changes; undefined for other connectors. */
+  sourceCompleteMs(name: string): number | undefined {
+    return this.#boundaries.progressOfConnector(name)?.completeMs || undefined;
+  }
+
   /** An outage must not delay or hide the other problems. */
   async problems(name: string): Promise<OwnedProblem[]> {
     const deadline = new Deadline(this.#options.kafka.cluster.world.clock, problemsTimeoutMs);
-    const [silent, missing] = await Promise.all([
+    const [silent, deleted, missing] = await Promise.all([
       deadline.within(this.#silentConnectors(name), "no boundary was read").catch(() => []),
+      deadline.within(this.#deletedSources(name), "no topic was described").catch(() => []),
       deadline.within(this.#missingTopics(name), "no topic was described").catch(() => []),
     ]);
     return ownedBy({ kind: "connector", name }, [
       ...silent.map(silentSourceProblem),
+      ...deleted.map((source) =>
+        createProblem(
+          "source-silent",
+          source,
+          `The connector ${source} was deleted, so its topics no longer follow their tables.`,
+        ),
+      ),
       ...missing.map((topic) => createProblem("topic-missing", topic, `The sink's topic ${topic} does not exist.`)),
     ]);
   }
@@ -69,6 +84,10 @@ export class SinkCompleteness {
   close(): void {
     this.#closing.abort();
     this.#boundaries.close();
+  }
+
+  async #deletedSources(name: string): Promise<readonly string[]> {
+    return this.#options.deletedSourcesOf((await this.#describe(name)).inputs);
   }
 
   async #missingTopics(name: string): Promise<string[]> {

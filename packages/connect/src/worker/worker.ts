@@ -32,6 +32,7 @@ import {
   targetStateRecord,
   taskConfigRecords,
 } from "../storage/configurations.ts";
+import { findDeletedSources } from "../storage/definitions.ts";
 import { activeTopicRecord } from "../storage/statuses.ts";
 import { type StorageTopics, WorkerStorage } from "../storage/storage.ts";
 import type { TaskMetrics } from "../tasks/task-context.ts";
@@ -137,6 +138,15 @@ export class Worker {
       kafka: this.#kafka,
       logger: this.#logger,
       listQueries: options.listQueries,
+      deletedSourcesOf: (topics) => {
+        const typeOf = (name: string) =>
+          this.plugins.connector(this.connector(name).config["connector.class"] ?? "")?.type;
+        return findDeletedSources(
+          this.storage,
+          this.names.filter((name) => typeOf(name) === "source"),
+          topics,
+        );
+      },
       subscriptionOf: (name) => this.offsets.subscriptionOf(this.connector(name).config),
     });
     this.offsets = new ConnectorOffsets(this.#setup, (name, type) => this.#leading.ended(name, type));

@@ -23,16 +23,18 @@ export const serveConnectors: ConnectRouteRegistration = (route) => {
     const expanded = new Set(call.query("expand"));
     if (expanded.size === 0) return okResponse(worker.names.filter(call.isVisible));
     const countsOf = expanded.has("progress") ? await fetchTaskMetricsOfAllWorkers(call) : undefined;
-    const probed = new Set(expanded.has("completeness") ? sinkNamesOf(worker) : []);
+    const sinks = new Set(expanded.has("completeness") ? sinkNamesOf(worker) : []);
+    const completeMsOf = (name: string) =>
+      sinks.has(name)
+        ? worker.completeness.completeMs(name, completenessWaitMs.list)
+        : worker.completeness.sourceCompleteMs(name);
     const entries = worker.names.filter(call.isVisible).map(async (name) => [
       name,
       {
         ...(expanded.has("info") ? { info: buildConnectorInfo(worker, name) } : {}),
         ...(expanded.has("status") ? { status: buildConnectorStatus(worker, name) } : {}),
         ...(countsOf === undefined ? {} : { progress: await buildConnectorProgress(worker, name, countsOf(name)) }),
-        ...(probed.has(name) && {
-          complete_ms: (await worker.completeness.completeMs(name, completenessWaitMs.list)) ?? null,
-        }),
+        ...(expanded.has("completeness") && { complete_ms: (await completeMsOf(name)) ?? null }),
         ...(expanded.has("defaults") && { defaults: keptDefaultsOf(buildConnectorInfo(worker, name).config) }),
         // For other workers, which add up those of all.
         ...(expanded.has("counts") ? { counts: worker.counts(name) } : {}),
