@@ -9,6 +9,8 @@ export {
 } from "./checks/finding.ts";
 export { formatCount } from "./checks/formatting.ts";
 export { checkNodeErase, checkNodeStop, type NodeStopCheckResult, type NodeStopObstacle } from "./checks/node-stop.ts";
+export { problemsOfQueue } from "./checks/queues.ts";
 export type { ClusterState, ReplicationState, ServerWorkloads } from "./state/cluster-state.ts";
 export { readClusterState, readReplicationState } from "./state/read-cluster-state.ts";
+export { probeBrokers } from "./state/read-metadata.ts";
 export { acknowledgeInSqlServices } from "./state/sql-services.ts";

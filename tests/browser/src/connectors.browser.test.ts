@@ -185,7 +185,7 @@ test("the console does not show a sink as healthy while the sink's target does n
   const { port: servicePort } = service.address() as AddressInfo;
   await add("calls", { "connector.class": "http", topics: "calls", url: `http://127.0.0.1:${servicePort}` });
   const page = await openPage("/connectors");
-  await page.getByRole("row", { name: /^calls.*Running, but behind.*http sink.*calls/ }).waitFor();
+  await page.getByRole("row", { name: /^calls.*Behind.*http sink.*calls/ }).waitFor();
   await page.close();
   const removed = fetch(`${url}/connectors/calls`, { method: "DELETE" });
   service.closeAllConnections();

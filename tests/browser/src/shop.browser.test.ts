@@ -218,7 +218,7 @@ else {
       SELECT * FROM totals EMIT CHANGES`);
     await button(page, "Run").click();
     await page.getByRole("cell", { name: "Prague" }).waitFor();
-    await page.getByRole("row", { name: /CSAS_NOTHING.*with row errors.*is BOOLEAN/ }).waitFor();
+    await page.getByRole("row", { name: /CSAS_NOTHING.*Row errors.*is BOOLEAN/ }).waitFor();
     const hasPushQuery = async () => {
       const request = {
         method: "POST",
@@ -444,7 +444,7 @@ else {
   test("the console says why a view is stopped after its column was dropped in the database", async () => {
     const page = await openPage("/views/totals");
     await psql("ALTER TABLE orders DROP COLUMN city; INSERT INTO orders (price) VALUES (0)");
-    await page.getByText(/^The view is stopped\. .*city/i).waitFor();
+    await page.getByText(/^Reads of a view fail, .*city/i).waitFor();
     await page.getByText("Stopped", { exact: true }).waitFor();
     await page.close();
   });

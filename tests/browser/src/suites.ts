@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { both, covering, type Suite, type SuiteRow } from "@samsa/interop-tests/suite";
 import { filesOfTier, stemOf } from "../../../tools/tests/tiers.ts";
 
-const core: readonly string[] = ["safety", "topics", "live-prices", "live-tabs", "chat"];
+const core: readonly string[] = ["safety", "topics", "live-prices", "live-tabs", "chat", "readings"];
 /**
  * These also run on Apache Kafka, because their results depend on the broker's responses. The other suites start no
  * broker, need a feature of Samsa, or only send requests that these suites or the interop suites send to Kafka too.
@@ -20,6 +20,7 @@ const onBothBrokers: readonly string[] = [
   "live-prices",
   "lost-broker",
   "messages",
+  "outages",
   "queues",
   "remote-storage",
   "sign-in",
@@ -57,6 +58,7 @@ const otherNeeds: Readonly<Record<string, Suite["needs"]>> = {
   groups: ["kafka"],
   "remote-storage": ["kafka", "tiered-plug-in"],
   shop: ["postgres-server", "redis", "nginx"],
+  statuses: ["postgres-server"],
   "topic-log": ["kafka"],
   topics: ["kafka"],
   tracker: ["postgres-server", "node-drivers"],

@@ -43,6 +43,10 @@ export interface SqlStoredTable {
   readonly name: string;
   readonly topic: string;
   readonly set: string;
+  /** The owner of its problems; undefined until its copy runs. */
+  readonly queryId?: string | undefined;
+  /** It has everything that the original sources had committed at this time. */
+  readonly completeMs?: number | undefined;
 }
 
 /** A materialized view or a stored table. `DescribedView` of the SQL package explains the fields. */

@@ -31,8 +31,25 @@ export async function readClusterMetadata(
   kafka: Kafka,
   nodeTimeoutMs: number,
 ): Promise<{ readonly clusterId: string | null; readonly brokers: BrokerState[]; readonly topics: readonly Topic[] }> {
+  const topicsOfAny = await kafka.admin().topics.list();
+  const { clusterId, brokers, sourceId } = await probeBrokers(kafka, nodeTimeoutMs);
+  return {
+    clusterId,
+    brokers,
+    topics: sourceId === undefined ? topicsOfAny : await topicsOf(kafka, sourceId, nodeTimeoutMs),
+  };
+}
+
+/** Asks each broker itself. `sourceId` is a broker that no other one counts as fenced, so its metadata is current. */
+export async function probeBrokers(
+  kafka: Kafka,
+  nodeTimeoutMs: number,
+): Promise<{
+  readonly clusterId: string | null;
+  readonly brokers: BrokerState[];
+  readonly sourceId: number | undefined;
+}> {
   const admin = kafka.admin();
-  const topicsOfAny = await admin.topics.list();
   const { clusterId, brokers: registered } = await admin.cluster.describe({ includeFenced: true }).catch((error) => {
     // Brokers before Kafka 4.0 do not report fenced ones.
     if (KafkaError.is(error) && error.code === "UNSUPPORTED_VERSION") return admin.cluster.describe();
@@ -45,11 +62,7 @@ export async function readClusterMetadata(
     const isFenced = source?.unfencedIds?.includes(broker.id) === false;
     return isFenced ? { ...broker, status: "fenced", health: undefined, servers: undefined } : broker;
   });
-  return {
-    clusterId,
-    brokers,
-    topics: source === undefined ? topicsOfAny : await topicsOf(kafka, source.id, nodeTimeoutMs),
-  };
+  return { clusterId, brokers, sourceId: source?.id };
 }
 
 async function probe({ cluster }: Kafka, broker: RegisteredBroker, timeoutMs: number): Promise<ProbedBroker> {

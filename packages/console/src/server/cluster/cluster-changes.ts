@@ -1,4 +1,5 @@
 /** Detects changes of the cluster between two descriptions. Kafka has no history of them, so the console keeps one. */
+import { coreOfBroker, nodeOfBroker } from "@samsa/metadata/node-brokers";
 import type { TopicHealthInput } from "./cluster-health.ts";
 
 export interface ClusterChange {
@@ -50,10 +51,13 @@ export class ClusterChangeTracker {
   }
 }
 
+const nameOf = (id: number): string =>
+  coreOfBroker(id) === 1 ? `Broker ${id}` : `Core ${coreOfBroker(id)} of node ${nodeOfBroker(id)}`;
+
 function changedBrokers(before: readonly number[], now: readonly number[]): string[] {
   return [
-    ...before.filter((id) => !now.includes(id)).map((id) => `Broker ${id} went offline.`),
-    ...now.filter((id) => !before.includes(id)).map((id) => `Broker ${id} came online.`),
+    ...before.filter((id) => !now.includes(id)).map((id) => `${nameOf(id)} went offline.`),
+    ...now.filter((id) => !before.includes(id)).map((id) => `${nameOf(id)} came online.`),
   ];
 }
 
@@ -96,6 +100,6 @@ function movedLeaders(old: ReadonlyMap<string, TopicHealthInput>, now: readonly 
   return [
     first.leader < 0
       ? `Partition ${first.name} has lost its leader.`
-      : `Broker ${first.leader} now leads ${first.name}.`,
+      : `${nameOf(first.leader)} now leads ${first.name}.`,
   ];
 }

@@ -1,4 +1,6 @@
 /** The health of the cluster in one sentence with its reason: which partition, which broker. */
+import { coreOfBroker, nodeOfBroker } from "@samsa/metadata/node-brokers";
+
 export interface PartitionHealthInput {
   readonly partition: number;
   readonly leader: number;
@@ -21,12 +23,13 @@ interface Found {
   readonly partition: number;
 }
 
-/** `live` has the ids of the brokers that are running. */
+/** `live` has the ids of the brokers that are running, and `known` also those that are down. */
 export function summarizeClusterHealth(
   topics: readonly TopicHealthInput[],
   live: readonly number[],
+  { known = live, hasController = true } = {},
 ): ClusterHealthSummary {
-  const missing = new Set<number>();
+  const missing = new Set(known.filter((id) => !live.includes(id)));
   const leaderless: Found[] = [];
   const behind: Found[] = [];
   for (const { name: topic, partitions } of topics)
@@ -36,7 +39,7 @@ export function summarizeClusterHealth(
       else if (inSyncReplicas.length < replicas.length) behind.push({ topic, partition });
     }
   const gone = [...missing].toSorted((a, b) => a - b);
-  const reason = gone.length === 0 ? "" : `${formatBrokers(gone)} offline. `;
+  const reason = formatOfflineBrokers(gone, live) + (hasController ? "" : noController);
   if (leaderless.length > 0)
     return {
       state: "bad",
@@ -44,16 +47,31 @@ export function summarizeClusterHealth(
     };
   if (behind.length > 0)
     return {
-      state: "warn",
+      state: hasController ? "warn" : "bad",
       sentence: `${reason}${formatPartitions(behind)} out-of-sync replicas.`,
     };
-  if (gone.length > 0) return { state: "warn", sentence: reason.trim() };
-  const brokers = live.length === 1 ? "The broker is" : `All ${live.length} brokers are`;
-  return { state: "good", sentence: `${brokers} online. All partitions are in sync.` };
+  if (reason !== "") return { state: hasController ? "warn" : "bad", sentence: reason.trim() };
+  return { state: "good", sentence: `${formatLiveBrokers(live)} All partitions are in sync.` };
 }
 
-function formatBrokers(ids: readonly number[]): string {
-  return ids.length === 1 ? `Broker ${ids[0]} is` : `Brokers ${ids.slice(0, -1).join(", ")} and ${ids.at(-1)} are`;
+const noController = "There is no active controller, so leaders cannot change and topics cannot be created. ";
+
+function formatLiveBrokers(live: readonly number[]): string {
+  const nodes = new Set(live.map(nodeOfBroker)).size;
+  if (nodes === live.length) return `${nodes === 1 ? "The broker is" : `All ${nodes} brokers are`} online.`;
+  return `${nodes === 1 ? "The node is" : `All ${nodes} nodes are`} online, with brokers on ${live.length} cores.`;
+}
+
+/** A node whose cores are all down is named once. The text ends with a space unless it is empty. */
+function formatOfflineBrokers(gone: readonly number[], live: readonly number[]): string {
+  const isOfLiveNode = (id: number): boolean => live.some((other) => nodeOfBroker(other) === nodeOfBroker(id));
+  const nodes = [...new Set(gone.filter((id) => !isOfLiveNode(id)).map(nodeOfBroker))];
+  const cores = gone
+    .filter(isOfLiveNode)
+    .map((id) => `Core ${coreOfBroker(id)} of node ${nodeOfBroker(id)} is offline. `);
+  const subject =
+    nodes.length === 1 ? `Broker ${nodes[0]} is` : `Brokers ${nodes.slice(0, -1).join(", ")} and ${nodes.at(-1)} are`;
+  return (nodes.length === 0 ? "" : `${subject} offline. `) + cores.join("");
 }
 
 function formatPartitions(found: readonly Found[]): string {

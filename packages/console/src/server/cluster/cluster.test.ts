@@ -41,3 +41,14 @@ test("the console lists each cluster change once, newest first", () => {
   ]);
   assert.deepEqual(changedTopics(topics, []), ["2 topics were deleted, such as orders."]);
 });
+
+test("the sentence names a lost quorum, and the cores of a node", () => {
+  const sentence = (live: number[], known: number[], hasController = true) =>
+    summarizeClusterHealth([], live, { known, hasController }).sentence;
+  const cores = [1, 9_000_102];
+  assert.match(sentence([1], [1, 2, 3], false), /^Brokers 2 and 3 are offline\. There is no active controller/);
+  assert.equal(summarizeClusterHealth([], [1], { hasController: false }).state, "bad");
+  assert.match(sentence(cores, cores), /^The node is online, with brokers on 2 cores\./);
+  assert.equal(sentence([1], cores), "Core 2 of node 1 is offline.");
+  assert.equal(sentence([2], [...cores, 2]), "Broker 1 is offline.");
+});

@@ -6,7 +6,7 @@ import { type Admin, KafkaError } from "@samsa/client";
 import type { Clock } from "@samsa/env";
 import { ClusterChangeTracker } from "./cluster-changes.ts";
 
-export type RegisteredBroker = Awaited<ReturnType<Admin["cluster"]["describe"]>>["brokers"][number];
+type RegisteredBroker = Awaited<ReturnType<Admin["cluster"]["describe"]>>["brokers"][number];
 
 const intervalMs = 2000;
 
@@ -31,12 +31,12 @@ export function getClusterChangeTracker(admin: Admin, clock: Clock): ClusterChan
   return changes;
 }
 
-export function liveBrokerIds(brokers: readonly RegisteredBroker[]): number[] {
+function liveBrokerIds(brokers: readonly RegisteredBroker[]): number[] {
   return brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id);
 }
 
 /** Brokers before Kafka 4.0 do not return brokers that are registered but fenced. */
-export async function fetchRegisteredBrokers(admin: Admin): Promise<readonly RegisteredBroker[]> {
+async function fetchRegisteredBrokers(admin: Admin): Promise<readonly RegisteredBroker[]> {
   try {
     return (await admin.cluster.describe({ includeFenced: true })).brokers;
   } catch (error) {

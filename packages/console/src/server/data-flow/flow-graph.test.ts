@@ -51,7 +51,7 @@ test("the group of a set of stored tables is no application in the data flow", (
   const group = { isShared: false, isStreamsGroup: true, hasMembers: true, topics: new Map() };
   const groups = ["shop", "_samsa-sql-default_query_TABLES_DEFAULT_0"].map((groupId) => ({ ...group, groupId }));
   const others = { connectors: [], queries: [], storedTables: [], tables: [] };
-  const processors = buildDataFlowProcessors({ ...others, groups, queues: new Set(), applicationIds: new Set() });
+  const processors = buildDataFlowProcessors({ ...others, groups, queues: [], applicationIds: new Set() });
   assert.deepEqual(
     processors.map(({ id }) => id),
     ["application:shop"],

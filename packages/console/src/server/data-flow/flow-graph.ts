@@ -17,7 +17,7 @@ export interface DataFlowNode {
   readonly name: string;
   /** The `connector.class` of a connector. */
   readonly plugin?: string;
-  /** A view or a sink has everything that the original sources had committed this long ago. */
+  /** A view, a table or a sink has everything that the original sources had committed this long ago. */
   readonly completeAgoMs?: number;
   readonly problem: DataFlowNodeProblem | null;
 }

@@ -1,7 +1,11 @@
 /** Describes connectors, queries, groups, tables and queues in the same way: a node with the topics that it reads and writes. */
 import { delayedTopicOf } from "@samsa/client/internals";
-import type { ConnectorSummary, TableSummary } from "../context.ts";
-import type { PersistentQuerySummary, SqlStoredTable } from "../sql-server.ts";
+import type { PersistentQuerySummary } from "../sql-server.ts";
+import type { ConnectorWithStatus } from "../status/connector-status.ts";
+import type { QueueWithStatus } from "../status/queue-status.ts";
+import type { QueryWithStatus, StoredTableWithStatus } from "../status/sql-status.ts";
+import { type Status, statusOf, worstStatus } from "../status/status.ts";
+import type { TableWithStatus } from "../status/table-status.ts";
 import { type DataFlowNode, type DataFlowNodeKind, type DataFlowNodeProblem, flowNodeId } from "./flow-graph.ts";
 import type { GroupTopicProgress, GroupWithTopics } from "./read-groups.ts";
 
@@ -14,12 +18,12 @@ export interface DataFlowProcessor extends DataFlowNode {
 }
 
 export interface ClusterWorkloads {
-  readonly connectors: readonly ConnectorSummary[];
-  readonly queries: readonly PersistentQuerySummary[];
-  readonly storedTables: readonly SqlStoredTable[];
-  readonly tables: readonly TableSummary[];
+  readonly connectors: readonly ConnectorWithStatus[];
+  readonly queries: readonly QueryWithStatus[];
+  readonly storedTables: readonly StoredTableWithStatus[];
+  readonly tables: readonly TableWithStatus[];
   readonly groups: readonly GroupWithTopics[];
-  readonly queues: ReadonlySet<string>;
+  readonly queues: readonly Pick<QueueWithStatus, "name" | "status">[];
   /** The groups that have internal topics of streams. */
   readonly applicationIds: ReadonlySet<string>;
 }
@@ -30,11 +34,12 @@ const groupOfSet = /^_samsa-sql-.*query_TABLES_/;
 /** Reasons may be stack traces. The node's own page has all of it. */
 const reasonLengthMax = 500;
 
-function nodeOf(kind: DataFlowNodeKind, name: string, problem: DataFlowNodeProblem | null): DataFlowNode {
-  return { id: flowNodeId(kind, name), kind, name, problem };
+function nodeOf(kind: DataFlowNodeKind, name: string, status: Status): DataFlowNode {
+  return { id: flowNodeId(kind, name), kind, name, problem: problemOf(status) };
 }
 
-function problemOf(severity: DataFlowNodeProblem["severity"], label: string, reason: string): DataFlowNodeProblem {
+function problemOf({ severity, label, reasons: [reason = ""] }: Status): DataFlowNodeProblem | null {
+  if (severity !== "failure" && severity !== "warning") return null;
   const [line = ""] = reason.split("\n");
   return { severity, label, reason: line.length > reasonLengthMax ? `${line.slice(0, reasonLengthMax)}…` : line };
 }
@@ -65,12 +70,16 @@ export function buildDataFlowProcessors({
   const workersOf = (queue: string) => (groupsById.get(queue)?.isShared ? groupsById.get(queue) : undefined);
   const owned = new Set([
     ...[...connectors, ...queries].map(({ groupId }) => groupId),
-    ...[...queues].flatMap((queue) => [workersOf(queue)?.groupId, delayedTopicOf(queue)]),
+    ...queues.flatMap(({ name }) => [workersOf(name)?.groupId, delayedTopicOf(name)]),
+  ]);
+  const writers = new Map<string, { readonly completeMs?: number | undefined }>([
+    ...connectors.flatMap((each) => (each.type === "sink" ? [] : each.topics.map((topic) => [topic, each] as const))),
+    ...queries.flatMap((each) => each.outputTopics.map((topic) => [topic, each] as const)),
   ]);
   return [
     ...connectors.map((connector): DataFlowProcessor => {
       const { name, type, topics: own, deadLetterTopic, groupId, progress } = connector;
-      const node = { ...nodeOf("connector", name, connectorProblem(connector)), plugin: connector.plugin };
+      const node = { ...nodeOf("connector", name, connector.status), plugin: connector.plugin };
       if (type !== "sink") return { ...node, inputs: new Map(), outputs: own, outputLag: progress?.behindRecords };
       const outputs = deadLetterTopic === null ? [] : [deadLetterTopic];
       return {
@@ -82,29 +91,32 @@ export function buildDataFlowProcessors({
     }),
     // While a view is replaced, it has a second query.
     ...Array.from(Map.groupBy(queries, queryNodeId), ([, versions]) => {
-      const query = versions[0] as PersistentQuerySummary;
-      const problem = versions.map(queryProblem).find((each) => each !== null) ?? null;
+      const query = versions[0] as QueryWithStatus;
+      const status = worstStatus(query.status, ...versions.map((each) => each.status));
       const lag = groupsById.get(query.groupId)?.topics.size ? null : query.lag;
       return {
-        ...nodeOf(query.view === undefined ? "query" : "view", query.view ?? query.id, problem),
+        ...nodeOf(query.view === undefined ? "query" : "view", query.view ?? query.id, status),
         inputs: inputsOf(query.groupId, query.inputTopics, lag),
         outputs: query.outputTopics,
         completeMs: query.completeMs,
       };
     }),
-    ...storedTables.map(({ name, topic }) => ({
-      ...nodeOf("stored", name, null),
+    ...storedTables.map(({ name, topic, status, completeMs }) => ({
+      ...nodeOf("stored", name, status),
+      completeMs,
       inputs: new Map([[topic, unknown]]),
       outputs: [],
     })),
     ...tables.map((table) => ({
-      ...nodeOf("table", table.topic, tableProblem(table)),
+      ...nodeOf("table", table.topic, table.status),
+      // A table that has its whole topic is as complete as the writer of that topic.
+      completeMs: table.lag === 0 ? writers.get(table.topic)?.completeMs : undefined,
       name: table.name,
       inputs: new Map([[table.topic, { position: null, lag: table.lag }]]),
       outputs: [],
     })),
-    ...Array.from(queues, (name) => ({
-      ...nodeOf("queue", name, queueProblem(workersOf(name))),
+    ...queues.map(({ name, status }) => ({
+      ...nodeOf("queue", name, status),
       inputs: new Map(),
       outputs: [],
     })),
@@ -112,44 +124,14 @@ export function buildDataFlowProcessors({
       .filter(({ groupId }) => !owned.has(groupId) && !groupOfSet.test(groupId))
       .map((group) => {
         const isApplication = group.isStreamsGroup || applicationIds.has(group.groupId);
-        const node = nodeOf(isApplication ? "application" : "group", group.groupId, groupProblem(group));
+        const node = nodeOf(isApplication ? "application" : "group", group.groupId, groupStatus(group));
         return { ...node, inputs: group.topics, outputs: [] };
       }),
   ];
 }
 
-function connectorProblem({ state, reasons, isStalled }: ConnectorSummary): DataFlowNodeProblem | null {
-  const [reason = ""] = reasons;
-  if (state === "FAILED") return problemOf("failure", "Failed", reason);
-  if (state === "RESTARTING") return problemOf("failure", "Retrying", reason);
-  if (state === "STOPPED") return problemOf("warning", "Stopped", "It copies nothing until it is resumed.");
-  if (state === "PAUSED") return problemOf("warning", "Paused", "It copies nothing until it is resumed.");
-  if (state === "UNASSIGNED") return problemOf("warning", "Starting", "No worker runs it yet.");
-  return isStalled ? problemOf("warning", "Behind", "Records have been waiting for its target system.") : null;
-}
-
-function queryProblem({ state, failure, rowErrors: [newest] }: PersistentQuerySummary): DataFlowNodeProblem | null {
-  if (state === "ERROR") return problemOf("failure", "Failed", failure ?? "");
-  if (state === "PAUSED") return problemOf("warning", "Paused", "It processes nothing until it is resumed.");
-  return newest === undefined ? null : problemOf("warning", "Row errors", newest.message);
-}
-
-function tableProblem({ problem, warnings: [warning] = [] }: TableSummary): DataFlowNodeProblem | null {
-  if (problem !== null) return problemOf("failure", "Problem", problem);
-  return warning === undefined ? null : problemOf("warning", "Warning", warning);
-}
-
-function isUnread({ hasMembers, topics }: GroupWithTopics): boolean {
-  return !hasMembers && [...topics.values()].some(({ lag }) => (lag ?? 0) > 0);
-}
-
-function queueProblem(workers: GroupWithTopics | undefined): DataFlowNodeProblem | null {
-  if (workers === undefined || !isUnread(workers)) return null;
-  return problemOf("warning", "No workers", "Jobs are waiting, and no worker runs them.");
-}
-
-function groupProblem(group: GroupWithTopics): DataFlowNodeProblem | null {
-  return isUnread(group)
-    ? problemOf("warning", "No members", "Records are waiting, and no consumer reads them.")
-    : null;
+function groupStatus({ hasMembers, topics }: GroupWithTopics): Status {
+  return !hasMembers && [...topics.values()].some(({ lag }) => (lag ?? 0) > 0)
+    ? statusOf("warning", "No members", "Records are waiting, and no consumer reads them.")
+    : statusOf("ok", "Reading");
 }

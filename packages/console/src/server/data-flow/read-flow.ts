@@ -6,10 +6,15 @@
 
 import { Deadline } from "@samsa/client/internals";
 import { fetchApplications } from "@samsa/streams/admin";
+import { listLiveTopics } from "../cluster/down-brokers.ts";
 import type { ConsoleContext } from "../context.ts";
 import { errorMessageOf, httpStatusForError } from "../failure.ts";
 import { cacheRecentResult } from "../platform/shared-reading.ts";
-import { visibleTables } from "../platform/visible-tables.ts";
+import { readConnectors } from "../status/connector-status.ts";
+import { readQueues } from "../status/queue-status.ts";
+import { readQueries, readStoredTables } from "../status/sql-status.ts";
+import { statusOf } from "../status/status.ts";
+import { readTables } from "../status/table-status.ts";
 import { isInternalTopic } from "../topics/internal-topics.ts";
 import { findTopicOwners } from "../topics/topic-owners.ts";
 import { type DataFlowTopic, type ListedTopic, ledPartitions, readDataFlowEdges } from "./flow-edges.ts";
@@ -63,16 +68,17 @@ async function readProcessors(context: ConsoleContext, notify: (reason: string) 
       // What users may not see is not missing for them.
       if (httpStatusForError(error) !== 403) notify(`The ${what} are missing: ${errorMessageOf(error)}`);
     })) ?? [];
-  const [all, groups, connectors, queries, storedTables, tables] = await Promise.all([
-    admin.topics.list(),
+  const [all, groups, connectors, queries, storedTables, tables, listedQueues] = await Promise.all([
+    listLiveTopics(context),
     optional(
       "groups",
       readGroups(context, (reason) => notify(`Some groups are missing: ${reason}`)),
     ),
-    optional("connectors", connect?.list()),
-    optional("queries", sql?.queries()),
-    optional("stored tables", sql?.storedTables()),
-    optional("tables", visibleTables(context)),
+    optional("connectors", connect && readConnectors(context, connect)),
+    optional("queries", sql && readQueries(context, sql)),
+    optional("stored tables", sql && readStoredTables(context, sql)),
+    optional("tables", readTables(context)),
+    optional("queues", readQueues(context)),
   ]);
   const owners = findTopicOwners(all, new Set(groups.map(({ groupId }) => groupId)));
   const namesOf = (kind: string) =>
@@ -84,7 +90,10 @@ async function readProcessors(context: ConsoleContext, notify: (reason: string) 
     queries,
     storedTables,
     tables,
-    queues,
+    queues: Array.from(
+      queues,
+      (name) => listedQueues.find((each) => each.name === name) ?? { name, status: statusOf("warning", "Unknown") },
+    ),
     applicationIds: namesOf("application"),
   };
   const processors = buildDataFlowProcessors(workloads);

@@ -84,7 +84,10 @@ function progressByTopic(positions: readonly GroupPosition[]): ReadonlyMap<strin
       Map.groupBy(positions, ({ topic }) => topic),
       ([topic, own]) => [
         topic,
-        { position: sum(own.map(({ offset }) => offset)), lag: sum(own.map(({ lag }) => lag)) },
+        {
+          position: sum(own.map(({ offset }) => offset)),
+          lag: own.some(({ offset, lag }) => offset != null && lag == null) ? null : sum(own.map(({ lag }) => lag)),
+        },
       ],
     ),
   );

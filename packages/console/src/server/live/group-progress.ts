@@ -1,4 +1,5 @@
 /** The live state of a group: its members, its offset in each partition, and its read rate. */
+
 import { KafkaError, type TopicPartition } from "@samsa/client";
 import {
   Deadline,
@@ -9,6 +10,7 @@ import {
 } from "@samsa/client/internals";
 import { Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
+import { findDelayGroups } from "../groups/delay-groups.ts";
 import { describeGroupOfAnyType, type GroupDescriptionOfAnyType } from "../groups/describe-any-group.ts";
 import { fetchGroupPositions, fetchShareGroupPositions, type GroupPosition } from "../groups/group-positions.ts";
 import { type ConsumeAndProduceRates, forecastLag, GroupOffsetTrends, type LagForecast } from "../groups/rates.ts";
@@ -33,6 +35,8 @@ export interface GroupProgress {
   readonly subscription: readonly string[];
   /** Why members get no records. */
   readonly waits: readonly string[];
+  /** Its lag is the delayed jobs of a queue, which are meant to wait. */
+  readonly holdsDelayedJobs: boolean;
   /** What the lag does not show. */
   readonly gaps: readonly string[];
   readonly partitions: readonly PartitionProgress[];
@@ -50,6 +54,7 @@ export const groupProgress = defineLiveFeed({
     const { admin, clock } = context;
     const rates = new GroupOffsetTrends();
     const waiting = new RecordAgeCache(admin, clock);
+    const holdsDelayedJobs = (await findDelayGroups(admin, [name])).has(name);
     const look = async (): Promise<GroupProgress> => {
       const group = await describeGroupOfAnyType(admin, name);
       const read = group.members.flatMap(({ partitions }) => partitions);
@@ -66,7 +71,7 @@ export const groupProgress = defineLiveFeed({
         waiting.waitingMs(positions),
         isShared ? sharedRecords(context, name, positions) : undefined,
         explainGroupWaits(admin, group),
-        isShared ? [] : findOffsetGaps(admin, [{ offsets: positions, assigned: read }]),
+        isShared || holdsDelayedJobs ? [] : findOffsetGaps(admin, [{ offsets: positions, assigned: read }]),
       ]);
       const names = new Set(read.map(partitionName));
       const partitions = positions.map((position, index): PartitionProgress => {
@@ -77,7 +82,8 @@ export const groupProgress = defineLiveFeed({
           ...position,
           waitingMs: ageMs,
           rates: known,
-          outlook: position.lag === null ? null : outlookFor(names.has(rest), position.lag, ageMs, known),
+          outlook:
+            position.lag === null || holdsDelayedJobs ? null : outlookFor(names.has(rest), position.lag, ageMs, known),
           shared: shared?.get(rest) ?? null,
         };
       });
@@ -88,7 +94,7 @@ export const groupProgress = defineLiveFeed({
       const outlook = outlookFor(group.members.length > 0, lag, longest, rates.whole);
       const subscription = subscriptionOf(group.members);
       const gaps = explainOffsetGaps(found);
-      return { group, subscription, waits, gaps, partitions, rates: rates.whole, outlook };
+      return { group, subscription, waits, gaps, partitions, rates: rates.whole, outlook, holdsDelayedJobs };
     };
     await pollEverySecond(clock, signal, async () => push(await look()));
   },

@@ -32,23 +32,24 @@ export const topicLog = defineLiveFeed({
   input: Type.Object({ topic: Type.String() }),
   async run({ admin, kafka, clock, inside }, { topic }, push: (state: TopicLog) => void, signal) {
     const { cluster } = kafka;
-    let topicId = "";
+    let topicId: string | undefined;
     let cursors = new TopicGroupOffsets(cluster, topic);
     let ends: readonly PartitionOffsetBounds[] = [];
     let segments: ReadonlyMap<number, readonly SegmentInfo[]> | undefined;
     let stored: ReadonlyMap<number, TieredOffsets & Partial<RemoteStorageInfo>> = new Map();
     const usesRemoteStorage = await isTieredTopic(admin, topic).catch(unlessResponded);
-    const show = (): void => {
+    const show = (id: string): void => {
       const partitions = ends.map((each) => {
         const copies = stored.get(each.partition);
         return { ...each, segments: segments?.get(each.partition), ...(copies && { stored: copies }) };
       });
-      push({ topicId, partitions, groups: cursors.groupsAt(ends) });
+      push({ topicId: id, partitions, groups: cursors.groupsAt(ends) });
     };
     await pollEverySecond(clock, signal, async () => {
       const [described] = await admin.topics.describe([topic], { timeoutMs: stepMsMax });
       if (described?.partitions === undefined) throw described?.error;
-      if (described.id !== topicId) [topicId, cursors] = [described.id, new TopicGroupOffsets(cluster, topic)];
+      if (described.id !== (topicId ?? described.id)) cursors = new TopicGroupOffsets(cluster, topic);
+      topicId = described.id;
       const numbers = described.partitions.map(({ partition }) => partition);
       // The log is sent before the groups, which take longer if there are many.
       const finding = cursors.step(numbers);
@@ -62,9 +63,9 @@ export const topicLog = defineLiveFeed({
         fetchPartitionOffsetBounds(cluster, topic, described.partitions, deadline),
         inside?.segments(topic),
       ]);
-      show();
+      show(described.id);
       await finding;
-      show();
+      show(described.id);
     });
   },
 });

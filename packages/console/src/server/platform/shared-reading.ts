@@ -3,12 +3,13 @@ import type { ConsoleContext } from "../context.ts";
 
 /** The cluster is busy with it for at most a fifth of the time. */
 const reuseFactor = 4;
-const reuseMs = { min: 1500, max: 30_000 };
+const reuseMsMin = 1500;
 
 type Reading<Result> = (context: ConsoleContext) => Promise<Result>;
 
 export function cacheRecentResult<Result>(
   read: Reading<Result>,
+  { reuseMsMax = 30_000 } = {},
 ): Reading<Result> & { forget(context: ConsoleContext): void } {
   const latest = new WeakMap<ConsoleContext, { readonly result: Promise<Result>; untilMs: number }>();
   const cached: Reading<Result> = (context) => {
@@ -21,7 +22,7 @@ export function cacheRecentResult<Result>(
     reading.result.then(
       () => {
         const endMs = clock.monotonicMs();
-        reading.untilMs = endMs + Math.min(reuseMs.max, Math.max(reuseMs.min, (endMs - startMs) * reuseFactor));
+        reading.untilMs = endMs + Math.min(reuseMsMax, Math.max(reuseMsMin, (endMs - startMs) * reuseFactor));
       },
       () => latest.delete(context),
     );

@@ -35,6 +35,8 @@ export interface ConsoleSqlOptions {
   readonly voucher?: NodeCredential | undefined;
 }
 
+type Listing = readonly [QueryDescriptions, SourcesEntity, SourcesEntity];
+
 const timeoutMs = 10_000;
 const noSession = { properties: new Map(), variables: new Map(), commandSequenceNumber: -1 };
 
@@ -90,6 +92,12 @@ function sqlServerAt(connection: Parameters<typeof createProblemsClient>, author
     await authorize();
     return (await service.execute(statements, noSession, AbortSignal.timeout(timeoutMs))) as Entities;
   };
+  // Pages ask for the queries and for the stored tables at the same time.
+  let listing: Promise<Listing> | undefined;
+  const list = (): Promise<Listing> =>
+    (listing ??= show<Listing>("SHOW QUERIES EXTENDED; SHOW STREAMS; SHOW TABLES;").finally(() => {
+      listing = undefined;
+    }));
   return {
     ...createViewClient(service, authorize),
     address: service.address,
@@ -115,14 +123,20 @@ function sqlServerAt(connection: Parameters<typeof createProblemsClient>, author
       };
     },
     async queries() {
-      const [{ queryDescriptions }, { streams = [] }, { tables = [] }] = await show<
-        [QueryDescriptions, SourcesEntity, SourcesEntity]
-      >("SHOW QUERIES EXTENDED; SHOW STREAMS; SHOW TABLES;");
+      const [{ queryDescriptions }, { streams = [] }, { tables = [] }] = await list();
       serviceId ??= (await service.fetchInfo()).serviceId;
       const topics = new Map([...streams, ...tables].map(({ name, topic }) => [name, topic]));
       return queryDescriptions
         .filter(({ queryType }) => queryType === "PERSISTENT")
         .map((query) => summaryOf(query, topics, `_samsa-sql-${serviceId}query_`));
+    },
+    async storedTables() {
+      const [{ storedTables = [] }, , { tables = [] }] = await list();
+      const copies = new Map(storedTables.map((copy) => [copy.name, copy]));
+      return tables.flatMap(({ name, stored, topic }) => {
+        const { queryId, completeMs } = copies.get(name) ?? {};
+        return stored ? { ...stored, topic, queryId, completeMs: completeMs && Number(completeMs) } : [];
+      });
     },
     async *run(statements, options) {
       await authorize();

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { StartError } from "@samsa/commands/calling";
 import type { SqlRestClient } from "@samsa/commands/sql-service";
 import type { SqlLiveQueries, SqlServer } from "@samsa/console/server";
-import type { SourceDescriptions, SourcesEntity } from "@samsa/sql/entities";
+import type { SourceDescriptions } from "@samsa/sql/entities";
 import { HttpSource, realTimers } from "@samsa/sql/live-internals";
 
 const timeoutMs = 10_000;
@@ -19,17 +19,8 @@ const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 export function createViewClient(
   service: SqlRestClient,
   authorize: () => Promise<void>,
-): Pick<SqlServer, "storedTables" | "view" | "followRows" | "liveQueries"> {
+): Pick<SqlServer, "view" | "followRows" | "liveQueries"> {
   return {
-    async storedTables() {
-      await authorize();
-      // The server can be ksqlDB's, which refuses the dialect's setting.
-      const plain = { ...session, properties: new Map() };
-      const [entity] = await service.execute("SHOW TABLES;", plain, AbortSignal.timeout(timeoutMs));
-      return ((entity as SourcesEntity).tables ?? []).flatMap(({ stored, topic }) =>
-        stored ? { ...stored, topic } : [],
-      );
-    },
     async view(name) {
       await authorize();
       const [entity] = await service.execute(`DESCRIBE ${quote(name)};`, session, AbortSignal.timeout(timeoutMs));

@@ -176,6 +176,8 @@ export interface QueryDescription {
 export interface QueryDescriptions {
   readonly "@type": "query_descriptions";
   readonly queryDescriptions: readonly DescribedQuery[];
+  /** The copies of stored tables, which have no statement of their own. It is missing if there are none. */
+  readonly storedTables?: readonly { readonly name: string; readonly queryId: string; readonly completeMs?: number }[];
 }
 
 export interface DescribedQuery {

@@ -1,16 +1,15 @@
 /**
  * The overview: the health of the cluster with the reason, its brokers, and the changes that the console has noticed.
  */
+
 import { Type } from "typebox";
 import { summarizeClusterHealth, type TopicHealthInput } from "../../cluster/cluster-health.ts";
-import {
-  fetchRegisteredBrokers,
-  getClusterChangeTracker,
-  liveBrokerIds,
-  type RegisteredBroker,
-} from "../../cluster/live-brokers.ts";
+import { lacksController, listLiveTopics, readBrokers } from "../../cluster/down-brokers.ts";
+import { getClusterChangeTracker } from "../../cluster/live-brokers.ts";
+import type { ConsoleContext } from "../../context.ts";
 import { defineApiOperation } from "../../operation.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
+import { readPlatformHealth } from "../platform/read-health.ts";
 
 export interface BrokerSummary {
   readonly id: number;
@@ -23,17 +22,29 @@ export interface BrokerSummary {
   readonly notInSync: number;
 }
 
+const lastSentences = new WeakMap<ConsoleContext, string>();
+
 export const describeCluster = defineApiOperation({
   access: "read",
   input: Type.Object({}),
-  async handle({ admin, clock }) {
+  async handle(context) {
+    const { admin, clock } = context;
     const changes = getClusterChangeTracker(admin, clock);
-    const [registered, topics] = await Promise.all([fetchRegisteredBrokers(admin), admin.topics.list()]);
-    const live = liveBrokerIds(registered);
-    changes.lookAtBrokers(live, clock.nowMs());
+    const [registered, topics, isLeaderless] = await Promise.all([
+      readBrokers(context),
+      listLiveTopics(context),
+      lacksController(context),
+    ]);
+    const hasController = !isLeaderless;
+    const live = registered.filter(({ status }) => status === "up").map(({ id }) => id);
     changes.lookAtTopics(topics, clock.nowMs());
+    const health = summarizeClusterHealth(topics, live, { known: registered.map(({ id }) => id), hasController });
+    // The findings below this sentence must not contradict it.
+    if ((lastSentences.get(context) ?? health.sentence) !== health.sentence) readPlatformHealth.forget(context);
+    lastSentences.set(context, health.sentence);
     return {
-      health: summarizeClusterHealth(topics, live),
+      health,
+      hasController,
       brokers: withWork(registered, topics),
       topics: topics.filter((topic) => !isInternalTopic(topic)).length,
       partitions: topics.reduce((sum, { partitions }) => sum + partitions.length, 0),
@@ -43,7 +54,10 @@ export const describeCluster = defineApiOperation({
   },
 });
 
-function withWork(registered: readonly RegisteredBroker[], topics: readonly TopicHealthInput[]): BrokerSummary[] {
+function withWork(
+  registered: Awaited<ReturnType<typeof readBrokers>>,
+  topics: readonly TopicHealthInput[],
+): BrokerSummary[] {
   const work = new Map(registered.map(({ id }) => [id, { leads: 0, replicas: 0, notInSync: 0 }]));
   const of = (id: number) => {
     const known = work.get(id) ?? { leads: 0, replicas: 0, notInSync: 0 };
@@ -62,9 +76,9 @@ function withWork(registered: readonly RegisteredBroker[], topics: readonly Topi
     const broker = known.get(id);
     return {
       id,
-      address: broker === undefined || broker.host === "" ? null : `${broker.host}:${broker.port}`,
+      address: broker?.address === undefined || broker.address.startsWith(":") ? null : broker.address,
       rack: broker?.rack ?? null,
-      isServing: broker !== undefined && !broker.isFenced,
+      isServing: broker?.status === "up",
       ...counts,
     };
   }).toSorted((a, b) => a.id - b.id);

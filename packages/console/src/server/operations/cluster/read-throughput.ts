@@ -2,8 +2,10 @@
  * The number of records in each half minute of the recent past, by record timestamps. It is derived from the logs, so
  * it is available immediately, without collecting metrics.
  */
+
 import type { Admin, TopicPartition } from "@samsa/client";
 import { Type } from "typebox";
+import { listLiveTopics } from "../../cluster/down-brokers.ts";
 import { defineApiOperation } from "../../operation.ts";
 import { estimateRecordShares } from "../../records/record-shares.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
@@ -25,7 +27,7 @@ export const readThroughput = defineApiOperation({
   input: Type.Object({}),
   async handle(context) {
     const { admin, clock } = context;
-    const listed = await admin.topics.list();
+    const listed = await listLiveTopics(context);
     const owners = await readTopicOwners(context, listed);
     const topics = listed.filter((topic) => !isInternalTopic(topic) && !owners.has(topic.name));
     const partitions = topics.flatMap(({ name: topic, partitions: all }) =>
@@ -54,7 +56,9 @@ export const readThroughput = defineApiOperation({
       return { fromMs, records: Math.round(records) };
     });
     const mayIncludeMarkers = ranges.some(({ topic, from, to }) => to > from && !shares.has(topic));
-    return { stepMs, written, mayIncludeMarkers };
+    const total = topics.reduce((sum, topic) => sum + topic.partitions.length, 0);
+    const unknownPartitions = total - ends.filter((end) => end !== undefined).length;
+    return { stepMs, written, mayIncludeMarkers, unknownPartitions };
   },
 });
 

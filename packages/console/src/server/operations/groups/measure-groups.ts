@@ -1,6 +1,8 @@
 /** The members and the lag of the groups that are visible on the page. */
+
 import { explainOffsetGaps, findOffsetGaps } from "@samsa/client/internals";
 import { Type } from "typebox";
+import { findDelayGroups } from "../../groups/delay-groups.ts";
 import { describeGroupOfAnyType } from "../../groups/describe-any-group.ts";
 import { fetchGroupLags, type GroupLag } from "../../groups/group-lag.ts";
 import { defineApiOperation } from "../../operation.ts";
@@ -28,11 +30,11 @@ export const measureGroups = defineApiOperation({
       const members = offsets === undefined || group?.type === "share" ? [] : (group?.members ?? []);
       return { offsets: offsets ?? [], assigned: members.flatMap(({ partitions }) => partitions) };
     });
-    const gaps = await findOffsetGaps(admin, positions);
+    const [gaps, delayGroups] = await Promise.all([findOffsetGaps(admin, positions), findDelayGroups(admin, groups)]);
     return lags.map((lag, index) => ({
       ...lag,
       members: described[index]?.members.length ?? null,
-      gaps: explainOffsetGaps(gaps[index] ?? []),
+      gaps: delayGroups.has(lag.name) ? [] : explainOffsetGaps(gaps[index] ?? []),
     }));
   },
 });

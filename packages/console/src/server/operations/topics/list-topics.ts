@@ -1,5 +1,7 @@
 /** All topics of the cluster, with the columns that need no further requests. */
+
 import { Type } from "typebox";
+import { listLiveTopics } from "../../cluster/down-brokers.ts";
 import { defineApiOperation } from "../../operation.ts";
 import { isInternalTopic } from "../../topics/internal-topics.ts";
 import { readTopicOwners } from "../../topics/topic-owners.ts";
@@ -8,7 +10,7 @@ export const listTopics = defineApiOperation({
   access: "read",
   input: Type.Object({}),
   async handle(context) {
-    const topics = await context.admin.topics.list();
+    const topics = await listLiveTopics(context);
     const owners = await readTopicOwners(context, topics);
     return topics.map(({ name, isInternal, partitions }) => ({
       name,

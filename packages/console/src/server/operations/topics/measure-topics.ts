@@ -1,7 +1,9 @@
 /** The columns for visible topics that `listTopics` does not have: their growth and their retention. */
+
 import type { Admin, TopicPartition } from "@samsa/client";
 import { permittedTopics } from "@samsa/client/internals";
 import { Type } from "typebox";
+import { describeLiveTopics } from "../../cluster/down-brokers.ts";
 import { defineApiOperation } from "../../operation.ts";
 import { estimateRecordShares, type OffsetRange } from "../../records/record-shares.ts";
 
@@ -28,10 +30,12 @@ export const measureTopics = defineApiOperation({
     const permitted = await permittedTopics(kafka, topics, "DESCRIBE_CONFIGS").catch(() => topics);
     const resources = Array.from(permitted, (name) => ({ type: "topic", name }) as const);
     const [described, configured] = await Promise.all([
-      admin.topics.describe(topics),
+      describeLiveTopics(context, topics),
       admin.configs.describe(resources, { keys }),
     ]);
-    const partitions = described.flatMap(({ name: topic, partitions: all = [] }) =>
+    // A partition without a leader would hold up the numbers of all topics.
+    const led = described.filter((topic) => topic.partitions.every(({ leader }) => leader >= 0));
+    const partitions = led.flatMap(({ name: topic, partitions: all }) =>
       all.map(({ partition }) => ({ topic, partition })),
     );
     const written = await writtenSince(admin, partitions, clock.nowMs() - whileMs);

@@ -5,7 +5,7 @@ import { ReadingNotice } from "../../parts/notices.tsx";
 import { useCluster } from "../../parts/use-cluster.ts";
 import { BrokersTable } from "./brokers-table.tsx";
 import "./cluster.css";
-import { ControllersSection } from "./controllers.tsx";
+import { ControllersSection, NoControllerSection } from "./controllers.tsx";
 import { LogDirectoriesSection } from "./directories.tsx";
 import { ReassignmentsSection } from "./reassignments.tsx";
 import { ReplicasSection } from "./replicas.tsx";
@@ -29,9 +29,9 @@ export function ClusterPage() {
           </p>
           <h2 className="section">Brokers</h2>
           <BrokersTable brokers={data.brokers} />
-          <ControllersSection />
+          {data.hasController ? <ControllersSection /> : <NoControllerSection />}
           <LogDirectoriesSection absent={data.brokers.filter(({ isServing }) => !isServing).map(({ id }) => id)} />
-          <ReassignmentsSection />
+          {data.hasController && <ReassignmentsSection />}
           <TransactionsSection />
           <ReplicasSection brokers={data.brokers} />
         </>

@@ -59,6 +59,19 @@ export function ControllersSection() {
   );
 }
 
+/** Only the active controller knows the others. */
+export function NoControllerSection() {
+  return (
+    <section id="controllers" aria-label="Controllers">
+      <h2 className="section">Controllers</h2>
+      <p className="notice trouble">
+        No controller responds as the leader, so the voters and the reassignments are unknown. Start the controllers
+        that are down: a majority of them must reach each other.
+      </p>
+    </section>
+  );
+}
+
 function State({ replica: { role, behindForMs } }: { readonly replica: Replica }) {
   if (role === "leader" || (behindForMs !== null && behindForMs < lateMs))
     return <span className="mark good">Up to date</span>;

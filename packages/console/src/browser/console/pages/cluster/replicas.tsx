@@ -4,6 +4,7 @@
  * first.
  */
 
+import { coreOfBroker, nodeOfBroker } from "@samsa/metadata/node-brokers";
 import { useMemo } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
@@ -108,7 +109,7 @@ function columnsWith(
       cell: ({ name }) => <Link href={`/topics/${encodeURIComponent(name)}`}>{name}</Link>,
     },
     ...brokers.map(({ id, isServing }) => ({
-      title: `Broker ${id}${isServing ? "" : " (offline)"}`,
+      title: `${coreOfBroker(id) === 1 ? `Broker ${id}` : `Node ${nodeOfBroker(id)}, core ${coreOfBroker(id)}`}${isServing ? "" : " (offline)"}`,
       width: "minmax(0, 2fr)",
       cell: ({ name }: Listed) => <Boxes broker={id} partitions={details.get(name)?.partitions ?? []} />,
     })),

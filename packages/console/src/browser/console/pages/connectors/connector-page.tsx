@@ -33,7 +33,7 @@ export function ConnectorPage() {
       {connector !== undefined && (
         <div className="stack">
           <section aria-label="State">
-            <ConnectorStateBadge connector={connector} />
+            <ConnectorStateBadge connector={connector} isDetailed />
           </section>
           <MetricList
             values={{

@@ -11,8 +11,9 @@ import { createWordFilter, sortRows, useListFilterAndSort } from "../../parts/li
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { nameToPathSegment } from "../../parts/name-path.ts";
 import { EmptyState, ReadingNotice } from "../../parts/notices.tsx";
+import { severityOf } from "../../parts/status.tsx";
 import { type ConnectorAction, ConnectorActionDialog, connectorActionLabels } from "./change-connector.tsx";
-import { ConnectorStateBadge, connectorSeverity } from "./connector-state.tsx";
+import { ConnectorStateBadge } from "./connector-state.tsx";
 import { type Connector, formatConnectorLag, isConnectorIdle } from "./format-connector.ts";
 import { useConnectors } from "./use-connectors.ts";
 import "./connectors.css";
@@ -58,12 +59,12 @@ function Connectors() {
   const connectors = data ?? noConnectors;
   const rows = useMemo(() => {
     const matches = createWordFilter(view.find);
-    const found = connectors.filter(({ name, type, state, plugin, topics }) =>
-      matches(`${name} ${type} ${state} ${plugin} ${topics.join(" ")}`),
+    const found = connectors.filter(({ name, type, state, status, plugin, topics }) =>
+      matches(`${name} ${type} ${state} ${status.label} ${plugin} ${topics.join(" ")}`),
     );
     const values = {
       name: nameOf,
-      state: connectorSeverity,
+      state: (connector: Connector) => severityOf(connector) + Number(connector.state === "FAILED"),
       type: ({ type }: Connector) => type,
       records: ({ progress }: Connector) => progress?.records,
       behind: ({ progress }: Connector) => progress?.waitingMs,

@@ -15,8 +15,12 @@ test("the connector page shows only the messages of a Java stack trace, without 
 });
 
 test("a connector's lag is shown in records or bytes, with the age of the oldest record", () => {
-  const lag = (behindRecords: number | null, behindBytes: number | null, waitingMs: number | null) =>
-    formatConnectorLag({ progress: { records: 1, skipped: 0, behindRecords, behindBytes, waitingMs } } as Connector);
+  const lag = (behindRecords: number | null, behindBytes: number | null, waitingMs: number | null, label = "Running") =>
+    formatConnectorLag({
+      status: { label },
+      progress: { records: 1, skipped: 0, behindRecords, behindBytes, waitingMs },
+    } as Connector);
+  assert.equal(lag(null, 0, null, "Not current"), "unknown");
   assert.equal(lag(1204, null, 180_000), "1,204 records, 3 minutes");
   assert.equal(lag(1, null, null), "1 record");
   assert.equal(lag(0, null, 0), "nothing");

@@ -16,7 +16,7 @@ export function extractTraceMessages(trace: string): string {
 }
 
 /** How far a connector is behind, such as `1,204 records, 3 minutes`, or how far its snapshot is. */
-export function formatConnectorLag({ progress }: Connector): string {
+export function formatConnectorLag({ progress, state, status }: Connector): string {
   if (progress === null) return "";
   const { behindRecords, behindBytes, waitingMs, snapshot } = progress;
   if (snapshot !== undefined) {
@@ -26,7 +26,9 @@ export function formatConnectorLag({ progress }: Connector): string {
   }
   if (behindRecords === null && behindBytes === null) return "unknown";
   const isNothing = behindRecords === 0 || (behindRecords === null && behindBytes === 0);
-  if (isNothing) return "nothing";
+  // A source that does not hear from its database knows of no changes.
+  const isGuess = state === "RESTARTING" || status.label === "Not current";
+  if (isNothing) return isGuess ? "unknown" : "nothing";
   const amount =
     behindRecords === null
       ? behindBytes !== null && formatBytes(behindBytes)

@@ -10,8 +10,8 @@ import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { nameToPathSegment } from "../../parts/name-path.ts";
 import { ErrorNotice, ReadingNotice } from "../../parts/notices.tsx";
+import { StatusBadge } from "../../parts/status.tsx";
 import { useApi } from "../../reading.ts";
-import { ConnectorStateBadge } from "./connector-state.tsx";
 import type { Connector } from "./format-connector.ts";
 
 /** The worker opens the database for each list, except during a snapshot. */
@@ -62,7 +62,7 @@ const columns: readonly TableColumn<Row>[] = [
     cell({ is_snapshot_done: isDone, sink, hasFailed }) {
       if (hasFailed) return <span className="mark bad">Failed</span>;
       if (!isDone) return <span className="mark warn">Snapshot</span>;
-      return sink && <ConnectorStateBadge connector={{ ...sink, reasons: [] }} />;
+      return sink && <StatusBadge status={sink.status} />;
     },
   },
   {
@@ -118,11 +118,14 @@ function summaryOf(results: readonly CopyResult[]): string {
 
 /** Shows nothing for a source without tables. */
 export function SourceCopies({ connector, all }: { readonly connector: string; readonly all: readonly Connector[] }) {
+  // A copy that repairs itself begins a snapshot without a request.
+  const isReading = all.some(({ name, progress }) => name === connector && progress?.snapshot !== undefined);
   const reading = useApi(
     "listCopies",
     { connector },
     {
-      refreshMs: (last) => (last?.some((each) => !each.is_snapshot_done) ? refreshMs.snapshot : refreshMs.idle),
+      refreshMs: (last) =>
+        isReading || last?.some((each) => !each.is_snapshot_done) ? refreshMs.snapshot : refreshMs.idle,
     },
   );
   const { data: tables = [] } = reading;

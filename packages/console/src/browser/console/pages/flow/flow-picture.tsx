@@ -125,18 +125,23 @@ function FlowPart({ nodes, edges, matches, layout, zoom }: FlowPartProps) {
           title={describe(node, edges, byId)}
         >
           <span className="flow-kind">
-            {flowNodeTitle(node)} <ProblemBadge node={node} />
-            {node.problem === null && node.completeAgoMs !== undefined && (
-              <span aria-hidden="true">
-                {node.completeAgoMs < currentMs ? "current" : readableAge(node.completeAgoMs)}
-              </span>
-            )}
+            <span className="flow-title">{flowNodeTitle(node)}</span> <NodeState node={node} />
           </span>{" "}
           <span className="flow-name">{node.name}</span>
         </Link>
       ))}
     </div>
   );
+}
+
+/** A box has room for a problem or for an age. If being old is the problem, the age says more. */
+function NodeState({ node }: { readonly node: DataFlowNode }) {
+  const { problem, completeAgoMs } = node;
+  if (completeAgoMs === undefined) return <ProblemBadge node={node} />;
+  const isOld = completeAgoMs >= currentMs;
+  if (problem === null) return <span aria-hidden="true">{isOld ? readableAge(completeAgoMs) : "current"}</span>;
+  if (isOld && problem.label === "Not current") return <span className="mark warn">{readableAge(completeAgoMs)}</span>;
+  return <ProblemBadge node={node} />;
 }
 
 const shortNumbers = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });

@@ -125,7 +125,8 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
   const hasNoOffset = lag === 0 && state.gaps.length > 0;
   const isLagUnknown = hasNoOffset || errors.length > 0;
   const waitingMs = Math.max(0, ...partitions.map((each) => each.waitingMs ?? 0));
-  const forecast = outlook === null ? <span className="quiet">measuring …</span> : formatLagForecast(outlook);
+  const measured = outlook === null ? <span className="quiet">measuring …</span> : formatLagForecast(outlook);
+  const forecast = state.holdsDelayedJobs ? "delayed jobs wait for their times" : measured;
   return (
     <>
       {errors.map((message) => (

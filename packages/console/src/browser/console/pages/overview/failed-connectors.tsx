@@ -1,4 +1,4 @@
-/** The connectors that do not run, each with its reason. */
+/** The connectors that do not run or make no progress, each with its reason. */
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import { nameToPathSegment } from "../../parts/name-path.ts";
@@ -6,7 +6,15 @@ import { type Connector, extractTraceMessages } from "../connectors/format-conne
 
 const shownMax = 6;
 
-export const isConnectorFailing = ({ state }: Connector): boolean => state === "FAILED" || state === "RESTARTING";
+/** The findings have the other problems. */
+const verbs: Readonly<Record<string, string>> = {
+  Failed: "has failed",
+  Retrying: "is retrying",
+  Behind: "is behind",
+  "Not current": "is not current",
+};
+
+export const isConnectorFailing = ({ status }: Connector): boolean => Object.hasOwn(verbs, status.label);
 
 /** The page of connectors has the whole reason. */
 const firstLineOf = (reason: string): string => extractTraceMessages(reason).split("\n")[0] ?? "";
@@ -17,10 +25,9 @@ export function FailedConnectors({ connectors }: { readonly connectors: readonly
   return (
     <section className="late health warn" aria-label="Failing connectors">
       <ul>
-        {failing.slice(0, shownMax).map(({ name, state, reasons }) => (
+        {failing.slice(0, shownMax).map(({ name, status: { label, reasons } }) => (
           <li key={name}>
-            The connector <Link href={`/connectors/${nameToPathSegment(name)}`}>{name}</Link>{" "}
-            {state === "FAILED" ? "has failed" : "is retrying"}
+            The connector <Link href={`/connectors/${nameToPathSegment(name)}`}>{name}</Link> {verbs[label]}
             {reasons.length > 0 && `: ${firstLineOf(reasons[0] ?? "")}`}
           </li>
         ))}

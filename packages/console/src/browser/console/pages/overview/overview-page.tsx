@@ -1,9 +1,11 @@
 /** The start page: the health of the cluster, its throughput, its brokers, and recent changes. */
 
+import { countNodes } from "@samsa/metadata/node-brokers";
 import { lazy, Suspense } from "react";
 import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
+import { CountText, countOfKnownParts } from "../../parts/count.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { ReadingNotice } from "../../parts/notices.tsx";
 import { useCluster } from "../../parts/use-cluster.ts";
@@ -64,6 +66,9 @@ function describeFailedChecks(errors: Readonly<Record<string, Error | null>>): s
   );
 }
 
+/** They are only notices, but they contradict "All is well". */
+const codesOfOldRows: readonly string[] = ["source-silent", "source-differs", "view-stale", "column-unreadable"];
+
 interface HealthProps {
   readonly health: Cluster["health"];
   /** Undefined until the groups were measured. */
@@ -80,14 +85,14 @@ interface HealthProps {
 function Health({ health: { state, sentence }, groups, connectors, platform, failedChecks }: HealthProps) {
   const findings = platform?.findings;
   const warnedQueues = findings?.flatMap((finding) => queueOfFinding(finding) ?? []) ?? [];
-  const areGroupsWell = groups?.late.length === 0 && groups.known === groups.total;
+  const areGroupsWell = groups?.late.length === 0 && groups.known === groups.total && groups.missing.length === 0;
   const isWell =
     state === "good" &&
     failedChecks?.length === 0 &&
     areGroupsWell &&
     platform?.lacksPermissions === false &&
     connectors?.some(isConnectorFailing) === false &&
-    findings?.every(({ severity }) => severity === "notice");
+    findings?.every(({ severity, code }) => severity === "notice" && !codesOfOldRows.includes(code));
   return (
     <>
       <p className={`health ${state}`} role="status">
@@ -112,11 +117,13 @@ function Health({ health: { state, sentence }, groups, connectors, platform, fai
 }
 
 function Amounts({ cluster: { topics, partitions, brokers } }: { readonly cluster: Cluster }) {
+  const nodes = countNodes(brokers);
   const count = (amount: number, what: string) => `${formatCount(amount)} ${what}${amount === 1 ? "" : "s"}`;
   return (
     <>
       <Link href="/topics">{count(topics, "topic")}</Link>, {count(partitions, "partition")} including internal ones,
-      and {count(brokers.length, "broker")}.
+      and {count(brokers.length, "broker")}
+      {nodes < brokers.length && ` on ${count(nodes, "node")}`}.
     </>
   );
 }
@@ -134,8 +141,10 @@ function Written() {
       <h2 id="written">Records written</h2>
       {notice}
       <p className="quiet">
-        {formatCount(total)} in the last {minutes === 1 ? "minute" : `${formatCount(minutes)} minutes`}, by record
-        timestamp.{" "}
+        <CountText
+          count={countOfKnownParts(total, data.unknownPartitions > 0 ? "Some partitions cannot be read." : undefined)}
+        />{" "}
+        in the last {minutes === 1 ? "minute" : `${formatCount(minutes)} minutes`}, by record timestamp.{" "}
         {data.mayIncludeMarkers
           ? "Transaction markers may be included."
           : "Transaction markers are left out, estimated from a sample."}

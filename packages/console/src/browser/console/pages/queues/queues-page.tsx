@@ -5,9 +5,11 @@ import { Link } from "wouter";
 import { formatCount } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
+import { Unknown } from "../../parts/count.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { nameToPathSegment, resourceNameFromUrl } from "../../parts/name-path.ts";
 import { EmptyState, ReadingNotice } from "../../parts/notices.tsx";
+import { StatusBadge } from "../../parts/status.tsx";
 import { type ApiReading, useApi } from "../../reading.ts";
 import { PageSection, ScrollableTable } from "../cluster/section.tsx";
 import { type QueueChange, QueueDialog } from "./queue-dialog.tsx";
@@ -41,13 +43,6 @@ export function QueuesPage() {
   );
 }
 
-function QueueHealth({ queue: { state, error } }: { readonly queue: Queue }) {
-  if (state === null) return error;
-  if (state.isExpiring) return <span className="mark warn">Jobs will expire</span>;
-  if (state.workers === 0 && state.pending + state.delayed > 0) return <span className="mark warn">No workers</span>;
-  return state.dead > 0 ? <span className="mark warn">Dead jobs</span> : <span className="mark good">Healthy</span>;
-}
-
 function QueueTable({ queues }: { readonly queues: readonly Queue[] }) {
   return (
     <ScrollableTable label="Queues">
@@ -69,11 +64,15 @@ function QueueTable({ queues }: { readonly queues: readonly Queue[] }) {
               <Link href={`/queues/${nameToPathSegment(queue.name)}`}>{queue.name}</Link>
             </td>
             <td>
-              <QueueHealth queue={queue} />
+              <StatusBadge status={queue.status} /> {queue.state === null && queue.status.reasons[0]}
             </td>
             {Object.values(counts).map((field) => (
               <td key={field} className="amount">
-                {queue.state === null ? "unknown" : formatCount(queue.state[field])}
+                {queue.state === null ? (
+                  <Unknown reason={queue.status.reasons.join(" ")} />
+                ) : (
+                  formatCount(queue.state[field])
+                )}
               </td>
             ))}
           </tr>

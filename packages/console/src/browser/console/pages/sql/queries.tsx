@@ -8,7 +8,8 @@ import { PageHeading } from "../../parts/heading.tsx";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { nameToPathSegment, resourceNameFromUrl } from "../../parts/name-path.ts";
 import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
-import { EmptyState, ErrorNotice, ReadingNotice } from "../../parts/notices.tsx";
+import { EmptyState, ReadingNotice } from "../../parts/notices.tsx";
+import { StatusBadge, StatusReasons, StatusWithReason } from "../../parts/status.tsx";
 import { type ApiReading, useApi } from "../../reading.ts";
 import { StoredTables } from "./stored-tables.tsx";
 import { RequireSqlServer } from "./with-sql-server.tsx";
@@ -26,13 +27,6 @@ const pathOf = ({ id, view }: Query): string =>
 
 export const formatLag = ({ lag }: Query): string => (lag === null ? "unknown" : formatCount(lag));
 
-export function QueryState({ query: { state, rowErrors } }: { readonly query: Query }) {
-  if (state === "ERROR") return <span className="mark bad">Failed</span>;
-  if (state !== "RUNNING") return <span className="mark">{state === "PAUSED" ? "Paused" : state}</span>;
-  if (rowErrors.length > 0) return <span className="mark warn">Running, with row errors</span>;
-  return <span className="mark good">Running</span>;
-}
-
 const columns: readonly TableColumn<Query>[] = [
   {
     title: "View or query",
@@ -42,11 +36,7 @@ const columns: readonly TableColumn<Query>[] = [
   {
     title: "State",
     width: "minmax(0, 4fr)",
-    cell: (query) => (
-      <>
-        <QueryState query={query} /> {query.failure ?? query.rowErrors[0]?.message}
-      </>
-    ),
+    cell: ({ status }) => <StatusWithReason status={status} />,
   },
   { title: "Reads", width: "minmax(0, 2fr)", cell: ({ inputTopics }) => inputTopics.join(", ") },
   { title: "Writes", width: "minmax(0, 2fr)", cell: ({ outputTopics }) => outputTopics.join(", ") },
@@ -142,12 +132,12 @@ function QueryDetails({ id }: { readonly id: string }) {
   if (data === undefined) return notice;
   if (query === undefined) return <EmptyState title="There is no such query" />;
   if (query.view !== undefined) return <Redirect to={pathOf(query)} replace />;
-  const { statement, failure } = query;
+  const { statement, status } = query;
   return (
     <div className="stack">
       {notice}
-      {failure !== null && <ErrorNotice error={{ message: failure }} />}
-      <MetricList values={{ State: <QueryState query={query} />, Lag: formatLag(query) }} />
+      <StatusReasons status={status} />
+      <MetricList values={{ State: <StatusBadge status={status} />, Lag: formatLag(query) }} />
       <pre className="code-block">{statement}</pre>
       <RowErrors query={query} />
     </div>

@@ -5,6 +5,7 @@ import type { ApiResult } from "../../api.ts";
 import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { nameToPathSegment } from "../../parts/name-path.ts";
 import { ReadingNotice } from "../../parts/notices.tsx";
+import { StatusWithReason } from "../../parts/status.tsx";
 import { useApi } from "../../reading.ts";
 
 type StoredTable = ApiResult<"listStoredTables">[number];
@@ -17,6 +18,7 @@ const columns: readonly TableColumn<StoredTable>[] = [
     width: "minmax(0, 2fr)",
     cell: ({ name }) => <Link href={`/views/${nameToPathSegment(name)}`}>{name}</Link>,
   },
+  { title: "State", width: "minmax(0, 4fr)", cell: ({ status }) => <StatusWithReason status={status} /> },
   { title: "Topic", width: "minmax(0, 3fr)", cell: ({ topic }) => topic },
   { title: "Set", width: "minmax(0, 1fr)", cell: ({ set }) => set },
 ];

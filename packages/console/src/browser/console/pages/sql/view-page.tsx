@@ -9,16 +9,17 @@ import { MetricList } from "../../parts/figures.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { resourceNameFromUrl } from "../../parts/name-path.ts";
 import { DataFlowNeighbours, TopicReaders } from "../../parts/neighbours.tsx";
-import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { EmptyState, ErrorNotice, LoadingNotice, ReadingNotice } from "../../parts/notices.tsx";
+import { StatusBadge, StatusReasons } from "../../parts/status.tsx";
 import { useApi } from "../../reading.ts";
 import { currentMs } from "../flow/flow-picture.tsx";
 import { GraphPicture } from "../flow/graph-picture.tsx";
-import { formatLag, QueryState, RowErrors, useQueries } from "./queries.tsx";
+import { formatLag, RowErrors, useQueries } from "./queries.tsx";
 import { RequireSqlServer } from "./with-sql-server.tsx";
 import "./sql.css";
 
 interface ViewProps {
-  readonly view: ApiResult<"describeView">;
+  readonly view: NonNullable<ApiResult<"describeView">>;
 }
 
 const refreshMs = 2000;
@@ -34,43 +35,45 @@ export function ViewPage() {
 }
 
 function NamedView({ name }: { readonly name: string }) {
-  const { data: view, error } = useApi("describeView", { name }, { refreshMs });
+  const reading = useApi("describeView", { name }, { refreshMs: (last) => last !== null && refreshMs });
+  const { data: view } = reading;
   return (
     <>
       <PageHeading title={name} about={view?.guarantee}>
-        {view !== undefined && (
+        {view && (
           <Link className="button" href={`/sql?topic=${encodeURIComponent(view.topic)}`}>
             Query this {view.kind}
           </Link>
         )}
       </PageHeading>
-      {error !== null && <ErrorNotice error={error} />}
-      {error === null &&
-        (view === undefined ? (
-          <LoadingNotice what="the view" />
-        ) : view.kind === "table" ? (
-          <TableDetails view={view} />
-        ) : (
-          <ViewDetails view={view} />
-        ))}
+      <ReadingNotice of={reading} what="the view" />
+      {view === null && (
+        <EmptyState title="There is no such view or stored table">
+          <p>It was dropped, or you may not see its sources.</p>
+          <button type="button" className="button" onClick={() => void reading.refetch()}>
+            Look again
+          </button>
+        </EmptyState>
+      )}
+      {view && (view.kind === "table" ? <TableDetails view={view} /> : <ViewDetails view={view} />)}
     </>
   );
 }
 
 function ViewDetails({ view }: ViewProps) {
   const query = useQueries().data?.find(({ id }) => id === view.queryId);
-  const isStopped = view.problems.some(({ code }) => code === "view-stopped");
-  const isLoading = view.completeAgoMs === null && query?.state === "RUNNING";
-  const ofQuery = isLoading ? <span className="mark">Loading</span> : query && <QueryState query={query} />;
-  const state = isStopped ? <span className="mark bad">Stopped</span> : ofQuery;
+  const isLoading = view.status.severity === "pending";
   return (
     <>
       <DataFlowNeighbours kind="query" name={view.queryId} />
       <div className="stack view">
-        {query?.failure != null && !isStopped && <ErrorNotice error={{ message: query.failure }} />}
         <Notices view={view} />
         <MetricList
-          values={{ State: state, "Complete up to": formatAge(view.completeAgoMs), Lag: query && formatLag(query) }}
+          values={{
+            State: <StatusBadge status={view.status} />,
+            "Complete up to": formatAge(view.completeAgoMs),
+            Lag: query && formatLag(query),
+          }}
         />
         {isLoading && <Progress view={view} />}
         <h2>Rows</h2>
@@ -92,11 +95,6 @@ function ViewDetails({ view }: ViewProps) {
 
 /** It has no query of its own, and its plan is always the same. */
 function TableDetails({ view }: ViewProps) {
-  const [mark, state] = view.problems.some(({ code }) => code === "view-stopped")
-    ? ["mark bad", "Stopped"]
-    : view.completeAgoMs === null
-      ? ["mark", "Loading"]
-      : ["mark good", "Running"];
   return (
     <>
       <DataFlowNeighbours kind="stored" name={view.name} />
@@ -104,7 +102,7 @@ function TableDetails({ view }: ViewProps) {
         <Notices view={view} />
         <MetricList
           values={{
-            State: <span className={mark}>{state}</span>,
+            State: <StatusBadge status={view.status} />,
             "Complete up to": formatAge(view.completeAgoMs),
             Size: view.operators.at(-1)?.state?.size,
           }}
@@ -130,23 +128,13 @@ function Progress({ view }: ViewProps) {
   );
 }
 
-function Notices({ view }: ViewProps) {
-  return noticesOf(view).map((text) => (
-    <p key={text} className="notice warning sql-message">
-      {text}
-    </p>
-  ));
-}
-
-function noticesOf({ kind, problems, silentConnectors, replacement }: ViewProps["view"]): string[] {
-  return [
-    ...problems.map(
-      ({ code, details }) =>
-        `The ${kind} ${code === "view-stopped" ? "is stopped" : "may be wrong"}. ${details.join(" ")}`,
-    ),
-    ...silentConnectors.map((name) => `The ${kind} waits for the connector ${name}.`),
-    ...(replacement === undefined ? [] : [replacement]),
-  ];
+function Notices({ view: { status, replacement } }: ViewProps) {
+  return (
+    <>
+      <StatusReasons status={status} />
+      {replacement !== undefined && <p className="notice warning sql-message">{replacement}</p>}
+    </>
+  );
 }
 
 function formatAge(ms: number | null): string {

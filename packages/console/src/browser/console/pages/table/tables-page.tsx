@@ -13,6 +13,7 @@ import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { nameToPathSegment, resourceNameFromUrl } from "../../parts/name-path.ts";
 import { DataFlowNeighbours } from "../../parts/neighbours.tsx";
 import { EmptyState, ReadingNotice } from "../../parts/notices.tsx";
+import { StatusWithReason, severityOf } from "../../parts/status.tsx";
 import { type ApiReading, useApi } from "../../reading.ts";
 import { NewestRows } from "./newest-rows.tsx";
 import { TableStateBadge } from "./table-dialog.tsx";
@@ -22,8 +23,6 @@ type Table = NonNullable<ApiResult<"listTables">["tables"]>[number];
 const refreshMs = 3000;
 const byState = { by: "state", isDown: true };
 const nameOf = ({ name }: Table): string => name;
-const severityOf = ({ problem, warnings = [], unfitRows }: Table): number =>
-  problem !== null ? 2 : warnings.length > 0 || unfitRows > 0 ? 1 : 0;
 
 function useTables(): ApiReading<"listTables"> {
   return useApi("listTables", {}, { refreshMs });
@@ -65,18 +64,6 @@ export function TablesPage() {
   );
 }
 
-function Health({ table: { problem, warnings = [], unfitRows } }: { readonly table: Table }) {
-  const unfit = unfitRows > 0 && `${formatCount(unfitRows)} row${unfitRows === 1 ? "" : "s"} did not fit the columns.`;
-  const reason = problem ?? warnings[0] ?? unfit;
-  if (reason === false) return <span className="mark good">Healthy</span>;
-  return (
-    <>
-      {problem === null ? <span className="mark warn">Warning</span> : <span className="mark bad">Problem</span>}{" "}
-      {reason}
-    </>
-  );
-}
-
 const columns: readonly TableColumn<Table>[] = [
   {
     title: "Table",
@@ -84,7 +71,12 @@ const columns: readonly TableColumn<Table>[] = [
     sortName: "name",
     cell: ({ name, topic }) => <Link href={`/tables/${nameToPathSegment(topic)}`}>{name}</Link>,
   },
-  { title: "State", width: "minmax(0, 3fr)", sortName: "state", cell: (table) => <Health table={table} /> },
+  {
+    title: "State",
+    width: "minmax(0, 3fr)",
+    sortName: "state",
+    cell: ({ status }) => <StatusWithReason status={status} />,
+  },
   { title: "Topic", width: "minmax(0, 2fr)", cell: ({ topic }) => <Link href={`/topics/${topic}`}>{topic}</Link> },
   { title: "A row for each", width: "7rem", cell: ({ isLatest }) => (isLatest ? "key" : "record") },
   { title: "Rows", width: "7rem", isAmount: true, sortName: "rows", cell: ({ rows }) => formatCount(rows) },

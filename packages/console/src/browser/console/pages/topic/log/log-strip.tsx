@@ -2,12 +2,13 @@
 
 import type { TopicLog } from "../../../../../server/live/topic-log.ts";
 import { formatCount } from "../../../../look/format.ts";
-import { RecordCount } from "../../../parts/count.tsx";
+import { CountText, countOfKnownParts, RecordCount } from "../../../parts/count.tsx";
 import { formatTime } from "../format-time.ts";
 import { useRecordCount } from "../records/use-record-count.ts";
 import type { TopicUrlState } from "../use-topic-address.ts";
 import { TopicLogPanel } from "./log-panel.tsx";
 import { assignGroupColors } from "./to-log-view-input.ts";
+import { describeUnknownPartitions } from "./unknown-partitions.ts";
 import { useOffsetHistory } from "./use-history.ts";
 
 interface LogStripProps {
@@ -19,11 +20,14 @@ interface LogStripProps {
 /** Further groups are counted. */
 const groupsMax = 3;
 
+const formatLag = (lag: number): string => (lag === 0 ? "caught up" : `${formatCount(lag)} behind`);
+
 export function TopicLogDiagram({ topic, log, address: { isLogOpen, change, goTo } }: LogStripProps) {
   const { partitions } = log;
   const [oldest] = useOffsetHistory(topic, partitions.length);
   const recordCount = useRecordCount(topic, log);
   const groups = assignGroupColors(log.groups.groups).toSorted((a, b) => b.lag - a.lag);
+  const unknownPartitions = describeUnknownPartitions(partitions);
   const others = groups.length - groupsMax;
   return (
     <section className="panel log-fold" aria-label="The log">
@@ -45,7 +49,9 @@ export function TopicLogDiagram({ topic, log, address: { isLogOpen, change, goTo
           <span key={groupId} className="log-fold-group">
             <i className="log-dot" style={{ background: `var(--kind-${kind})` }} />
             <span className="log-fold-name">{groupId}</span>{" "}
-            <span className="quiet">{lag === 0 ? "caught up" : `${formatCount(lag)} behind`}</span>
+            <span className="quiet">
+              <CountText count={countOfKnownParts(lag, unknownPartitions)} format={formatLag} unknown="lag unknown" />
+            </span>
           </span>
         ))}
         {others > 0 && <span className="quiet">{formatCount(others)} more</span>}
