@@ -1,3 +1,4 @@
+/** JSON's null as the whole value of a column, on its way from a database through views. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { openImportService } from "../../testing/open-import-service.ts";
