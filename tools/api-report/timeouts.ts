@@ -21,11 +21,8 @@ const timeouts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "sql/src/engine/epochs/limited-wait.ts": { "sql read-without-last-step": "waitMsMax" },
   "sql/src/serving/reads/views/last-steps.ts": { "sql read-before-replay": "replayWaitMsMax" },
   "sql/src/engine/epochs/silent-owner.ts": { "sql read-from-silent-server": "silenceMsMax" },
-  "sql/src/engine/epochs/step-lease.ts": {
-    "sql read-lease": "leaseMs",
-    "sql read-lease-offline": "leaseWithoutResponseMs",
-  },
-  "sql/src/serving/reads/commits/write-notices.ts": { "sql write-beside-silent-reader": "readLeaseMs" },
+  "sql/src/common/lease.ts": { "sql read-lease": "leaseMs", "sql write-beside-silent-reader": "leaseMs" },
+  "sql/src/engine/epochs/step-lease.ts": { "sql read-lease-offline": "leaseWithoutResponseMs" },
   "sql/src/serving/reads/commits/commit-publisher.ts": { "sql write-notice": "timeoutMs" },
   "sql/src/serving/writes/lease-messages.ts": { "sql write-lease": "leaseTimeoutMs" },
   "sql/src/serving/writes/table-fences.ts": { "sql table-claim": "fenceTimeoutMs" },

@@ -52,7 +52,7 @@ test("a user who may see only a view is warned of errors in its rows and its inp
     problems.note({ doing: "evaluating N", reason: "4111 is too large" });
     return [into, { query: { id: into, into, reads: [read], plan: { relation: {}, sources: [] } }, problems }] as const;
   };
-  const view = { name: "TOTALS" };
+  const view = { name: "TOTALS", view: {} };
   const state = {
     catalogue: { sources: new Map([["TOTALS", view]]), queries: new Map() },
     queries: new Map([viewOf("TOTALS", "CARDS"), viewOf("CARDS", "PAYMENTS")]),
