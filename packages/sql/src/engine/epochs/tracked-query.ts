@@ -75,5 +75,6 @@ export interface ViewChecks {
     readonly lacksColumn: boolean;
     stopsAt(topic: string): boolean;
     confirmStop(deadline: Deadline): Promise<void>;
+    confirmColumns(deadline: Deadline): Promise<void>;
   };
 }

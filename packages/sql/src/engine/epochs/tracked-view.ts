@@ -358,6 +358,7 @@ export class TrackedView implements BarrierSource {
     const deadline = new Deadline(context.kafka.cluster.world.clock, openTimeoutMs, context.signal);
     const { format } = this.graph.view;
     await this.running.watch?.sources.confirmStop(deadline);
+    await this.running.watch?.sources.confirmColumns(deadline);
     const [firstEpoch, rowBytesMax] = await Promise.all([
       this.#epochs.sampleNow(deadline, this.#hasClock),
       format && fetchRowBytesMax(context.kafka, this.topic, deadline.remaining),

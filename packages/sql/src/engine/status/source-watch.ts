@@ -22,6 +22,8 @@ import {
 } from "./remedies.ts";
 
 const confirmMsMax = 3000;
+/** A PostgreSQL source looks for altered tables every five seconds, also if no request reaches it. */
+const surveyMsMax = 6000;
 
 /** A copy counts both in the same way. */
 const badValuesCauseOf = ({ envelope }: DataSource): string =>
@@ -141,6 +143,17 @@ export class SourceWatch {
       ...lost.map(({ name }) => `The column ${columnNameOf({ source, name })} ${missingColumnCause}.`),
       ...bad.map(([name]) => `The column ${columnNameOf({ source, name })} ${badValuesCauseOf(source)}.`),
     ]);
+  }
+
+  /**
+   * An import can come seconds before the connector finds the migration. A table's next copy would then have NULL in a
+   * new column with a default, instead of waiting for the snapshot. So the connector is asked to look first.
+   */
+  async confirmColumns(deadline: Deadline): Promise<void> {
+    const { target, view } = this.#running;
+    if (target.envelope === undefined || !target.stored?.formers.length || view?.steps.length) return;
+    const looking = this.#boundaries.fresh(this.#topics, deadline, () => true).catch(() => {});
+    await deadline.wait(looking, surveyMsMax);
   }
 
   /** A stop cancels a new version of a view, so the connector first looks whether the table is back. */
