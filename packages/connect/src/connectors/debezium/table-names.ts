@@ -1,10 +1,13 @@
 /** Debezium's lists of regular expressions for tables and columns, and tables whose names give the same topic. */
-import { checkedRe2Pattern } from "@samsa/env";
+import { BoundedMap, checkedRe2Pattern } from "@samsa/env";
 import { createProblem, type Problem } from "@samsa/health/problems";
 import { RE2JS } from "re2js";
+import { memoize } from "../../connector/memoize.ts";
 import { sanitizeTopicName } from "./envelope-schema.ts";
 
 const namedTablesMax = 10;
+/** Each survey of a database asks for all its tables and columns again. */
+const rememberedNamesMax = 50_000;
 
 /** The whole name must match, in any case. Throws if an expression is invalid. */
 export function tableNameMatcher(include: readonly string[], exclude: readonly string[]): (name: string) => boolean {
@@ -15,7 +18,9 @@ export function tableNameMatcher(include: readonly string[], exclude: readonly s
     return (name: string) => patterns.some((pattern) => pattern.matches(name));
   };
   const [isIncluded, isExcluded] = [matches(include), matches(exclude)];
-  return (name) => (include.length === 0 || isIncluded(name)) && !isExcluded(name);
+  if (include.length + exclude.length === 0) return () => true;
+  const known = new BoundedMap<string, boolean>(rememberedNamesMax);
+  return (name) => memoize(known, name, () => (include.length === 0 || isIncluded(name)) && !isExcluded(name));
 }
 
 /** Whether an entry is that very name, and not only a pattern for it. */

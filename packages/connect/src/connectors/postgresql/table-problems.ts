@@ -158,9 +158,11 @@ export const relationWithoutWalWarning = (table: TableName): string =>
 
 /** `tables`: all of the database. The partitions of an excluded table are left out on purpose. */
 export function listedPartitionWarnings(tables: readonly PostgresTableInfo[], settings: PostgresSettings): string[] {
+  const partitioned = tables.filter(({ partitions }) => partitions.length > 0);
+  if (partitioned.length === 0) return [];
   const isRead = capturedTableFilter(settings);
   const isAllowed = capturedTableFilter({ ...settings, "schema.include.list": [], "table.include.list": [] });
-  return tables.flatMap((table) => {
+  return partitioned.flatMap((table) => {
     const levels = isRead(table) || !isAllowed(table) ? [] : table.partitions.flatMap(({ ancestors }) => ancestors);
     const listed = levels.find(isRead);
     if (listed === undefined) return [];

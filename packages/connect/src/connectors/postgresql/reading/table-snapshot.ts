@@ -152,11 +152,11 @@ export class TableSnapshot {
       throw error;
     }
     const [then, now] = await Promise.all([definitionOf(this.#transaction, table), definitionOf(database, table)]);
-    if (then !== now) return undefined;
+    if (JSON.stringify(then) !== JSON.stringify(now)) return undefined;
     const current = await findRootTable(database, table.id);
     if (current?.id !== table.id || formatTableName(current) !== formatTableName(table) || current.hidesRows)
       return undefined;
-    return shapes.ofCatalog(table, await listColumns(database, [table.id]));
+    return shapes.ofCatalog(table, now.columns);
   }
 
   /** In the order of its index. Empty for the operators of an extension, which can be outside the search path. */
@@ -204,11 +204,11 @@ export class TableSnapshot {
 const fromOf = (table: DiscoveredTable): string => `${table.isPartitioned ? "" : "ONLY "}${quoteTableName(table)}`;
 
 /** The files and columns of a table and its partitions, as the connection's snapshot sees them. */
-async function definitionOf(database: Queries, { id }: DiscoveredTable): Promise<string> {
+async function definitionOf(database: Queries, { id }: DiscoveredTable) {
   const files = await database.query(
     `WITH RECURSIVE tree (id) AS (SELECT $1::text::oid UNION SELECT inhrelid FROM pg_inherits JOIN tree ON inhparent = id)
      SELECT relname, relnamespace, relfilenode FROM pg_class JOIN tree ON oid = id ORDER BY oid`,
     [String(id)],
   );
-  return JSON.stringify([files, await listColumns(database, [id])]);
+  return { files, columns: await listColumns(database, [id]) };
 }
