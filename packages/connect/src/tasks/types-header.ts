@@ -17,8 +17,11 @@ import {
   typesHeaderName,
 } from "@samsa/values";
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
+import { publishesDefinitions, repairsTables } from "../configuration/copy-profile.ts";
 import type { Data, Schema } from "../connector/index.ts";
 import { memoize } from "../connector/memoize.ts";
+import { rowFieldsOf } from "../connector/rows/comparable.ts";
+import { formerNamesOfField } from "../connector/rows/former-names.ts";
 import { logicalTypeNames } from "../connector/values/logical-names.ts";
 import { encodedTypeOfConnectSchema } from "../connector/values/types.ts";
 import { type Converter, plainConverter } from "../converters/index.ts";
@@ -36,9 +39,17 @@ const noSchema: Schema = { type: "string" };
 
 /** Returns undefined if the source writes no such header. */
 export function createTypesHeaderCache(configuration: ConnectorConfiguration): TypesHeaderCache | undefined {
-  const { framework, written, plugin } = configuration;
-  const hasHeader = framework["types.header"] ?? written["connector.class"] === plugin.name;
-  return hasHeader ? new TypesHeaderCache(configuration) : undefined;
+  return hasTypesHeader(configuration) ? new TypesHeaderCache(configuration) : undefined;
+}
+
+const hasTypesHeader = ({ framework, written, plugin }: ConnectorConfiguration): boolean =>
+  framework["types.header"] ?? written["connector.class"] === plugin.name;
+
+/** Whether each record has the header, and the source can take a snapshot when former names do not suffice. */
+export function writesFormerNames(configuration: ConnectorConfiguration): boolean {
+  const { converters, written } = configuration;
+  const hasHeader = hasTypesHeader(configuration) && converters.value.structs?.hasSchema === false;
+  return hasHeader && publishesDefinitions(written) && repairsTables(configuration);
 }
 
 /** Computes the header once for each topic and pair of schemas. */
@@ -70,12 +81,16 @@ export class TypesHeaderCache {
     if (key?.isLost !== true && value?.isLost !== true && this.#placeholder === undefined) return null;
     const row = value && rowTypeOfEnvelope(value.type);
     const envelope = row === undefined ? undefined : "debezium";
+    const renamed = (row === undefined ? [] : rowFieldsOf(valueSchema))
+      .map((field) => [field.field, formerNamesOfField(field)] as const)
+      .filter(([, names]) => names.length > 0);
     const types = {
       topic,
       envelope,
       key: key?.type,
       value: row ?? value?.type,
       placeholder: this.#placeholder,
+      formerNames: renamed.length > 0 ? new Map(renamed) : undefined,
     } as const;
     return { key: typesHeaderName, value: Buffer.from(printTypesHeader(types)) };
   }

@@ -1,4 +1,5 @@
 /** The tables of a database source as its records will have them. Stored definitions can be seconds behind a migration. */
+import { mapConcurrently } from "@samsa/env";
 import { sanitizeName } from "@samsa/registry/types";
 import { readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { publishesDefinitions } from "../configuration/copy-profile.ts";
@@ -18,6 +19,7 @@ import type { TableDefinition } from "../connector/rows/table-definition.ts";
 import { defineColumns } from "../connectors/debezium/published-definitions.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
 import { createConnectorContext } from "../tasks/task-context.ts";
+import { writesFormerNames } from "../tasks/types-header.ts";
 import { formatConfigurationErrors } from "./check-configuration.ts";
 import type { WorkerContext } from "./connector-setup.ts";
 
@@ -70,13 +72,16 @@ export async function describeTables(
   const { signal } = new AbortController();
   const context = createConnectorContext({ ...setup, configuration, connectorName: name, signal });
   const nameOf = converters.value.structs?.sanitizesNames ? sanitizeName : String;
-  const tables: DescribedTable[] = [];
+  const hasFormerNames = writesFormerNames(configuration);
+  let tables: readonly DescribedTable[];
   let locale: DatabaseLocale | undefined;
   let others: readonly OtherRelation[] = [];
   try {
     await using database = await (connector as ComparableSource).openTables(await withOffsets(context, setup));
-    for (const table of database.tables)
-      if (topics.length === 0 || topics.includes(table.topic)) tables.push(await describeTable(table, nameOf));
+    const wanted = database.tables.filter(({ topic }) => topics.length === 0 || topics.includes(topic));
+    tables = await mapConcurrently(wanted, database.concurrency ?? 1, (table) =>
+      describeTable(table, nameOf, hasFormerNames),
+    );
     if (topics.length === 0) others = (await database.listOtherRelations?.()) ?? [];
     locale = await database.readLocale?.();
   } catch (error) {
@@ -92,7 +97,11 @@ export async function describeTables(
   };
 }
 
-async function describeTable(table: DatabaseTable, nameOf: (name: string) => string): Promise<DescribedTable> {
+async function describeTable(
+  table: DatabaseTable,
+  nameOf: (name: string) => string,
+  hasFormerNames: boolean,
+): Promise<DescribedTable> {
   const { fields, columnTypes, keySchema } = await table.open();
   const key = keySchema?.fields ?? [];
   const excludedKey = key.filter(({ field }) => fields.every((each) => each.field !== field));
@@ -105,7 +114,11 @@ async function describeTable(table: DatabaseTable, nameOf: (name: string) => str
     topic: table.topic,
     id: table.id,
     unread: table.unread,
-    columns: columns.map((column) => ({ ...column, name: nameOf(column.name) })),
+    columns: columns.map(({ formerNames, ...column }) => ({
+      ...column,
+      name: nameOf(column.name),
+      ...(hasFormerNames && formerNames && { formerNames }),
+    })),
     not_null: fields.filter(({ optional }) => !optional).map(({ field }) => nameOf(field)),
     key: key.map(({ field }) => nameOf(field)),
     unique: ((await table.listUniqueKeys?.()) ?? []).map((names) => names.map((name) => nameOf(name))),

@@ -8,7 +8,7 @@ export interface DatabaseTable {
   readonly table: string;
   /** It changes when the table is dropped and created again. MySQL has none. */
   readonly id?: number;
-  readonly columns: readonly { readonly name: string }[];
+  readonly columns: readonly { readonly name: string; readonly formerNames?: readonly string[] }[];
   readonly key: readonly string[];
   readonly unread?: string;
   readonly row_security?: true;
@@ -48,12 +48,21 @@ function describeAlteration(before: DatabaseTable, after: DatabaseTable): string
   const columnOf = ({ columns }: DatabaseTable, name: string) => columns.find((each) => each.name === name);
   const namesOf = ({ columns }: DatabaseTable): string[] => columns.map(({ name }) => name);
   const indexesOf = (table: DatabaseTable) => [table.unique, table.indexes, table.other_indexes];
-  const [added, kept] = [false, true].map((wasThere) =>
-    namesOf(after).filter((name) => namesOf(before).includes(name) === wasThere),
+  const earlierOf = ({ name, formerNames = [] }: DatabaseTable["columns"][number]) =>
+    columnOf(before, name) ?? before.columns.find((each) => formerNames.includes(each.name));
+  const typeOf = (column: object) => ({ ...column, name: "", formerNames: undefined });
+  const kept = after.columns.flatMap((now) => {
+    const earlier = earlierOf(now);
+    return earlier === undefined ? [] : { now, earlier };
+  });
+  const added = namesOf(after).filter((name) => !kept.some(({ now }) => now.name === name));
+  const lost = namesOf(before).filter((name) => !kept.some(({ earlier }) => earlier.name === name));
+  const renamed = kept.flatMap(({ now, earlier }) =>
+    now.name === earlier.name ? [] : `${earlier.name} to ${now.name}`,
   );
-  const lost = namesOf(before).filter((name) => columnOf(after, name) === undefined);
-  const retyped = kept?.filter((name) => !isEqual(columnOf(before, name), columnOf(after, name)));
+  const retyped = kept.flatMap(({ now, earlier }) => (isEqual(typeOf(now), typeOf(earlier)) ? [] : now.name));
   const changes = [
+    ...listOf("renamed the column", renamed),
     ...listOf("the new column", added),
     ...listOf("lost the column", lost),
     ...listOf("another type in the column", retyped),

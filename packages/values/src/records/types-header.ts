@@ -24,6 +24,8 @@ export interface RecordTypes {
   readonly value?: Type | undefined;
   /** Debezium's placeholder for unchanged values, if it is not the default. */
   readonly placeholder?: string | undefined;
+  /** By field of `value`, the names that its column has in older records. */
+  readonly formerNames?: ReadonlyMap<string, readonly string[]> | undefined;
   /** `computed`: the precision of a decimal column is the worst case of an expression, which hardly a value needs. */
   readonly precision?: "computed" | undefined;
   /**
@@ -34,7 +36,7 @@ export interface RecordTypes {
 }
 
 export function printTypesHeader(types: RecordTypes): string {
-  const { topic, envelope, key, keyFormat, window, value, placeholder, precision } = types;
+  const { topic, envelope, key, keyFormat, window, value, placeholder, formerNames, precision } = types;
   const [keyText, valueText] = [key && printType(key), value && printType(value)];
   return JSON.stringify({
     topic,
@@ -44,6 +46,7 @@ export function printTypesHeader(types: RecordTypes): string {
     window,
     value: valueText,
     placeholder,
+    formerNames: formerNames && Object.fromEntries(formerNames),
     precision,
     sqlTypes: sqlTypesToJson(key, value),
   });
@@ -71,12 +74,19 @@ export function parseTypesHeader(header: Uint8Array): RecordTypes | undefined {
       ...((json.window === "time" || json.window === "session") && { window: json.window }),
       value: typeOf(json.value),
       placeholder: typeof json.placeholder === "string" && json.placeholder !== "" ? json.placeholder : undefined,
+      ...(isPlainObject(json.formerNames) && { formerNames: formerNamesOfJson(json.formerNames) }),
       ...(json.precision === "computed" && { precision: "computed" }),
       ...(sqlTypes && { sqlTypes }),
     };
   } catch {
     return undefined;
   }
+}
+
+/** Leaves out what is no list of names. */
+function formerNamesOfJson(json: object): ReadonlyMap<string, readonly string[]> {
+  const isNames = (names: unknown): boolean => Array.isArray(names) && names.every((name) => typeof name === "string");
+  return new Map(Object.entries(json).filter(([, names]) => isNames(names)));
 }
 
 /** Partitions of one topic can be at different versions of a table. */

@@ -62,8 +62,9 @@ test("a view follows a new label, a wider type and the changes of other columns"
   assert.match(await run("DESCRIBE totals;"), /"warnings":\[\]/);
 });
 
-test("after a rename, reads of a view fail and its sink keeps its rows until the replacement", async () => {
-  await migrate("ALTER TABLE orders RENAME cents TO amount; UPDATE orders SET amount = 2 WHERE id = 1");
+test("after a replaced column, reads of a view fail and its sink keeps its rows until the replacement", async () => {
+  await migrate(`ALTER TABLE orders ADD amount bigint; UPDATE orders SET amount = cents; ALTER TABLE orders DROP cents;
+    UPDATE orders SET amount = 2 WHERE id = 1`);
   await isStopped(/orders.cents was renamed or dropped/);
   await assert.rejects(select("SELECT total::text FROM totals;", {}), /totals is stopped/);
   await eventually(async () => assert.deepEqual(await inPostgres("copy", "SELECT sum(total) FROM totals"), ["111"]));

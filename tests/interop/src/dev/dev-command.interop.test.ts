@@ -173,7 +173,7 @@ test("migrations without a later write reach open queries, and never break the a
   await project.printed(/Ready: 1 table/);
   await execute(urlOf("migrated"), "UPDATE ranks SET id = 2");
   using tasks = follow(project.db.live`SELECT * FROM "Task" ORDER BY id`);
-  await migrate(`ALTER TABLE "Task" RENAME title TO name`, /new column name and lost the column title/);
+  await migrate(`ALTER TABLE "Task" RENAME title TO name`, /Task has renamed the column title to name\./);
   await migrate(`ALTER TABLE "Task" ALTER name TYPE int USING 3`, /another type in the column name/);
   await migrate("ALTER TYPE mood RENAME VALUE 'good' TO 'fine'", /another type in the column mood/);
   await migrate(`CREATE INDEX CONCURRENTLY ON "Task" (name)`, /Task has other indexes/);

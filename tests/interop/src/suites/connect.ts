@@ -167,10 +167,15 @@ export const connectSuites: readonly Suite[] = [
     ["packages/sql/src/engine/status", "packages/sql/src/serving/service/schemas"],
     [
       {
+        name: "column-renames",
+        needs: ["postgres-server"],
+        short: { only: /no page fails|directly after|all three names/ },
+      },
+      {
         name: "view-migrations",
         needs: ["postgres-server"],
         short: {
-          only: /a wider type|after a rename|earlier type|a quiet table loses|a temporary column|during the snapshot/,
+          only: /a wider type|a replaced column|earlier type|a quiet table loses|a temporary column|during the snapshot/,
         },
       },
     ],

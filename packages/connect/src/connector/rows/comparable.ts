@@ -86,6 +86,8 @@ export interface DatabaseLocale {
 
 export interface DatabaseTables extends AsyncDisposable {
   readonly tables: readonly DatabaseTable[];
+  /** How many of them may be described at the same time; one by default. */
+  readonly concurrency?: number;
   /** Returns the tables whose snapshot is not complete. It needs no connection. */
   unfinished(offsetOf: OffsetReader): readonly string[];
   /** The tables that the task has not found yet, if `unfinished` lacks them. It never finds one that it may not read. */

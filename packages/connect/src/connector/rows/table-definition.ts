@@ -21,6 +21,8 @@ export interface ColumnDefinition {
   readonly sqlType: string;
   /** The type of the column or its items in the source, if it says more: `sqlType` is `text` for an enum. */
   readonly ownType?: ColumnSqlType | undefined;
+  /** Its names in older records, if it was renamed and no other column has had one of its names. */
+  readonly formerNames?: readonly string[];
 }
 
 export interface TableDefinition {

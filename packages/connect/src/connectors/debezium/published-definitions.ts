@@ -4,6 +4,7 @@ import { sanitizeName } from "@samsa/registry/types";
 import { printType, sqlTypeOfColumn } from "@samsa/values";
 import type { Schema, SchemaField, SourceBatch, SourceContext } from "../../connector/index.ts";
 import type { InternalSourceContext } from "../../connector/internal-source-context.ts";
+import { formerNamesOfField } from "../../connector/rows/former-names.ts";
 import {
   type ColumnDefinition,
   definitionNoteKind,
@@ -54,12 +55,14 @@ export class PublishedDefinitions {
     }
   }
 
-  /** By topic, the columns that its table has lost. Readers match a name in any case. */
+  /** By topic, the columns that its table has lost. A renamed column is not lost. Readers match a name in any case. */
   get droppedColumns(): ReadonlyMap<string, readonly string[]> {
     const dropped = new Map<string, readonly string[]>();
     for (const { topic, columns, formerColumns, isRemoved } of this.#tables.values()) {
       if (isRemoved || formerColumns.length === 0) continue;
-      const present = new Set(columns.map(({ name }) => name.toUpperCase()));
+      const present = new Set(
+        columns.flatMap(({ name, formerNames = [] }) => [name, ...formerNames]).map((name) => name.toUpperCase()),
+      );
       const names = new Set(formerColumns.flatMap(({ name }) => (present.has(name.toUpperCase()) ? [] : name)));
       if (names.size > 0) dropped.set(topic, [...names]);
     }
@@ -168,7 +171,14 @@ export function defineColumns(fields: readonly SchemaField[], columnTypes: strin
     const [type, sourceType] = [valueTypeOfConnectSchema(schema), sourceTypes[names.indexOf(schema.field)]];
     const sqlType = inferPostgresColumnType({ value: null, schema, type, sourceType }) ?? "text";
     const ownType = sqlTypeOfColumn(type);
-    return { name: schema.field, type: printType(type), sqlType, ...(ownType && { ownType }) };
+    const formerNames = formerNamesOfField(schema);
+    return {
+      name: schema.field,
+      type: printType(type),
+      sqlType,
+      ...(ownType && { ownType }),
+      ...(formerNames.length > 0 && { formerNames }),
+    };
   });
 }
 

@@ -11,7 +11,7 @@ import { sleepOrThrow } from "../../tasks/task-context.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
 import { ColumnExclusions } from "../debezium/exclusions/column-exclusions.ts";
 import { RenamedTables } from "../debezium/exclusions/renamed-tables.ts";
-import { listUnseenTables } from "../debezium/known-tables.ts";
+import { listUnseenTables, SnapshottedTables } from "../debezium/known-tables.ts";
 import { listCollations, readDatabaseLocale } from "./catalog/database-locale.ts";
 import { listOtherRelations } from "./catalog/other-relations.ts";
 import {
@@ -29,7 +29,9 @@ import { atOneMoment, openSourceSession } from "./connections/source-session.ts"
 import { keyStatementOf } from "./key-advice.ts";
 import { sourceOffsetToWalPosition } from "./position.ts";
 import { createPostgresRecordBuilder, tableMappingSettingsOf } from "./reading/reader-components.ts";
+import { FormerColumnNames, findFormerNames, valueColumnTest } from "./reading/renamed-columns.ts";
 import type { DiscoveredTable } from "./reading/table-discovery.ts";
+import type { TableFingerprint } from "./reading/table-fingerprints.ts";
 import { CatalogTableMappings } from "./reading/table-mappings.ts";
 import { TableSnapshot } from "./reading/table-snapshot.ts";
 import { findPostgresRepairs } from "./repairs.ts";
@@ -39,6 +41,8 @@ import { capturedTableFilter, type postgresSettingDefinitions, topicPrefixOf } f
 import { missingReadPrivilegeProblem } from "./table-problems.ts";
 
 const rowsMax = 1000;
+/** Their queries share the round trips of one session. */
+const pipelinedTablesMax = 50;
 
 export async function openPostgresTables(
   context: TablesContext<typeof postgresSettingDefinitions>,
@@ -52,7 +56,9 @@ export async function openPostgresTables(
   // The task reports the problems of these tables.
   const raise = (): void => {};
   const exclusions = new ColumnExclusions({ config, prefix, offsetOf });
-  const settings = tableMappingSettingsOf(config, prefix, database.moneyScale, exclusions);
+  const formerNames = new FormerColumnNames();
+  const known = new SnapshottedTables<TableFingerprint>(context, prefix).tables;
+  const settings = tableMappingSettingsOf(config, prefix, database.moneyScale, exclusions, formerNames);
   const shapes = new CatalogTableMappings({ database, settings, exclusions, raise });
   const publication = await new Publication(database, config["publication.name"]).state();
 
@@ -105,10 +111,12 @@ export async function openPostgresTables(
       listOtherIndexes: () => listOtherIndexes(database, table.id),
       listCollations: () => listCollations(database, table.id),
       async open() {
-        const { keySchema, envelope, columnTypes, columns } = await shapes.ofCatalog(
-          table,
-          await listColumns(database, [table.id]),
-        );
+        const [name, catalog] = [formatTableName(table), await listColumns(database, [table.id])];
+        exclusions.note(name, catalog, table.id);
+        // The task may not have seen the last rename yet.
+        const renamed = { name, id: table.id, columns: catalog, isValue: valueColumnTest(table, settings) };
+        formerNames.set(renamed, findFormerNames(known?.get(name), renamed));
+        const { keySchema, envelope, columnTypes, columns } = await shapes.ofCatalog(table, catalog);
         const omitted = columns.filter(
           ({ name, codec }) => !codec && settings.isIncluded(formatTableName(table), name),
         );
@@ -129,6 +137,7 @@ export async function openPostgresTables(
   const owned = stack.move();
   return {
     tables,
+    concurrency: pipelinedTablesMax,
     unfinished: (offsetOf) => positionIn(offsetOf)?.unfinished ?? tables.map((table) => table.name),
     unseen: (offsetOf) => listUnseenTables({ offsetOf }, prefix, tables),
     findRepairs: (offsetOf) => findPostgresRepairs(context, { database, address }, offsetOf({ server: prefix })),

@@ -3,6 +3,7 @@
  * it was planned with.
  */
 import type { DataSource } from "../../language/sources/source.ts";
+import { hadName } from "../../storage/formats/row-format.ts";
 import { type Catalogue, queriesUsingSource } from "./catalogue.ts";
 
 /** Whether its value columns may change freely. A replaced query of ksqlDB's dialect needs their positions for its state. */
@@ -20,11 +21,12 @@ export function withFormerColumns(
   renames: ReadonlyMap<string, string> = new Map(),
 ): DataSource {
   if (old?.envelope === undefined) return next;
-  const exists = (name: string | undefined): boolean => next.columns.some((column) => column.name === name);
+  const exists = (name: string): boolean =>
+    next.columns.some((column) => column.name === name || hadName(column, name));
   const formerColumns = new Map<string, string | undefined>();
   for (const former of [
     ...(old.formerColumns?.keys() ?? []),
-    ...old.columns.map(({ name }) => name),
+    ...old.columns.flatMap(({ name, formerNames = [] }) => [name, ...formerNames]),
     ...renames.keys(),
   ]) {
     const last = old.formerColumns?.get(former) ?? former;

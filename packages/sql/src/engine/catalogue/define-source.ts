@@ -43,7 +43,11 @@ export function defineSource(
       name,
       `OMIT_COLUMNS has ${omitted.name.written ?? omitted.name.name}, which is a key or a declared column. It only leaves out other columns of a connector's table.`,
     );
-  const listed = definitions.map((definition) => columnOf(definition, create, context));
+  const listed = definitions.map((definition): SourceColumn => {
+    const column = columnOf(definition, create, context);
+    const formerNames = column.role === "value" ? given.formerNames?.get(column.name.toUpperCase()) : undefined;
+    return formerNames === undefined ? column : { ...column, formerNames };
+  });
   const written = ownsTopic ? withGeneratedKey(listed, create) : listed;
   checkColumns(written, create);
   // ksqlDB has the key columns first, as in SELECT *. INSERT without column names relies on this order.

@@ -8,7 +8,7 @@ import { formatSqlType, isSameType, type SqlType } from "../../common/values/sql
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
 import { columnsWithRole, type DataSource, type SourceColumn } from "../../language/sources/source.ts";
-import { fieldNameOf } from "../../storage/formats/row-format.ts";
+import { fieldNameOf, hadName } from "../../storage/formats/row-format.ts";
 import { buildViewDataflow } from "../dataflow/build-dataflow.ts";
 import { allNodes } from "../dataflow/nodes.ts";
 import { type Catalogue, queriesUsingSource, upstreamNamesOf } from "./catalogue.ts";
@@ -57,7 +57,7 @@ export function requireReadColumns(catalogue: Catalogue, node: SyntaxNode): void
   }
 }
 
-type ReadColumn = Pick<SourceColumn, "name" | "type" | "field">;
+type ReadColumn = Pick<SourceColumn, "name" | "type" | "field" | "formerNames">;
 
 /** The columns that the query reads, and that this version of its source lacks or keeps with another type. */
 export function changedColumnsOf(
@@ -66,7 +66,7 @@ export function changedColumnsOf(
 ): (ReadColumn & { readonly kept: ReadColumn | undefined })[] {
   const { columns } = relationOfSource(source, source.name);
   return columnsReadBy(reader, source.name).flatMap(({ name, type }) => {
-    const kept = columns.find((column) => column.name === name);
+    const kept = columns.find((column) => column.name === name) ?? source.columns.find((each) => hadName(each, name));
     return kept !== undefined && isSameType(kept.type, type) ? [] : { name, type, kept };
   });
 }
@@ -79,10 +79,13 @@ export function readsEarlierType(old: PersistentQuery, next: PersistentQuery): b
   if (findReusedName(old, sourcesReadByPlan(next.plan)) !== undefined) return true;
   if (sourcesReadByPlan(old.plan).some(({ kind }) => kind === "STREAM")) return false;
   return old.reads.some((source) => {
-    const types = new Map(columnsReadBy(next, source).map(({ name, type }) => [name, type]));
-    return columnsReadBy(old, source).some(
-      ({ name, type }) => printPostgresqlType(type) !== printPostgresqlType(types.get(name) ?? type),
-    );
+    const columns = columnsReadBy(next, source);
+    return columnsReadBy(old, source).some(({ name, type, formerNames }) => {
+      const same = columns.find((each) => each.name === name || hadName(each, name));
+      // The query has found the column by a former name, which another column has now.
+      if (same === undefined) return formerNames !== undefined;
+      return printPostgresqlType(type) !== printPostgresqlType(same.type);
+    });
   });
 }
 
@@ -100,9 +103,11 @@ export const earlierTypeWarning = (column: string, from: string, to: string, rea
 
 /** Returns the results of the queries that read the column, also under an earlier name. */
 export function readersOfColumn(source: DataSource, column: string, catalogue: Catalogue): string[] {
-  const field = fieldNameOf(source.columns.find(({ name }) => name === column) ?? { name: column });
+  const current: Omit<ReadColumn, "type"> = source.columns.find(({ name }) => name === column) ?? { name: column };
+  const isSame = (read: ReadColumn): boolean =>
+    fieldNameOf(read) === fieldNameOf(current) || hadName(current, read.name);
   return queriesUsingSource(source, catalogue)
-    .readers.filter((reader) => columnsReadBy(reader, source.name).some((each) => fieldNameOf(each) === field))
+    .readers.filter((reader) => columnsReadBy(reader, source.name).some(isSame))
     .map(({ into }) => into);
 }
 

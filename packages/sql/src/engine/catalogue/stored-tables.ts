@@ -8,6 +8,7 @@ import type { Identifier, SyntaxNode, WithClauseProperty } from "../../common/pa
 import { StatementError } from "../../common/statement-error.ts";
 import { isInteger } from "../../common/values/sql-type.ts";
 import { dialectOf, postgresqlVersion, versionOf } from "../../language/settings/statement-version.ts";
+import { indexesIn } from "../../language/sources/record-fields.ts";
 import {
   columnsWithRole,
   type DataSource,
@@ -20,7 +21,7 @@ import { isNamed, readSourceProperties, withProperties } from "../../language/so
 import { type CreateSource, hasStoredProperty } from "../../language/statements/create-source.ts";
 import type { AlterTable } from "../../language/statements/postgresql/alter-table.ts";
 import { withKeyOrder } from "../../language/statements/postgresql/columns.ts";
-import { fieldNameOf } from "../../storage/formats/row-format.ts";
+import { fieldNameOf, hadName } from "../../storage/formats/row-format.ts";
 import { type Catalogue, withMapEntry, withSource } from "./catalogue.ts";
 import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from "./catalogue-statement.ts";
 import { canHaveIndex } from "./indexes.ts";
@@ -135,7 +136,7 @@ export function withTableCopies(
     const old = before.sources.get(name);
     if (source === old || source.declaration === undefined) continue;
     const { isStored, storedSet = defaultTableSet } = readSourceProperties(source.declaration.properties);
-    const known = source.stored ?? old?.stored;
+    const known = source.stored ?? (old && withRenamedIndexes(old, source));
     if (!isStored && known === undefined) continue;
     const indexes = known?.indexes.filter((index) => isStored && canHaveIndex({ ...source, stored: known }, index));
     for (const index of known?.indexes ?? [])
@@ -162,6 +163,12 @@ export function withTableCopies(
   const catalogue = { ...outcome.catalogue, sources };
   warnings.push(...formerCopyWarnings(before, catalogue));
   return { ...outcome, catalogue, warnings: [...(outcome.warnings ?? []), ...warnings] };
+}
+
+/** An index follows a column that the database has renamed. */
+function withRenamedIndexes({ stored, columns }: DataSource, source: DataSource): TableCopy | undefined {
+  if (stored === undefined || source.envelope === undefined) return stored;
+  return { ...stored, indexes: stored.indexes.map((index) => indexesIn(source, [index], { columns })[0] ?? index) };
 }
 
 /** The tables whose copy in `after` is new. */
@@ -200,9 +207,22 @@ function copyAfter(
   )
     return { ...copy, isConverted: old !== undefined };
   if (!isRefresh && decodingOf(old) === decodingOf(source)) return old.stored;
+  if (!isRefresh && decodingOf(old) === decodingOf(withNamesBeforeRenames(source, old)))
+    return { ...old.stored, original: old.stored.original ?? old };
   const { formers, isConverted } = old.stored;
   const former = { ...old, stored: { ...old.stored, formers: [] } };
   return { ...copy, formers: [former, ...formers].slice(0, formersMax), isConverted };
+}
+
+/** The records after a rename list the former names, so the copy of `old` has read them all. */
+function withNamesBeforeRenames(source: DataSource, old: DataSource): DataSource {
+  const columns = source.columns.map((column, at) => {
+    const before = old.columns[at];
+    return before && hadName(column, before.name)
+      ? { ...column, name: before.name, formerNames: before.formerNames }
+      : column;
+  });
+  return { ...source, columns };
 }
 
 /** Copies that agree in this have the same rows under the same keys. */
@@ -222,8 +242,9 @@ function identityOf(source: DataSource): string {
 function decodingOf(source: DataSource): string {
   const { columns, declaration, keyFormat, valueFormat, formerColumns = new Map(), keepsScales } = source;
   return JSON.stringify([
-    columns.map(({ name, type, role, field }, index) => [
+    columns.map(({ name, formerNames, type, role, field }, index) => [
       name,
+      formerNames,
       type,
       role,
       field,

@@ -190,7 +190,9 @@ export class StoredTables {
     const { environment, versions } = this.#options;
     const known = this.#copies.get(version.stored.id);
     if (known !== undefined) return known;
-    const running = new RunningQuery(queryOfCopy(version), version, environment, Promise.resolve(), versions, set);
+    // Its steps and its store name the columns, so all servers must use the same names, also after a restart.
+    const table = version.stored.original ?? version;
+    const running = new RunningQuery(queryOfCopy(table), table, environment, Promise.resolve(), versions, set);
     this.#copies.set(version.stored.id, running);
     if (isLoaded(set.progress.tail)) loadLastStep(running, set);
     return running;

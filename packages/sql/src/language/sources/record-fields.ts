@@ -1,12 +1,13 @@
 /**
  * Maps columns to the fields of records, so that a rename rewrites no record. A column of a table with a topic of its
  * own keeps its JSON field for life, and no other column ever gets that field. So the field identifies the column in
- * all versions of the table, and each version can read the records of the others.
+ * all versions of the table, and each version can read the records of the others. A database's column has its former names
+ * instead.
  */
-import { fieldNameOf } from "../../storage/formats/row-format.ts";
+import { fieldNameOf, hadName } from "../../storage/formats/row-format.ts";
 import type { DataSource, SourceColumn, ViewIndex } from "./source.ts";
 
-type Columns = Pick<DataSource, "columns">;
+type Columns = Pick<DataSource, "columns" | "stored">;
 
 /** The column that has the same field in that version of the table. */
 export function sameColumnIn({ columns }: Columns, column: SourceColumn | undefined): SourceColumn | undefined {
@@ -15,8 +16,26 @@ export function sameColumnIn({ columns }: Columns, column: SourceColumn | undefi
 
 /** What the column with this name in one version of a table is called in another. */
 export function columnNameIn(to: Columns, name: string, from: Columns): string | undefined {
-  const column = from.columns.find((each) => each.name === name);
-  return sameColumnIn(to, column)?.name;
+  const at = from.columns.findIndex((each) => each.name === name);
+  if (to.stored !== undefined && to.stored.id === from.stored?.id && (to.stored.original ?? from.stored.original))
+    return to.columns[at]?.name;
+  const [target, origin] = [newestVersionOf(to, from), newestVersionOf(from, to)];
+  const column = origin.columns[at];
+  const same = sameColumnIn(target, column) ?? (column && renamedColumnIn(target, column, origin));
+  return same && to.columns[target.columns.indexOf(same)]?.name;
+}
+
+/** Finds the column under a later or an earlier name, unless another column has that name in `from`. */
+function renamedColumnIn(to: Columns, column: SourceColumn, from: Columns): SourceColumn | undefined {
+  const isRenamed = (each: SourceColumn): boolean => hadName(each, column.name) || hadName(column, each.name);
+  return to.columns.find((each) => isRenamed(each) && !from.columns.some(({ name }) => name === each.name));
+}
+
+/** The last version with the table's copy that `later` knows. The versions of one copy have their columns in the same places. */
+export function newestVersionOf(table: Columns, later: Columns | undefined): Columns {
+  if (table.stored === undefined || later?.stored === undefined) return table;
+  const version = [later, ...later.stored.formers].find(({ stored }) => stored?.id === table.stored?.id);
+  return version?.stored?.original === undefined ? table : version;
 }
 
 /** Leaves out the indexes whose columns `to` lacks. */

@@ -53,6 +53,8 @@ export interface SourceProperties {
   readonly ignoresRowSecurity?: boolean;
   readonly database?: DatabaseSettings;
   readonly collations?: Readonly<Record<string, ColumnCollation>>;
+  /** By the names of a database's columns in upper case. */
+  readonly formerNames?: ReadonlyMap<string, readonly string[]>;
 }
 
 type Reader = (property: WithClauseProperty) => Partial<SourceProperties>;
@@ -91,6 +93,7 @@ const readers: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ["IGNORE_ROW_SECURITY", (property) => ({ ignoresRowSecurity: booleanOf(property) })],
   ["DATABASE_SETTINGS", (property) => ({ database: textsOf(property) })],
   ["COLLATIONS", (property) => ({ collations: collationsOf(property) })],
+  ["FORMER_NAMES", (property) => ({ formerNames: formerNamesOf(property) })],
   ["INHERITED_BY", (property) => ({ inheritedBy: splitNames(textOf(property)) })],
 ]);
 
@@ -210,6 +213,12 @@ function textsOf(property: WithClauseProperty): Readonly<Record<string, string>>
     // Refused below.
   }
   throw new StatementError(property.value, `${property.name.name} must be a JSON object whose values are texts.`);
+}
+
+/** The text maps each former name to the current one, as in `{"total":"amount"}`. */
+function formerNamesOf(property: WithClauseProperty): ReadonlyMap<string, readonly string[]> {
+  const byColumn = Map.groupBy(Object.entries(textsOf(property)), ([, column]) => column.toUpperCase());
+  return new Map(Array.from(byColumn, ([column, entries]) => [column, entries.map(([former]) => former)]));
 }
 
 /** Labels follow the name, as in `utf8mb4_bin ["low","high"]`. */

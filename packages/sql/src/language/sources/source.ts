@@ -84,7 +84,7 @@ export interface DataSource {
   readonly author?: StatementAuthor;
 }
 
-/** The stored rows of a table. A change of its columns needs a new copy. */
+/** The stored rows of a table. A change of its columns needs a new copy, except for a rename in its database. */
 export interface TableCopy {
   /** For example `TABLE_ORDERS_5`. */
   readonly id: string;
@@ -100,6 +100,8 @@ export interface TableCopy {
    * records from there on are the table's rows.
    */
   readonly extendedFormers?: ReadonlyMap<string, readonly number[]>;
+  /** Set once its database has renamed a column: the table as the copy was defined with it. The copy keeps these names. */
+  readonly original?: StoredTable;
   /** The table was in use without a copy in this set, so its topic is read until it has one. */
   readonly isConverted: boolean;
   /** By partition, where the topic began when this copy did. It is empty if all began at 0. */

@@ -21,6 +21,7 @@ import { isSameValue } from "../../common/values/comparing.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { formatSqlValue } from "../../common/values/value-text.ts";
 import { withFastEnvelopes, withFastKeys } from "./change-events/fast-event-readers.ts";
+import { withNamesOfFields } from "./change-events/renamed-columns.ts";
 import { type ColumnFit, createFitCheck } from "./column-fits.ts";
 import { createRowFormat, hasWrappedColumns } from "./create-format.ts";
 import { createDocumentRowReader, createJsonDocumentParser, type DecodedDocument, memoizeByType } from "./documents.ts";
@@ -124,17 +125,18 @@ export function changeEventKeyReader(
 /** The reader adds to `notes`, and expects the key columns in the row, from `keysAt`. A deletion has the row of `before`. */
 export function changeEventValueReader(
   settings: FormatSettings,
-  { keys, columns }: Readonly<Record<"keys" | "columns", readonly FormatColumn[]>>,
+  { keys, columns: declared }: Readonly<Record<"keys" | "columns", readonly FormatColumn[]>>,
   envelope: ChangeEnvelopeKind,
   options: ValueReaderOptions,
 ): Decode {
   const { types, notes, keysAt, isStream } = options;
+  const columns = withNamesOfFields(declared, types);
   const documentOf = documentsOf(settings);
   if (documentOf === undefined) throw new Error(`ENVELOPE needs JSON or a format with a schema, not ${settings.name}.`);
   const report = (loss: string): void => void notes.losses.add(loss);
   const isWrapped = envelope === "DEBEZIUM" || hasWrappedColumns(settings, columns, "value");
   const readColumns = withFormerNames(columns, options.formerColumns, (named) =>
-    changedRowReader({ keys, columns: named, declared: columns }, isWrapped, options),
+    changedRowReader({ keys, columns: named, declared }, isWrapped, options),
   );
   const checkKeys = isWrapped && keys.length > 0 ? hiddenFieldCheck(keys, types, report) : undefined;
   const read: typeof readColumns = (document, row, from) => {

@@ -11,6 +11,10 @@ export interface FormatColumn {
   readonly type: SqlType;
   /** Set if its field in JSON has another name, as after RENAME COLUMN. */
   readonly field?: { readonly name: string; readonly written: string } | undefined;
+  /** The names that a database's column had before, as the database spells them. Older records have these. */
+  readonly formerNames?: readonly string[] | undefined;
+  /** Set if a database's column was renamed after this version of its table. */
+  readonly currentName?: string | undefined;
   /** Its value in a JSON object without its field; NULL by default. */
   readonly ifMissing?: SqlValue | undefined;
   /** Gets the field of each row in a change event, as it was written. */
@@ -18,6 +22,9 @@ export interface FormatColumn {
 }
 
 export const fieldNameOf = ({ name, field }: Pick<FormatColumn, "name" | "field">): string => field?.name ?? name;
+
+export const hadName = ({ formerNames }: Pick<FormatColumn, "formerNames">, name: string): boolean =>
+  formerNames?.some((former) => former.toUpperCase() === name.toUpperCase()) === true;
 
 export function observing<Value>(
   { observe }: Pick<FormatColumn, "observe"> = {},

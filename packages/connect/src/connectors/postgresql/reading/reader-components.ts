@@ -21,6 +21,7 @@ import type { ValueHandlingModes } from "../values/codec.ts";
 import type { BlockingTransactionWatch } from "./blocking-transactions.ts";
 import { WalChangeReader } from "./change-reader.ts";
 import { PendingChangeBuffer } from "./pending-changes.ts";
+import { type FormerColumnNames, RenamedColumns } from "./renamed-columns.ts";
 import { reselectMissingColumns } from "./reselect.ts";
 import { SurveyedDefinitions } from "./surveyed-definitions.ts";
 import { TableDiscovery } from "./table-discovery.ts";
@@ -61,16 +62,18 @@ export function createPostgresReaderComponents(
     context,
     config["snapshot.mode"].startsWith("initial") && config["snapshot.on.alter"],
   );
+  const renames = new RenamedColumns(context.readersByName);
   const isNew = offsetOf({ server: prefix }) === undefined;
   const wasWritten = (table: string, column: string): boolean => isNew || published.hadColumn(table, column);
   const exclusions = new ColumnExclusions({ config, prefix, offsetOf, raise, wasWritten });
-  const settings = tableMappingSettingsOf(config, prefix, database.moneyScale, exclusions);
+  const settings = tableMappingSettingsOf(config, prefix, database.moneyScale, exclusions, renames);
   const definitions = new SurveyedDefinitions(
     published,
     new CatalogTableMappings({ database, settings, exclusions, raise }),
   );
   const survey = new TableDiscovery(context, {
     exclusions,
+    renames,
     definitions,
     database,
     publication,
@@ -160,6 +163,7 @@ export function tableMappingSettingsOf(
   prefix: string,
   moneyScale: number,
   { isIncluded }: ColumnExclusions,
+  names: FormerColumnNames,
 ): TableMappingSettings {
   return {
     prefix,
@@ -169,6 +173,7 @@ export function tableMappingSettingsOf(
     includesUnknownTypes: config["include.unknown.datatypes"],
     reselectsGenerated: config["reselect.generated.columns"],
     isIncluded,
+    formerNamesOf: (table, column) => names.formerNamesOf(table, column),
     keyColumnsOf: parseMessageKeyColumns(config["message.key.columns"]),
   };
 }

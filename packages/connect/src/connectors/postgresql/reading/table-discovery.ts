@@ -73,6 +73,7 @@ import {
   unpublishedOperationWarnings,
 } from "../table-problems.ts";
 import { EnumLabels } from "./enum-labels.ts";
+import { type RenamedColumns, type SurveyedRenames, valueColumnTest } from "./renamed-columns.ts";
 import type { TableIdentities } from "./survey-schedule.ts";
 import type { SurveyedDefinitions } from "./surveyed-definitions.ts";
 import {
@@ -117,6 +118,7 @@ export interface TableDiscoveryOptions {
   readonly loading: TablesInSnapshot;
   readonly definitions: SurveyedDefinitions;
   readonly exclusions: ColumnExclusions;
+  readonly renames: RenamedColumns;
   readonly problems: ProblemReporter;
   readonly user: string;
   /** The table whose changes wait for a lock. */
@@ -237,10 +239,20 @@ export class TableDiscovery {
 
   /** A column can lose its name and get it back, too. Otherwise its table has got a snapshot, or a report. */
   reportTemporaryColumn(table: TableName, relation: PgoutputRelation, catalog: readonly CatalogColumn[]): void {
-    const other = this.#unknownColumnsOf(relation).find((name) => !catalog.some((each) => each.name === name));
-    const unsent = catalog.filter(
-      ({ name, isGenerated }) => !isGenerated && !relation.columns.some((each) => each.name === name),
+    const { hasRowsWithFormerNames } = this.#known.tables?.get(formatTableName(table)) ?? {};
+    const namesOf = ({ name }: CatalogColumn): readonly string[] =>
+      hasRowsWithFormerNames ? this.#options.renames.allNamesOf(formatTableName(table), name) : [name];
+    const other = this.#unknownColumnsOf(relation).find(
+      (name) => !catalog.some((each) => namesOf(each).includes(name)),
     );
+    const isWritten = ({ name, isPrimaryKey, isInIdentityIndex }: CatalogColumn): boolean =>
+      isPrimaryKey ||
+      isInIdentityIndex ||
+      this.#customKeyOf(formatTableName(table)) !== undefined ||
+      this.#options.exclusions.isIncluded(formatTableName(table), name);
+    const unsent = catalog
+      .filter((column) => !column.isGenerated && isWritten(column))
+      .filter((column) => !relation.columns.some(({ name }) => namesOf(column).includes(name)));
     if (other !== undefined && unsent.length > 0) this.#reportMisnamed(table, other, unsent);
   }
 
@@ -316,6 +328,11 @@ export class TableDiscovery {
     const prefix = topicPrefixOf(this.#context.config, this.#context.name);
     const replacesRows = isFirst && this.#takesSnapshots && this.replacedRows.isEnabled;
     const beforeReset = replacesRows ? listTablesBeforeReset(this.#context, prefix) : undefined;
+    await this.#options.renames.beginSurvey(
+      states.flatMap(({ table }) =>
+        this.#known.tables?.get(formatTableName(table))?.hasRowsWithFormerNames ? this.#topicOf(table) : [],
+      ),
+    );
     for (const state of states) {
       const name = formatTableName(state.table);
       const published = publisher.publication?.of(state.table);
@@ -347,12 +364,14 @@ export class TableDiscovery {
       this.#remember(table, mark, published);
       const hasNewKey = earlier?.id === table.id && earlier.entry !== null && isKeyRedefined(earlier, state, customKey);
       const request = requests.get(name);
+      const renames = await this.#surveyRenames(table, state, earlier);
       const found = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier, hasNewKey);
       const outdated = unreadable === undefined ? await this.#options.definitions.survey(table, state) : undefined;
       const hasLostRows =
         outdated === "keys" || (this.#followsLostRows && earlier !== undefined && hasRemovedRows(earlier, state));
       const cause = mergeCauses([
         found,
+        renames.cause,
         await this.#causeOfWithdrawal(table, state),
         outdated && { reason: "a type or its key has changed", ...(outdated !== "keys" && { columns: outdated }) },
         hasLostRows ? { reason: "rows were removed without changes" } : undefined,
@@ -388,7 +407,15 @@ export class TableDiscovery {
       const isRekeyed =
         canTruncate || hasLostRows || isTruncateRequested || (earlier?.isRekeyed === true && loading.has(table));
       const hasRows = published === undefined && (mayHaveRows(earlier) || (cause !== undefined && !table.isToPublish));
-      marks.set(name, { ...mark, ...(isRekeyed && { isRekeyed }), ...(hasRows && { hasRows }) });
+      const { formerNames } = renames;
+      const hasRowsWithFormerNames = renames.hasRowsWithFormerNames && cause === undefined;
+      marks.set(name, {
+        ...mark,
+        ...(isRekeyed && { isRekeyed }),
+        ...(hasRows && { hasRows }),
+        ...(formerNames.length > 0 && { formerNames }),
+        ...(hasRowsWithFormerNames && { hasRowsWithFormerNames }),
+      });
       readable.push(table);
       if (beforeReset?.has(name) && !isRekeyed && mark.key.length + customKey.length > 0)
         await this.replacedRows.begin(name, this.#topicOf(table));
@@ -398,7 +425,9 @@ export class TableDiscovery {
         const history = { isStreamed: !isFirst && published !== undefined, hasRows: mayHaveRows(earlier) };
         // Only a unique key lets the snapshot replace each row by itself.
         const hasUniqueKey = mark.key.length > 0 && customKey.length === 0 && !hasNewKey;
-        loading.expect(table, history, hasUniqueKey && history.isStreamed ? cause.columns : undefined);
+        // A view can read a column under a former name.
+        const columns = cause.columns?.flatMap((column) => this.#options.renames.allNamesOf(name, column));
+        loading.expect(table, history, hasUniqueKey && history.isStreamed ? columns : undefined);
       }
       if (isRekeyed) loading.requireTruncate(table);
     }
@@ -427,6 +456,19 @@ export class TableDiscovery {
     const gone = loading.unfinished.filter((name) => !marks.has(name));
     for (const name of gone) loading.forget(name);
     if (gone.length > 0) yield position();
+  }
+
+  #surveyRenames(
+    table: DiscoveredTable,
+    { columns }: CurrentTableDefinition,
+    earlier: TableFingerprint | undefined,
+  ): Promise<SurveyedRenames> {
+    const name = formatTableName(table);
+    const isValue = valueColumnTest(table, {
+      isIncluded: this.#options.exclusions.isIncluded,
+      keyColumnsOf: this.#customKeyOf,
+    });
+    return this.#options.renames.survey({ name, id: table.id, columns, isValue }, this.#topicOf(table), earlier);
   }
 
   #keyWarnings(
@@ -659,6 +701,7 @@ export class TableDiscovery {
         (customKey?.includes(name) ?? (isPrimaryKey || isInIdentityIndex)) ||
         (this.#options.exclusions.isIncluded(formatTableName(table), name) &&
           (table.published?.columns?.includes(name) ?? true)),
+      hasFormerNames: ({ name }) => this.#options.renames.allNamesOf(formatTableName(table), name).length > 1,
       isEmpty: ({ id }) => isTableEmpty(this.#options.database, id),
     };
   }

@@ -12,6 +12,9 @@ type ColumnMark = readonly [
   version: string | null,
 ];
 
+/** The names that a column had before, the oldest first. */
+export type FormerNames = readonly [position: number, names: readonly string[]];
+
 export interface TableFingerprint {
   readonly id: number;
   readonly fileId: number;
@@ -27,6 +30,10 @@ export interface TableFingerprint {
   readonly columns: readonly ColumnMark[];
   /** The positions of the columns that records do not have. */
   readonly omitted?: readonly number[];
+  /** See `renamed-columns.ts`. */
+  readonly formerNames?: readonly FormerNames[];
+  /** The last records of some rows have one of these names. */
+  readonly hasRowsWithFormerNames?: true;
   /** See `TypeVersion.entries`. By the ids of its columns' types. */
   readonly types?: Readonly<Record<number, readonly string[] | undefined>>;
   /** The positions of the key's columns. */
@@ -216,6 +223,8 @@ export interface AlterTableChecks {
   /** Whether records have the column. */
   isWritten(column: CatalogColumn): boolean;
   isEmpty(partition: TablePartition): Promise<boolean>;
+  /** Whether records tell their readers the former names of the column. */
+  hasFormerNames(column: CatalogColumn): boolean;
 }
 
 /**
@@ -225,7 +234,7 @@ export interface AlterTableChecks {
 export async function describeTableAlteration(
   earlier: TableFingerprint,
   current: CurrentTableDefinition,
-  { isWritten, isEmpty }: AlterTableChecks,
+  { isWritten, isEmpty, hasFormerNames }: AlterTableChecks,
 ): Promise<SnapshotCause | undefined> {
   const { table, columns, partitionEntries } = current;
   if (current.isAlteredUnseen)
@@ -245,7 +254,7 @@ export async function describeTableAlteration(
   }
   const altered = columns
     .filter(isWritten)
-    .flatMap((column) => describeColumnAlteration(earlier, current, column) ?? []);
+    .flatMap((column) => describeColumnAlteration(earlier, current, column, hasFormerNames(column)) ?? []);
   return altered[0] && { reason: altered[0].reason, columns: altered.flatMap(({ columns }) => columns) };
 }
 
@@ -253,16 +262,20 @@ function describeColumnAlteration(
   earlier: TableFingerprint,
   current: CurrentTableDefinition,
   column: CatalogColumn,
+  hasFormerNames: boolean,
 ): Required<SnapshotCause> | undefined {
-  const { position, name, typeId, isFilled, version } = column;
-  const [, oldName, , , oldVersion] = earlier.columns.find(([at]) => at === position) ?? [];
+  const { position, name, typeId, typeModifier, isFilled, version } = column;
+  const [, oldName, oldType, oldModifier, oldVersion] = earlier.columns.find(([at]) => at === position) ?? [];
   const because = (reason: string): Required<SnapshotCause> => ({ reason, columns: [name] });
   if (oldName === undefined) {
     const isReplacement = earlier.columns.some(([, former]) => former === name);
     const hasValues = isFilled || isReplacement || hasNewFiles(earlier, current.table);
     return hasValues ? because(`the column ${name} was added`) : undefined;
   }
-  if (oldName !== name) return { reason: `the column ${oldName} was renamed`, columns: [oldName, name] };
+  // The definitions compare types by the name of their column, so they would miss another type under a new name.
+  const isOnlyRenamed = hasFormerNames && oldType === typeId && oldModifier === typeModifier;
+  if (oldName !== name && !isOnlyRenamed)
+    return { reason: `the column ${oldName} was renamed`, columns: [oldName, name] };
   if (isTypeAltered(earlier, current, typeId)) return because(`the type of the column ${name} was altered`);
   if (isColumnRewritten(earlier, current.table, columnMark(column))) return because(`the column ${name} was rewritten`);
   if (isVirtual(column) && (oldVersion ?? version) !== version) return because(`the column ${name} was altered`);

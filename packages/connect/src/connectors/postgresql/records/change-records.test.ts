@@ -69,7 +69,12 @@ function mappingOf(
     { schema: "public", table: "orders", tableId: 1 },
     { columns: [column], key: key ? ["v"] : [], identity: [], isOldRowWhole: false },
     { byId: new Map([[1, { name, domainModifier: undefined, labels: undefined, element: undefined }]]), texts: [] },
-    { modes, isIncluded: () => true, keyColumnsOf: () => undefined } as unknown as TableMappingSettings,
+    {
+      modes,
+      isIncluded: () => true,
+      formerNamesOf: () => [],
+      keyColumnsOf: () => undefined,
+    } as unknown as TableMappingSettings,
   );
 }
 

@@ -2,6 +2,7 @@
 
 import type { ColumnSqlType } from "@samsa/values";
 import type { Schema, SchemaField } from "../../../connector/index.ts";
+import { withFormerNames } from "../../../connector/rows/former-names.ts";
 import { logicalTypeNames } from "../../../connector/values/logical-names.ts";
 import { withLogicalColumnType } from "../../../connector/values/types.ts";
 import { decimalScaleOf, decimalToBytes } from "../../../converters/decimals.ts";
@@ -69,6 +70,7 @@ export interface TableMappingSettings {
   readonly includesUnknownTypes: boolean;
   readonly reselectsGenerated: boolean;
   isIncluded(table: string, column: string): boolean;
+  formerNamesOf(table: string, column: string): readonly string[];
   /** The columns of `message.key.columns`; undefined if the table's own key counts. */
   keyColumnsOf(table: string): readonly string[] | undefined;
 }
@@ -105,7 +107,7 @@ export function buildPostgresTableMapping(
     // Columns that earlier versions left out are optional, so that a registry accepts the new schema.
     const isRequired = current?.isNotNull === true && (isKey || (known !== undefined && !column.isReselected));
     const field = fieldOf(column, type, codec, isRequired);
-    fields.push(field);
+    fields.push(withFormerNames(field, settings.formerNamesOf(formatTableName(table), name)));
     columnTypes.push([name, types.texts[index] ?? "text"]);
     return { ...column, codec, isKey, isRequired, valueWhenUnknown: valueWhenUnknown(field, codec) };
   });

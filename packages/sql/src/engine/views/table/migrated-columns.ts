@@ -1,5 +1,6 @@
 /** Tells if a migration explains a copy's bad values. A view stops at those, and leaves out the rows with others. */
 
+import { columnNameIn } from "../../../language/sources/record-fields.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { columnNamesOf } from "../../dataflow/lookup-plan.ts";
 import type { ScanNode } from "../../dataflow/nodes.ts";
@@ -9,9 +10,14 @@ import type { BadValues } from "../task/barriers.ts";
 /** A view has met a value that its column could not have when the view was planned. A restart would meet it again. */
 export class WiderValueError extends Error {}
 
+/** The result has the names of the copy, which can be from before a rename. */
 export function badColumnsReadBy(scans: readonly ScanNode[], copy: DataSource, badValues: BadValues = []): string[] {
   const isRead = (name: string): boolean =>
-    scans.some((scan) => scan.source.stored?.id === copy.stored?.id && columnNamesOf(scan).includes(name));
+    scans.some(
+      (scan) =>
+        scan.source.stored?.id === copy.stored?.id &&
+        columnNamesOf(scan).includes(columnNameIn(scan.source, name, copy.stored?.original ?? copy) ?? name),
+    );
   return badValues.map(([name]) => name).filter(isRead);
 }
 

@@ -5,7 +5,7 @@
 
 import { BoundedMap } from "@samsa/env";
 import type { Row } from "../../../common/values/sql-value.ts";
-import { sameColumnIn } from "../../../language/sources/record-fields.ts";
+import { newestVersionOf, sameColumnIn } from "../../../language/sources/record-fields.ts";
 import { columnsWithRole, type DataSource } from "../../../language/sources/source.ts";
 import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
 import { pickColumns } from "../../dataflow/operators/operator.ts";
@@ -77,15 +77,29 @@ function positionsOf(bad: readonly string[], { columns }: DataSource): number[] 
   return columns.flatMap(({ name, role }, index) => (role === "computed" || bad.includes(name) ? index : []));
 }
 
+/** A column of the copy must not take the values of a new column that gets its former name. */
+function withCurrentNames(copy: DataSource, table: DataSource | undefined): DataSource {
+  const { columns: current } = newestVersionOf(copy, table);
+  if (current === copy.columns) return copy;
+  const columns = copy.columns.map((column, at) => ({
+    ...column,
+    currentName: current[at]?.name,
+    formerNames: current[at]?.formerNames,
+  }));
+  return { ...copy, columns };
+}
+
 function createDecoder(
   source: DataSource,
   seen: SeenColumns,
   currentTable: () => DataSource | undefined,
   log: ProcessingLog,
 ): (record: DecoderRecord, origin: DecoderOrigin) => DecodedRecord | undefined {
-  const decoderOf = (wider: readonly RetypedColumn[], own: ProcessingLog): SourceChangeDecoder =>
-    new SourceChangeDecoder({ source: withTypes(source, wider), isWatched: true, ignoresKeyBytes: true }, own);
   const decodersOf = (table: DataSource | undefined) => {
+    const decoderOf = (wider: readonly RetypedColumn[], own: ProcessingLog): SourceChangeDecoder => {
+      const read = withCurrentNames(withTypes(source, wider), table);
+      return new SourceChangeDecoder({ source: read, isWatched: true, ignoresKeyBytes: true }, own);
+    };
     const all = retypedColumnsOf(source, table);
     // This copy is read until the next one is built, so it must take the wider integers that are written meanwhile.
     const taken = all.filter(

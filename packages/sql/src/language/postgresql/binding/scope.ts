@@ -27,6 +27,8 @@ export interface Field {
   readonly tableKey?: readonly Column[] | undefined;
   /** Set if the field is no column of the table, but the kept scale of this one. */
   readonly scaleOf?: Column | undefined;
+  /** Those of a database's column. */
+  readonly formerNames?: readonly string[] | undefined;
   /** The spelling of the fields inside a STRUCT, such as `address.city`. */
   readonly nestedNames?: readonly string[] | undefined;
 }
@@ -109,8 +111,23 @@ export function fieldsOfTable(fields: readonly Field[], table: Identifier | unde
   );
 }
 
-/** Throws StatementError if the name is ambiguous. */
+/**
+ * Throws StatementError if the name is ambiguous. A name that no column has finds the column that had it, so that the
+ * pages of an application's last release work until it is restarted.
+ */
 export function findField(levels: readonly (readonly Field[])[], node: ColumnReference): Field | undefined {
+  const underFormerNames = (field: Field): Field[] =>
+    (field.formerNames ?? []).map((written) => ({ ...field, name: written.toUpperCase(), written }));
+  return (
+    findNamedField(levels, node) ??
+    findNamedField(
+      levels.map((fields) => [...fields, ...fields.flatMap(underFormerNames)]),
+      node,
+    )
+  );
+}
+
+function findNamedField(levels: readonly (readonly Field[])[], node: ColumnReference): Field | undefined {
   for (const fields of levels) {
     const candidates = fieldsOfTable(fields, node.source);
     const [field, ...others] = matchingName(candidates, node.name);

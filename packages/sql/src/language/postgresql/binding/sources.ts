@@ -68,12 +68,14 @@ export function bindSource(name: Identifier, { plan, kind, countTable, scales }:
   const visible = [...source.columns.map((each) => each.name), ...windowNames].filter(
     (own) => !isGeneratedKey(source, own) && !plan.isPendingColumn?.(source, own),
   );
+  const formerNames = new Map(source.columns.map((each) => [each.name, each.formerNames]));
   const fieldOf = (own: string): Field => ({
     name: own,
     written: writtenOf(own),
     column: columnOf(own),
     table: source.name,
     tableKey,
+    formerNames: formerNames.get(own),
     nestedNames:
       spellings.length === 0
         ? nestedPaths(columnOf(own).type)

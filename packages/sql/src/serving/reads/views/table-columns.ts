@@ -92,9 +92,9 @@ export class TableColumns {
     if (layout.some(({ isPseudo }, at) => !isPseudo && isRead(at) && positions[at] === -1)) return undefined;
     const read = positions.filter((_, at) => isRead(at));
     // A copy from before KEEP_SCALES is read without them.
-    const scaled = scaledColumnsOf(copy).map(fieldNameOf);
+    const scaled = scaledColumnsOf(copy).map(({ name }) => name);
     for (const column of scaledColumnsOf(this.source)) {
-      const at = scaled.indexOf(fieldNameOf(column));
+      const at = scaled.indexOf(columnNameIn(copy, column.name, this.source) ?? "");
       positions.push(at < 0 ? -1 : copy.columns.length + 1 + at);
     }
     const timeAt = layout.findIndex(({ name }) => name === "ROWTIME");
@@ -168,6 +168,7 @@ export function pendingColumnsOf(
   return (source, name) => {
     const copy = source.stored && epochs.viewOf(source)?.running.target;
     if (hasExtendedReads && extensionOffsetsOf(source, copy) !== undefined) return false;
+    if (copy !== undefined && columnNameIn(copy, name, source) !== undefined) return false;
     const fields = source.columns.filter((each) => each.name === name).flatMap(fieldNamesOf);
     return copy !== undefined && !copy.columns.some((each) => fields.includes(fieldNameOf(each)));
   };

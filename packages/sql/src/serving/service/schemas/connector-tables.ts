@@ -2,17 +2,18 @@
 
 import { type Clock, messageOf, sleep } from "@samsa/env";
 import { nameInSchema } from "../../../common/parser/qualified-names.ts";
-import type { Identifier } from "../../../common/parser/tree.ts";
+import type { Identifier, WithClauseProperty } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { ApplyStatementOptions } from "../../../engine/catalogue/catalogue-statement.ts";
-import { readSourceProperties } from "../../../language/sources/source-properties.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
+import { isNamed, readSourceProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { ImportSchema } from "../../../language/statements/postgresql/import-schema.ts";
 import type { Statement } from "../../../language/statements/statement.ts";
 import type { FormatName } from "../../../storage/formats/row-format.ts";
 import { ConnectApi, type ConnectRequestSender, type OtherRelation } from "../statements/connect-api.ts";
-import { type DefinedTable, withDefinedColumns } from "./defined-columns.ts";
+import { type DefinedTable, formerNamesPropertyOf, withDefinedColumns } from "./defined-columns.ts";
 import { goneTableNotices, inheritanceNotices, otherRelationNotices, otherRelationText } from "./import-notices.ts";
 import { requireNoRenamedSecret, requireOmittedColumns, tableNameOf, withKeptProperties } from "./import-options.ts";
 import { lacksRowSecurityDecision, requireRowSecurityTables, rowSecurityText } from "./row-security.ts";
@@ -181,7 +182,8 @@ function requireName(name: Identifier, names: readonly string[], refusal: string
 async function completeCreate(given: CreateSource, context: ConnectorTablesContext): Promise<CreateSource> {
   const { catalogue, sendToConnect } = context;
   const old = catalogue.sources.get(given.name.name);
-  if (given.query || given.columns.some(({ role }) => role !== "COMPUTED") || (old && !given.isReplacing)) return given;
+  if (given.query || (old && !given.isReplacing)) return given;
+  if (given.columns.some(({ role }) => role !== "COMPUTED")) return withFormerNames(given, old, sendToConnect);
   const create = withKeptProperties(given, old);
   if (sendToConnect === undefined) return create;
   const { topic, envelope, valueFormat = "JSON", keySchemaId, valueSchemaId } = readSourceProperties(create.properties);
@@ -199,6 +201,27 @@ async function completeCreate(given: CreateSource, context: ConnectorTablesConte
     throw new Error(missingTopicText(table, await api.blockers(table.connector)));
   requireNoRenamedSecret(create, table, old);
   return withDefinedColumns(create, table, catalogue);
+}
+
+/** Without the former names, a column that the statement lists would be NULL in the rows from before its rename. */
+async function withFormerNames(
+  create: CreateSource,
+  old: DataSource | undefined,
+  sendToConnect: ConnectRequestSender | undefined,
+): Promise<CreateSource> {
+  const { properties, at } = create;
+  const { topic } = readSourceProperties(properties);
+  if (!topic?.includes(".") || properties.some((each) => isNamed(each, "FORMER_NAMES"))) return create;
+  const api = sendToConnect && new ConnectApi(create, sendToConnect);
+  const table = api && (await findTable(api, topic).catch(() => undefined));
+  if (table === undefined) {
+    const kept = old?.declaration?.properties.filter((each) => isNamed(each, "FORMER_NAMES")) ?? [];
+    return { ...create, properties: [...properties, ...kept] };
+  }
+  const added = Object.entries(formerNamesPropertyOf(table.columns)).map(
+    ([name, value]): WithClauseProperty => ({ name: { name, at }, value: { type: "text", value, at }, at }),
+  );
+  return { ...create, properties: [...properties, ...added] };
 }
 
 async function findTable(api: ConnectApi, topic: string): Promise<DefinedTable | undefined> {

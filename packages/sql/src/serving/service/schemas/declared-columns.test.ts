@@ -284,3 +284,34 @@ test("a table of ksqlDB's dialect names a key in plain text that it skips", asyn
   assert.equal(await select("SELECT * FROM quoted;"), "");
   assert.match(service.problems[0]?.reason ?? "", /The key ann is not JSON.*KEY_FORMAT = 'KAFKA'/);
 });
+
+test("a renamed column keeps its place, its index and its copy, and a new column with its former name ends that", async () => {
+  const { service, define, alter, run, columnsOf, planFile } = open();
+  const table = () => service.catalogue.sources.get("ORDERS")?.stored;
+  const defineOrders = (name: string, formerNames: string[] | undefined, ...others: string[]): void => {
+    const columnOf = (own: string) => ({ name: own, type: "int32", sqlType: "integer" });
+    const renamed = { ...columnOf(name), ...(formerNames && { formerNames }) };
+    define("public.orders", {});
+    alter("public.orders", {
+      columns: [columnOf("id"), renamed, ...["buyer", ...others].map(columnOf)],
+      indexes: [[{ name, descending: false, nulls_first: false }]],
+    });
+  };
+  defineOrders("grossTotal", undefined);
+  await run(importAll);
+  const first = table();
+  defineOrders("amount", ["grossTotal"]);
+  assert.equal(await run(importAll), "");
+  assert.equal(await columnsOf("orders"), "id integer, amount integer, buyer integer");
+  assert.equal(await columnsOf('(SELECT "grossTotal" FROM orders) AS old'), "grossTotal integer");
+  assert.equal(table()?.id, first?.id);
+  assert.deepEqual(
+    table()?.indexes.map(({ id, columns }) => [id, columns[0]?.name]),
+    [[first?.indexes[0]?.id, "AMOUNT"]],
+  );
+  assert.deepEqual(await planFile(importAll), []);
+  defineOrders("amount", undefined, "grossTotal");
+  await run(importAll);
+  assert.equal(await columnsOf("orders"), "id integer, amount integer, buyer integer, grossTotal integer");
+  assert.notEqual(table()?.id, first?.id);
+});

@@ -20,7 +20,7 @@ import { isUtc } from "../../../language/settings/time-zone.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { readSourceProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
-import type { FormatName } from "../../../storage/formats/row-format.ts";
+import { type FormatName, hadName } from "../../../storage/formats/row-format.ts";
 import { columnsOfFields } from "../../../storage/formats/typed/sql-types.ts";
 import type { ConnectorTable, DatabaseLocale } from "../statements/connect-api.ts";
 
@@ -39,7 +39,7 @@ export function withDefinedColumns(create: CreateSource, table: DefinedTable, ca
   const { omittedColumns = [] } = readSourceProperties(create.properties);
   const defined = columnsOfTable(create, table).filter((column) => !isOmitted(column, omittedColumns));
   const { columns, notices } = old?.declaration
-    ? migrate(create, old, { defined, omittedColumns }, catalogue)
+    ? migrate(create, old, { table, defined, omittedColumns }, catalogue)
     : { columns: defined, notices: [] };
   const { topic, keyFormat, valueFormat } = table;
   const added = Object.entries({
@@ -89,7 +89,13 @@ export function settingPropertiesOf({ locale, columns, collations = {} }: Define
   return {
     ...(settings && !areUsualSettings(settings) && { DATABASE_SETTINGS: JSON.stringify(settings) }),
     ...(own.length > 0 && { COLLATIONS: JSON.stringify(Object.fromEntries(own)) }),
+    ...formerNamesPropertyOf(columns),
   };
+}
+
+export function formerNamesPropertyOf(columns: DefinedTable["columns"]): { readonly FORMER_NAMES?: string } {
+  const renames = columns.flatMap(({ name, formerNames = [] }) => formerNames.map((former) => [former, name]));
+  return renames.length === 0 ? {} : { FORMER_NAMES: JSON.stringify(Object.fromEntries(renames)) };
 }
 
 function changedSettingsNotices(
@@ -144,9 +150,14 @@ function migrate(
   create: CreateSource,
   old: DataSource,
   {
+    table: { columns: described },
     defined,
     omittedColumns,
-  }: { readonly defined: readonly ColumnDefinition[]; readonly omittedColumns: readonly string[] },
+  }: {
+    readonly table: DefinedTable;
+    readonly defined: readonly ColumnDefinition[];
+    readonly omittedColumns: readonly string[];
+  },
   catalogue: Catalogue,
 ): { readonly columns: ColumnDefinition[]; readonly notices: string[] } {
   const { written: table, at } = create.name;
@@ -159,6 +170,11 @@ function migrate(
   const isFollowing = followsDatabase(old, catalogue);
   const notices: string[] = [];
   const added = new Set(defined);
+  const findRenamed = (former: string): ColumnDefinition | undefined => {
+    const current = described.find((each) => hadName(each, former))?.name.toUpperCase();
+    const isNew = !old.columns.some(({ name }) => name.toUpperCase() === current);
+    return isNew ? [...added].find(({ name }) => name.name.toUpperCase() === current) : undefined;
+  };
   const kept = old.columns.flatMap(({ name, type, role }, index): ColumnDefinition[] => {
     const column = old.declaration?.columns[index];
     if (column === undefined || role === "computed") return [];
@@ -169,9 +185,11 @@ function migrate(
       return [];
     }
     if (role !== "key" && role !== "value") return [column];
+    const renamed = findRenamed(name);
     const next =
       defined.find((each) => each.name.name === name) ??
-      [...added].find((each) => each.name.name.toUpperCase() === name.toUpperCase());
+      [...added].find((each) => each.name.name.toUpperCase() === name.toUpperCase()) ??
+      renamed;
     const subject = `${table}.${column.name.written ?? name}`;
     if (next?.role !== column.role) refuse(`The key of ${table} has changed`);
     if (next === undefined && isFollowing) {
@@ -187,15 +205,20 @@ function migrate(
       return [column];
     }
     added.delete(next);
+    if (next === renamed && !isFollowing)
+      notices.push(
+        `${subject} is ${next.name.written} in the database now. It keeps its name while a query of ksqlDB's dialect reads ${table}.`,
+      );
+    const named = next === renamed && isFollowing ? { ...column, name: next.name } : column;
     const [from, to] = [postgresqlDataType(type, at), next.dataType].map((each) => printDataType(each));
-    if (from === to) return [column];
+    if (from === to) return [named];
     const fits = role === "key" ? isSameType : hasAllValuesOf;
     const nextType = resolveType(next.dataType, catalogue.types);
     const mayChange = isFollowing && (role !== "key" || (old.kind === "TABLE" && isWiderKey(nextType, type)));
     if (!mayChange && !fits(nextType, type)) refuse(`${subject} is ${from} here, but ${to}`);
     const readers = readersOfColumn(old, name, catalogue);
     if (readers.length > 0) notices.push(earlierTypeWarning(subject, String(from), String(to), readers));
-    return [{ ...column, dataType: next.dataType }];
+    return [{ ...named, dataType: next.dataType }];
   });
   if ([...added].some(({ role }) => role !== undefined)) refuse(`The key of ${table} has changed`);
   for (const column of added)

@@ -80,7 +80,7 @@ export function importedPropertiesOf(
       : withProperties(all, [{ name: { name, at }, value: { type: "text", value: items.join(", "), at }, at }]);
   // The settings keep their places, so that an import without a change has the same text.
   const settings = settingPropertiesOf(table);
-  const earlier = ["DATABASE_SETTINGS", "COLLATIONS"].reduce<readonly WithClauseProperty[]>(
+  const earlier = ["DATABASE_SETTINGS", "COLLATIONS", "FORMER_NAMES"].reduce<readonly WithClauseProperty[]>(
     (all, name) => withList(all, name, [settings[name] ?? []].flat()),
     old?.declaration?.properties ?? [],
   );

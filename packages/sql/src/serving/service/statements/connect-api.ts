@@ -27,6 +27,8 @@ export interface ConnectorTable {
     readonly type: string;
     readonly sqlType: string;
     readonly ownType?: ColumnSqlType;
+    /** Its names in older records. */
+    readonly formerNames?: readonly string[];
   }[];
   readonly key: readonly string[];
   readonly not_null?: readonly string[];

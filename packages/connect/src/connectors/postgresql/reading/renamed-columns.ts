@@ -1,0 +1,154 @@
+/**
+ * Lets a column be renamed without a snapshot. Older records keep the former name, and newer ones list it in their
+ * header, so SQL reads all of them under either name. The rows are only written again for readers that go by the name.
+ *
+ * Invariant: each name of a column with former names has belonged to no other column of its table. When a migration
+ * breaks that, as a swap does, the column loses its former names, and the table gets a snapshot.
+ */
+import { memoize } from "../../../connector/memoize.ts";
+import type { ReadersByName } from "../../../connector/rows/former-names.ts";
+import { type CatalogColumn, formatTableName, type TableName } from "../catalog/table-catalog.ts";
+import type { TableMappingSettings } from "../records/table-mapping.ts";
+import type { PublicationEntry } from "../replication/publication.ts";
+import type { FormerNames, SnapshotCause, TableFingerprint } from "./table-fingerprints.ts";
+
+/** Each record of a table has all former names of its columns. */
+const formerNamesMax = 8;
+
+type NamedColumn = Pick<CatalogColumn, "name" | "position" | "isPrimaryKey" | "isInIdentityIndex">;
+
+export interface RenamedTable {
+  readonly name: string;
+  readonly id: number;
+  readonly columns: readonly NamedColumn[];
+  /** Whether records have the column outside their key. */
+  isValue(column: NamedColumn): boolean;
+}
+
+/** A table with `message.key.columns` has no such column, because that setting goes by names too. */
+export function valueColumnTest(
+  table: TableName & { readonly published: PublicationEntry | undefined },
+  { isIncluded, keyColumnsOf }: Pick<TableMappingSettings, "isIncluded" | "keyColumnsOf">,
+): RenamedTable["isValue"] {
+  const tableName = formatTableName(table);
+  return ({ name, isPrimaryKey, isInIdentityIndex }) =>
+    !isPrimaryKey &&
+    !isInIdentityIndex &&
+    keyColumnsOf(tableName) === undefined &&
+    isIncluded(tableName, name) &&
+    (table.published?.columns?.includes(name) ?? true);
+}
+
+type Earlier = Pick<TableFingerprint, "id" | "columns" | "key" | "omitted" | "formerNames" | "hasRowsWithFormerNames">;
+
+/** A dropped column keeps its entry, so that a new column with one of its names is noticed. */
+export function findFormerNames(earlier: Earlier | undefined, { id, columns, isValue }: RenamedTable): FormerNames[] {
+  if (earlier?.id !== id || earlier.key.length === 0) return [];
+  const [before, now] = [new Map(earlier.formerNames), new Map(columns.map((each) => [each.position, each]))];
+  if (before.size === 0 && earlier.columns.every(([position, name]) => (now.get(position)?.name ?? name) === name))
+    return [];
+  const uses = [
+    ...[...before].flatMap(([position, names]) => names.map((name) => ({ position, name }))),
+    ...earlier.columns.map(([position, name]) => ({ position, name })),
+    ...columns,
+  ];
+  // SQL finds a field in any case.
+  const usesOfName = Map.groupBy(uses, ({ name }) => name.toUpperCase());
+  return earlier.columns.flatMap(([position, earlierName]): FormerNames[] => {
+    const column = now.get(position);
+    const current = column?.name ?? earlierName;
+    const names = [...new Set([...(before.get(position) ?? []), earlierName])].filter((name) => name !== current);
+    const isShared = (name: string): boolean =>
+      usesOfName.get(name.toUpperCase())?.some((each) => each.position !== position) === true;
+    // Another name in the key gives each row other key bytes.
+    const wasValue = !earlier.key.includes(position) && !earlier.omitted?.includes(position);
+    const staysValue = column === undefined || isValue(column);
+    const isFollowed = wasValue && staysValue && names.length <= formerNamesMax && ![current, ...names].some(isShared);
+    return isFollowed && names.length > 0 ? [[position, names]] : [];
+  });
+}
+
+export interface SurveyedRenames {
+  readonly formerNames: readonly FormerNames[];
+  readonly cause: SnapshotCause | undefined;
+  /** It holds unless the table gets a snapshot. */
+  readonly hasRowsWithFormerNames: boolean;
+}
+
+/** The former names of the tables' columns, for their records. */
+export class FormerColumnNames {
+  /** By table, all names of each renamed column, with the current one last. */
+  readonly #tables = new Map<string, readonly (readonly string[])[]>();
+
+  set({ name, columns }: RenamedTable, formerNames: readonly FormerNames[]): void {
+    const all = formerNames.flatMap(([position, names]) =>
+      columns.filter((each) => each.position === position).map((each) => [...names, each.name]),
+    );
+    if (all.length > 0) this.#tables.set(name, all);
+    else this.#tables.delete(name);
+  }
+
+  /** A change that is older than the catalog has one of the former names itself. */
+  formerNamesOf(table: string, column: string): readonly string[] {
+    const names = this.allNamesOf(table, column);
+    return names.slice(0, names.indexOf(column));
+  }
+
+  allNamesOf(table: string, column: string): readonly string[] {
+    return this.#tables.get(table)?.find((names) => names.includes(column)) ?? [column];
+  }
+}
+
+export class RenamedColumns extends FormerColumnNames {
+  readonly #readers: ReadersByName | undefined;
+  #copied: readonly string[] = [];
+  /** By table, the names that have got into records since its last survey. */
+  readonly #mapped = new Map<string, Set<string>>();
+
+  /** Without `readers`, no rename is followed. */
+  constructor(readers: ReadersByName | undefined) {
+    super();
+    this.#readers = readers;
+  }
+
+  override formerNamesOf(table: string, column: string): readonly string[] {
+    memoize(this.#mapped, table, () => new Set<string>()).add(column);
+    return super.formerNamesOf(table, column);
+  }
+
+  /** Takes the topics whose rows have former names. A sink can be added at any time. */
+  async beginSurvey(topics: readonly string[]): Promise<void> {
+    this.#copied = (topics.length > 0 && (await this.#readers?.findCopied(topics))) || [];
+  }
+
+  async survey(table: RenamedTable, topic: string, known: Earlier | undefined): Promise<SurveyedRenames> {
+    const earlier = known?.id === table.id ? known : undefined;
+    const formerNames = this.#readers === undefined ? [] : findFormerNames(earlier, table);
+    this.set(table, formerNames);
+    const [before, now] = [new Map(earlier?.formerNames), new Map(formerNames)];
+    const lost = [...before.keys()].filter((position) => !now.has(position));
+    const renamed = table.columns.filter(
+      ({ position }) => now.has(position) && String(before.get(position)) !== String(now.get(position)),
+    );
+    const isRenamed = renamed.length > 0;
+    const wasMappedEarly = renamed.some(({ name }) => this.#mapped.get(table.name)?.has(name));
+    this.#mapped.delete(table.name);
+    const hasRowsWithFormerNames = isRenamed || earlier?.hasRowsWithFormerNames === true;
+    const because = (reason: string, positions: readonly number[]): SurveyedRenames => {
+      const current = table.columns.filter(({ position }) => positions.includes(position)).map(({ name }) => name);
+      const columns = [...current, ...lost.flatMap((position) => before.get(position) ?? [])];
+      return { formerNames, hasRowsWithFormerNames, cause: { reason, columns } };
+    };
+    if (lost.length > 0) return because("a former name of a column no longer applies", [...lost, ...now.keys()]);
+    if (wasMappedEarly) return because("rows were read before a rename was known", [...now.keys()]);
+    if (isRenamed ? await this.#isReadByName(topic) : this.#copied.includes(topic))
+      return because("a column was renamed, and the topic has readers besides SQL", [...now.keys()]);
+    return { formerNames, hasRowsWithFormerNames, cause: undefined };
+  }
+
+  async #isReadByName(topic: string): Promise<boolean> {
+    if ((await this.#readers?.findCopied([topic]))?.length !== 0) return true;
+    // A snapshot is right for all readers, so a group whose coordinator is down need not stop the source.
+    return this.#readers?.hasConsumerGroup(topic).catch(() => true) ?? true;
+  }
+}

@@ -1,0 +1,221 @@
+/** Pages, views and copies through the renames of a PostgreSQL database's columns, in the order of the guide. */
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { Kafka } from "@samsa/client";
+import { silentLogger } from "@samsa/env";
+import { connectSql, type LiveQuery } from "@samsa/sql/live";
+import { startNode } from "samsa";
+import { run } from "../processes.ts";
+import { freePorts, samsaCommand } from "../targets.ts";
+import { eventuallyEquals } from "./conditions.ts";
+import { eventually } from "./copied-database.ts";
+import { request } from "./migrations/copying-node.ts";
+import { PostgresServer } from "./postgres-server.ts";
+
+const postgres = await PostgresServer.start();
+const directory = mkdtempSync(join(tmpdir(), "samsa-renames-"));
+const [port = 0, sqlPort, connectPort, pgPort] = await freePorts(4);
+const start = () =>
+  startNode({
+    port,
+    directory: join(directory, "data"),
+    logger: silentLogger,
+    properties: {
+      "samsa.sql.port": String(sqlPort),
+      "samsa.pg.port": String(pgPort),
+      "samsa.connect.port": String(connectPort),
+      "samsa.sql.dialect": "postgresql",
+    },
+  });
+let node = await start();
+const kafka = new Kafka({ brokers: `127.0.0.1:${port}`, logger: silentLogger });
+const [shop, copy] = [postgres.connect("shop"), postgres.connect("copy")];
+const db = connectSql({ url: `http://127.0.0.1:${sqlPort}` });
+after(async () => {
+  await Promise.all([shop.end(), copy.end(), kafka.close()]);
+  await node[Symbol.asyncDispose]();
+  await postgres.close();
+  rmSync(directory, { recursive: true });
+});
+
+const post = (path: string, body: object) => request("POST", `http://127.0.0.1:${sqlPort}/${path}`, body);
+const execute = (ksql: string) => post("ksql", { ksql });
+const putConnector = (name: string, config: object) =>
+  request("PUT", `http://127.0.0.1:${connectPort}/connectors/${name}/config`, config);
+const migrate = (statements: string) => shop.unsafe(statements);
+
+const views = `CREATE MATERIALIZED VIEW per_buyer AS SELECT buyer, count(*) AS orders FROM orders GROUP BY buyer;
+  CREATE MATERIALIZED VIEW revenue AS SELECT sum(total)::float8::text AS revenue FROM orders;`;
+
+/** Returns the changes. */
+async function deploy(text = views): Promise<string[]> {
+  const file = join(directory, "samsa.sql");
+  writeFileSync(file, `IMPORT FOREIGN SCHEMA public FROM SERVER shop INTO public; ${text}`);
+  const { stdout } = await run(...samsaCommand(["sql", "apply", file, "--bootstrap-server", `127.0.0.1:${port}`]));
+  return stdout.toString().match(/^(?:create|replace|drop) .*/gm) ?? [];
+}
+
+/** The first column of each row, which must be a text. */
+async function select(sql: string): Promise<string[]> {
+  const response = await post("query-stream", { sql, properties: { "samsa.fresh": "true" } });
+  assert.doesNotMatch(response, /error_code|"warning/, response);
+  return Array.from(response.matchAll(/^\["(.*)"\]/gm), ([, text = ""]) => text);
+}
+
+async function assertAsInDatabase(sql: string, own = sql): Promise<void> {
+  const rows = (await shop.unsafe(sql)).map((row) => Object.values(row)[0]);
+  assert.deepEqual(await select(`${own};`), rows);
+}
+
+/** The rows that snapshots have written. A fresh read before it has waited for them. */
+async function countSnapshotRows(table: string): Promise<number> {
+  let count = 0;
+  await using consumer = kafka.consumer({ topics: `shop.public.${table}`, from: "earliest", until: "end" });
+  for await (const { value } of consumer) if (String(value).includes('"op":"r"')) count++;
+  return count;
+}
+
+const copyOf = async (table: string) => /TABLE_\w+_\d+/.exec(await execute(`DESCRIBE ${table};`))?.[0] ?? assert.fail();
+
+/** A page that stays open, and notes each state after its first rows that its user would see as a failure. */
+function openPage(query: LiveQuery<unknown>) {
+  const failures: string[] = [];
+  const unsubscribe = query.subscribe(() => {});
+  const timer = setInterval(() => {
+    const { status, warning, error } = query.getSnapshot();
+    if (status === "failed" || error || warning) failures.push(`${status} ${error?.message ?? warning}`);
+  }, 5);
+  return {
+    async shows(rows: unknown): Promise<void> {
+      await eventuallyEquals(() => failures[0] ?? query.getSnapshot().rows, rows);
+    },
+    [Symbol.dispose](): void {
+      clearInterval(timer);
+      unsubscribe();
+    },
+  };
+}
+
+test("no page fails through migration, deploy and restart, and a rename writes no row again", async () => {
+  const admin = postgres.connect("postgres");
+  for (const name of ["shop", "copy"]) await admin.unsafe(`CREATE DATABASE ${name}`);
+  await admin.end();
+  await migrate(`CREATE TABLE orders (id int PRIMARY KEY, buyer int, total numeric, note text, secret text);
+    CREATE INDEX ON orders (total); INSERT INTO orders VALUES (1, 7, 1.50, 'a', 's3cret'), (2, 8, 20, 'b', 's3cret')`);
+  const url = postgres.url("shop");
+  await putConnector("shop", { "connector.class": "postgresql", url, "column.exclude.list": "public.orders.secret" });
+  await eventually(() => deploy());
+  const firstCopy = await copyOf("orders");
+  using old = openPage(db.live`SELECT id, total::text FROM orders WHERE total > 1 ORDER BY id`);
+  using ofView = openPage(db.live`SELECT revenue FROM revenue`);
+  const rowsWith = (name: string, second: string) => [
+    { id: 1, [name]: "1.50" },
+    { id: 2, [name]: second },
+  ];
+  await old.shows(rowsWith("total", "20"));
+
+  await migrate(`UPDATE orders SET total = 21 WHERE id = 2; ALTER TABLE orders RENAME total TO amount;
+    ALTER TABLE orders RENAME secret TO pin; UPDATE orders SET amount = 22.0 WHERE id = 2`);
+  await old.shows(rowsWith("total", "22.0"));
+  await ofView.shows([{ revenue: "23.5" }]);
+  assert.deepEqual(await deploy(), ["replace table orders"]);
+  assert.deepEqual(await deploy(), []);
+  using restarted = openPage(db.live`SELECT id, amount::text FROM orders WHERE amount > 1 ORDER BY id`);
+  await migrate("UPDATE orders SET amount = 23 WHERE id = 2");
+  await old.shows(rowsWith("total", "23"));
+  await restarted.shows(rowsWith("amount", "23"));
+  await ofView.shows([{ revenue: "24.5" }]);
+  assert.deepEqual(await db.live`SELECT * FROM orders WHERE id = 1`.read(), [
+    { id: 1, buyer: 7, amount: "1.50", note: "a" },
+  ]);
+  assert.match(await execute("EXPLAIN SELECT id FROM orders WHERE amount = 23;"), /orders_total_idx/);
+  assert.equal(await copyOf("orders"), firstCopy);
+
+  await migrate("ALTER TABLE orders ADD coupon text; UPDATE orders SET coupon = 'x', amount = 24 WHERE id = 2");
+  await restarted.shows(rowsWith("amount", "24"));
+  await deploy();
+  await migrate("UPDATE orders SET amount = 25 WHERE id = 2");
+  await old.shows(rowsWith("total", "25"));
+  await restarted.shows(rowsWith("amount", "25"));
+  await ofView.shows([{ revenue: "26.5" }]);
+  await assertAsInDatabase("SELECT concat(id, amount, coupon) FROM orders ORDER BY id");
+  assert.equal(await countSnapshotRows("orders"), 2);
+});
+
+test("a page that begins directly after the deploy has the default of a new column", async () => {
+  await migrate("CREATE TABLE users (id int PRIMARY KEY); INSERT INTO users VALUES (1)");
+  await deploy("");
+  await migrate("ALTER TABLE users ADD active boolean NOT NULL DEFAULT true");
+  await execute("IMPORT FOREIGN SCHEMA public FROM SERVER shop INTO public;");
+  assert.deepEqual(await db.live`SELECT active FROM users`.read(), [{ active: true }]);
+});
+
+const allOrders = "SELECT concat_ws(' ', id, buyer, price, note) FROM orders ORDER BY price";
+
+test("a restart, a rebuild and a table that lists its columns read the records of all three names", async () => {
+  await migrate("ALTER TABLE orders RENAME amount TO price; INSERT INTO orders VALUES (3, 7, 300)");
+  const lastCopy = await copyOf("orders");
+  assert.deepEqual(await deploy(views.replace("sum(total)", "sum(price)")), [
+    "replace table orders",
+    "replace view revenue",
+  ]);
+  await node[Symbol.asyncDispose]();
+  await migrate("INSERT INTO orders VALUES (4, 8, 4000)");
+  node = await start();
+  await eventually(() => assertAsInDatabase(allOrders));
+  assert.equal(await copyOf("orders"), lastCopy);
+  await execute("REFRESH TABLE orders; REFRESH MATERIALIZED VIEW revenue;");
+  await assertAsInDatabase(allOrders);
+  await assertAsInDatabase("SELECT sum(price)::float8::text FROM orders", "SELECT revenue FROM revenue");
+  await execute("CREATE TABLE prices (id int PRIMARY KEY, price float8) WITH (KAFKA_TOPIC = 'shop.public.orders');");
+  assert.deepEqual(await select("SELECT sum(price)::text FROM prices;"), ["4326.5"]);
+  assert.equal(await countSnapshotRows("orders"), 2);
+});
+
+test("a view stops at a value that does not fit a renamed column", async () => {
+  await migrate("CREATE TABLE stock (id int PRIMARY KEY, n int); INSERT INTO stock VALUES (1, 1)");
+  await deploy("");
+  await migrate("ALTER TABLE stock RENAME n TO units");
+  await deploy("CREATE MATERIALIZED VIEW units AS SELECT sum(units)::text AS units FROM stock;");
+  await migrate("ALTER TABLE stock ALTER units TYPE text; INSERT INTO stock VALUES (2, 'many')");
+  await eventually(async () => assert.match(await execute("DESCRIBE units;"), /do not fit its type/));
+  await execute("DROP MATERIALIZED VIEW units;");
+});
+
+test("a new column with a former name, a swap and a renamed key give the database's rows", async () => {
+  await migrate("CREATE TABLE forms (id int PRIMARY KEY, a int, z int); INSERT INTO forms VALUES (1, 1, 9), (2, 2, 8)");
+  const view = "CREATE MATERIALIZED VIEW sums AS SELECT concat(sum(a)) AS a FROM forms;";
+  await deploy(view);
+  await migrate("ALTER TABLE forms RENAME a TO b");
+  await deploy(view);
+  await migrate("ALTER TABLE forms ADD a int; UPDATE forms SET a = 70, b = 3 WHERE id = 2");
+  // The copy has been defined with the name a.
+  await assertAsInDatabase("SELECT b::text FROM forms ORDER BY id");
+  assert.deepEqual(await deploy(view), ["replace table forms", "replace view sums"]);
+  const all = "SELECT concat_ws(' ', id, 'a', a, 'b', b, 'z', z) FROM forms ORDER BY id";
+  await assertAsInDatabase(all);
+  await assertAsInDatabase("SELECT concat(sum(a)) FROM forms", "SELECT a FROM sums");
+  await migrate("ALTER TABLE forms RENAME b TO t; ALTER TABLE forms RENAME z TO b; ALTER TABLE forms RENAME t TO z");
+  await deploy(view);
+  await assertAsInDatabase(all);
+  await migrate("ALTER TABLE forms RENAME id TO code; UPDATE forms SET a = 5");
+  await deploy(view);
+  await assertAsInDatabase(all.replaceAll("id", "code"));
+});
+
+test("a consumer group, and a sink that is added later, get all rows with the new name", async () => {
+  await migrate("CREATE TABLE tags (id int PRIMARY KEY, a int); INSERT INTO tags VALUES (1, 1)");
+  await deploy("");
+  await kafka.admin().groups.alterOffsets("cache", [{ topic: "shop.public.tags", partition: 0, offset: 0 }]);
+  await migrate("ALTER TABLE tags RENAME a TO b");
+  await eventuallyEquals(() => countSnapshotRows("tags"), 2);
+  const sink = { "connector.class": "postgresql-sink", url: postgres.url("copy"), topics: "shop.public.orders" };
+  await putConnector("copy", sink);
+  const read = (sql: typeof shop) => sql.unsafe(allOrders).then((rows) => rows.map((row) => row.concat_ws), String);
+  await eventuallyEquals(() => read(copy), await read(shop));
+  await assertAsInDatabase(allOrders);
+  assert.equal(await countSnapshotRows("orders"), 6);
+});
