@@ -17,6 +17,7 @@ import type { DevOutput } from "./dev-output.ts";
 import { DevProblems } from "./dev-problems.ts";
 import type { DevSource } from "./dev-source.ts";
 import { printFirstProgram, sortExamples } from "./first-query.ts";
+import { describeImportProgress } from "./import-progress.ts";
 
 export interface DevSessionOptions {
   readonly source: DevSource;
@@ -139,7 +140,12 @@ export class DevSession {
   async #printProgress(): Promise<void> {
     const { source, output } = this.#options;
     const snapshot = (await source.status())?.progress?.snapshot;
+    const isImporting = (): boolean => this.#phase === "first copy" && this.#imports.tables === undefined;
     if (snapshot !== undefined) output.progress(formatSnapshotProgress(snapshot));
+    else if (isImporting()) {
+      const text = await describeImportProgress(this.#options.sqlAddress, this.#options.signal);
+      if (text !== undefined && isImporting()) output.progress(text);
+    }
     await this.#problems.update(this.#imports.imported);
   }
 }

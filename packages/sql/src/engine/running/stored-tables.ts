@@ -22,6 +22,7 @@ import { viewKeyOf } from "../epochs/service-epochs.ts";
 import type { LoggedStep } from "../epochs/table-set-progress.ts";
 import type { TrackedView } from "../epochs/tracked-view.ts";
 import { queryOfCopy } from "./copy-query.ts";
+import { ImportPause } from "./import-pause.ts";
 import { type QueryEnvironment, RunningQuery } from "./running-query.ts";
 import { TableSet } from "./table-set.ts";
 
@@ -47,6 +48,9 @@ export class StoredTables {
   /** The ids of the copies that have taken over the reads of their tables. */
   readonly #wasRead = new Set<string>();
   readonly #endings = new Set<Promise<void>>();
+  readonly #importPause: ImportPause;
+  /** False until the first catalogue, whose tables are not new. */
+  #hasCatalogue = false;
   #tables: ReadonlyMap<string, StoredTable> = new Map();
   /** The copies that views read, by their ids. */
   #shared: ReadonlyMap<string, StoredTable> = new Map();
@@ -54,6 +58,7 @@ export class StoredTables {
 
   constructor(options: StoredTablesOptions) {
     this.#options = options;
+    this.#importPause = new ImportPause(options.environment.world.clock);
   }
 
   /** By their ids. A table has two while it is built again. */
@@ -85,9 +90,9 @@ export class StoredTables {
   /** `views` are those of the catalogue's queries. */
   follow({ sources, queries }: Catalogue, views: readonly RunningQuery[]): void {
     const tables = [...sources.values()].filter(isStoredTable);
-    const before = this.#tables;
+    const [before, formerShared] = [this.#tables, this.#shared];
     const shared = new Map([...queries.values()].flatMap(sharedTablesOf).map((table) => [table.stored.id, table]));
-    const released = [...this.#shared].flatMap(([id, { name }]) => (shared.has(id) ? [] : name));
+    const released = [...formerShared].flatMap(([id, { name }]) => (shared.has(id) ? [] : name));
     [this.#shared, this.#queries] = [shared, queries];
     this.#tables = new Map(tables.map((table) => [table.name, table]));
     for (const [id, running] of this.#copies)
@@ -95,13 +100,22 @@ export class StoredTables {
     for (const table of before.values())
       if (!this.#tables.has(table.name)) this.#options.environment.epochs.views.delete(viewKeyOf(table));
     for (const name of this.#converting) if (!this.#tables.has(name)) this.#converting.delete(name);
-    for (const table of tables)
-      if (table !== before.get(table.name) || released.includes(table.name)) this.#followTable(table);
+    for (const table of tables) {
+      const old = before.get(table.name);
+      if (table === old && !released.includes(table.name)) continue;
+      if (old === undefined && this.#hasCatalogue && table.declaration?.connector !== undefined)
+        this.#run(table, this.tableSetOf(table), this.#importPause.hold(table.name));
+      else this.#importPause.noteChange(table.name);
+      this.#followTable(table);
+    }
+    this.#hasCatalogue = true;
     for (const table of shared.values()) this.#run(table, this.tableSetOf(table));
-    for (const [id, { view }] of this.#copies)
-      view?.setReaders(
-        views.flatMap((each) => (sharedTablesOf(each.query).some(({ stored }) => stored.id === id) && each.view) || []),
-      );
+    const readers = Map.groupBy(
+      views.flatMap(({ query, view }) => (view ? sharedTablesOf(query).map(({ stored }) => ({ view, stored })) : [])),
+      ({ stored }) => stored.id,
+    );
+    for (const id of new Set([...formerShared.keys(), ...shared.keys()]))
+      this.#copies.get(id)?.view?.setReaders([...new Set(readers.get(id)?.map(({ view }) => view))]);
     for (const [id, set] of this.#sets)
       if ([...tables, ...shared.values()].some(({ stored }) => stored.set.id === id)) set.follow();
       else {
@@ -112,7 +126,9 @@ export class StoredTables {
 
   async close(): Promise<void> {
     const all = [...this.#copies.values(), ...this.#sets.values()];
-    await Promise.all([...this.#endings, ...all.map((each) => each.close())]);
+    const closings = all.map((each) => each.close());
+    this.#importPause.end();
+    await Promise.all([...this.#endings, ...closings]);
   }
 
   #followTable(table: StoredTable): void {
@@ -186,13 +202,13 @@ export class StoredTables {
     if (table && (!this.#wasRead.has(table.stored.id) || this.#converting.has(table.name))) this.#followTable(table);
   }
 
-  #run(version: StoredTable, set: TableSet): RunningQuery {
+  #run(version: StoredTable, set: TableSet, before = Promise.resolve()): RunningQuery {
     const { environment, versions } = this.#options;
     const known = this.#copies.get(version.stored.id);
     if (known !== undefined) return known;
     // Its steps and its store name the columns, so all servers must use the same names, also after a restart.
     const table = version.stored.original ?? version;
-    const running = new RunningQuery(queryOfCopy(table), table, environment, Promise.resolve(), versions, set);
+    const running = new RunningQuery(queryOfCopy(table), table, environment, before, versions, set);
     this.#copies.set(version.stored.id, running);
     if (isLoaded(set.progress.tail)) loadLastStep(running, set);
     return running;

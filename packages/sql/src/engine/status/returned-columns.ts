@@ -19,7 +19,9 @@ export class ReturnedColumns {
 
   note(boundaries: ReadonlyMap<string, SourceBoundary>, columns: readonly ReadColumn[]): void {
     for (const topic of this.#absences.keys()) if (!boundaries.has(topic)) this.#absences.delete(topic);
-    for (const [topic, { ends, droppedColumns }] of boundaries) {
+    // Each view gets the boundaries of all topics.
+    for (const topic of new Set(columns.map(({ source }) => source.topic))) {
+      const { ends, droppedColumns } = boundaries.get(topic) ?? {};
       const before = this.#absences.get(topic);
       const lost = droppedColumns && columns.filter((column) => isAmong(column, topic, droppedColumns));
       if (lost?.length) {

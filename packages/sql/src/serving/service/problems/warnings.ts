@@ -59,8 +59,12 @@ export async function findStatementWarnings(
   const source = typeof name === "object" ? catalogue.sources.get(name.name) : undefined;
   if (source === undefined) return [];
   // The newest record can be older than the definition, so their columns are not compared.
-  if (statement.type === "create source" && statement.isFromDefinition)
-    return before.sources.get(source.name) === source ? [] : warningsOfRecords(source, context);
+  if (statement.type === "create source" && statement.isFromDefinition) {
+    const old = before.sources.get(source.name);
+    // A connector that creates its topics also replaces outdated records, and a stored table reports its bad values.
+    const isNewCopy = old === undefined && source.stored !== undefined && statement.createsTopic === false;
+    return old === source || isNewCopy ? [] : warningsOfRecords(source, context);
+  }
   const { readers, writers } = queriesUsingSource(source, catalogue);
   const isNew = statement.type === "create source" && !before.sources.has(source.name);
   const ofColumns = writers.every(({ isKeeper }) => isKeeper)
