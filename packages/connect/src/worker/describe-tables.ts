@@ -26,6 +26,7 @@ import type { WorkerContext } from "./connector-setup.ts";
 type DescribedTable = Pick<TableDefinition, "table" | "topic" | "columns" | "key"> & {
   readonly id: number | undefined;
   readonly unread: string | undefined;
+  readonly needed_statements?: readonly string[];
   readonly not_null: readonly string[];
   readonly unique: readonly (readonly string[])[];
   readonly indexes: readonly (readonly IndexedColumn[])[];
@@ -107,13 +108,14 @@ async function describeTable(
   const excludedKey = key.filter(({ field }) => fields.every((each) => each.field !== field));
   const columns = [...defineColumns(excludedKey, undefined), ...defineColumns(fields, columnTypes)];
   const otherIndexes = (await table.listOtherIndexes?.()) ?? [];
-  const { descendants = [] } = table;
+  const { descendants = [], neededStatements = [] } = table;
   const collations = Object.entries((await table.listCollations?.()) ?? {}).map(([name, own]) => [nameOf(name), own]);
   return {
     table: table.name,
     topic: table.topic,
     id: table.id,
     unread: table.unread,
+    ...(neededStatements.length > 0 && { needed_statements: neededStatements }),
     columns: columns.map(({ formerNames, ...column }) => ({
       ...column,
       name: nameOf(column.name),

@@ -132,3 +132,23 @@ test("SQL connector statements need cluster permissions, and call Connect as the
   worker.closeAllConnections();
   worker.close();
 });
+
+test("PostgreSQL's dialect folds a name to lower case, and finds a connector that has it in upper case", async () => {
+  const create = (name: string): string =>
+    `CREATE SINK CONNECTOR ${name} WITH ("connector.class"='http', topics='quiet', url='http://127.0.0.1:1');`;
+  const inPostgresql = (): Session => ({
+    properties: new Map([["samsa.sql.dialect", "postgresql"]]),
+    variables: new Map(),
+  });
+  await run(create("earlier"));
+  const changes: string[] = [];
+  const request = { dryRun: false, drop: false, signal: new AbortController().signal };
+  for await (const event of service.apply?.(create("earlier") + create("Later"), inPostgresql(), request) ?? [])
+    if ("change" in event) changes.push(`${event.change.action} ${event.change.name}`);
+  assert.deepEqual(changes, ["create later"]);
+  await service.execute("DESCRIBE CONNECTOR later; DROP CONNECTOR earlier; DROP CONNECTOR LATER;", inPostgresql());
+  assert.deepEqual(
+    opened.worker.names.filter((name) => /earlier|later/i.test(name)),
+    [],
+  );
+});

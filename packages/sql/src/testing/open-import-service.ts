@@ -29,7 +29,7 @@ export function openImportService({ createsTopics = false } = {}) {
   const otherRelations: OtherRelation[] = [];
   let locale: DatabaseLocale | undefined;
   const sendToConnect = async (_: string, path: string): Promise<unknown> => {
-    if (path === "/connectors") return ["shop"];
+    if (path.startsWith("/connectors?planned=")) return ["shop"];
     if (path === problemsPath) return [];
     if (!path.includes("/tables")) return { shop: { info: { name: "shop", config: {} } } };
     return {

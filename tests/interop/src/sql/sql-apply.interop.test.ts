@@ -7,7 +7,7 @@ import { eventually } from "../connect/copied-database.ts";
 import { request, startCopyingNode } from "../connect/migrations/copying-node.ts";
 import { PostgresServer } from "../connect/postgres-server.ts";
 import { run } from "../processes.ts";
-import { freePorts } from "../targets.ts";
+import { freePorts, samsaCommand } from "../targets.ts";
 
 const postgres = await PostgresServer.start();
 const [sqlPort, pgPort] = await freePorts(2);
@@ -158,4 +158,41 @@ test("connect copy waits for the rows of a table that is added to an existing so
   await connector("PUT", "two/resume");
   assert.match(String((await copy("public.orders,public.late")).stdout), /rows of 2 tables/);
   assert.match(String((await samsa("consume", "two.public.late", "--from-beginning", "--until-end")).stdout), /"id":1/);
+});
+
+test("a file fails with the statements that its database needs, and changes no table before they have run", async () => {
+  await inPostgres("postgres", "CREATE DATABASE market");
+  await inPostgres(
+    "market",
+    `CREATE ROLE reader LOGIN REPLICATION; CREATE TABLE offers (id int PRIMARY KEY, total int); INSERT INTO offers VALUES (1, 5);
+     CREATE PUBLICATION samsa_market FOR TABLE offers`,
+  );
+  const file = `CREATE SOURCE CONNECTOR market WITH ('connector.class' = 'postgresql', url = '${postgres.url("market").replace("postgres@", "reader@")}');
+    IMPORT FOREIGN SCHEMA public FROM SERVER market OPTIONS (ignore_row_security 'true');`;
+  const refusal = async (): Promise<string> => {
+    const path = join(node.setup.directory, "market.sql");
+    writeFileSync(path, file);
+    const command = samsaCommand(["sql", "apply", path, "--bootstrap-server", node.setup.bootstrap]);
+    const { stdout, stderr } = await run(...command, { exitCodes: [1] });
+    assert.doesNotMatch(String(stdout), /table/);
+    return stderr;
+  };
+  assert.match(await refusal(), /The 'url' value is invalid: reader may not read public.offers/);
+  await inPostgres("market", "GRANT SELECT ON offers TO reader");
+  assert.equal(await apply(file), "create connector market, create table offers, Applied 2 changes.");
+  await inPostgres(
+    "market",
+    "CREATE TABLE reviews (id int PRIMARY KEY); ALTER TABLE offers ENABLE ROW LEVEL SECURITY; ALTER TABLE offers ADD rank int DEFAULT 1",
+  );
+  const statements = (await refusal()).match(/^(?:GRANT|ALTER) .*;$/gm) ?? [];
+  assert.deepEqual(statements.toSorted(), [
+    'ALTER PUBLICATION "samsa_market" ADD TABLE ONLY "public"."reviews";',
+    'ALTER ROLE "reader" BYPASSRLS;',
+    'GRANT SELECT ON "public"."reviews" TO "reader";',
+    'GRANT USAGE ON SCHEMA "public" TO "reader";',
+  ]);
+  await inPostgres("market", statements.filter((each) => !each.includes("PUBLICATION")).join(""));
+  assert.match(await refusal(), /cannot follow public.reviews\. .*\nALTER PUBLICATION/);
+  await inPostgres("market", statements.join(""));
+  assert.match(await apply(file), /create table reviews/);
 });

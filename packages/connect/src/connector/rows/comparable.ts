@@ -35,6 +35,8 @@ export interface DatabaseTable {
   readonly id?: number;
   /** Why the connector may not read it. */
   readonly unread?: string | undefined;
+  /** What the database must run before the connector gets all its rows and changes. The connector's role may not. */
+  readonly neededStatements?: readonly string[];
   readonly hasRowSecurity?: boolean;
   /** The statement that gives it a key, if it has none and one is evident. */
   readonly keyStatement?: string | undefined;

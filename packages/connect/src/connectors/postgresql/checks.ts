@@ -74,7 +74,7 @@ export async function validatePostgresSettings(
       ? []
       : [
           {
-            setting: tablesSetting,
+            setting: "schema.exclude.list",
             message: `${server.provider.name} owns the tables of ${providerSchemas.join(", ")}: set schema.exclude.list=${[...settings["schema.exclude.list"], ...providerSchemas].join()}`,
           },
         ]),
@@ -120,7 +120,9 @@ async function exclusionErrorsOf(
   ];
 }
 
-const tablesSetting = "table.include.list";
+/** Without a list, the user has chosen no table, so the fault is in what the role may do. */
+const tablesSettingOf = (settings: PostgresSettings): string =>
+  settings["table.include.list"].length > 0 ? "table.include.list" : settings.url === undefined ? userSetting : "url";
 
 /** Without an include list, the tables of a provider match too, which no user may alter. */
 function providerSchemasOf(
@@ -164,6 +166,7 @@ function tableErrorsOf(
 ): SettingError[] {
   const { settings, user, publication } = publisher;
   if (settings["skip.unreadable.tables"]) return [];
+  const tablesSetting = tablesSettingOf(settings);
   const errors = (problemOf: (table: PostgresTableInfo) => string | undefined): SettingError[] => {
     const found = tables.flatMap((table) => problemOf(table) ?? []);
     const more = found.length > listedMax ? [`${found.length - listedMax} more tables have the same error`] : [];

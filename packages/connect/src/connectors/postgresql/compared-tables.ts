@@ -28,13 +28,14 @@ import type { PostgresAddress } from "./connections/address.ts";
 import { atOneMoment, openSourceSession } from "./connections/source-session.ts";
 import { keyStatementOf } from "./key-advice.ts";
 import { sourceOffsetToWalPosition } from "./position.ts";
+import { findProvider } from "./providers.ts";
 import { createPostgresRecordBuilder, tableMappingSettingsOf } from "./reading/reader-components.ts";
 import { FormerColumnNames, findFormerNames, valueColumnTest } from "./reading/renamed-columns.ts";
 import type { DiscoveredTable } from "./reading/table-discovery.ts";
 import type { TableFingerprint } from "./reading/table-fingerprints.ts";
 import { CatalogTableMappings } from "./reading/table-mappings.ts";
 import { TableSnapshot } from "./reading/table-snapshot.ts";
-import { findPostgresRepairs } from "./repairs.ts";
+import { findPostgresRepairs, statementsNeededBy } from "./repairs.ts";
 import { Publication } from "./replication/publication.ts";
 import { readCommittedWalEnd } from "./replication/wal-end.ts";
 import { capturedTableFilter, type postgresSettingDefinitions, topicPrefixOf } from "./settings.ts";
@@ -96,6 +97,7 @@ export async function openPostgresTables(
   for (const table of partlyGranted)
     exclusions.note(formatTableName(table), await listColumns(database, [table.id]), table.id);
   const granted = withColumnGrants(all.filter(isRead), { settings: config, publication }, exclusions.isIncluded);
+  const provider = await findProvider(database);
   const tables = granted.map((listed): DatabaseTable => {
     const table = { ...listed, published: publication?.of(listed), isToPublish: false };
     return {
@@ -106,6 +108,7 @@ export async function openPostgresTables(
       keyStatement: keyStatementOf(table),
       descendants: table.descendants?.map((each) => ({ table: formatTableName(each), topic: topicOf(each) })),
       unread: missingReadPrivilegeProblem(table, address.user),
+      neededStatements: statementsNeededBy(listed, { settings: config, user: address.user, publication }, provider),
       listUniqueKeys: () => listUniqueKeys(database, table.id),
       listIndexes: () => listIndexes(database, table.id),
       listOtherIndexes: () => listOtherIndexes(database, table.id),

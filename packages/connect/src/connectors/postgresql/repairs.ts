@@ -72,6 +72,19 @@ async function findLostPosition(
   }
 }
 
+/** The grants and the entry in the publication that the source cannot give a table itself. */
+export function statementsNeededBy(
+  table: PostgresTableInfo,
+  publisher: PublicationContext,
+  provider: PostgresProvider,
+): string[] {
+  const readsChanges = publisher.settings["snapshot.mode"] !== "initial_only";
+  return [
+    ...grantStatements([table], publisher.user, provider),
+    ...(readsChanges ? publicationStatements([table], publisher, false) : []),
+  ];
+}
+
 function grantStatements(tables: readonly PostgresTableInfo[], user: string, provider: PostgresProvider): string[] {
   const hidden = tables.filter(({ hidesRows }) => hidesRows);
   const role = quoteIdentifier(user);

@@ -7,6 +7,7 @@
 import { printIdentifier, readIdentifierOrText } from "../../common/parser/names.ts";
 import type { TokenReader } from "../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithoutTextRange } from "../../common/parser/tree.ts";
+import { readConnectorName } from "./connectors.ts";
 import { readCatalogueName } from "./postgresql/parts.ts";
 
 export interface DescribeStatement extends SyntaxNode {
@@ -23,9 +24,10 @@ export interface DescribeFunctionOrConnector extends SyntaxNode {
 
 /** Parses what follows DESCRIBE. */
 export function readDescribe(reader: TokenReader): WithoutTextRange<DescribeStatement | DescribeFunctionOrConnector> {
-  for (const kind of ["FUNCTION", "CONNECTOR"] as const) {
-    if (reader.takeWord(kind)) return { type: "describe other", kind, name: readIdentifierOrText(reader) };
-  }
+  if (reader.takeWord("FUNCTION"))
+    return { type: "describe other", kind: "FUNCTION", name: readIdentifierOrText(reader) };
+  if (reader.takeWord("CONNECTOR"))
+    return { type: "describe other", kind: "CONNECTOR", name: readConnectorName(reader) };
   const all = (["STREAMS", "TABLES"] as const).find((word) => reader.takeWord(word));
   const what = all ?? readCatalogueName(reader);
   return { type: "describe", what, isExtended: reader.takeWord("EXTENDED") };

@@ -21,6 +21,10 @@ export interface StatementWithoutEffect extends SyntaxNode {
   readonly notices: readonly string[];
   /** It fails with this message when its turn comes. An import ends so, after it has changed the tables that it can. */
   readonly failure?: string;
+  /** Of an import: names the statements that its database needs. `samsa sql apply` then changes no table. */
+  readonly unprepared?: string | undefined;
+  /** Of an import: why it has left tables out. `samsa sql apply` fails with it at its end. */
+  readonly missingTables?: string | undefined;
   /** That of ALTER SEQUENCE. It fails unless a serial column has the sequence. */
   readonly restart?: SequenceRestart;
 }

@@ -11,14 +11,13 @@ import { messageOf } from "@samsa/env";
 import { SqlError } from "../../../common/parser/sql-error.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";
-import type { CreateConnector } from "../../../language/statements/connectors.ts";
+import { type CreateConnector, configOf, resolveConnectorName } from "../../../language/statements/connectors.ts";
 import { RepeatedNotices } from "../../../language/statements/postgresql/repeated-notices.ts";
 import { applySetting } from "../../../language/statements/settings.ts";
 import type { Statement } from "../../../language/statements/statement.ts";
 import { awaitFresh, type FreshContext } from "../../reads/views/fresh-reads.ts";
 import type { ApplyRequest } from "../engine.ts";
 import { declareConnectorTables } from "../schemas/connector-tables.ts";
-import { configOf } from "../statements/change-connectors.ts";
 import { ConnectApi } from "../statements/connect-api.ts";
 import { executeStatement, type StatementContext } from "../statements/execute-statement.ts";
 import type { ApplyEvent } from "./changes.ts";
@@ -61,6 +60,7 @@ async function* applyAll(statements: readonly Statement[], context: ApplyContext
   let completed: InSession[] = [];
   try {
     completed = await completeAll(all, context);
+    requirePreparedDatabases(completed);
     // A table that the import has left out can explain an error of the plan.
     for (const { statement } of completed)
       if ("notices" in statement) yield* (statement.notices ?? []).map((warning) => ({ warning }));
@@ -87,8 +87,16 @@ async function* applyAll(statements: readonly Statement[], context: ApplyContext
   if (!dryRun) yield* awaitViews(all, steps, context);
   yield* configureConnectors(sinks, context);
   yield* runSteps(drops, context, planAgain);
+  for (const { statement } of withType("without effect", completed)) {
+    const failure = statement.failure ?? statement.missingTables;
+    if (failure !== undefined) throw new StatementError(statement, failure);
+  }
+}
+
+/** It runs before the plan, because a table that is replaced from an outdated topic would have NULL in new columns. */
+function requirePreparedDatabases(completed: readonly InSession[]): void {
   for (const { statement } of withType("without effect", completed))
-    if (statement.failure !== undefined) throw new StatementError(statement, statement.failure);
+    if (statement.unprepared !== undefined) throw new StatementError(statement, statement.unprepared);
 }
 
 const lastDropsAt = (steps: readonly Step[]): number =>
@@ -237,8 +245,13 @@ async function findChangedConnectors(
   { sendToConnect }: ApplyContext,
 ): Promise<ChangedConnector[]> {
   const declared = withType("create connector", all).map(({ statement }) => statement);
-  const existing = declared[0] === undefined ? [] : await new ConnectApi(declared[0], sendToConnect).configurations();
-  return declared.flatMap((statement) => {
+  const existing =
+    declared[0] === undefined
+      ? []
+      : await new ConnectApi(declared[0], sendToConnect).configurations(declared[0].name.name);
+  const names = existing.map(({ info }) => info.name);
+  return declared.flatMap((given) => {
+    const statement = { ...given, name: { ...given.name, name: resolveConnectorName(given.name, names) } };
     const old = existing.find(({ info }) => info.name === statement.name.name);
     const [config, stored] = [configOf(statement.properties), old?.info.config ?? {}];
     const isKept = (key: string): boolean => key in config || key === "name" || old?.defaults?.includes(key) === true;

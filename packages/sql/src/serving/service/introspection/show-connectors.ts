@@ -1,6 +1,7 @@
 /** SHOW CONNECTORS, SHOW CONNECTOR PLUGINS and DESCRIBE CONNECTOR. */
 
 import { StatementError } from "../../../common/statement-error.ts";
+import { resolveConnectorName } from "../../../language/statements/connectors.ts";
 import type { DescribeFunctionOrConnector } from "../../../language/statements/describe.ts";
 import type { ShowStatement } from "../../../language/statements/show.ts";
 import type { ConnectorDescription, ConnectorPlugins, ConnectorStateInfo, ConnectorsEntity } from "../entities.ts";
@@ -46,9 +47,9 @@ export async function describeConnector(
   statement: DescribeFunctionOrConnector,
   context: IntrospectionContext,
 ): Promise<ConnectorDescription> {
-  const { name } = statement.name;
   const api = new ConnectApi(statement, context.sendToConnect);
   const names = await api.names();
+  const name = resolveConnectorName(statement.name, names);
   if (!names.includes(name)) throw new StatementError(statement.name, missingConnectorErrorText(name, names));
   const { info, status, topics } = await api.describe(name);
   const sources = [...context.state.catalogue.sources.values()].filter(({ topic }) => topics.includes(topic));

@@ -14,7 +14,14 @@ import type { Statement } from "../../../language/statements/statement.ts";
 import type { FormatName } from "../../../storage/formats/row-format.ts";
 import { ConnectApi, type ConnectRequestSender, type OtherRelation } from "../statements/connect-api.ts";
 import { type DefinedTable, formerNamesPropertyOf, withDefinedColumns } from "./defined-columns.ts";
-import { goneTableNotices, inheritanceNotices, otherRelationNotices, otherRelationText } from "./import-notices.ts";
+import {
+  goneTableNotices,
+  inheritanceNotices,
+  missingTablesText,
+  neededStatementsText,
+  otherRelationNotices,
+  otherRelationText,
+} from "./import-notices.ts";
 import { requireNoRenamedSecret, requireOmittedColumns, tableNameOf, withKeptProperties } from "./import-options.ts";
 import { lacksRowSecurityDecision, requireRowSecurityTables, rowSecurityText } from "./row-security.ts";
 import {
@@ -68,7 +75,11 @@ export async function declareConnectorTables(
 /** One table's problem only leaves out that table, unless the statement names it, or no other table remains. */
 async function importSchema(statement: ImportSchema, context: ConnectorTablesContext): Promise<Statement[]> {
   const api = new ConnectApi(statement, context.sendToConnect);
-  const connector = requireName(statement.connector, await api.names(), "There is no connector");
+  const connector = requireName(
+    statement.connector,
+    await api.names(statement.connector.written),
+    "There is no connector",
+  );
   const found = await fetchTables(api, connector);
   if (typeof found === "string") throw new Error(`The tables of ${connector} cannot be imported, because ${found}.`);
   const { tables: all } = found;
@@ -91,8 +102,9 @@ async function importSchema(statement: ImportSchema, context: ConnectorTablesCon
     return { ...each, outcome: { type: "refused", reason: missingTopicText(each.table, blockers) } };
   });
   const refusals = finished.flatMap(({ outcome }) => (outcome.type === "refused" ? outcome.reason : []));
+  const unprepared = neededStatementsText(connector, imports);
   if (refusals[0] !== undefined && (statement.only !== undefined || refusals.length === finished.length))
-    throw new Error(refusals[0]);
+    throw new Error(unprepared === undefined ? refusals[0] : `${refusals[0]} ${unprepared}`);
   const statements = withRefreshesLast(
     finished.flatMap((each) => statementsOf(each, statement, context.catalogue)),
     context.catalogue,
@@ -105,8 +117,13 @@ async function importSchema(statement: ImportSchema, context: ConnectorTablesCon
     ...inheritanceNotices(imported, statement, context.catalogue),
   ];
   const [failure] = finished.flatMap((each) => failureOf(each, context.catalogue) ?? []);
-  if (notices.length === 0 && failure === undefined) return statements;
-  return [...statements, { type: "without effect", text, notices, ...(failure && { failure }), at }];
+  if (unprepared !== undefined) notices.push(unprepared);
+  if (notices.length === 0 && refusals.length === 0) return statements;
+  const missingTables = missingTablesText(finished);
+  return [
+    ...statements,
+    { type: "without effect", text, notices, ...(failure && { failure }), unprepared, missingTables, at },
+  ];
 }
 
 /** A misspelt or renamed table would be imported. */
@@ -262,7 +279,11 @@ async function waitForTopics(
   for (;;) {
     const existing = new Set((await listTopics()).map(({ name }) => name));
     const missing = tables.filter(({ topic, getsTopic }) => getsTopic && !existing.has(topic));
-    if (missing.every(({ unread }) => unread !== undefined) || clock.monotonicMs() >= endMs) return missing;
+    if (
+      missing.every((table) => (table.unread ?? table.needed_statements) !== undefined) ||
+      clock.monotonicMs() >= endMs
+    )
+      return missing;
     await sleep(clock, pollMs);
   }
 }

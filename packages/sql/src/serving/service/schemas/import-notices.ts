@@ -62,6 +62,23 @@ export function inheritanceNotices(
   });
 }
 
+/** Undefined if the connector gets the rows and the changes of all tables that the import declares. */
+export function neededStatementsText(connector: string, imports: readonly TableImport[]): string | undefined {
+  const tables = imports.flatMap(({ table, outcome }) =>
+    outcome.type === "declared" && table.needed_statements !== undefined ? table : [],
+  );
+  if (tables.length === 0) return undefined;
+  const statements = new Set(tables.flatMap((table) => table.needed_statements ?? []));
+  const names = listed(tables.map(({ table }) => table));
+  return `The connector ${connector} cannot follow ${names}. Run these statements in its database, as a superuser or as the owner of the tables and the publication:\n${[...statements].join("\n")}`;
+}
+
+export function missingTablesText(imports: readonly TableImport[]): string | undefined {
+  const names = imports.flatMap(({ table, outcome }) => (outcome.type === "refused" ? table.table : []));
+  if (names.length === 0) return undefined;
+  return `The import lacks ${listed(names)}. Do what the warnings say, or leave these tables out with EXCEPT. The other tables are not affected.`;
+}
+
 export function goneTableNotices(connector: string, all: readonly DefinedTable[], { sources }: Catalogue): string[] {
   return [...sources.values()]
     .filter(

@@ -34,6 +34,8 @@ export interface ConnectorTable {
   readonly not_null?: readonly string[];
   /** Why the connector cannot read it. */
   readonly unread?: string;
+  /** What the database must run before the connector gets all its rows and changes. */
+  readonly needed_statements?: readonly string[];
   /** The columns of each unique constraint besides the key. */
   readonly unique?: readonly (readonly string[])[];
   /** The columns of each plain index. */
@@ -96,8 +98,10 @@ export class ConnectApi {
     this.#send = send;
   }
 
-  async names(): Promise<readonly string[]> {
-    return (await this.#send("GET", "/connectors")) as readonly string[];
+  /** `planned`: a connector that may not exist yet. The key that may create it can list before it has any. */
+  async names(planned?: string): Promise<readonly string[]> {
+    const query = planned === undefined ? "" : `?planned=${encodeURIComponent(planned)}`;
+    return (await this.#send("GET", `/connectors${query}`)) as readonly string[];
   }
 
   async all(): Promise<readonly ExpandedConnector[]> {
@@ -105,9 +109,12 @@ export class ConnectApi {
     return Object.values(all as Readonly<Record<string, ExpandedConnector>>);
   }
 
-  /** `defaults` names the settings that the worker has added. Kafka Connect adds none. */
-  async configurations(): Promise<readonly { readonly info: ConnectorInfo; readonly defaults?: readonly string[] }[]> {
-    return Object.values((await this.#send("GET", "/connectors?expand=info&expand=defaults")) as object);
+  /** `defaults` names the settings that the worker has added. Kafka Connect adds none. `planned` is as in `names`. */
+  async configurations(
+    planned: string,
+  ): Promise<readonly { readonly info: ConnectorInfo; readonly defaults?: readonly string[] }[]> {
+    const path = `/connectors?expand=info&expand=defaults&planned=${encodeURIComponent(planned)}`;
+    return Object.values((await this.#send("GET", path)) as object);
   }
 
   /** The transactions for which a source waits, as sentences. Kafka Connect has no such route. */
@@ -161,8 +168,8 @@ function pathOf(name: string): string {
   return `/connectors/${encodeURIComponent(name)}`;
 }
 
-/** The error message for a missing connector. Names without quotes are in upper case, as everywhere in SQL. */
+/** The error message for a missing connector. The dialect folds a name without quotes. */
 export function missingConnectorErrorText(name: string, names: readonly string[]): string {
   const meant = names.find((each) => each.toLowerCase() === name.toLowerCase());
-  return `There is no connector ${name}.${meant === undefined ? "" : ` Quote the name to keep its lower case: \`${meant}\`.`}`;
+  return `There is no connector ${name}.${meant === undefined ? "" : ` Quote the name to keep its case: \`${meant}\`.`}`;
 }
