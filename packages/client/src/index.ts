@@ -3,6 +3,7 @@ import "#checked-classes";
 
 export type { TlsOptions } from "@samsa/env";
 export { type Logger, silentLogger } from "@samsa/env";
+export { applicationOptions } from "#application-options";
 export { addToOutbox } from "#outbox";
 export type { Acl, AclFilter, AclsAdmin, AclToCreate } from "./admin/access/acls.ts";
 export type { AuthorizedOperations } from "./admin/access/authorized-operations.ts";
@@ -73,6 +74,7 @@ export type {
   TransactionDescription,
   TransactionsAdmin,
 } from "./admin/transactions.ts";
+export type { ApplicationOptions } from "./application/application-url.ts";
 export type { PartitionInfo, TopicInfo } from "./cluster/cluster-metadata.ts";
 export type { CallOptions } from "./cluster/deadline.ts";
 export type {

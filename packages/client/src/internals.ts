@@ -6,6 +6,7 @@
 export { murmur2PartitionForKey } from "@samsa/protocol";
 export type { Acl } from "./admin/access/acls.ts";
 export {
+  deployerMarkerPrefix,
   findMissingPermission,
   hasClusterPermission,
   mayUseTransactionalId,
@@ -32,6 +33,12 @@ export { raiseInheritedLimits } from "./admin/inherited-limits.ts";
 export { keepRecords, noRetention, prepareDeadLetterTopic } from "./admin/keep-records.ts";
 export { findTopicsWithFixedKeys } from "./admin/moved-keys.ts";
 export type { TopicToCreate } from "./admin/topics.ts";
+export {
+  type ApplicationAddress,
+  formatApplicationUrl,
+  kafkaOptionsOf,
+  parseApplicationUrl,
+} from "./application/application-url.ts";
 export {
   checkCall,
   checkMethods,

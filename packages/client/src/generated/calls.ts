@@ -1,8 +1,9 @@
 /** What the functions take. Written by tools/call-shapes from their declarations. */
 import type { FunctionShape } from "../check-calls.ts";
 
-export const functions: Readonly<Record<"addToOutbox" | "json" | "nullable", FunctionShape>> = {
+export const functions: Readonly<Record<"addToOutbox" | "applicationOptions" | "json" | "nullable", FunctionShape>> = {
   "addToOutbox": {"caller":"addToOutbox","parameters":[{"name":"transaction","shape":"any","isOptional":false},{"name":"message","shape":{"oneOf":[{"fields":{"queue":{"oneOf":["text",{"made":"Queue","by":"name"}]},"value":"any","delayMs?":"number","headers?":{"oneOf":[{"values":{"oneOf":["text","bytes","nothing"]}},{"list":{"fields":{"key":"text","value":{"oneOf":["text","bytes","nothing"]}}}}]}}},{"fields":{"topic":{"oneOf":["text",{"made":"Topic","by":"name"}]},"key?":"any","value":"any","headers?":{"oneOf":[{"values":{"oneOf":["text","bytes","nothing"]}},{"list":{"fields":{"key":"text","value":{"oneOf":["text","bytes","nothing"]}}}}]}}}]},"isOptional":false}],"isPromise":true},
+  "applicationOptions": {"caller":"applicationOptions","parameters":[{"name":"url","shape":{"oneOf":["text","nothing"]},"isOptional":false}],"isPromise":false},
   "json": {"caller":"json","parameters":[{"name":"schema","shape":{"fields":{"~standard":{"fields":{"validate":"function","types?":{"oneOf":[{"fields":{"output":"any","input?":"any"}},"nothing"]}}}}},"isOptional":true},{"name":"options","shape":{"fields":{"write?":{"words":["input","output"]}}},"isOptional":true}],"isPromise":false},
   "nullable": {"caller":"nullable","parameters":[{"name":"type","shape":"valueType","isOptional":false}],"isPromise":false},
 };

@@ -30,6 +30,8 @@ interface TopicOperations {
  * prefix. These topics do not exist, and no ACL for real ones makes an owner.
  */
 export const ownerMarkerPrefix = "_samsa-owner.";
+/** Marks in the same way who may also create and configure the connectors of a prefix. */
+export const deployerMarkerPrefix = "_samsa-deployer.";
 
 const clusterApi = { request: describeClusterRequest, response: describeClusterResponse, highestVersion: 0 };
 const coordinatorApi = { request: findCoordinatorRequest, response: findCoordinatorResponse, highestVersion: 3 };
@@ -95,16 +97,18 @@ export async function missingTopicOperations(
 }
 
 /** Returns the names that start with a prefix of `samsa acls add --owner`, unless an ACL denies the user that topic. */
-export async function ownedNames(kafka: Kafka, names: readonly string[]): Promise<ReadonlySet<string>> {
+export async function ownedNames(
+  kafka: Kafka,
+  names: readonly string[],
+  markerPrefix: string = ownerMarkerPrefix,
+): Promise<ReadonlySet<string>> {
   if (names.length === 0) return new Set();
-  const markers = ["", ...names].map((name) => ownerMarkerPrefix + name);
+  const markers = ["", ...names].map((name) => markerPrefix + name);
   const topics = await describeOperations(kafka, [...markers, ...names]);
   const has = (name: string, operation: Operation): boolean => topics.get(name)?.operations.has(operation) === true;
   // A wildcard matches all markers, and so does `allow.everyone.if.no.acl.found`.
-  if (has(ownerMarkerPrefix, "ALTER")) return new Set();
-  return new Set(
-    names.filter((name) => has(ownerMarkerPrefix + name, "ALTER") && has(name, "READ") && has(name, "WRITE")),
-  );
+  if (has(markerPrefix, "ALTER")) return new Set();
+  return new Set(names.filter((name) => has(markerPrefix + name, "ALTER") && has(name, "READ") && has(name, "WRITE")));
 }
 
 export async function hasClusterPermission({ cluster }: Kafka, operation: Operation): Promise<boolean> {
