@@ -1,5 +1,5 @@
 /** Authenticates users with HTTP Basic, as clients of Kafka Connect do, against the cluster's own users. */
-import { ownedNames } from "@samsa/client/internals";
+import { deployerMarkerPrefix, ownedNames } from "@samsa/client/internals";
 import type { FastifyRequest } from "fastify";
 import { authenticateRequest } from "../http-security/authenticate-request.ts";
 import type { ForwardedUser } from "../http-security/forward-request.ts";
@@ -17,6 +17,7 @@ interface ConnectSession extends Disposable {
   readonly permissions: ConnectAuthorizer;
   readonly requireRead: TopicReadAuthorizer;
   readonly ownedNames: OwnedNamesLookup;
+  readonly deployedNames: OwnedNamesLookup;
   readonly userName?: string;
   /** For requests to other workers. */
   readonly user: ForwardedUser;
@@ -32,6 +33,7 @@ export function createAuthenticator(sessions: UserSessions | undefined): Authent
       permissions: allowAllAuthorizer,
       requireRead: async () => {},
       ownedNames: async () => new Set(),
+      deployedNames: async () => new Set(),
       user: { authorization: "" },
       [Symbol.dispose]: () => {},
     });
@@ -42,6 +44,7 @@ export function createAuthenticator(sessions: UserSessions | undefined): Authent
       permissions: createConnectAuthorizer(name, kafka),
       requireRead: createTopicReadAuthorizer(name, kafka),
       ownedNames: (names) => ownedNames(kafka, names),
+      deployedNames: (names) => ownedNames(kafka, names, deployerMarkerPrefix),
       userName: name,
       user: { forwardedFor: session.forwardedFor },
       [Symbol.dispose]: () => session[Symbol.dispose](),

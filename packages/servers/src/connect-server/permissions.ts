@@ -1,6 +1,6 @@
 /**
  * Who may use the worker. The permissions on the cluster decide: DESCRIBE to read, ALTER to change, since connectors work
- * with the worker's own permissions. `owned-connectors.ts` has the exception.
+ * with the worker's own permissions. `owned-connectors.ts` and `deployed-connectors.ts` have the exceptions.
  */
 import type { Kafka } from "@samsa/client";
 import { findMissingPermission, hasClusterPermission } from "@samsa/client/internals";

@@ -1,6 +1,6 @@
 /** Kafka Connect's REST API in front of a worker. What another worker has to carry out is forwarded to it. */
 
-import { ConnectError, NotOwnerError, type Worker } from "@samsa/connect";
+import { ConnectError, NotOwnerError, toStringMap, type Worker } from "@samsa/connect";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { describeConnectChange } from "../audit/connect-changes.ts";
 import { resultOfStatus } from "../audit/server-audit.ts";
@@ -13,6 +13,7 @@ import {
   parseJsonBody,
   type RestResponse,
 } from "./call.ts";
+import { findDeployedConnectors, isDeployerRequest, requireConfinedConnector } from "./deployed-connectors.ts";
 import { serveConnectors } from "./endpoints/connectors.ts";
 import { serveCopies } from "./endpoints/copies.ts";
 import { serveLoggers } from "./endpoints/loggers.ts";
@@ -33,6 +34,12 @@ export interface ConnectServerOptions extends HttpSecurityOptions {
   readonly authenticate: Authenticator;
   readonly version: string;
   readonly limits?: Partial<ConnectLimits>;
+}
+
+interface ConnectorAccess {
+  readonly isVisible: (connector: string) => boolean;
+  /** The user has deployed all visible connectors, so their secrets and failures are the user's own. */
+  readonly isDeployer: boolean;
 }
 
 /** Clients choose what they send by this version. */
@@ -80,18 +87,31 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
     if (location !== null) reply.header("location", locationAt(request, location.pathname));
     return body === "" ? reply.send() : reply.header("content-type", jsonMediaType).send(Buffer.from(body));
   };
-  /** Resolves with the filter for the connectors that the user may see. */
-  const authorize = async (request: FastifyRequest, route: string): Promise<(connector: string) => boolean> => {
-    const { permissions, ownedNames } = sessionOf(request);
+  const authorize = async (request: FastifyRequest, route: string): Promise<ConnectorAccess> => {
+    const { permissions, ownedNames, deployedNames } = sessionOf(request);
     try {
       // To check a configuration the worker connects to what it names, with its own secrets.
       await permissions(route.startsWith("GET ") ? "DESCRIBE" : "ALTER");
-      return () => true;
+      return { isVisible: () => true, isDeployer: false };
     } catch (refusal) {
-      if (!(refusal instanceof ConnectError) || !isOwnerRequest(route, request.body)) throw refusal;
+      if (!(refusal instanceof ConnectError)) throw refusal;
+      const isOfOwner = isOwnerRequest(route, request.body);
+      if (!isOfOwner && !isDeployerRequest(route)) throw refusal;
       const { name } = request.params as { readonly name?: string };
-      const owned = await findOwnedConnectors(worker, name === undefined ? worker.names : [name], ownedNames);
-      if (owned.length > 0) return (connector) => owned.includes(connector);
+      // Before its first deploy, an application has no connector. So a list can name one that is planned.
+      const { planned = [] } = request.query as { readonly planned?: string | readonly string[] };
+      const names = name === undefined ? worker.names.concat(planned) : [name];
+      const deployed = await findDeployedConnectors(names, deployedNames);
+      if (deployed.length > 0 && route === "PUT /connectors/:name/config")
+        await requireConfinedConnector(toStringMap(request.body), deployedNames);
+      const owned = isOfOwner ? await findOwnedConnectors(worker, names, ownedNames) : [];
+      const visible = new Set([...deployed, ...owned]);
+      if (visible.size > 0)
+        return {
+          isVisible: (connector) => visible.has(connector),
+          isDeployer: owned.every((each) => deployed.includes(each)),
+        };
+      if (!isOfOwner) throw refusal;
       throw new ConnectError(403, `${refusal.message} The user is not the owner of ${name ?? "any connector"} either.`);
     }
   };
@@ -111,9 +131,12 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
           return others.look(path, isForwarded ? [] : workers, request, session.user);
         };
         let responded: RestResponse;
+        let access: ConnectorAccess;
         try {
-          const isVisible = await authorize(request, `${method} ${url}`);
-          responded = await respond(new ConnectRestRequest(request, worker, look, session.requireRead, isVisible));
+          access = await authorize(request, `${method} ${url}`);
+          responded = await respond(
+            new ConnectRestRequest(request, worker, look, session.requireRead, access.isVisible),
+          );
         } catch (error) {
           // The worker that executes a change records it.
           if (error instanceof NotOwnerError) return passOn(request, reply, error);
@@ -123,7 +146,7 @@ export function createConnectServer(options: ConnectServerOptions): FastifyInsta
         const { status, location } = responded;
         record(status);
         const body =
-          method === "GET"
+          method === "GET" && !access.isDeployer
             ? await redactSecretsForViewer(session.permissions, responded.body, worker.plugins)
             : responded.body;
         reply.code(status);

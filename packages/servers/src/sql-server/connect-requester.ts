@@ -45,11 +45,12 @@ export function createConnectClientFactory(
         createServerAccessResolver(url, sibling?.tls())(user?.credentials),
         user?.forwardedFor === undefined || url.username !== "" ? {} : { [forwardedForHeader]: user.forwardedFor },
       );
-      await deferToWorker(permissions, service, user?.name)(method === "GET" ? "DESCRIBE" : "ALTER");
+      const authorize = deferToWorker(permissions, service, user?.name);
+      await authorize(method === "GET" ? "DESCRIBE" : "ALTER");
       try {
         const response = await service.request(method, path, body);
-        // With a login in the URL the worker does not know the user.
-        return method === "GET" ? await redactSecretsForViewer(permissions, response) : response;
+        // A worker that knows the user has left out what the user may not see. With a login in the URL it does not.
+        return method === "GET" ? await redactSecretsForViewer(authorize, response) : response;
       } catch (error) {
         if (!(error instanceof WorkerResponseError) || error.status !== 401) throw error;
         throw new Error(
