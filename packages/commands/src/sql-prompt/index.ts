@@ -1,4 +1,7 @@
 /** SQL servers, for other programs than the command line. */
+
+export type { SourcesEntity } from "@samsa/sql/entities";
+export { defaultSpelling, printIdentifier, printTextLiteral } from "@samsa/sql/names";
 export { sqlKeywords } from "./completion.ts";
 export { formatSqlType } from "./results/description.ts";
 export { formatKsqlEntityOrJson } from "./results/entity.ts";

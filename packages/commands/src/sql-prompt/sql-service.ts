@@ -120,8 +120,9 @@ export class SqlRestClient {
   }
 
   /** Resolves when a view or a sink has everything that was committed before the call, or with the reasons for doubt. */
-  async wait(name: string, timeoutMs: number): Promise<readonly string[]> {
-    const signal = AbortSignal.timeout(Math.min(timeoutMs + greetingTimeoutMs, 2 ** 31 - 1));
+  async wait(name: string, timeoutMs: number, stop?: AbortSignal): Promise<readonly string[]> {
+    const timeout = AbortSignal.timeout(Math.min(timeoutMs + greetingTimeoutMs, 2 ** 31 - 1));
+    const signal = stop === undefined ? timeout : AbortSignal.any([timeout, stop]);
     const response = await this.#requestJson("samsa/wait", JSON.stringify({ name, timeoutMs }), signal);
     const warnings = getJsonField(response, "warnings");
     return Array.isArray(warnings) ? warnings.map(String) : [];
