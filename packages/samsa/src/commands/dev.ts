@@ -1,11 +1,13 @@
 /**
- * `samsa dev [url]`: a node with a worker and a SQL server, whose stored tables follow the project's database until a
+ * `samsa dev [url]`: a node with a worker and a SQL server, which follows the project's database and `samsa.sql` until a
  * signal stops it. The servers' processes end with this one, and each connector's slot with its connection.
  */
 import { existsSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join, resolve } from "node:path";
+import { Kafka } from "@samsa/client";
 import { resolveFromCallerDirectory } from "@samsa/commands/calling";
+import type { Description } from "@samsa/commands/deploy";
 import { readTextFile } from "@samsa/commands/properties";
 import { processTerminal } from "@samsa/commands/terminal";
 import { type Logger, silentLogger } from "@samsa/env";
@@ -13,19 +15,20 @@ import { admitOnlyOwnAccount, ownAccountVariable } from "@samsa/env/own-account"
 import { createLogWriter } from "@samsa/servers/log-lines";
 import { stopOnSignals } from "@samsa/servers/stop-on-signals";
 import { describeDatabase, findDatabase } from "../dev/database-url.ts";
+import { DevDescription } from "../dev/dev-description.ts";
 import { DevOutput } from "../dev/dev-output.ts";
 import { DevSession } from "../dev/dev-session.ts";
 import { DevSource } from "../dev/dev-source.ts";
-import { readVariableSources } from "../dev/env-files.ts";
+import { expandVariable, readVariableSources } from "../dev/env-files.ts";
+import type { DescriptionOptions } from "../dev/first-description.ts";
 import { onNpxKill } from "../dev/npx-kill.ts";
 import { choosePorts } from "../dev/ports.ts";
-import { planSource, type TableSelection } from "../dev/source-plan.ts";
+import { planSource } from "../dev/source-plan.ts";
 import { startNode } from "../start/start-node.ts";
 
-export interface DevOptions extends TableSelection {
+export interface DevOptions extends DescriptionOptions {
   readonly port?: number;
   readonly directory?: string;
-  readonly ignoreRowSecurity?: true;
   readonly allAccounts?: true;
   readonly json?: true;
   readonly verbose?: true;
@@ -35,9 +38,14 @@ export interface DevOptions extends TableSelection {
 export async function runDevCommand(argument: string | undefined, options: DevOptions): Promise<void> {
   const project = resolveFromCallerDirectory(".");
   const database = findDatabase(argument, readVariableSources(project, process.env), systemUser());
-  const { config, secrets, mainSchema } = planSource(database.url, options, (path) => readCertificate(project, path));
-  const ports = await choosePorts(options.port);
   const output = new DevOutput(processTerminal, options.json === true);
+  const description = new DevDescription(
+    { ...options, url: database.url, isOfProject: argument === undefined },
+    output,
+  );
+  const planOf = (version: Description) => planSource(database.url, version, (path) => readCertificate(project, path));
+  const { config, secrets, mainSchema } = planOf(description.current);
+  const ports = await choosePorts(options.port);
   const stopping = new AbortController();
   const { signal } = stopping;
   const stopped = new Promise((resolve) => signal.addEventListener("abort", resolve));
@@ -65,14 +73,22 @@ export async function runDevCommand(argument: string | undefined, options: DevOp
     });
     const { connectAddress = "", sqlAddress = "", consoleAddress = "" } = node;
     const source = await DevSource.open(connectAddress, config);
-    const ignoresRowSecurity = options.ignoreRowSecurity === true;
+    if ((source.keptPrefix ?? description.current.name) !== description.current.name)
+      output.print(
+        "warning",
+        `The topics in ${options.directory} begin with "${source.keptPrefix}.". Delete it to get the names of production.`,
+      );
+    await using kafka = new Kafka({ ...node.clientOptions, logger: silentLogger });
     const session = new DevSession({
       source,
       output,
       sqlAddress,
       consoleAddress,
       mainSchema,
-      ignoresRowSecurity,
+      description,
+      configOf: (version) => planOf(version).config,
+      lookUp: (name) => expandVariable(name, readVariableSources(project, process.env)),
+      admin: kafka.admin(),
       signal,
     });
     // A request to a database that does not respond must not delay the stop.

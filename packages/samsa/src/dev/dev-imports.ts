@@ -1,12 +1,17 @@
 /** Keeps the SQL server's tables equal to the database's, by repeating the import after each change of their definitions. */
 
+import { type Description, descriptionFile } from "@samsa/commands/deploy";
+import type { SourcesEntity } from "@samsa/commands/sql-service";
 import {
+  defaultSpelling,
   getJsonField,
   postgresqlSession,
   type SqlRestClient,
   throwIfQueryStreamError,
 } from "@samsa/commands/sql-service";
 import { messageOf } from "@samsa/env";
+import { importStatementsOf } from "./dev-declarations.ts";
+import type { DevDescription } from "./dev-description.ts";
 import type { DevOutput } from "./dev-output.ts";
 import type { DevSource } from "./dev-source.ts";
 import { nameInQueries, quotedNameInQueries, selectFirstRows } from "./first-query.ts";
@@ -21,11 +26,17 @@ const examplesMax = 10;
 export class DevImports {
   /** As of the last import; undefined before the first one. */
   tables: readonly DatabaseTable[] | undefined;
+  /** Whether the last import has failed. */
+  hasFailed = false;
   readonly #source: DevSource;
   readonly #sql: SqlRestClient;
   readonly #output: DevOutput;
   readonly #signal: AbortSignal;
-  readonly #ignoresRowSecurity: boolean;
+  readonly #description: DevDescription;
+  /** The statements of the last import. */
+  #statements: string | undefined;
+  /** The names of the SQL server's tables, by their topics. A description can rename tables, or leave them out. */
+  #names: ReadonlyMap<string | undefined, string> = new Map();
   #version: string | undefined;
   /** When the tables are compared next, and the latest time for that. Undefined until the version changes. */
   #due: { readonly atMs: number; readonly latestMs: number } | undefined = { atMs: 0, latestMs: 0 };
@@ -37,9 +48,9 @@ export class DevImports {
     source: DevSource,
     sql: SqlRestClient,
     output: DevOutput,
-    { signal, ignoresRowSecurity }: { readonly signal: AbortSignal; readonly ignoresRowSecurity: boolean },
+    { signal, description }: { readonly signal: AbortSignal; readonly description: DevDescription },
   ) {
-    this.#ignoresRowSecurity = ignoresRowSecurity;
+    this.#description = description;
     this.#source = source;
     this.#sql = sql;
     this.#output = output;
@@ -50,7 +61,17 @@ export class DevImports {
   get imported(): readonly DatabaseTable[] {
     const isRefused = (table: string): boolean =>
       this.#warnings.some((each) => each.startsWith(`${table} is not imported`));
-    return (this.tables ?? []).filter(({ table, key, unread }) => key.length > 0 && !unread && !isRefused(table));
+    return (this.tables ?? []).flatMap((each) => {
+      const name = this.#names.get(each.topic);
+      if (name === undefined || each.key.length === 0 || each.unread || isRefused(each.table)) return [];
+      const isUsual = nameInQueries(each, this.#source.hasSchemas).join(".").toLowerCase() === name.toLowerCase();
+      return isUsual ? each : { ...each, importedAs: name };
+    });
+  }
+
+  /** Lets the next update compare the tables at once, as after a change of the description. */
+  compareSoon(): void {
+    this.#due = { atMs: 0, latestMs: 0 };
   }
 
   /** Imports the tables if they have changed. `version`: that of the catalog. Returns false if an import may be pending. */
@@ -64,19 +85,27 @@ export class DevImports {
     if (this.#due === undefined || nowMs < this.#due.atMs) return this.#due === undefined;
     this.#due = { atMs: nowMs + pollMs, latestMs: nowMs + pollMs };
     const tables = await this.#source.describeTables();
-    if (JSON.stringify(tables) !== JSON.stringify(this.tables) && !(await this.#import(tables))) return false;
+    const statements = importStatementsOf(this.#description.current, this.#source.name);
+    const isChanged = statements !== this.#statements || JSON.stringify(tables) !== JSON.stringify(this.tables);
+    this.hasFailed = isChanged && !(await this.#import(tables, statements));
+    if (this.hasFailed) return false;
     if (version !== undefined) this.#due = undefined;
     return true;
   }
 
   /** Returns false if it has failed. */
-  async #import(tables: readonly DatabaseTable[]): Promise<boolean> {
-    const { name, hasSchemas } = this.#source;
-    const options = `keep_schemas 'true'${this.#ignoresRowSecurity ? ", ignore_row_security 'true'" : ""}`;
-    const statement = `IMPORT FOREIGN SCHEMA ALL FROM SERVER ${name}${hasSchemas ? ` OPTIONS (${options})` : ""};`;
+  async #import(tables: readonly DatabaseTable[], statement: string): Promise<boolean> {
+    const { hasSchemas } = this.#source;
+    const withOwnAdvice = (text: string): string =>
+      text.replace(rowSecurityAdvice, (advice) =>
+        this.#description.state === "saved" ? `${advice}, in ${descriptionFile}` : "start with --ignore-row-security",
+      );
     await this.#dropSecured(tables);
     try {
-      const entities = tables.length === 0 ? [] : await this.#sql.execute(statement, postgresqlSession, this.#signal);
+      const entities =
+        tables.length === 0 || statement === ""
+          ? []
+          : await this.#sql.execute(statement, postgresqlSession, this.#signal);
       this.#warnings = entities.flatMap(warningsOf).map(withOwnAdvice);
     } catch (error) {
       this.#signal.throwIfAborted();
@@ -86,7 +115,10 @@ export class DevImports {
       return false;
     }
     const before = this.tables ?? tables;
+    const [listed] = await this.#sql.execute("SHOW TABLES;", postgresqlSession, this.#signal);
+    this.#names = new Map((listed as SourcesEntity).tables?.map(({ topic, name }) => [topic, defaultSpelling(name)]));
     this.tables = tables;
+    this.#statements = statement;
     await this.#dropGone(tables);
     const nameOf = (table: DatabaseTable): string => nameInQueries(table, hasSchemas).join(".");
     const changes = describeChanges(before, tables, nameOf);
@@ -112,9 +144,11 @@ export class DevImports {
 
   /** A migration can enable the row-level security of a table that is already imported. */
   async #dropSecured(tables: readonly DatabaseTable[]): Promise<void> {
-    if (this.#ignoresRowSecurity) return;
     const secured = this.#copied.filter(
-      (earlier) => !earlier.row_security && tables.some((each) => each.table === earlier.table && each.row_security),
+      (earlier) =>
+        !earlier.row_security &&
+        !ignoresRowSecurity(this.#description.current, earlier) &&
+        tables.some((each) => each.table === earlier.table && each.row_security),
     );
     this.#copied = this.#copied.filter((each) => !secured.includes(each));
     for (const table of secured) await this.#drop(table);
@@ -154,8 +188,13 @@ const repeatsChange = /no longer reads the table|is no longer in the database|is
 /** A page has no use for the changes of a table without a key. */
 const streamAdvice = /, or read its changes with CREATE STREAM.*(?=\.$)/;
 
-const withOwnAdvice = (text: string): string =>
-  text.replace(/import it with OPTIONS \(ignore_row_security .*? for all tables/, "start with --ignore-row-security");
+const rowSecurityAdvice = /import it with OPTIONS \(ignore_row_security .*? for all tables/;
+
+function ignoresRowSecurity({ imports }: Description, { table }: DatabaseTable): boolean {
+  const entries = imports.flatMap(({ withoutPolicies }) => withoutPolicies?.value.value.toLowerCase().split(",") ?? []);
+  const names = ["true", table, table.slice(table.indexOf(".") + 1)].map((name) => name.toLowerCase());
+  return entries.some((entry) => names.includes(entry.trim()));
+}
 
 function warningsOf(entity: unknown): string[] {
   const warnings = getJsonField(entity, "warnings");

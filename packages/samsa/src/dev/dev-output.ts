@@ -3,6 +3,8 @@ import { escapeControlsKeepingLines, type Terminal } from "@samsa/commands/termi
 
 const labels = {
   database: "Database",
+  described: "Described",
+  applied: "Applied",
   waiting: "Waiting",
   progress: "Copying",
   warning: "Warning",

@@ -1,17 +1,22 @@
 /**
  * Follows a project's database until it is stopped: creates the connector when the database has what it needs, starts it
- * again after a failure, repeats the import, and prints what happens.
+ * again after a failure, repeats the import, applies the description, and prints what happens.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Admin } from "@samsa/client";
 import { isUserFacingError } from "@samsa/commands/calling";
 import {
+  type ConnectorConfig,
   connectorFailureReasons,
   formatSnapshotProgress,
   type ListedConnector,
   mostSevereConnectorState,
 } from "@samsa/commands/connect-service";
+import type { Description, VariableLookup } from "@samsa/commands/deploy";
 import { SqlRestClient } from "@samsa/commands/sql-service";
 import { backoffMs } from "@samsa/env";
+import { DevDeclarations } from "./dev-declarations.ts";
+import type { DevDescription } from "./dev-description.ts";
 import { DevImports } from "./dev-imports.ts";
 import type { DevOutput } from "./dev-output.ts";
 import { DevProblems } from "./dev-problems.ts";
@@ -25,7 +30,11 @@ export interface DevSessionOptions {
   readonly sqlAddress: string;
   readonly consoleAddress: string;
   readonly mainSchema: string;
-  readonly ignoresRowSecurity: boolean;
+  readonly description: DevDescription;
+  /** Returns the settings of the source for a version of the description. */
+  readonly configOf: (description: Description) => ConnectorConfig;
+  readonly lookUp: VariableLookup;
+  readonly admin: Admin;
   readonly signal: AbortSignal;
 }
 
@@ -38,15 +47,21 @@ const restartPauses = { min: 2000, max: 30_000 };
 export class DevSession {
   readonly #options: DevSessionOptions;
   readonly #imports: DevImports;
+  readonly #declarations: DevDeclarations;
   readonly #problems: DevProblems;
-  #phase: "without connector" | "first copy" | "live" | "interrupted" = "without connector";
+  #phase: "without connector" | "first copy" | "with outdated settings" | "live" | "interrupted" = "without connector";
+  /** The version of the description that the connector and the import have. */
+  #followed: Description;
   /** Since it was last live. */
   #restarts = 0;
 
   constructor(options: DevSessionOptions) {
     const { source, sqlAddress, output } = options;
     this.#options = options;
-    this.#imports = new DevImports(source, new SqlRestClient(sqlAddress), output, options);
+    const sql = new SqlRestClient(sqlAddress);
+    this.#followed = options.description.current;
+    this.#imports = new DevImports(source, sql, output, options);
+    this.#declarations = new DevDeclarations({ ...options, sql, connector: source.name });
     this.#problems = new DevProblems(source, output);
   }
 
@@ -75,11 +90,13 @@ export class DevSession {
   }
 
   async #step(): Promise<void> {
-    const { source, output } = this.#options;
-    if (this.#phase === "without connector") {
+    const { source, output, description } = this.#options;
+    this.#followDescription();
+    if (this.#phase === "without connector" || this.#phase === "with outdated settings") {
       if (!(await this.#isDatabaseUsable())) return;
       await source.create();
-      this.#phase = "first copy";
+      description.saveFirstVersion(source.connectorClass);
+      this.#phase = this.#phase === "without connector" ? "first copy" : "interrupted";
     }
     const connector = await source.status();
     if (connector === undefined) {
@@ -93,12 +110,27 @@ export class DevSession {
     const version = connector.progress?.catalog_version;
     if (state !== "RUNNING" || (source.hasSchemas && version === undefined)) return;
     const isImported = await this.#imports.update(version);
+    // A view can be what makes an import fail. Its new version then has to come first.
+    const { tables, hasFailed } = this.#imports;
+    if (hasFailed || (isImported && tables?.length))
+      await this.#declarations.update(this.#followed, hasFailed || tables);
     if (isImported && this.#phase !== "live") await this.#finishCopy();
   }
 
+  #followDescription(): void {
+    const { source, description, configOf } = this.#options;
+    description.refresh();
+    if (description.current === this.#followed) return;
+    this.#followed = description.current;
+    this.#imports.compareSoon();
+    if (!source.configure(configOf(this.#followed))) return;
+    const wasReady = this.#phase !== "without connector" && this.#phase !== "first copy";
+    this.#phase = wasReady ? "with outdated settings" : "without connector";
+  }
+
   async #isDatabaseUsable(): Promise<boolean> {
-    const { source, output } = this.#options;
-    const errors = await source.check();
+    const { source, output, description } = this.#options;
+    const errors = await source.check(description.state === "saved" ? "file" : "options");
     if (errors.length === 0) return true;
     output.wait(`The database cannot be used yet:${errors.map((error) => `\n  ${error}`).join("")}`);
     await this.#pause(checkIntervalMs);

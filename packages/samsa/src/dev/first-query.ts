@@ -4,7 +4,8 @@ import type { DatabaseTable } from "./table-changes.ts";
 const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 /** The parts of a table's name in queries. In MySQL, the schema is the database. */
-export function nameInQueries({ table }: DatabaseTable, hasSchemas: boolean): string[] {
+export function nameInQueries({ table, importedAs }: DatabaseTable, hasSchemas: boolean): string[] {
+  if (importedAs !== undefined) return [importedAs];
   const dot = table.indexOf(".");
   const [schema, name] = [table.slice(0, dot), table.slice(dot + 1)];
   return hasSchemas && schema !== "public" ? [schema, name] : [name];

@@ -1,10 +1,16 @@
 /** The connector that `samsa dev` creates. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { parseDescription } from "@samsa/commands/deploy";
+import { printFirstDescription } from "./first-description.ts";
 import { planSource, type SourcePlan, type TableSelection, withOptionNames } from "./source-plan.ts";
 
 const plan = (url: string, selection: TableSelection = {}): SourcePlan =>
-  planSource(new URL(url), selection, (path) => `text of ${path}`);
+  planSource(
+    new URL(url),
+    parseDescription(printFirstDescription("shop", "postgresql", new URL(url), selection)),
+    (path) => `text of ${path}`,
+  );
 
 test("the stored configuration has neither the password nor a key, and its slot is temporary", () => {
   const { config, secrets, mainSchema } = plan(
@@ -49,4 +55,16 @@ test("Supabase's own schemas are left out only there, and only without --schema"
   assert.match(plan(supabase).config["schema.exclude.list"] ?? "", /^auth,/);
   for (const { config } of [plan("postgres://db/x"), plan(supabase, { schema: ["auth"] })])
     assert.equal(config["schema.exclude.list"], undefined);
+});
+
+test("the topics have the names of production, whose connection and slot do not apply", () => {
+  const sourceConfig = {
+    url: "postgres://prod/x",
+    "database.password": "p",
+    "slot.name": "s",
+    "decimal.handling.mode": "double",
+  };
+  const { config } = planSource(new URL("postgres://db/x"), { name: "shop", sourceConfig }, String);
+  assert.deepEqual([config["topic.prefix"], config["decimal.handling.mode"]], ["shop", "double"]);
+  assert.doesNotMatch(JSON.stringify(config), /prod\/|database\.password|slot\.name/);
 });

@@ -1,6 +1,7 @@
 /** The connector of `samsa dev`: that of `samsa connect copy`, with a temporary slot and without stored secrets. */
 import { StartError } from "@samsa/commands/calling";
 import { type ConnectorConfig, planCopy } from "@samsa/commands/connect-service";
+import type { Description } from "@samsa/commands/deploy";
 
 export interface SourcePlan {
   /** It refers to the secrets by their names. */
@@ -25,30 +26,48 @@ const supabaseSchemas = "auth,storage,_?realtime,supabase_.*,vault,pgsodium,net,
 /** Its command line uses this port for the local database. */
 const isSupabase = ({ hostname, port }: URL): boolean => /\.supabase\.com?$/.test(hostname) || port === "54322";
 
-/** `readFile` returns the text of a certificate that the URL names. Throws `StartError`. */
-export function planSource(given: URL, selection: TableSelection, readFile: (path: string) => string): SourcePlan {
+/** The settings that choose tables and columns, as a description has them. Throws `StartError`. */
+export function selectionSettings(url: URL, selection: TableSelection): ConnectorConfig {
   const { schema: schemas = [], exclude = [], column = [], excludeColumn = [] } = selection;
-  const isPostgres = given.protocol === "postgres:";
-  if (!isPostgres && schemas.length > 0)
+  if (url.protocol !== "postgres:" && schemas.length > 0)
     throw new StartError("--schema needs PostgreSQL. In MySQL and MariaDB, the URL names the database.");
+  return {
+    ...(exclude.length > 0 && { "table.exclude.list": exclude.map(tablePatternOf).join() }),
+    ...(column.length > 0 && { "column.include.list": column.map(columnPatternOf).join() }),
+    ...(excludeColumn.length > 0 && { "column.exclude.list": excludeColumn.map(columnPatternOf).join() }),
+    ...(schemas.length > 0 && { "schema.include.list": schemas.map(patternOf).join() }),
+  };
+}
+
+/** A hosted database has these schemas also where the project's local one lacks some. */
+export function providerSettings(url: URL, selection: TableSelection): ConnectorConfig {
+  if (!isSupabase(url) || selection.schema?.length) return {};
+  return { "schema.exclude.list": supabaseSchemas, "optional.exclusions": supabaseSchemas };
+}
+
+/** These settings of a description are about the database of production. */
+const ofProduction = /^(?:url$|database\.(?!(?:in|ex)clude\.list$)|slot\.|publication\.)/;
+
+/** `readFile` returns the text of a certificate that the URL names. */
+export function planSource(
+  given: URL,
+  { name, sourceConfig }: Pick<Description, "name" | "sourceConfig">,
+  readFile: (path: string) => string,
+): SourcePlan {
+  const isPostgres = given.protocol === "postgres:";
   const { url, certificates } = isPostgres ? takeCertificates(given, readFile) : { url: given, certificates: {} };
   const secretSettings = Object.entries({ url: url.href, ...certificates });
   const variableOf = (setting: string): string => `SAMSA_DEV_${setting.replace("database.", "").toUpperCase()}`;
   const settings = {
-    "topic.prefix": "dev",
     "producer.override.compression.type": "lz4",
-    "snapshot.on.lost.position": "true",
     // The connector of an earlier start can be stored without it.
     "skip.migration.tables": "true",
-    "optional.exclusions": supabaseSchemas,
-    ...(exclude.length > 0 && { "table.exclude.list": exclude.map(tablePatternOf).join() }),
-    ...(column.length > 0 && { "column.include.list": column.map(columnPatternOf).join() }),
-    ...(excludeColumn.length > 0 && { "column.exclude.list": excludeColumn.map(columnPatternOf).join() }),
+    ...Object.fromEntries(Object.entries(sourceConfig).filter(([setting]) => !ofProduction.test(setting))),
+    "topic.prefix": name,
+    "snapshot.on.lost.position": "true",
     ...(isPostgres && { "slot.temporary": "true", "skip.unreadable.tables": "true", "outbox.topics": "*" }),
-    ...(schemas.length > 0 && { "schema.include.list": schemas.map(patternOf).join() }),
-    ...(schemas.length === 0 && isSupabase(url) && { "schema.exclude.list": supabaseSchemas }),
   };
-  const { config } = planCopy({ name: "dev", url: url.href, targets: [], settings }).source;
+  const { config } = planCopy({ name, url: url.href, targets: [], settings }).source;
   return {
     config: {
       ...config,

@@ -6,6 +6,9 @@ import { formatCommaList } from "@samsa/env";
 export interface DatabaseTable {
   /** As `schema.table`. */
   readonly table: string;
+  readonly topic?: string;
+  /** The name of its copy, if a description has chosen another one than the table's. */
+  readonly importedAs?: string;
   /** It changes when the table is dropped and created again. MySQL has none. */
   readonly id?: number;
   readonly columns: readonly { readonly name: string; readonly formerNames?: readonly string[] }[];

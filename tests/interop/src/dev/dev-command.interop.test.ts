@@ -90,7 +90,7 @@ test("a project goes live, follows a migration and a dropped database, and a kil
   await eventuallyEquals(() => slotsOf("short"), []);
   await eventuallyEquals(() => processes.filter(isRunning), [], 20_000);
   assert.equal(await publicationCount("short"), 0);
-  assert.deepEqual(readdirSync(project.directory).sort(), [".env", "first.mjs", "node_modules"]);
+  assert.deepEqual(readdirSync(project.directory).sort(), [".env", "first.mjs", "node_modules", "samsa.sql"]);
   assert.deepEqual(readdirSync(project.temporaryDirectory), []);
   assert.doesNotMatch(project.daemon.output(), new RegExp(`${password}|Kafka|KAFKA|ERROR`));
 });
@@ -368,19 +368,47 @@ test("--directory keeps a view, which gets the changes since the last stop", asy
   assert.deepEqual(await project.db.live`SELECT n FROM total`.read({ fresh: true }), [{ n: 9 }]);
 });
 
-test("a table that gets row-level security is dropped, and two flags admit it and other accounts", async () => {
+test("a table that gets row-level security is dropped, until samsa.sql admits it; a flag admits other accounts", async () => {
   await using project = await createProject("secured", `${seed} CREATE TABLE notes (id int PRIMARY KEY)`);
   project.start();
   await project.printed(/Ready: 2 tables/);
   using tasks = followTitles(project);
   await eventuallyEquals(tasks.state, [{ title: "Mow" }]);
   await execute(urlOf("secured"), `ALTER TABLE "Task" ENABLE ROW LEVEL SECURITY`);
-  await project.printed(/Warning: public.Task is not imported. .* start with --ignore-row-security.\n/);
+  await project.printed(/Warning: public.Task is not imported. .*ignore_row_security.*, in samsa.sql.\n/);
   await eventuallyEquals(() => /does not exist/.test(String(tasks.state())), true);
   await project.daemon.end("SIGINT");
-  project.start("--ignore-row-security", "--all-accounts");
+  await project.spawn("--ignore-row-security").printed(/samsa.sql decides what is copied.*\n {2}ignore_row_security/);
+  project.editDescription((text) => text.replace("'true'", "'true', ignore_row_security 'Task'"));
+  project.start("--all-accounts");
   await project.printed(/Ready: 2 tables/);
   assert.ok(keepsConnection(project.port, nobody));
+});
+
+test("it writes samsa.sql with the names of production, and follows its views, exclusions and errors", async () => {
+  await using project = await createProject("described", `${seed} ALTER TABLE "Task" ADD pin text DEFAULT '1234'`);
+  writeFileSync(join(project.directory, "package.json"), '{ "name": "@acme/To-Do" }');
+  writeFileSync(join(project.directory, "samsa.yaml"), "topics:\n  to_do.payments:\n    partitions: 3\n");
+  project.start("--exclude-column", "Task.mood");
+  await project.printed(/Described: samsa.sql is new. It describes the application to_do,.*Ready: 1 table/s);
+  const view = 'CREATE MATERIALIZED VIEW listed AS SELECT * FROM "Task";';
+  const sink = `CREATE SINK CONNECTOR "to_do.hook" WITH ("connector.class" = 'http', topics = 'to_do.listed', url = 'http://127.0.0.1:1');`;
+  project.editDescription((text) => `${text}${view}\n${sink}\n`);
+  await project.printed(/Applied: create view listed\nWarning: The sink to_do.hook does not run here/);
+  using listed = follow(project.db.live`SELECT * FROM listed`);
+  await eventuallyEquals(listed.state, [{ id: 1, title: "Mow", pin: "1234" }]);
+  await using kafka = new Kafka({ brokers: `127.0.0.1:${project.port + 3}` });
+  const topics = (await kafka.admin().topics.list())
+    .map(({ name }) => name)
+    .filter((name) => name.startsWith("to_do."));
+  assert.deepEqual(topics.sort(), ["to_do.listed", "to_do.payments", "to_do.public.Task"]);
+
+  project.editDescription((text) => text.replace("SELECT *", "SELECT * *"));
+  await project.printed(/Warning: samsa.sql: Line \d+, column/);
+  project.editDescription((text) => text.replace("SELECT * *", "SELECT *").replace("mood'", "mood,public.Task.pin'"));
+  await eventuallyEquals(listed.state, [{ id: 1, title: "Mow" }], 60_000);
+  project.editDescription((text) => text.replace(view, ""));
+  await project.printed(/Applied: drop view listed/);
 });
 
 test("only the listed columns are copied, and an exclusion that matches nothing copies nothing", async () => {

@@ -52,6 +52,11 @@ export class DevProject implements AsyncDisposable {
     this.#seen = 0;
   }
 
+  editDescription(edit: (text: string) => string): void {
+    const path = join(this.directory, "samsa.sql");
+    writeFileSync(path, edit(readFileSync(path, "utf8")));
+  }
+
   /** Waits for output after that of the last call. */
   async printed(pattern: RegExp): Promise<void> {
     const rest = (): string => this.daemon.output().slice(this.#seen);
