@@ -12,6 +12,10 @@ export const allClusterCommands: Readonly<Record<string, ClusterCommand>> = {
     description: "manage connectors, which copy data into and out of Kafka",
     load: () => import("./commands/connect.ts"),
   },
+  deploy: {
+    description: "make a cluster run the tables, views and sinks of your project's samsa.sql",
+    load: () => import("./commands/deploy.ts"),
+  },
   gateway: {
     description: "run a gateway that connects clients in web pages to the cluster",
     example: "samsa gateway --max-connections 100",

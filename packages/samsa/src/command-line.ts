@@ -62,6 +62,7 @@ export async function buildCommandLine(
     .configureOutput({ outputError: (text, write) => write(inOneSentence(text)) });
   addStart(program);
   addDev(program);
+  addSetup(program);
   addStorage(program);
   addSecurity(program);
   addDumpLog(program);
@@ -181,6 +182,26 @@ function addDev(program: Command): void {
       await run(url, options);
       await processTerminal.waitForDrain?.();
       process.exit();
+    });
+}
+
+function addSetup(program: Command): void {
+  program
+    .command("setup")
+    .description("prepare this machine for an application: a node with TLS, its keys, systemd units and backups")
+    .argument("<application>", "its name, as that of the source in its samsa.sql")
+    .option("--host <name>", "the host name or address under which the application reaches this machine")
+    .option(
+      "--database <url>",
+      "its PostgreSQL database with the owner of the tables, as postgres://OWNER@HOST/DATABASE",
+    )
+    .option("--backup <location>", "a bucket for the hourly backups, instead of /var/backups/samsa")
+    .option("--port <number>", "the first port of the broker instead of 9092; the next two are used too", count)
+    .option("--override <key=value>", "a setting for the node's file; may be repeated", collect)
+    .option("--root <folder>", "write all files below this folder, and install no user and no unit", path)
+    .action(async (application: string, options) => {
+      const { runSetupCommand: run } = await import("./commands/setup.ts");
+      await run(application, options);
     });
 }
 

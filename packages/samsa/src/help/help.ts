@@ -4,6 +4,7 @@ import type { Command } from "commander";
 
 const commandsByTask: Readonly<Record<string, readonly string[]>> = {
   "Everyday:": ["start", "dev", "topics", "produce", "consume", "groups", "health", "status", "console"],
+  "To production:": ["setup", "deploy"],
   "Applications and data:": [
     "streams",
     "queues",
@@ -35,6 +36,7 @@ const commandsByTask: Readonly<Record<string, readonly string[]>> = {
 const examples = [
   "samsa start --brokers 3",
   "samsa dev --exclude audit_log",
+  "samsa setup shop --host samsa.example.com --root ./machine",
   "samsa security init ./secure --host kafka.example.com",
   "samsa security certificate shop --directory ./secure",
   "samsa storage random-uuid",

@@ -5,7 +5,7 @@
  * Invariant: files with a private key can only be read by their owner.
  */
 import { X509Certificate } from "node:crypto";
-import { mkdir, readdir, readFile, rename, writeFile } from "node:fs/promises";
+import { chown, mkdir, readdir, readFile, rename, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { StartError } from "@samsa/commands/calling";
 import { createRealWorld, silentLogger } from "@samsa/env";
@@ -35,7 +35,9 @@ export async function writeSecurityFiles(request: SecurityFilesOptions): Promise
   const { directory, hosts, nodes: machines = [], port } = request;
   const nodes = planSecureNodes(request).map((node) => ({
     ...node,
-    ...validateServerProperties(new Map([...node.settings, ["log.dirs", join(node.folder, "data")]])),
+    ...validateServerProperties(
+      new Map([...node.settings, ["log.dirs", request.dataDirectory ?? join(node.folder, "data")]]),
+    ),
   }));
   await mkdir(directory, { recursive: true, mode: 0o700 });
   const world = createRealWorld({ logger: silentLogger });
@@ -131,6 +133,9 @@ function hostsIn(pem: string): string[] {
 /** Replaces the file atomically: readers see the old text or the new one. */
 async function replaceFile(path: string, text: string): Promise<void> {
   await writeFile(`${path}.tmp`, text, { mode: secretMode, flush: true });
+  // Root renews the certificate of a node that runs as another user.
+  const old = await stat(path).catch(() => undefined);
+  if (old !== undefined && process.getuid?.() === 0) await chown(`${path}.tmp`, old.uid, old.gid);
   await retryWhileInUse(() => rename(`${path}.tmp`, path));
 }
 

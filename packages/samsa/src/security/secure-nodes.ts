@@ -30,6 +30,8 @@ export interface SecurityFilesOptions {
   readonly nodes?: readonly string[] | undefined;
   /** The absolute path of a node's folder on its machine; by default where it is written. */
   readonly nodeDirectory?: string | undefined;
+  /** The log directory of a single node, if that is not beside its other files. */
+  readonly dataDirectory?: string | undefined;
   readonly overrides?: readonly Setting[] | undefined;
 }
 
@@ -56,7 +58,7 @@ export function planSecureNodes(request: SecurityFilesOptions): SecureNode[] {
     const pathOf = (name: string) =>
       nodeDirectory === undefined ? join(folder, name) : posix.join(nodeDirectory, name);
     const files: Setting[] = [
-      ["log.dirs", pathOf("data")],
+      ["log.dirs", request.dataDirectory ?? pathOf("data")],
       ["ssl.keystore.type", "PEM"],
       ["ssl.keystore.location", pathOf("node.pem")],
       ["ssl.truststore.type", "PEM"],

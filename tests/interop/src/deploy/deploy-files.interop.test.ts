@@ -1,6 +1,6 @@
 /** The alerts and the systemd unit of deploy/. `metrics.interop.test.ts` runs the queries against real nodes. */
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -82,8 +82,7 @@ test("systemd-analyze reports no problem in Samsa's unit file", async () => {
   // It exits with 0 for unknown keys.
   const { stdout, stderr } = await run("systemd-analyze", [
     "verify",
-    join(deploy, "samsa.service"),
-    join(deploy, "samsa-standby.service"),
+    ...readdirSync(deploy).flatMap((name) => (/\.(?:service|timer)$/.test(name) ? join(deploy, name) : [])),
   ]);
   assert.deepEqual(
     `${stdout}${stderr}`.split("\n").filter((line) => line.includes("samsa")),

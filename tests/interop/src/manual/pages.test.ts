@@ -55,7 +55,7 @@ test("each guide has tested steps, unless it is listed here", () => {
     "streams-examples",
     "testing",
   ];
-  const needOtherSystems = ["compose", "docker", "platforms", "production", "apache-kafka", "copies"];
+  const needOtherSystems = ["to-production", "compose", "docker", "platforms", "production", "apache-kafka", "copies"];
   const withoutSteps = ["capacity", "concepts", "glossary", "health", "other-clients", "server-access"];
   const runAsDrills = ["standby"];
   const listed = [...examplesInOtherTests, ...runAsDrills, ...needOtherSystems, ...withoutSteps];

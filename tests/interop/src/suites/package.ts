@@ -1,6 +1,6 @@
 /** The suites of the package, the image, the manual and deployments. */
 import { allRuntimes } from "../install.ts";
-import { covering, type Suite } from "./suite.ts";
+import { both, covering, type Suite } from "./suite.ts";
 
 const packageUsers: Suite["needs"] = ["node-20", "node-22", "bun", "deno", "python", "franz"];
 
@@ -68,6 +68,10 @@ export const packageSuites: readonly Suite[] = [
   ...covering(
     ["packages/samsa/src/security", "packages/servers/src/http-security", "docs/operate/security.md"],
     [{ name: "teams", needs: ["ip"] }],
+  ),
+  ...covering(
+    ["packages/commands/src/deploy", "packages/samsa/src/setup", "packages/client/src/application", "deploy"],
+    [{ name: "deploy-application", needs: ["postgres-server"], brokers: both, short: { only: /^(?!a later)/ } }],
   ),
   ...covering(
     ["deploy"],

@@ -1,0 +1,80 @@
+/** Writes the certificates, the settings and the units of a machine. A file that exists stays, because users edit them. */
+import { existsSync } from "node:fs";
+import { chmod, mkdir, readFile, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { StartError } from "@samsa/commands/calling";
+import { isLoopback } from "@samsa/servers/open-listener";
+import { installedPackageDirectory } from "@samsa/servers/package-paths";
+import { writeSecurityFiles } from "../security/secure-files.ts";
+import { coresKey } from "../settings/samsa-keys.ts";
+import { type MachinePaths, timerNames } from "./machine.ts";
+
+export interface NodeRequest {
+  readonly host: string;
+  readonly port: number;
+  readonly overrides: readonly (readonly [string, string])[];
+}
+
+const unitNames = ["samsa.service", ...timerNames.flatMap((timer) => [timer, timer.replace(".timer", ".service")])];
+
+export const hasNodeFiles = ({ settings }: MachinePaths): boolean => existsSync(join(settings, "server.properties"));
+
+/** Rejects with `StartError`. Resolves with the warnings about settings. */
+export async function writeNodeFiles(
+  paths: MachinePaths,
+  { host, port, overrides }: NodeRequest,
+): Promise<readonly string[]> {
+  const dataDirectory = join(paths.state, "data");
+  if (existsSync(dataDirectory))
+    throw new StartError(
+      `${dataDirectory} exists, but ${paths.settings} has no server.properties for it. Move one of them.`,
+    );
+  for (const folder of [paths.settings, paths.state]) await mkdir(folder, { recursive: true });
+  // The service's user must reach its files. Each file with a secret has its own mode.
+  await chmod(paths.settings, 0o755);
+  const own: [string, string][] = [
+    ["samsa.servers", "sql,connect"],
+    // The worker and the console stay on this machine. A deploy reaches the worker through the SQL server.
+    ["samsa.sql.host", isLoopback(host) ? host : host.includes(":") ? "::" : "0.0.0.0"],
+    // Each further broker would need its ports in the firewall, and SQL and the worker need cores too.
+    [coresKey, "1"],
+  ];
+  return writeSecurityFiles({
+    directory: paths.settings,
+    dataDirectory,
+    hosts: [host],
+    port,
+    overrides: [...own, ...overrides],
+  });
+}
+
+/** `address`: that of the listener for certificates. `location` replaces that of an earlier run. */
+export async function writeUnits(paths: MachinePaths, address: string, location: string | undefined): Promise<void> {
+  const { root, units, defaults, backups } = paths;
+  for (const folder of [units, defaults]) await mkdir(folder, { recursive: true });
+  await mkdir(dirname(backups), { recursive: true });
+  await mkdir(backups, { recursive: true, mode: 0o700 });
+  for (const name of unitNames.filter((each) => !existsSync(join(units, each)))) {
+    const text = await readFile(join(deployDirectory(), name), "utf8");
+    const moved = text.replaceAll(/(?<=[ =]-?)\/(?:etc|var)\//g, (start) => join(root, start));
+    await writeFile(join(units, name), moved, { mode: 0o644 });
+  }
+  const file = join(defaults, "samsa-backup");
+  const earlier = existsSync(file)
+    ? await readFile(file, "utf8")
+    : `SAMSA_BOOTSTRAP_SERVER=${address}\nSAMSA_BACKUP=${backups}\n`;
+  const text =
+    location === undefined
+      ? earlier
+      : `${earlier.replace(/^SAMSA_BACKUP=.*\n?/m, "").trimEnd()}\nSAMSA_BACKUP=${location}\n`;
+  // It also gets the keys of a bucket.
+  await writeFile(file, text, { mode: 0o600 });
+}
+
+function deployDirectory(): string {
+  const installed = installedPackageDirectory();
+  return installed === undefined
+    ? fileURLToPath(new URL("../../../../deploy", import.meta.url))
+    : join(installed, "../deploy");
+}
