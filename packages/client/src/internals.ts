@@ -114,6 +114,7 @@ export type { FencedWriter, FencedWriterOptions, RecordToAppend } from "./produc
 export { kafkajsLegacyHash } from "./producer/partitioners/kafkajs-legacy-hash.ts";
 export { partitionByKey, partitionerNames, resolvePartitioner } from "./producer/partitioners/partitioner.ts";
 export type { AtomicWriteRecord } from "./producer/placing/encoded-record.ts";
+export { isLegalTopicName } from "./producer/placing/encoded-record.ts";
 export { topicSizeLimits } from "./producer/producer-options.ts";
 export type { BatchSettings } from "./producer/sending/producer-batch.ts";
 export { describeFence, isSameEpoch, SharedFence } from "./producer/shared-fence.ts";

@@ -23,18 +23,16 @@ type Headers = RecordToSend<never, never>["headers"];
 const topicCharactersMax = 249;
 const legalTopic = /^[a-zA-Z0-9._-]+$/;
 
+export function isLegalTopicName(name: string): boolean {
+  return name.length <= topicCharactersMax && legalTopic.test(name) && name !== "." && name !== "..";
+}
+
 /**
  * Throws KafkaError BAD_VALUE if the topic name is invalid. Brokers would reject a whole metadata request because of
  * it.
  */
 export function checkTopicName(topic: unknown): void {
-  const isLegal =
-    typeof topic === "string" &&
-    topic.length <= topicCharactersMax &&
-    legalTopic.test(topic) &&
-    topic !== "." &&
-    topic !== "..";
-  if (isLegal) return;
+  if (typeof topic === "string" && isLegalTopicName(topic)) return;
   const shown = typeof topic === "string" ? JSON.stringify(topic.slice(0, topicCharactersMax)) : shownValue(topic);
   const rule = `letters, digits, dots, underscores and hyphens, ${topicCharactersMax} at most`;
   throw new KafkaError("BAD_VALUE", `invalid topic name ${shown}: expected ${rule}`);

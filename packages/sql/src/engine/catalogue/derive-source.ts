@@ -21,7 +21,12 @@ import { planTimestampColumn } from "../../language/planning/row-time.ts";
 import { asAssigned } from "../../language/postgresql/binding/row-expressions.ts";
 import type { DefaultFormats } from "../../language/settings/settings.ts";
 import { versionOf } from "../../language/settings/statement-version.ts";
-import { columnsWithRole, type DataSource, type SourceColumn } from "../../language/sources/source.ts";
+import {
+  changeEventsReadOnlyMessage,
+  columnsWithRole,
+  type DataSource,
+  type SourceColumn,
+} from "../../language/sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
 import type { InsertSelect } from "../../language/statements/insert.ts";
@@ -149,7 +154,7 @@ export function planInsert(insert: InsertSelect, target: DataSource, context: Pl
   const { into, query } = insert;
   requireWritable(target, into);
   if (target.envelope !== undefined)
-    throw new StatementError(into, `${target.name} is read-only, because it has an ENVELOPE.`, "wrong_object_type");
+    throw new StatementError(into, changeEventsReadOnlyMessage(target), "wrong_object_type");
   if (target.kind === "TABLE")
     throw new StatementError(into, `INSERT INTO … SELECT requires a stream, but ${target.name} is a table.`);
   const plan = planSelect(query, context, target.name);

@@ -222,6 +222,11 @@ export function readOnlyReason({ view }: Pick<DataSource, "view">): string {
   return view === undefined ? "it was created with CREATE SOURCE" : "it is a materialized view";
 }
 
+/** For a source with an envelope, such as an imported table. */
+export function changeEventsReadOnlyMessage({ name }: Pick<DataSource, "name">): string {
+  return `${name} is read-only, because its rows are copied from a database. Write to that database instead.`;
+}
+
 export interface ViewIndex {
   /** It comes from the number of its statement, so that an index with a reused name is built again. */
   readonly id: number;

@@ -25,6 +25,7 @@ import { dialectOf, postgresqlVersion } from "../../language/settings/statement-
 import { columnsAsWritten } from "../../language/sources/field-names.ts";
 import { fieldNamesOf } from "../../language/sources/record-fields.ts";
 import {
+  changeEventsReadOnlyMessage,
   columnsWithRole,
   type DataSource,
   isGeneratedKey,
@@ -157,8 +158,7 @@ export function checkSourceWritable(source: DataSource, node: SyntaxNode): void 
   const { name, isReadOnly, columns, window, envelope } = source;
   if (isReadOnly)
     throw new StatementError(node, `${name} is read-only, because ${readOnlyReason(source)}.`, "wrong_object_type");
-  if (envelope !== undefined)
-    throw new StatementError(node, `${name} is read-only, because it has an ENVELOPE.`, "wrong_object_type");
+  if (envelope !== undefined) throw new StatementError(node, changeEventsReadOnlyMessage(source), "wrong_object_type");
   if (window !== undefined)
     throw new StatementError(node, `${name} has windowed keys, so only queries can write to it.`);
   if (columns.some(({ role }) => role === "headers" || typeof role === "object"))

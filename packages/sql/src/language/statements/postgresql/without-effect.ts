@@ -19,6 +19,8 @@ export interface StatementWithoutEffect extends SyntaxNode {
   readonly type: "without effect";
   readonly text: string;
   readonly notices: readonly string[];
+  /** The status, if the statement stands for a part of an import; "Skipped." by default. */
+  readonly status?: string;
   /** It fails with this message when its turn comes. An import ends so, after it has changed the tables that it can. */
   readonly failure?: string;
   /** Of an import: names the statements that its database needs. `samsa sql apply` then changes no table. */

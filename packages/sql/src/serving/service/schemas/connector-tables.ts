@@ -120,9 +120,10 @@ async function importSchema(statement: ImportSchema, context: ConnectorTablesCon
   if (unprepared !== undefined) notices.push(unprepared);
   if (notices.length === 0 && refusals.length === 0) return statements;
   const missingTables = missingTablesText(finished);
+  const status = `Import from ${connector} finished with warnings`;
   return [
     ...statements,
-    { type: "without effect", text, notices, ...(failure && { failure }), unprepared, missingTables, at },
+    { type: "without effect", text, status, notices, ...(failure && { failure }), unprepared, missingTables, at },
   ];
 }
 

@@ -60,7 +60,10 @@ export function importedIndexesOf(
   }
   return notices.length === 0
     ? statements
-    : [...statements, { type: "without effect", text: statement.text, notices, at }];
+    : [
+        ...statements,
+        { type: "without effect", text: statement.text, status: `Indexes of ${table.table} skipped`, notices, at },
+      ];
 }
 
 function keptOf(indexes: readonly ViewIndex[], source: DataSource): Candidate[] {

@@ -180,7 +180,7 @@ export function statementsOf(
   const notices = [outcome.type === "refused" ? `${table.table} is not imported. ${outcome.reason}` : outcome.reason];
   const old = catalogue.sources.get(name.name);
   if (outcome.type === "skipped" || old?.declaration === undefined || old.topic !== table.topic)
-    return [{ type: "without effect", text, notices, at }];
+    return [{ type: "without effect", text, status: `Table ${table.table} skipped`, notices, at }];
   // `apply --drop` would otherwise drop it.
   return [{ ...old.declaration, name, isReplacing: true, isIfNotExists: false, isFromDefinition: true, notices, at }];
 }

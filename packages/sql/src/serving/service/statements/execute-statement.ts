@@ -256,7 +256,7 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
       if (statement.restart !== undefined && (await restartSequence(statement.restart, context)))
         return { ...succeeded("sequence/execute", "ALTER SEQUENCE"), notices: [] };
       if (statement.failure !== undefined) throw new StatementError(statement, statement.failure);
-      return succeeded("statement/skip", "Skipped.");
+      return succeeded("statement/skip", statement.status ?? "Skipped.");
     case "session control": {
       const losses: string[] = [];
       return {

@@ -21,7 +21,7 @@ import { registerSchemas } from "../schemas/register-schemas.ts";
 import { requireLastingTopics } from "../topics/lasting-topics.ts";
 import { checkQueryTopics, ensureTopic, fetchQueryStartOffsets, fetchTopicIds } from "../topics/source-topics.ts";
 import { fetchHistoryStart, requireHistory, requireTableHistory } from "../views/view-history.ts";
-import { planViewTopic, requireOwnableTopic } from "../views/view-topic.ts";
+import { planViewTopic, requireLegalViewTopic, requireOwnableTopic } from "../views/view-topic.ts";
 
 export interface PrepareStatementContext {
   readonly kafka: Kafka;
@@ -58,6 +58,8 @@ export async function prepareStatement(
   const [query] = added;
   if (query !== undefined) await own.admin().cluster.requireCapability("streams groups", "A persistent query");
   const target = query === undefined ? undefined : targetOfQuery(query, catalogue);
+  const isView = target?.view !== undefined;
+  if (givenTopic && isView) requireLegalViewTopic(givenTopic.name);
   const uses = added.map((each) => topicsAccessedByQuery(each, targetOfQuery(each, catalogue) as DataSource));
   const use = { reads: [...new Set(uses.flatMap(({ reads }) => reads))], writes: uses.flatMap((each) => each.writes) };
   if (user !== undefined) await requirePermissions(user, { reads: use.reads });
@@ -73,7 +75,6 @@ export async function prepareStatement(
     throw new Error(
       `The topic ${emptyTopic} has records, so its table cannot get another key, and only in JSON can its columns change. Create another table, and fill it with INSERT … SELECT.`,
     );
-  const isView = target?.view !== undefined;
   const topic = givenTopic && isView ? await planViewTopic(kafka, givenTopic) : givenTopic;
   if (topic !== undefined) await ensureTopic(kafka, topic).catch((error: unknown) => refuse(error, topic.name, user));
   await requireLastingTopics(kafka, before, catalogue);

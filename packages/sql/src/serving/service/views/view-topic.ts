@@ -1,5 +1,6 @@
 /** Checks that a new view or table can own its topic, and chooses the partitions of a view's topic. */
 import type { Kafka } from "@samsa/client";
+import { isLegalTopicName } from "@samsa/client/internals";
 import type { SourceTopic, StatementOutcome } from "../../../engine/catalogue/catalogue-statement.ts";
 import { countTopicOffsets } from "../../../engine/topics/topic-records.ts";
 import { viewTopicSettings } from "../../../engine/topics/topic-settings.ts";
@@ -7,6 +8,14 @@ import { partitionsOf } from "../topics/source-topics.ts";
 
 /** Each stage has that many tasks, so the hundred partitions of a source would give a view several hundred. */
 const defaultPartitionsMax = 8;
+
+/** A view's topic has the view's name by default, and SQL allows more names than Kafka. */
+export function requireLegalViewTopic(name: string): void {
+  if (isLegalTopicName(name)) return;
+  throw new Error(
+    `The view's topic cannot have the name ${name}: only ASCII letters, digits, dots, underscores and hyphens are allowed. Add WITH (KAFKA_TOPIC = '…').`,
+  );
+}
 
 /** Returns the topic with its number of partitions. Rejects if it exists and would not have exactly the view's rows. */
 export async function planViewTopic(kafka: Kafka, topic: SourceTopic): Promise<SourceTopic> {
