@@ -41,10 +41,26 @@ export async function validateConfiguration(
     const found = await raceWithAbort(late.signal, check(createConnectorContext(own)), timeoutError);
     return found.map(({ setting, message }) => ({ setting, message: hide(message) }));
   } catch (error) {
-    return [{ setting: "connector.class", message: hide(messageWithCauses(error)) }];
+    return [{ setting: settingOfFailure(error, configuration.own), message: hide(messageWithCauses(error)) }];
   } finally {
     timer.cancel();
   }
+}
+
+/** The codes with which PostgreSQL and MySQL refuse a login. */
+const settingsByRefusal: ReadonlyMap<unknown, string> = new Map([
+  ["28P01", "database.password"],
+  ["28000", "database.user"],
+  ["3D000", "database.dbname"],
+  ["ER_ACCESS_DENIED_ERROR", "database.password"],
+]);
+
+/** A check that throws could not use the other system, so the error belongs to the settings of the connection. */
+function settingOfFailure(error: unknown, own: ConnectorConfiguration["own"]): string {
+  if (own.url != null) return "url";
+  if (own["database.hostname"] == null) return "connector.class";
+  const code = Error.isError(error) && "code" in error ? error.code : undefined;
+  return settingsByRefusal.get(code) ?? "database.hostname";
 }
 
 /** Sources write their records and offsets in transactions. */
