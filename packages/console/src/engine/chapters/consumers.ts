@@ -101,7 +101,8 @@ export const consumersChapter: TutorialChapter<ConsumersChapterState> = {
       stage.explain("Ada reads the next order.");
       const { offset, value } = await work();
       stage.finish("work");
-      const text = `The ${value} is made, and the broker knows it. Ada continues with entry ${offset + 1}. She has ${lagOf(committed)} orders to go.`;
+      const left = lagOf(committed) === 1 ? "1 order" : `${lagOf(committed)} orders`;
+      const text = `The ${value} is made, and the broker knows it. Ada continues with entry ${offset + 1}. She has ${left} to go.`;
       stage.explain(text, { code: commitCode, command });
     }
 

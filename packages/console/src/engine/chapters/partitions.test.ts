@@ -50,3 +50,8 @@ test("partitions chapter: the ordering exercise starts with two partitions, even
   assert.deepEqual(words(last), ["bed on, bed off, desk on", "hall on, kitchen on"]);
   assert.deepEqual(last.outcomes, { order: "right" });
 });
+
+test("partitions chapter: a lamp whose key has moved is never said to have all its entries in one partition", async () => {
+  const { last } = await play(["grow"], ["switch", "hall"], ["switch", "hall"]);
+  assert.match(last.explanation?.text ?? "", /went to partition 0. This lamp also has older entries in partition 1/);
+});

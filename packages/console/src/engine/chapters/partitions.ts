@@ -53,8 +53,8 @@ class House {
   readonly #stage: SimulationEnvironment;
   readonly #isOn = new Map<string, boolean>();
   readonly #seemsOn = new Map<string, boolean>();
-  /** The partition of the last entry for each lamp. */
-  readonly #partitionOf = new Map<string, number>();
+  /** The partitions with entries for each lamp. */
+  readonly #partitionsOf = new Map<string, Set<number>>();
   #read: { readonly partition: number; readonly offset: number }[] = [];
   #producer;
   #partitions = partitionsAtFirst;
@@ -102,7 +102,7 @@ class House {
     this.#producer = client.producer();
     this.#partitions = partitionsAtFirst;
     this.#written = 0;
-    for (const known of [this.#isOn, this.#seemsOn, this.#partitionOf]) known.clear();
+    for (const known of [this.#isOn, this.#seemsOn, this.#partitionsOf]) known.clear();
     await this.#create();
   }
 
@@ -111,25 +111,24 @@ class House {
     this.#isOn.set(lamp, isOn);
     this.#written++;
     const { partition } = await this.#producer.send(topic, { key: lamp, value: `${lamp} ${isOn ? "on" : "off"}` });
-    this.#partitionOf.set(lamp, partition);
+    this.#partitionsOf.set(lamp, new Set(this.#partitionsOf.get(lamp)).add(partition));
     return partition;
   }
 
   async switch(lamp: string): Promise<void> {
     if (!lamps.some((known) => known === lamp)) throw new Error("There is no such lamp.");
-    const before = this.#partitionOf.get(lamp);
     // What the consumer knows is out of date.
     this.#read = [];
     this.#seemsOn.clear();
     this.#stage.explain(`You switch the ${lamp} lamp.`);
     const partition = await this.#send(lamp);
-    this.#partitionOf.set(lamp, partition);
-    if (before === partition) this.#stage.finish("same");
+    const other = [...(this.#partitionsOf.get(lamp) ?? [])].find((each) => each !== partition);
+    if (other === undefined) this.#stage.finish("same");
     const state = this.#isOn.get(lamp) === true ? "on" : "off";
     this.#stage.explain(
-      before === partition
+      other === undefined
         ? `“${lamp} ${state}” went to partition ${partition}, where all entries about this lamp are. The key decides that.`
-        : `“${lamp} ${state}” went to partition ${partition}. The older entries about this lamp are still in partition ${before}.`,
+        : `“${lamp} ${state}” went to partition ${partition}. This lamp also has older entries in partition ${other}.`,
       {
         code: placing,
         command: `printf '${lamp}\\t${lamp} ${state}' | samsa produce ${topic} --reader-property parse.key=true`,
