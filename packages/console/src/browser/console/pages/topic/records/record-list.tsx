@@ -59,7 +59,7 @@ export function RecordList(props: RecordListProps) {
     // New rows below the end do not count as scrolling away from it.
     const isAtBottom =
       top + height >= scrollHeight - rowPixels / 2 || (last.current.isAtBottom && top >= last.current.top);
-    if (isAtBottom !== last.current.isAtBottom) setAtBottom(isAtBottom);
+    setAtBottom(isAtBottom);
     last.current = { ...last.current, isAtBottom, top };
     setView((before) => (before.top === top && before.height === height ? before : { top, height }));
   }, [setAtBottom]);

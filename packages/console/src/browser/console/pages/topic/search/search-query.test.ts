@@ -7,6 +7,8 @@ test("the console's search box tells a filter condition from plain search text",
   for (const text of [
     'total > 100 and city = "Oslo"',
     "total>100",
+    "key=C-2345",
+    "headers.source=shop",
     "customer.id = 42",
     "not (city = Oslo)",
     "lines[0].count >= 2",

@@ -39,7 +39,10 @@ export function toSearchRequest(search: RecordSearch | undefined): Pick<FeedInpu
 const condition =
   /^[\s(!]*(?:not\s+)?[\s(]*[\p{L}_$][\p{L}\p{N}_$.[\]-]*(?:\s+(?:=|<>)\s|\s+in\s*[[(]|\s+contains\s+["'“]|\s*(?:==|!=|[<>]=?)\s*["'“\d-]|\.(?:startsWith|endsWith|contains|exists|all)\()/iu;
 
+/** Without spaces, `status=500` may be a text in a log. The record's own parts are meant as fields. */
+const ownPartCondition = /^\s*(?:key|partition|offset|timestamp|headers\.[\w.-]+)\s*=/;
+
 /** Whether the text looks like conditions on fields, and not like a text to find. */
 export function looksLikeFieldFilter(text: string): boolean {
-  return condition.test(text);
+  return condition.test(text) || ownPartCondition.test(text);
 }

@@ -83,6 +83,11 @@ export function SearchResults({ topic, search, at, bounds, isPartial, find, ...l
             Search for it as a text
           </button>
         )}
+        {search.kind === "text" && search.text.includes("=") && found.length === 0 && !progress.isRunning && (
+          <button type="button" className="button small" onClick={() => find({ ...search, kind: "fields" })}>
+            Search by fields
+          </button>
+        )}
         <button type="button" className="button small" onClick={() => find(undefined)}>
           All records
         </button>
