@@ -7,6 +7,7 @@ export {
 export { hasSecretName, isSecretReference, withoutSecrets } from "./configuration/hidden-secrets.ts";
 export { keptDefaultsOf } from "./configuration/new-connectors.ts";
 export { type ConnectorPlugin, type ListedPlugin, PluginRegistry } from "./configuration/plugins.ts";
+export { toPostgresIdentifier } from "./configuration/samsa-defaults.ts";
 export { noSecretProviders, type SecretProviders } from "./configuration/secrets.ts";
 export { ConnectError, messageWithCauses } from "./connect-error.ts";
 export type { ComparedTable, CopiedColumn, StoredRow, TopicTableOpener } from "./connector/rows/comparable.ts";

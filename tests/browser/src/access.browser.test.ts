@@ -51,7 +51,10 @@ test("the console's permission check denies access until an ACL is added by keyb
   await checkAccessibility(page);
   await tabTo(page, "Allow it");
   await page.keyboard.press("Enter");
-  await page.getByText("alice may read every group").waitFor();
+  await page.getByText("Enter a group, or * for all.").waitFor();
+  assert(await page.getByRole("button", { name: "Add 3 ACLs" }).isDisabled());
+  await page.getByRole("dialog").getByLabel("Group", { exact: true }).fill("billing");
+  await page.getByText("alice may read group billing").waitFor();
   await checkAccessibility(page);
   await page.getByRole("button", { name: "Add 3 ACLs" }).click();
   await page.getByText("alice may read topic orders. This ACL decides:").waitFor();

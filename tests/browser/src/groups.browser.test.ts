@@ -135,7 +135,7 @@ test("a double click on the console's reset button shifts the offsets only once"
   await kafka.admin().groups.alterOffsets("twice", offsetsAt(20));
   const page = await openPage("/groups/twice/reset?to=shift&value=-2");
   await page.getByRole("button", { name: "Reset 1 partition" }).click();
-  await page.getByRole("cell", { name: "16", exact: true }).waitFor();
+  await page.getByText("Done: the group resumes at these offsets.").waitFor();
   let resets = 0;
   page.on("request", (request) => {
     if (request.url().endsWith("/resetGroup")) resets++;

@@ -54,6 +54,7 @@ const otherNeeds: Readonly<Record<string, Suite["needs"]>> = {
   chat: ["postgres-server"],
   cluster: ["kafka"],
   copies: ["postgres-server"],
+  "database-tasks": ["postgres-server"],
   "downloaded-files": ["kafka"],
   groups: ["kafka"],
   "remote-storage": ["kafka", "tiered-plug-in"],

@@ -11,7 +11,7 @@ import { openConsole } from "./console-under-test.ts";
 const folder = mkdtempSync(join(tmpdir(), "samsa-console-tables-"));
 after(() => rmSync(folder, { recursive: true }));
 const [port = 0] = await freePorts(1);
-const { kafka, openPage } = await openConsole({
+const { bootstrap, kafka, openPage } = await openConsole({
   properties: { "samsa.tables.location": folder, "samsa.tables.port": String(port) },
 });
 
@@ -21,7 +21,7 @@ test("the topic page can enable an Iceberg table for the topic", async () => {
   for (const cents of [5, 7, '"many"']) await producer.send("orders", { value: `{"<b>city":"Oslo","cents":${cents}}` });
   const page = await openPage("/topics/orders");
   await page.getByRole("button", { name: "Make it a table …" }).click();
-  await page.getByText(`samsa topics alter orders --table --tables-url http://127.0.0.1:${port}`).waitFor();
+  await page.getByText(`samsa topics alter orders --table --bootstrap-server ${bootstrap}`).waitFor();
   await checkAccessibility(page);
   await page.getByRole("button", { name: "Make it a table", exact: true }).click();
   await page.getByRole("button", { name: "Table: 3 rows" }).click();

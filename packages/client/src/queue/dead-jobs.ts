@@ -74,19 +74,25 @@ export class DeadJobs {
     this.#writer = writer;
   }
 
-  async read({ ids, jobsMax }: DeadJobsOptions, deadline: Deadline): Promise<DeadJob[]> {
+  async read({ ids, jobsMax = 100 }: DeadJobsOptions, deadline: Deadline): Promise<DeadJob[]> {
     const wanted = ids && new Set(ids);
     const jobs: DeadJob[] = [];
+    for await (const job of this.scan(deadline)) {
+      if (jobs.length >= jobsMax) break;
+      if (wanted?.has(job.id) !== false) jobs.push(job);
+    }
+    return jobs;
+  }
+
+  /** Yields all dead jobs, the oldest first. */
+  async *scan(deadline: Deadline): AsyncGenerator<DeadJob> {
     for (const range of await this.#readRanges())
       for await (const records of this.#batches(range, deadline))
         for (const record of records) {
-          if (jobs.length >= (jobsMax ?? 100)) return jobs;
           const { id, attempt, error = "", stack = null } = readJobFields(record);
-          if (wanted?.has(id) === false) continue;
           const value = record.value?.toString("utf8", 0, shownValueBytesMax) ?? null;
-          jobs.push({ id, attempts: attempt, error, stack, timestamp: record.timestamp, value });
+          yield { id, attempts: attempt, error, stack, timestamp: record.timestamp, value };
         }
-    return jobs;
   }
 
   /** Resolves with the number of removed jobs. */

@@ -190,6 +190,14 @@ export class Queue<Value, Input = never> {
     return this.#within(options, "read", (deadline) => this.#dead.read(options, deadline));
   }
 
+  /**
+   * Like `deadJobs`, for a tool that searches all of them without keeping them in memory.
+   * @internal
+   */
+  scanDeadJobs(): AsyncIterable<DeadJob> {
+    return this.#dead.scan(this.#deadline({}));
+  }
+
   /** Makes the jobs that are dead now pending again, with all their attempts. Resolves with their number. */
   redrive(options: CallOptions = {}): Promise<number> {
     return this.#within(options, "redriven", (deadline) => this.#dead.remove("all", { action: "retry" }, deadline));

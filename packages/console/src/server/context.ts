@@ -133,6 +133,13 @@ export interface EditedConnector extends NewConnector {
   readonly kept: readonly string[];
 }
 
+/** The replication slot from which a connector reads PostgreSQL's changes. */
+export interface ReplicationSlot {
+  readonly name: string;
+  /** Samsa's workers drop the slot of a deleted connector, and Kafka's leave it. */
+  readonly isDroppedWithConnector: boolean;
+}
+
 export type ConnectorAction = "resume" | "stop" | "restart" | "remove";
 
 /** A Connect worker. Its functions reject with an error for the user. */
@@ -149,6 +156,8 @@ export interface ConnectWorker {
   /** Returns the settings of a connector without its passwords. */
   read(connector: string): Promise<EditedConnector>;
   edit(requested: EditedConnector): Promise<void>;
+  /** Resolves to null unless the connector is a PostgreSQL source. */
+  slot(connector: string): Promise<ReplicationSlot | null>;
   /** Empty unless it is a database source of one of Samsa's workers. */
   copies(connector: string): Promise<readonly TableCopies[]>;
   /** Starts a verification, or polls the one with this id. */
@@ -198,6 +207,14 @@ export type SignedInUser = {
   readonly address: string;
 } & ({ readonly password: string } | { readonly token: () => Promise<string> });
 
+/** Who administers the cluster, and how. Brokers do not report that. */
+export interface Administrators {
+  /** The principals in `super.users`. */
+  readonly superUsers: readonly string[];
+  /** The listener for client certificates, and the administrator's file for it. Undefined without such a listener. */
+  readonly certificateLogin: { readonly bootstrapServers: string; readonly file: string } | undefined;
+}
+
 /** The clusters that one page shows, each below an address of its own. */
 export interface ClusterList {
   readonly names: readonly string[];
@@ -233,6 +250,12 @@ export interface SharedConsoleContext {
   readonly clusters?: ClusterList | undefined;
   /** The name of the file with the login, for the commands on the page. */
   readonly loginFile?: string | undefined;
+  /** How the command line is called here, such as `npx samsa`; `samsa` by default. */
+  readonly commandPrefix?: string | undefined;
+  /** Undefined if the page is not served by a Samsa node. */
+  readonly administrators?: Administrators | undefined;
+  /** Ends the sessions of a user at once. Undefined if nobody signs in. */
+  readonly endSessionsOf?: ((userName: string) => Promise<void>) | undefined;
 }
 
 export interface ConsoleContext extends SharedConsoleContext {

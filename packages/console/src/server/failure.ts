@@ -27,10 +27,20 @@ const notAllowed: Readonly<Record<string, readonly [kind: keyof RequiredPermissi
 
 const tooLarge = "The record is larger than max.message.bytes of the topic allows.";
 
+/** Brokers send these codes without a message. */
+const meanings: Readonly<Record<string, string>> = {
+  INVALID_TOPIC_EXCEPTION: "A topic's name may only contain letters, digits, dots, hyphens and underscores.",
+  NON_EMPTY_GROUP: "The group has members. Stop its applications first.",
+  GROUP_SUBSCRIBED_TO_TOPIC: "Members of the group are subscribed to the topic. Stop them first.",
+  TOPIC_DELETION_DISABLED: "The brokers delete no topics, because delete.topic.enable is false.",
+};
+
 export function errorMessageOf(error: unknown): string {
-  if (KafkaError.is(error))
-    return error.code === "MESSAGE_TOO_LARGE" ? tooLarge : (notAllowed[error.code]?.[1] ?? error.message);
-  return messageOf(error);
+  if (!KafkaError.is(error)) return messageOf(error);
+  const { code, message } = error;
+  if (code === "MESSAGE_TOO_LARGE") return tooLarge;
+  const meaning = message.endsWith(code) ? meanings[code] : undefined;
+  return notAllowed[code]?.[1] ?? meaning ?? message.replace(` failed with ${code}: `, " failed: ");
 }
 
 export function toErrorDto(error: unknown): ErrorDto {

@@ -1,5 +1,6 @@
 /** The server side of the console. */
 export type {
+  Administrators,
   BrokerStorageInspector,
   ConnectWorker,
   ConsoleContext,

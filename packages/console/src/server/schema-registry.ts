@@ -34,6 +34,10 @@ export interface SchemaRegistry {
   compatibility(subject: string): Promise<string>;
   setCompatibility(subject: string, level: string): Promise<void>;
   check(schema: NewSchema): Promise<SchemaCheckResult>;
+  /** Resolves to null if the subject does not have the schema, or does not exist. */
+  findVersion(schema: NewSchema): Promise<number | null>;
+  /** Resolves to null if the subject does not exist. */
+  readLatest(subject: string): Promise<RegisteredSchema | null>;
   /** Returns the version, which is an earlier one if the subject has the schema already. */
   register(schema: NewSchema): Promise<number>;
 }

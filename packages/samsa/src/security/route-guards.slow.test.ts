@@ -43,13 +43,13 @@ const facts: Readonly<Record<string, readonly [text: string, shownTo: RegExp]>> 
 const changes: readonly (readonly [request: RegExp, allowedTo: RegExp])[] = [
   [/^connect (?!GET|HEAD)|(add|change|check|edit)Connector|DROP CONNECTOR/, /^CLUSTER-ALTER$/],
   [/measureDisk|acknowledgeProblems/, /^CLUSTER-ALTER$/],
-  [/addRules|removeRule|removeUser|setPassword/, /^CLUSTER-ALTER$/],
+  [/addRules|removeRule|addUser|removeUser|setPassword/, /^CLUSTER-ALTER$/],
   [/^registry (POST .*versions |DELETE|PUT .*config).*/, /^TOPIC-WRITE$/],
   [/registerSchema|setCompatibility/, /^TOPIC-WRITE$/],
   [/produceRecord|inserts-stream|INSERT|DROP STREAM|terminate/, /^TOPIC-WRITE$/],
   [/deleteTopic|emptyTopic|rebuildTable/, /^TOPIC-DELETE$/],
   [/addPartitions/, /^TOPIC-ALTER$/],
-  [/changeSetting|endTable/, /^TOPIC-ALTER_CONFIGS$/],
+  [/changeSetting|createTable|endTable/, /^TOPIC-ALTER_CONFIGS$/],
   [/deleteGroup /, /^GROUP-DELETE$/],
   [/signIn|signOut/, /./],
 ];
@@ -74,6 +74,9 @@ const consoleInput = {
 const consoleInputs: Readonly<Record<string, object>> = {
   acknowledgeProblems: { kind: "connector", name: "out", code: "other" },
   addPartitions: { partitions: 2 },
+  addUser: { allowsSuperUser: false },
+  countExpiringRecords: { retentionMs: 0 },
+  createTable: { isLatest: false },
   createTopic: { partitions: 1 },
   findPositions: { partitions: [0] },
   listWaitingJobs: { state: "pending", from: start },

@@ -4,8 +4,9 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import type { RequestListener, Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { resolve } from "node:path";
 import { Kafka } from "@samsa/client";
-import { resolveFromCallerDirectory, StartError } from "@samsa/commands/calling";
+import { commandLinePrefix, resolveFromCallerDirectory, StartError } from "@samsa/commands/calling";
 import {
   addClusterOptions,
   type ClusterOptions,
@@ -147,6 +148,9 @@ async function pageOf(
     identityProvider: await identityProviderOf(options),
     isReadOnly: options.readOnly ?? false,
     inside: undefined,
+    commandPrefix: commandLinePrefix(),
+    // With a sign-in, the file has no login.
+    loginFile: options.signIn === true ? undefined : options.commandConfig && resolve(options.commandConfig),
     ...ofSeveral,
     certificate: ofSeveral.clusters === undefined ? await certificateOf(options) : undefined,
     bootstrapServers: options.bootstrapServer,

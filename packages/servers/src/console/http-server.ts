@@ -50,6 +50,9 @@ export interface ConsoleHttpServerOptions {
   readonly isBehindProxy?: boolean | undefined;
   readonly clusters?: SharedConsoleContext["clusters"];
   readonly loginFile?: string | undefined;
+  /** How the command line of the console or its node was called. */
+  readonly commandPrefix?: string;
+  readonly administrators?: SharedConsoleContext["administrators"];
 }
 
 export async function createConsoleHttpServer(
@@ -73,6 +76,9 @@ export async function createConsoleHttpServer(
     isReadOnly,
     clusters,
     loginFile,
+    administrators: options.administrators,
+    // Any other prefix is the path of a script, which can be a user's program that has started the node.
+    commandPrefix: options.commandPrefix === "npx samsa" ? "npx samsa" : "samsa",
     ...schemas,
     ...workers,
     ...catalogs,
@@ -89,7 +95,7 @@ export async function createConsoleHttpServer(
     const sessions = new UserSessions({ clock, logIn: login });
     const server = await createConsoleServer({
       ...page,
-      shared,
+      shared: { ...shared, endSessionsOf: (name) => sessions.endLoginsOf(name) },
       identityProvider,
       takesOnlyTokens,
       exchange: options.exchange,

@@ -41,6 +41,8 @@ export async function openServer(
     isBehindProxy,
     bootstrapServers: String(connection().brokers),
     inside: insideOf(node),
+    administrators: node.administrators,
+    commandPrefix: node.commandPrefix,
     registry: registry && { url: registry.url, tls: registry.tls(), voucher },
     connect: connect && { url: connect.url, tls: connect.tls(), voucher },
     sql: sql && { url: sql.url, tls: sql.tls(), voucher },

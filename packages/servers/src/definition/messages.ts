@@ -5,6 +5,7 @@
 
 import type { KafkaOptions } from "@samsa/client";
 import type { NodeCredential } from "@samsa/client/connections";
+import type { Administrators } from "@samsa/console/server";
 import type { InterNodeLogin } from "@samsa/metadata/configuration";
 import type { ServerAuditEvent } from "../audit/server-audit.ts";
 import type { PeerMessage } from "../process/peer-requests.ts";
@@ -49,6 +50,9 @@ export interface ServerSetupMessage {
   /** The listener for users with OAuth tokens, if there is one. `isOnlyLogin`: no listener takes passwords. */
   readonly tokenUsers: { readonly brokers: string; readonly isOnlyLogin: boolean } | undefined;
   readonly voucher: NodeCredential | undefined;
+  readonly administrators: Administrators;
+  /** How the node's command line was called. */
+  readonly commandPrefix: string;
   readonly routes: readonly LocalListenerRoute[];
   /** The running servers among those that it uses, by name. */
   readonly siblings: ReadonlyMap<string, SiblingServerUrls>;

@@ -83,6 +83,12 @@ export class UserSessions {
     return (await this.#openSession(login)) ?? this.enter(credentials, address);
   }
 
+  /** Does not wait for the next check of the user's credentials. */
+  async endLoginsOf(name: string): Promise<void> {
+    const users = Array.from(this.#logins.values(), ({ user }) => user).filter((user) => user?.name === name);
+    await Promise.all(users.map((user) => user?.end()));
+  }
+
   async close(): Promise<void> {
     await Promise.allSettled(Array.from(this.#logins.values(), async ({ coming }) => (await coming).end()));
   }

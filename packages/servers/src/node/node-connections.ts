@@ -1,4 +1,5 @@
 /** How a server connects to its node: as the node itself, and for its users. */
+import { commandLinePrefix } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
 import type { TlsOptions } from "@samsa/env";
 import { readInterNodeLogins, readListeners } from "@samsa/metadata/configuration";
@@ -7,13 +8,16 @@ import { NodeCertificatePublisher } from "../http-security/certificate-of-node.t
 import { findListenerForTokens, findListenerForUsers, type LoginListener } from "../http-security/login-listener.ts";
 import { nodeCredentialOf } from "../http-security/node-credential.ts";
 import { locallyReachableAddress } from "../settings/machine-name.ts";
+import { describeAdministrators } from "./administration.ts";
 import type { SidecarEnvironment } from "./node-server.ts";
 
 export async function nodeConnectionOptions(
   environment: SidecarEnvironment,
   listener: LoginListener | undefined,
   actsAsNode: boolean,
-): Promise<Pick<ServerSetupMessage, "own" | "users" | "tokenUsers" | "voucher" | "routes">> {
+): Promise<
+  Pick<ServerSetupMessage, "own" | "users" | "tokenUsers" | "voucher" | "routes" | "administrators" | "commandPrefix">
+> {
   const { node, config } = environment;
   const forTokens = findListenerForTokens(config);
   return {
@@ -27,6 +31,8 @@ export async function nodeConnectionOptions(
       brokers: addressOf(environment, forTokens.name),
       isOnlyLogin: findListenerForUsers(config, "")?.requiresLogin !== true,
     },
+    administrators: describeAdministrators(environment, (name) => addressOf(environment, name)),
+    commandPrefix: commandLinePrefix(),
     voucher: nodeCredentialOf(node, config),
     routes: node.listeners.map(({ advertised, host, port }) => ({
       advertised,

@@ -99,6 +99,8 @@ function setupOf(
     voucher,
     routes,
     siblings,
+    administrators,
+    commandPrefix,
   }: ServerSetupMessage,
   { server: certificate, own: ownCertificate, tokens }: ByCertificatePurpose<ServerCertificate>,
   logger: Logger,
@@ -125,7 +127,7 @@ function setupOf(
       takesOnlyTokens: tokenUsers?.isOnlyLogin === true,
     },
     certificate: isHttps ? certificate : undefined,
-    node: { ...node, certificate, siblingToken: own?.siblingToken },
+    node: { ...node, certificate, siblingToken: own?.siblingToken, administrators, commandPrefix },
     siblings: new Map(
       Array.from(siblings, ([sibling, urls]) => [
         sibling,

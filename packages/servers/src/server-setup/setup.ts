@@ -3,6 +3,7 @@
 import type { Socket } from "node:net";
 import type { KafkaOptions } from "@samsa/client";
 import type { NodeCredential } from "@samsa/client/connections";
+import type { Administrators } from "@samsa/console/server";
 import type { TlsOptions, World } from "@samsa/env";
 import type { RegistryOptions } from "@samsa/registry/api";
 import type { ServerAddress } from "../definition/define-server.ts";
@@ -51,6 +52,8 @@ export interface ServerSetup extends ServerAddress {
   readonly node?: NodeIpcChannel & {
     readonly certificate: ServerCertificate | undefined;
     readonly siblingToken: string | undefined;
+    readonly administrators: Administrators;
+    readonly commandPrefix: string;
   };
 }
 

@@ -138,7 +138,7 @@ test("the console deletes offsets and groups, and gives the reason if a deletion
   assert.equal((await progressOf("billing")).partitions.length, 1);
   assert.deepEqual(await deleteGroup.handle(context, { group: "billing" }), []);
   const [refusal] = await deleteGroup.handle(context, { group: "billing" });
-  assert.match(refusal?.message ?? "", /GROUP_ID_NOT_FOUND/);
+  assert.equal(refusal?.code, "GROUP_ID_NOT_FOUND");
 });
 
 test("deleting a share group's offset for one partition keeps those of the topic's other partitions", async () => {

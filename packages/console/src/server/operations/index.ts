@@ -6,7 +6,7 @@ import { listRules } from "./access/list-rules.ts";
 import { listUsers } from "./access/list-users.ts";
 import { removeRule } from "./access/remove-rule.ts";
 import { removeUser } from "./access/remove-user.ts";
-import { setPassword } from "./access/set-password.ts";
+import { addUser, setPassword } from "./access/set-password.ts";
 import { describeApplication } from "./applications/describe-application.ts";
 import { planRebuild, rebuildApplication } from "./applications/rebuild-application.ts";
 import { abortTransaction } from "./cluster/abort-transaction.ts";
@@ -27,6 +27,7 @@ import { editConnector } from "./connectors/edit-connector.ts";
 import { listConnectorPlugins } from "./connectors/list-connector-plugins.ts";
 import { listConnectors } from "./connectors/list-connectors.ts";
 import { readConnector } from "./connectors/read-connector.ts";
+import { readConnectorSlot } from "./connectors/read-connector-slot.ts";
 import { listCopies, verifyCopies } from "./connectors/source-copies.ts";
 import { countLag } from "./groups/count-lag.ts";
 import { deleteGroup } from "./groups/delete-group.ts";
@@ -39,10 +40,12 @@ import { readGroupLags } from "./groups/read-group-lags.ts";
 import { removeGroupMember } from "./groups/remove-group-member.ts";
 import { resetGroup } from "./groups/reset-group.ts";
 import { acknowledgeProblems } from "./platform/acknowledge-problems.ts";
+import { createTable } from "./platform/create-table.ts";
 import { describeConsole } from "./platform/describe-console.ts";
 import { describeTable } from "./platform/describe-table.ts";
 import { describeView } from "./platform/describe-view.ts";
 import { endTable } from "./platform/end-table.ts";
+import { listDependents } from "./platform/list-dependents.ts";
 import { listLiveQueries } from "./platform/list-live-queries.ts";
 import { listQueries } from "./platform/list-queries.ts";
 import { listSqlNames } from "./platform/list-sql-names.ts";
@@ -75,6 +78,7 @@ import { setCompatibility } from "./schemas/set-compatibility.ts";
 import { summarizeSubjects } from "./schemas/summarize-subjects.ts";
 import { addPartitions } from "./topics/add-partitions.ts";
 import { changeSetting } from "./topics/change-setting.ts";
+import { countExpiringRecords } from "./topics/count-expiring-records.ts";
 import { createTopic } from "./topics/create-topic.ts";
 import { deleteTopic } from "./topics/delete-topic.ts";
 import { describeSettings } from "./topics/describe-settings.ts";
@@ -89,6 +93,7 @@ export const apiOperations = {
   addConnector,
   addPartitions,
   addRules,
+  addUser,
   canMeasureDisk,
   changeConnector,
   changeSetting,
@@ -96,7 +101,9 @@ export const apiOperations = {
   checkFilter,
   compareRow,
   checkSchema,
+  countExpiringRecords,
   countLag,
+  createTable,
   createTopic,
   deleteGroup,
   deleteGroupOffsets,
@@ -121,6 +128,7 @@ export const apiOperations = {
   listConnectorPlugins,
   listConnectors,
   listCopies,
+  listDependents,
   listGroups,
   listOpenTransactions,
   describeView,
@@ -148,6 +156,7 @@ export const apiOperations = {
   planReset,
   produceRecord,
   readConnector,
+  readConnectorSlot,
   verifyCopies,
   readDataFlow,
   readGroupLags,

@@ -5,6 +5,7 @@ import type { ConsoleContext, TableSummary, TablesCatalog } from "../context.ts"
 
 /** The setting that makes a topic a table. */
 export const tableNameConfigKey = "samsa.table.name";
+export const tableLatestConfigKey = "samsa.table.latest";
 
 export function requireCatalog({ tables }: ConsoleContext): TablesCatalog {
   if (tables === undefined) throw new KafkaError("BAD_VALUE", "This console has no catalog of tables.");

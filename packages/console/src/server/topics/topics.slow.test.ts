@@ -52,7 +52,9 @@ test("the console creates, alters, empties and deletes a topic, and gives the re
   assert.deepEqual([health.state, brokers.length, brokers[0]?.isServing], ["good", 1, true]);
   const topic = "paid";
   assert.deepEqual(await createTopic.handle(context, { name: topic, partitions: 1, configs: {} }), []);
-  assert.match((await createTopic.handle(context, { name: topic, configs: {} }))[0]?.message ?? "", /ALREADY_EXISTS/);
+  assert.deepEqual(await createTopic.handle(context, { name: topic, configs: {} }), [
+    { code: "TOPIC_ALREADY_EXISTS", message: "creating topic paid failed: Topic 'paid' already exists." },
+  ]);
   assert.deepEqual(await addPartitions.handle(context, { topic, partitions: 3 }), []);
   const { changes } = await describeCluster.handle(context, {});
   assert.deepEqual(

@@ -25,6 +25,7 @@ import {
   hasSecretName,
   isSecretReference,
   type ListedPlugin,
+  toPostgresIdentifier,
 } from "@samsa/connect";
 import type { ConnectWorker, SharedConsoleContext } from "@samsa/console/server";
 import type { TlsOptions } from "@samsa/env";
@@ -173,6 +174,7 @@ function workerAt(
         const path = `${connectorPath(name)}/verifications`;
         return id === undefined ? service.request("POST", path, {}) : service.request("GET", `${path}/${id}`);
       }),
+    slot: (name) => permitted("ALTER", () => readSlot(service, name)),
     read: (name) => permitted("ALTER", () => readConnector(service, name)),
     edit: (requested) =>
       permitted("ALTER", async () => {
@@ -183,6 +185,15 @@ function workerAt(
 
 function configPath(connector: string): string {
   return `${connectorPath(connector)}/config`;
+}
+
+async function readSlot(service: ConnectRestClient, connector: string): ReturnType<ConnectWorker["slot"]> {
+  const config = await service.request<ConnectorConfig>("GET", configPath(connector));
+  const plugin = config["connector.class"] ?? "";
+  if (!/^postgresql$|PostgresConnector$/.test(plugin)) return null;
+  const { commit } = await service.request<{ readonly commit?: string }>("GET", "/");
+  const defaultName = plugin === "postgresql" ? toPostgresIdentifier(connector) : "debezium";
+  return { name: config["slot.name"] ?? defaultName, isDroppedWithConnector: commit?.startsWith("samsa-") === true };
 }
 
 async function readConnector(service: ConnectRestClient, connector: string): Promise<Edited> {

@@ -16,7 +16,7 @@ import type { SqlOutput, SqlRunOptions } from "@samsa/console/server";
 import { dialectNameOf, dialectSetting, sessionDialectOf } from "@samsa/sql/settings";
 import { parseStatements } from "@samsa/sql/statements";
 import { substituteVariables } from "@samsa/sql/variables";
-import { printJson } from "@samsa/values";
+import { printResultValue } from "./result-values.ts";
 
 type Statement = ReturnType<typeof parseStatements>[number];
 type SessionState = Parameters<SqlRestClient["execute"]>[1];
@@ -119,15 +119,21 @@ async function* select(
   signal: AbortSignal,
   isPush: boolean,
 ): AsyncGenerator<SqlOutput> {
+  let postgresqlTypes: readonly string[] = [];
   for await (const messages of service.query(text, state, signal)) {
     const rows = messages.flatMap((message) => parseQueryStreamRow(message) ?? []);
-    const schema = getJsonField(getJsonField(messages[0], "header"), "schema");
+    const header = getJsonField(messages[0], "header");
+    const [schema, types] = [getJsonField(header, "schema"), getJsonField(header, "postgresqlTypes")];
+    if (Array.isArray(types)) postgresqlTypes = types.map(String);
     if (typeof schema === "string")
       yield { kind: "columns", names: parseResultColumns(schema).map(({ title }) => title), isPush };
     if (rows.length > 0)
       yield {
         kind: "rows",
-        rows: rows.map(({ values, isDeletion }) => ({ values: values.map(printJson), isDeletion })),
+        rows: rows.map(({ values, isDeletion }) => ({
+          values: values.map((value, column) => printResultValue(value, postgresqlTypes[column])),
+          isDeletion,
+        })),
       };
     for (const message of messages) {
       const warning = getJsonField(message, "warning");

@@ -19,7 +19,12 @@ import { type ConsoleRegistryOptions, registryOptionsForUser } from "./schema-re
 type NewSchema = Parameters<SchemaRegistry["check"]>[0];
 type Registered = Awaited<ReturnType<SchemaRegistry["read"]>>;
 
-const errorCodes = { subjectNotFound: 40401, compatibilityNotConfigured: 40408, invalidSchema: 42201 };
+const errorCodes = {
+  subjectNotFound: 40401,
+  schemaNotFound: 40403,
+  compatibilityNotConfigured: 40408,
+  invalidSchema: 42201,
+};
 
 export function createConsoleRegistryClient(
   options: ConsoleRegistryOptions,
@@ -46,14 +51,20 @@ function registryAt(options: RegistryOptions, kafka: Kafka, userName: string | u
     if (referenced.length > 0) await permissions.require("DESCRIBE", referenced).catch(asAuthorizationError);
     return encodeURIComponent(subject);
   };
+  const read: SchemaRegistry["read"] = async (subject, requested) => {
+    const path = `/subjects/${await authorize("DESCRIBE", subject)}/versions/${requested}`;
+    const { version, id, schema, schemaType, references } = await request<Registered>("GET", path);
+    return { subject, version, id, schema, schemaType: schemaType ?? "AVRO", references: references ?? [] };
+  };
   return {
     address: settings.urls[0]?.origin ?? "",
     subjects: async () => permissions.visible(await request<readonly string[]>("GET", "/subjects"), (name) => name),
     versions: async (subject) => request("GET", `/subjects/${await authorize("DESCRIBE", subject)}/versions`),
-    async read(subject, requested) {
-      const path = `/subjects/${await authorize("DESCRIBE", subject)}/versions/${requested}`;
-      const { version, id, schema, schemaType, references } = await request<Registered>("GET", path);
-      return { subject, version, id, schema, schemaType: schemaType ?? "AVRO", references: references ?? [] };
+    read,
+    readLatest: (subject) => read(subject, "latest").catch(nullIfMissing),
+    async findVersion(schema) {
+      const path = `/subjects/${await authorize("DESCRIBE", schema.subject, schema.references)}`;
+      return request<Registered>("POST", path, bodyOf(schema)).then(({ version }) => version, nullIfMissing);
     },
     async compatibility(subject) {
       type Config = { readonly compatibilityLevel?: string };
@@ -100,6 +111,11 @@ function bodyOf({ schema, schemaType, references }: NewSchema): object {
 
 function hasCode(error: unknown, code: number): boolean {
   return RegistryError.is(error) && error.code === code;
+}
+
+function nullIfMissing(error: unknown): null {
+  if (hasCode(error, errorCodes.subjectNotFound) || hasCode(error, errorCodes.schemaNotFound)) return null;
+  throw error;
 }
 
 function asAuthorizationError(error: unknown): never {

@@ -2,10 +2,12 @@
 import { isLocalCommand } from "@samsa/health/finding-command";
 import { type UseQueryResult, useQuery } from "@tanstack/react-query";
 import { type ApiResult, callApi } from "../api.ts";
-import { CommandSnippet } from "./command.tsx";
+import { connectionOptions } from "./connection-options.ts";
+import { CopyButton } from "./copy-button.tsx";
+import { formatShellCommand, type ShellWord } from "./shell-quote.ts";
 
-const defaultAddress = "localhost:9092";
-const defaultConnectAddress = /^http:\/\/(localhost|127\.0\.0\.1):8083$/;
+/** A longer command scrolls, so the keyboard has to reach it. */
+const unscrolledMax = { characters: 400, lines: 6 };
 
 export function useConsoleInfo(): UseQueryResult<ApiResult<"describeConsole">> {
   return useQuery({ queryKey: ["console"], queryFn: () => callApi("describeConsole", {}) });
@@ -14,24 +16,26 @@ export function useConsoleInfo(): UseQueryResult<ApiResult<"describeConsole">> {
 interface ClusterCommandProps {
   /** A whole command line without the options for the connection, instead of `words`. */
   readonly line?: string;
-  readonly words?: readonly string[];
-  /** The line for the command's standard input. */
-  readonly input?: string;
+  readonly words?: readonly ShellWord[];
+  /** The text for the command's standard input. */
+  readonly input?: string | undefined;
+  /** Whether somebody else than the page's user has to run the command. */
+  readonly isForAdministrator?: boolean;
 }
 
-/**
- * `samsa connect` gets the address of the Connect worker, and all others that of the cluster. The address is only added if it is not the default. If the console has a login page, the command needs a login too.
- */
-export function ClusterCommandSnippet({ line, words = [], input }: ClusterCommandProps) {
-  const { data: shown } = useConsoleInfo();
-  const { bootstrapServers: address = defaultAddress, userName = null, loginFile = null, connectAddress } = shown ?? {};
-  if (words[0] === "connect") {
-    const worker = connectAddress && !defaultConnectAddress.test(connectAddress) ? ["--url", connectAddress] : [];
-    return <CommandSnippet words={[...words, ...worker, ...(userName === null ? [] : ["--user", userName])]} />;
-  }
-  if (line !== undefined && isLocalCommand(line)) return <CommandSnippet line={line} words={[]} />;
-  const flags = address === defaultAddress ? [] : ["--bootstrap-server", address];
-  const file = loginFile ?? (userName === null ? null : "client.properties");
-  const login = file === null ? [] : ["--command-config", file];
-  return <CommandSnippet line={line} words={[...words, ...flags, ...login]} {...(input !== undefined && { input })} />;
+export function ClusterCommandSnippet({ line = "samsa", words = [], input, isForAdministrator }: ClusterCommandProps) {
+  const { data: info } = useConsoleInfo();
+  // Without its options, the command could change another cluster.
+  if (info === undefined) return null;
+  const given = [...line.split(" ").slice(1), ...words.filter((word) => typeof word === "string")];
+  const options = isLocalCommand(line) ? [] : connectionOptions(given, info, isForAdministrator);
+  const start = line.replace(/^samsa\b/, () => info.commandPrefix);
+  const text = formatShellCommand(start, [...words, ...options], input);
+  const isLong = text.length > unscrolledMax.characters || text.split("\n").length > unscrolledMax.lines;
+  return (
+    <p className="command">
+      <code tabIndex={isLong ? 0 : undefined}>{text}</code>
+      <CopyButton text={() => text} label="Copy the command" />
+    </p>
+  );
 }

@@ -10,6 +10,8 @@ interface DialogProps {
 export function Dialog({ title, close, children }: DialogProps) {
   const element = useRef<HTMLDialogElement>(null);
   const titleId = useId();
+  /** A text selection that is released outside also counts as a click there. */
+  const isPressedOutside = useRef(false);
   useEffect(() => {
     const dialog = element.current;
     dialog?.showModal();
@@ -22,7 +24,10 @@ export function Dialog({ title, close, children }: DialogProps) {
       ref={element}
       aria-labelledby={titleId}
       onClose={close}
-      onClick={({ target }) => target === element.current && close()}
+      onPointerDown={({ target }) => {
+        isPressedOutside.current = target === element.current;
+      }}
+      onClick={({ target }) => isPressedOutside.current && target === element.current && close()}
       onClickCapture={ignoreSecondSubmitClick}
       onKeyDownCapture={ignoreHeldEnter}
     >

@@ -75,7 +75,7 @@ export function ErrorNotice({ error: { message, cure: hint } }: { readonly error
       {hint !== undefined && (
         <>
           <p>A cluster administrator can allow it:</p>
-          <ClusterCommandSnippet words={hint} />
+          <ClusterCommandSnippet words={hint} isForAdministrator />
         </>
       )}
     </div>

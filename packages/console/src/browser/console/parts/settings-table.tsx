@@ -1,16 +1,15 @@
 /** The settings of a topic, a broker or a group: description, value, source, and whether a change needs a restart. */
 
 import { useMemo, useState } from "react";
-import { parseSettingValue } from "../../look/amounts.ts";
-import { type ApiInput, type ApiResult, callApi } from "../api.ts";
+import type { ApiInput, ApiResult } from "../api.ts";
 import { useApi } from "../reading.ts";
-import { ConfirmChangeDialog, useCanModifyCluster } from "./change-dialog.tsx";
+import { useCanModifyCluster } from "./change-dialog.tsx";
+import { ChangeSetting } from "./change-setting.tsx";
 import { FilterInput } from "./find.tsx";
-import { LabelledField } from "./labelled.tsx";
 import { createWordFilter, sortRows, useListFilterAndSort } from "./list-view.ts";
 import { type TableColumn, VirtualizedTable } from "./long-table.tsx";
 import { ReadingNotice } from "./notices.tsx";
-import { buildAlterConfigCommand, formatConfigSource, formatConfigValue, isConfigOverridden } from "./settings.ts";
+import { formatConfigSource, formatConfigValue, isConfigOverridden } from "./settings.ts";
 
 type Resource = ApiInput<"describeSettings">;
 type Setting = ApiResult<"describeSettings">[number];
@@ -62,6 +61,7 @@ export function SettingsTable({ resource, isStill = false }: SettingsTableProps)
         <ChangeSetting
           resource={resource}
           setting={changed}
+          settings={settings}
           done={() => {
             setChanged(undefined);
             void refetch();
@@ -130,55 +130,4 @@ function columnsWith(
       },
     },
   ];
-}
-
-interface ChangeSettingProps {
-  readonly resource: Resource;
-  readonly setting: Setting;
-  readonly done: () => void;
-  readonly close: () => void;
-}
-
-function ChangeSetting({ resource, setting, done, close }: ChangeSettingProps) {
-  const [value, setValue] = useState(setting.value ?? "");
-  const [isInherited, setInherited] = useState(false);
-  // "14d" and "1 GB" are for users; the brokers only know numbers.
-  const requested = isInherited ? null : parseSettingValue(setting.name, value);
-  const input = { ...resource, setting: setting.name, value: requested };
-  return (
-    <ConfirmChangeDialog
-      title={setting.name}
-      command={buildAlterConfigCommand(input)}
-      action="Change the setting"
-      // The field of a hidden value is empty, and must not overwrite it.
-      isReady={isInherited || requested !== (setting.value ?? "")}
-      change={() => callApi("changeSetting", input)}
-      done={done}
-      close={close}
-    >
-      {setting.documentation && <p>{setting.documentation}</p>}
-      {!setting.hasEffect && <p>Samsa stores this setting, but it has no effect.</p>}
-      <LabelledField title="Value">
-        <input
-          className="field"
-          value={value}
-          disabled={isInherited}
-          autoComplete="off"
-          spellCheck={false}
-          onChange={({ target }) => setValue(target.value)}
-        />
-      </LabelledField>
-      {requested !== null && requested !== value && (
-        <p className="quiet">
-          That is <code>{requested}</code>: {formatConfigValue({ ...setting, value: requested })}.
-        </p>
-      )}
-      {isConfigOverridden(setting, resource) && (
-        <label>
-          <input type="checkbox" checked={isInherited} onChange={({ target }) => setInherited(target.checked)} /> Remove
-          the override: then {setting.inherited === null ? "the default" : <code>{setting.inherited}</code>} applies
-        </label>
-      )}
-    </ConfirmChangeDialog>
-  );
 }

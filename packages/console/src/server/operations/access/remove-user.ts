@@ -7,11 +7,13 @@ export const removeUser = defineApiOperation({
   access: "write",
   input: Type.Object({ name: Type.String() }),
   needs: () => ({ cluster: ["Alter"] }),
-  async handle({ admin }, { name }) {
+  async handle({ admin, endSessionsOf }, { name }) {
     const [user] = await admin.users.describe([name]);
     if (user === undefined || user.error !== undefined) return collectItemErrors(user === undefined ? [] : [user]);
     const outcomes = [];
     for (const { mechanism } of user.credentials) outcomes.push(...(await admin.users.delete([{ name, mechanism }])));
-    return collectItemErrors(outcomes);
+    const errors = collectItemErrors(outcomes);
+    if (errors.length === 0) await endSessionsOf?.(name);
+    return errors;
   },
 });

@@ -8,12 +8,16 @@ export const describeConsole = defineApiOperation({
   /** Does not query the cluster, which may be down. */
   async handle(context) {
     const { bootstrapServers, isReadOnly, userName = null, loginFile = null } = context;
-    const { schemas, connect, tables, registry, sql } = context;
+    const { schemas, connect, tables, registry, sql, administrators, commandPrefix = "samsa" } = context;
     return {
       bootstrapServers,
       isReadOnly,
       userName,
       loginFile,
+      commandPrefix,
+      isOfNode: context.inside !== undefined,
+      isSuperUser: administrators?.superUsers.includes(`User:${userName}`) === true,
+      certificateLogin: administrators?.certificateLogin ?? null,
       hasSchemas: schemas !== undefined,
       registryAddress: registry?.address ?? null,
       sqlAddress: sql?.address ?? null,

@@ -3,7 +3,7 @@ import { Type } from "typebox";
 import type { ErrorDto } from "../../failure.ts";
 import { collectItemErrors } from "../../item-errors.ts";
 import { defineApiOperation } from "../../operation.ts";
-import { tableNameConfigKey } from "../../platform/visible-tables.ts";
+import { tableLatestConfigKey, tableNameConfigKey } from "../../platform/visible-tables.ts";
 
 export const endTable = defineApiOperation({
   access: "write",
@@ -17,7 +17,7 @@ export const endTable = defineApiOperation({
       return [{ code: "BAD_VALUE", message }];
     }
     return collectItemErrors(
-      await admin.configs.alter([{ ...resource, remove: [tableNameConfigKey, "samsa.table.latest"] }]),
+      await admin.configs.alter([{ ...resource, remove: [tableNameConfigKey, tableLatestConfigKey] }]),
     );
   },
 });

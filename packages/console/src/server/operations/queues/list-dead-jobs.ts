@@ -1,13 +1,31 @@
-/** The oldest dead jobs of a queue, with their errors. */
+/** One page of a queue's dead jobs with their errors, the oldest first. */
+import type { DeadJob } from "@samsa/client";
 import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
 
+const pageJobsMax = 25;
+
 export const listDeadJobs = defineApiOperation({
   access: "read",
-  input: Type.Object({ name: Type.String() }),
+  input: Type.Object({
+    name: Type.String(),
+    /** Only jobs with this text in their id, their error or the shown part of their value, in upper or lower case. */
+    find: Type.Optional(Type.String()),
+    /** From 0. Dead jobs have no position that lasts, because removing one can write the others again. */
+    page: Type.Optional(Type.Integer({ minimum: 0 })),
+  }),
   needs: ({ name }) => ({ topic: ["Read", `${name}.dead`] }),
-  async handle({ kafka }, { name }) {
+  async handle({ kafka }, { name, find = "", page = 0 }): Promise<{ jobs: DeadJob[]; hasMore: boolean }> {
     await using queue = kafka.queue(name);
-    return await queue.deadJobs();
+    const text = find.toLowerCase();
+    const jobs: DeadJob[] = [];
+    let skipped = 0;
+    for await (const job of queue.scanDeadJobs()) {
+      if (![job.id, job.error, job.value].some((part) => part?.toLowerCase().includes(text))) continue;
+      if (skipped++ < page * pageJobsMax) continue;
+      if (jobs.length === pageJobsMax) return { jobs, hasMore: true };
+      jobs.push(job);
+    }
+    return { jobs, hasMore: false };
   },
 });

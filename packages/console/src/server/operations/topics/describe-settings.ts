@@ -20,8 +20,20 @@ export const describeSettings = defineApiOperation({
       ...setting,
       hasEffect: !isOfSamsa || hasEffectInSamsa(setting.name),
       documentation: setting.documentation === null ? null : htmlToPlainText(setting.documentation),
-      /** The value after a reset; null if there is none. */
-      inherited: synonyms.find(({ source }) => source !== setting.source)?.value ?? null,
+      /** The value after a reset; null if there is none, or if the broker does not report it. */
+      inherited: inUnitOf(
+        setting.name,
+        synonyms.find(({ source }) => source !== setting.source),
+      ),
     }));
   },
 });
+
+const msByUnit: Readonly<Record<string, number>> = { hours: 3_600_000, minutes: 60_000 };
+
+/** `retention.ms` can inherit from `log.retention.hours`. */
+function inUnitOf(setting: string, synonym?: { readonly name: string; readonly value: string | null }): string | null {
+  if (synonym?.value == null) return null;
+  const unitMs = setting.endsWith(".ms") ? msByUnit[synonym.name.split(".").at(-1) ?? ""] : undefined;
+  return unitMs === undefined ? synonym.value : String(Math.max(-1, Number(synonym.value) * unitMs));
+}

@@ -6,6 +6,9 @@ import { defineApiOperation } from "../../operation.ts";
 /** Means the end of the partition when the broker gets the request. */
 const allThereIs = -1;
 
+const onlyCompacted =
+  "A topic that is only compacted cannot be emptied. Set its cleanup.policy to compact,delete first, or delete the topic.";
+
 export const emptyTopic = defineApiOperation({
   access: "write",
   input: Type.Object({ topic: Type.String() }),
@@ -14,6 +17,8 @@ export const emptyTopic = defineApiOperation({
     const [described] = await admin.topics.describe([topic]);
     if (described?.error !== undefined) throw described.error;
     const partitions = (described?.partitions ?? []).map(({ partition }) => ({ topic, partition, offset: allThereIs }));
-    return collectItemErrors(await admin.records.delete(partitions));
+    const errors = collectItemErrors(await admin.records.delete(partitions));
+    const refused = errors.find(({ code }) => code === "POLICY_VIOLATION");
+    return refused === undefined ? errors : [{ ...refused, message: onlyCompacted }];
   },
 });

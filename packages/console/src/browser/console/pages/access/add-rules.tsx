@@ -4,6 +4,7 @@ import { useState } from "react";
 import { callApi } from "../../api.ts";
 import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
+import { ShortList } from "../../parts/short-list.tsx";
 import { useRefresh } from "../../reading.ts";
 import { aclOperationArgument, aclOperations, formatAclAsSentence, resourceTypeLabels } from "./format-acl.ts";
 import { type AclForm, aclPresets, buildAclsFromForm } from "./new-rules.ts";
@@ -74,7 +75,7 @@ export function AddAclsForm({ form: first, close }: AddRulesProps) {
       )}
       {task === "consume" && (
         <LabelledField title="Group">
-          <input {...field("group")} autoComplete="off" spellCheck={false} />
+          <input {...field("group")} placeholder="billing" autoComplete="off" spellCheck={false} />
         </LabelledField>
       )}
       {!isCluster && (
@@ -91,11 +92,7 @@ export function AddAclsForm({ form: first, close }: AddRulesProps) {
         <input {...field("host")} placeholder="any" autoComplete="off" spellCheck={false} />
       </LabelledField>
       {problem === undefined ? (
-        <ul className="rules-added">
-          {rules.map((rule) => (
-            <li key={formatAclAsSentence(rule)}>{formatAclAsSentence(rule)}</li>
-          ))}
-        </ul>
+        <ShortList items={rules.map(formatAclAsSentence)} />
       ) : (
         <p className="quiet">{problem}</p>
       )}

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { buildAclCommand, formatAclAsSentence } from "./format-acl.ts";
 import { buildAclsFromForm, emptyAclForm } from "./new-rules.ts";
 
-const alice = { ...emptyAclForm, user: "alice", name: "orders" };
+const alice = { ...emptyAclForm, user: "alice", name: "orders", group: "*" };
 const inWords = (form: typeof emptyAclForm) => buildAclsFromForm(form).rules.map(formatAclAsSentence);
 
 test("the console's consume and produce presets create the same ACLs as samsa acls add", () => {
@@ -46,6 +46,7 @@ test("the console's ACL form creates a DENY ACL for a topic prefix, and an ACL f
 test("the ACL form reports missing fields", () => {
   assert.match(buildAclsFromForm({ ...alice, user: " " }).problem ?? "", /a user/);
   assert.match(buildAclsFromForm({ ...alice, name: "" }).problem ?? "", /a name/);
+  assert.match(buildAclsFromForm({ ...alice, group: emptyAclForm.group }).problem ?? "", /a group/);
   assert.match(buildAclsFromForm({ ...alice, isPrefix: true }).problem ?? "", /first characters/);
   assert.equal(buildAclsFromForm(alice).problem, undefined);
 });

@@ -37,7 +37,7 @@ export const emptyAclForm: AclForm = {
   user: "",
   task: "consume",
   name: "",
-  group: "*",
+  group: "",
   isPrefix: false,
   host: "",
   operation: "READ",
@@ -73,7 +73,7 @@ export function buildAclsFromForm(form: AclForm): NewRules {
       : [
           ...["acls", "add", "--allow", shared.principal, task === "consume" ? "--consumer" : "--producer"],
           ...aclResourceArguments({ resourceType: "TOPIC", resourceName: name || "TOPIC" }),
-          ...(task === "consume" ? ["--group", group] : []),
+          ...(task === "consume" ? ["--group", group || "GROUP"] : []),
           ...(form.isPrefix ? ["--resource-pattern-type", "prefixed"] : []),
           ...(shared.host === "*" ? [] : ["--allow-host", shared.host]),
         ];

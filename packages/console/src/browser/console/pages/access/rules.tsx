@@ -116,7 +116,13 @@ function RemoveRule({ rule, close }: { readonly rule: Acl; readonly close: () =>
       title="Remove this ACL?"
       command={[...buildAclCommand("remove", rule), "--force"]}
       action="Remove the ACL"
-      isDangerous
+      losses={
+        <p>
+          {isAllowing
+            ? "Applications that need it will be denied, unless another ACL allows the operation."
+            : "Other ACLs will apply, and may allow the operation."}
+        </p>
+      }
       change={() => callApi("removeRule", { rule })}
       done={() => {
         void refresh("listRules", "explainAccess");
@@ -125,11 +131,6 @@ function RemoveRule({ rule, close }: { readonly rule: Acl; readonly close: () =>
       close={close}
     >
       <p className="rule">{formatAcl(rule)}</p>
-      <p>
-        {isAllowing
-          ? "Applications that need it will be denied, unless another ACL allows the operation."
-          : "Other ACLs will apply, and may allow the operation."}
-      </p>
     </ConfirmChangeDialog>
   );
 }

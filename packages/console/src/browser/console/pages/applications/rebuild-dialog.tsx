@@ -32,7 +32,7 @@ export function RebuildDialog({ name, close, done }: RebuildDialogProps) {
       title={`Rebuild ${name}`}
       command={["streams", "rebuild", name, ...(hasTime ? ["--from", from.toISOString()] : [])]}
       action="Delete the state and reset"
-      isDangerous
+      losses={plan === undefined ? <p>The state of the application is deleted.</p> : <Plan plan={plan} />}
       isReady={plan?.instances === 0}
       change={() => callApi("rebuildApplication", input).then(() => [])}
       done={done}
@@ -42,7 +42,6 @@ export function RebuildDialog({ name, close, done }: RebuildDialogProps) {
         <input className="field" type="datetime-local" value={time} onChange={({ target }) => setTime(target.value)} />
       </LabelledField>
       {error !== null && <ErrorNotice error={error} />}
-      {plan !== undefined && <Plan plan={plan} />}
     </ConfirmChangeDialog>
   );
 }

@@ -145,18 +145,18 @@ function EndTransaction({ hanging: { topic, partition, startOffset }, done, clos
       title={`Abort the transaction in ${topic} ${partition}?`}
       command={["transactions", "abort", ...args]}
       action="Abort the transaction"
-      isDangerous
+      losses={
+        <p>
+          The records that it has written from offset {formatCount(startOffset)} on are aborted: read_committed
+          consumers skip them and continue. This cannot be undone.
+        </p>
+      }
       change={() => callApi("abortTransaction", { topic, partition, startOffset })}
       done={() => {
         done();
         close();
       }}
       close={close}
-    >
-      <p>
-        The records that it has written from offset {formatCount(startOffset)} on are aborted: read_committed consumers
-        skip them and continue. This cannot be undone.
-      </p>
-    </ConfirmChangeDialog>
+    />
   );
 }

@@ -1,11 +1,11 @@
 /** The form for a new connector, or for the settings of one. The worker lists the settings, and checks them. */
-
 import { useQuery } from "@tanstack/react-query";
-import { useMemo, useState } from "react";
+import { useEffect, useMemo, useRef, useState } from "react";
 import { useLocation } from "wouter";
 import { callApi } from "../../api.ts";
 import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
+import { nameToPathSegment } from "../../parts/name-path.ts";
 import { ErrorNotice, type ErrorWithHint, LoadingNotice } from "../../parts/notices.tsx";
 import { useRefresh } from "../../reading.ts";
 import "./connectors.css";
@@ -15,6 +15,7 @@ import {
   connectorToFormValues,
   findChangedSettings,
 } from "./connector-input.ts";
+import { isImportable } from "./import-offer.tsx";
 import { type ConnectorSetting, SettingField } from "./setting-field.tsx";
 
 /** They have fields of their own. */
@@ -85,7 +86,20 @@ function Fields({ plugin, settings: described, edited }: FieldsProps) {
     isRequired || (isImportant && value === "") || start.values[name] !== undefined;
   const more = settings.filter((setting) => !isFirst(setting));
   const withField = new Set(settings.map((setting) => setting.name));
-  const without = checked.filter((setting) => !withField.has(setting.name));
+  // The worker reports at `connector.class` what concerns no single setting.
+  const otherErrors = checked
+    .filter((setting) => !withField.has(setting.name))
+    .flatMap(({ name, mistakes }) =>
+      mistakes.map((text) => ({ message: name === "connector.class" ? text : `${name}: ${text}` })),
+    );
+  const form = useRef<HTMLFormElement>(null);
+  // The form is longer than the window, so an error would go unseen.
+  useEffect(() => {
+    if (checked.length === 0 && refusals.length === 0) return;
+    const first = form.current?.querySelector<HTMLElement>('[aria-invalid="true"], .form-errors:not(:empty)');
+    first?.focus({ preventScroll: true });
+    first?.scrollIntoView({ block: "center" });
+  }, [checked, refusals]);
   const save = async (): Promise<void> => {
     const found = await callApi("checkConnector", input);
     setChecked(found.settings);
@@ -98,7 +112,12 @@ function Fields({ plugin, settings: described, edited }: FieldsProps) {
     setRefusals(refused);
     if (refused.length > 0) return;
     await refresh("listConnectors");
-    go("/connectors");
+    // The page of a database's connector offers the next step.
+    go(
+      edited === undefined && isImportable(plugin)
+        ? `/connectors/${nameToPathSegment(input.connector)}`
+        : "/connectors",
+    );
   };
   const submit = async (): Promise<void> => {
     setBusy(true);
@@ -123,6 +142,7 @@ function Fields({ plugin, settings: described, edited }: FieldsProps) {
   );
   return (
     <form
+      ref={form}
       className="change new-connector"
       onSubmit={(event) => {
         event.preventDefault();
@@ -162,17 +182,11 @@ function Fields({ plugin, settings: described, edited }: FieldsProps) {
         </LabelledField>
       </details>
       <ClusterCommandSnippet words={command} />
-      {without.flatMap((setting) =>
-        setting.mistakes.map((validationError) => (
-          <ErrorNotice
-            key={`${setting.name} ${validationError}`}
-            error={{ message: `${setting.name}: ${validationError}` }}
-          />
-        )),
-      )}
-      {refusals.map((refusal) => (
-        <ErrorNotice key={refusal.message} error={refusal} />
-      ))}
+      <div className="form-errors" tabIndex={-1}>
+        {[...otherErrors, ...refusals].map((error) => (
+          <ErrorNotice key={error.message} error={error} />
+        ))}
+      </div>
       {problem !== undefined && <p className="notice warning">{problem}</p>}
       <div className="actions">
         <button type="submit" className="button main" disabled={isBusy || problem !== undefined}>

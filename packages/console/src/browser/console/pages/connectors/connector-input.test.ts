@@ -5,6 +5,7 @@ import { buildConnectorRequest, connectorToFormValues } from "./connector-input.
 import type { ConnectorSetting } from "./setting-field.tsx";
 
 const known = [{ name: "url", type: "PASSWORD" }] as unknown as readonly ConnectorSetting[];
+const secretUrl = { prefix: "url=", variable: "SECRET_URL" };
 const form = { name: " shop ", plugin: "redis", values: { topics: "orders" }, others: "" };
 
 test("the connector form sends all settings, and the equivalent CLI command that it shows omits passwords", () => {
@@ -12,7 +13,7 @@ test("the connector form sends all settings, and the equivalent CLI command that
   const { input, command, problem } = buildConnectorRequest({ ...form, values, others: "transforms = a\n\n" }, known);
   const settings = { topics: "orders", transforms: "a" };
   assert.deepEqual(input, { connector: "shop", plugin: "redis", settings, passwords: { url: "redis://:secret@db" } });
-  assert.deepEqual(command, ["connect", "add", "shop", "redis", "topics=orders", "url=PASSWORD", "transforms=a"]);
+  assert.deepEqual(command, ["connect", "add", "shop", "redis", "topics=orders", secretUrl, "transforms=a"]);
   assert.equal(problem, undefined);
 });
 
@@ -32,7 +33,7 @@ test("connector settings survive a round trip through the form, and passwords ar
   assert.deepEqual(start, { name: "shop", values: { "key.prefix": "a" }, others: "transforms.route.regex=a=b" });
   const { input, command } = buildConnectorRequest({ ...start, plugin: "redis", kept: edited.kept }, fields);
   assert.deepEqual(input, { ...edited, passwords: {} });
-  assert.equal(command.at(-1), "url=PASSWORD");
+  assert.deepEqual(command.at(-1), secretUrl);
   const typed = { ...start, plugin: "redis", values: { url: "redis://db" }, kept: edited.kept };
   assert.deepEqual(buildConnectorRequest(typed, fields).input.kept, []);
 });

@@ -1,5 +1,6 @@
 /** Converts the form of a connector to input for the server and to arguments of `samsa connect add`, and settings to a form. */
 import type { ApiInput, ApiResult } from "../../api.ts";
+import type { ShellWord } from "../../parts/shell-quote.ts";
 import type { ConnectorSetting } from "./setting-field.tsx";
 
 interface Form {
@@ -19,7 +20,7 @@ export type ConnectorConfig = ApiResult<"readConnector">;
 
 interface ConnectorRequest {
   readonly input: ApiInput<"checkConnector">;
-  readonly command: readonly string[];
+  readonly command: readonly ShellWord[];
   /** What is invalid, as a sentence. */
   readonly problem: string | undefined;
 }
@@ -62,6 +63,10 @@ function settingOfLine(line: string): Entry {
   return [line.slice(0, Math.max(0, equals)).trim(), line.slice(equals + 1).trim()];
 }
 
+function secretOf(setting: string): ShellWord {
+  return { prefix: `${setting}=`, variable: `SECRET_${setting.toUpperCase().replaceAll(/\W/g, "_")}` };
+}
+
 export function buildConnectorRequest(
   { name, plugin, values, others, kept }: Form,
   known: readonly ConnectorSetting[],
@@ -84,8 +89,10 @@ export function buildConnectorRequest(
     command: [
       ...["connect", "add", connector || "NAME", plugin],
       // The page is often shown to others.
-      ...given.map(([key, value]) => `${key}=${isPassword.has(key) && !value.startsWith("${") ? "PASSWORD" : value}`),
-      ...(remaining ?? []).map((key) => `${key}=PASSWORD`),
+      ...given.map(([key, value]) =>
+        isPassword.has(key) && !value.startsWith("${") ? secretOf(key) : `${key}=${value}`,
+      ),
+      ...(remaining ?? []).map(secretOf),
     ],
     problem: wrong === undefined ? undefined : `“${wrong}” is not a setting. Expected name=value.`,
   };

@@ -12,6 +12,7 @@ import { type ConnectorAction, ConnectorActionDialog } from "./change-connector.
 import { ConnectorStateBadge } from "./connector-state.tsx";
 import { ConnectorActions } from "./connectors-page.tsx";
 import { formatConnectorLag } from "./format-connector.ts";
+import { ImportOffer, isImportable } from "./import-offer.tsx";
 import { SourceCopies } from "./source-copies.tsx";
 import { useConnectors } from "./use-connectors.ts";
 
@@ -48,6 +49,7 @@ export function ConnectorPage() {
           {connector.workers.length > 0 && (
             <p className="quiet">It runs on {connector.workers.map(({ worker }) => worker).join(", ")}.</p>
           )}
+          {mayChange && isImportable(connector.plugin) && <ImportOffer connector={name} />}
           {connector.type === "source" && <SourceCopies key={name} connector={name} all={data ?? []} />}
         </div>
       )}

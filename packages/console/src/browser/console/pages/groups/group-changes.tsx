@@ -1,8 +1,9 @@
 /** The dialogs that confirm deleting a group, deleting its offsets for a topic, and removing a member. */
 import { useState } from "react";
-import { formatCount, formatRecordCount } from "../../../look/format.ts";
+import { formatCount } from "../../../look/format.ts";
 import { callApi } from "../../api.ts";
 import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
+import { countOfKnownParts, RecordCount } from "../../parts/count.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
 import { type GroupProgress, groupCommandName } from "./format-group.tsx";
 
@@ -24,7 +25,7 @@ export function DeleteGroupDialog({ name, state, done, close }: GroupDialogProps
       title={`Delete group ${name}?`}
       command={[groupCommandName(state), "delete", name]}
       action="Delete the group"
-      isDangerous
+      losses={<DeletedOffsets partitions={state.partitions} />}
       isReady={members === 0}
       change={() => callApi("deleteGroup", { group: name })}
       done={done}
@@ -36,7 +37,6 @@ export function DeleteGroupDialog({ name, state, done, close }: GroupDialogProps
           deleted. Stop its applications first.
         </p>
       )}
-      <DeletedOffsets partitions={state.partitions} />
     </ConfirmChangeDialog>
   );
 }
@@ -46,13 +46,19 @@ function DeletedOffsets({ partitions }: Pick<GroupProgress, "partitions">) {
   const known = partitions.filter(({ offset }) => offset !== null);
   const topics = [...new Set(known.map(({ topic }) => topic))];
   const unread = known.reduce((sum, { lag }) => sum + (lag ?? 0), 0);
+  const isLagKnown = known.every(({ lag }) => lag !== null);
+  const count = countOfKnownParts(unread, isLagKnown ? undefined : "The end of some partitions is unknown.");
   if (known.length === 0) return <p>The group has no offsets.</p>;
   return (
     <p>
       This deletes the group's offsets for {formatNames(topics)}.{" "}
-      {unread === 0
-        ? "It has no lag there."
-        : `${formatRecordCount(unread)} there ${unread === 1 ? "is" : "are"} unread.`}{" "}
+      {isLagKnown && unread === 0 ? (
+        "It has no lag there."
+      ) : (
+        <>
+          It has not read <RecordCount count={count} /> there.
+        </>
+      )}{" "}
       The records stay. If the group consumes these topics again, auto.offset.reset decides where it starts.
     </p>
   );
@@ -80,7 +86,7 @@ export function DeleteOffsetsDialog({
       title="Delete the offsets for a topic"
       command={[groupCommandName(state), "delete-offsets", name, "--topic", topic]}
       action="Delete the offsets"
-      isDangerous
+      losses={<DeletedOffsets partitions={deleted} />}
       isReady={targets.length > 0}
       change={() => callApi("deleteGroupOffsets", { group: name, partitions: targets })}
       done={close}
@@ -96,7 +102,6 @@ export function DeleteOffsetsDialog({
       {reads && (
         <p className="notice warning">Members are subscribed to this topic. Stop them before deleting its offsets.</p>
       )}
-      <DeletedOffsets partitions={deleted} />
     </ConfirmChangeDialog>
   );
 }

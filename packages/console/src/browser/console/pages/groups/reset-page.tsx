@@ -3,23 +3,22 @@
  * exactly these offsets.
  */
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import { useMemo, useState } from "react";
+import { useMemo, useState, useTransition } from "react";
 import { Link } from "wouter";
-import { formatCount, formatRecordCount } from "../../../look/format.ts";
-import { type ApiResult, callApi } from "../../api.ts";
+import { formatCount } from "../../../look/format.ts";
+import { callApi } from "../../api.ts";
 import { useFeed } from "../../live.ts";
 import { useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
-import { type TableColumn, VirtualizedTable } from "../../parts/long-table.tsx";
 import { resourceNameFromUrl } from "../../parts/name-path.ts";
-import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
-import { OffsetsNote } from "../../parts/offsets-note.tsx";
+import { ErrorNotice, type ErrorWithHint, LoadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { singleClickButtonProps } from "../../parts/single-click-button.ts";
 import { applicationPagePath, type GroupProgress, groupCommandName, groupPagePath } from "./format-group.tsx";
 import "./groups.css";
+import { formatResetEffect, type PlannedOffset, ResetTable } from "./reset-effect.tsx";
 import {
   isOffsetResetMode,
   type OffsetResetMode,
@@ -27,10 +26,9 @@ import {
   offsetResetModeLabels,
   parseOffsetResetRequest,
 } from "./reset-request.ts";
-import { type CompletedOffsetReset, saveOffsetResetForUndo } from "./undo.ts";
+import { saveOffsetResetForUndo } from "./undo.ts";
+import type { CompletedOffsetReset } from "./undo-point.ts";
 import { UndoOffsetReset } from "./undo-reset.tsx";
-
-type Planned = ApiResult<"planReset">["planned"][number];
 
 export function ResetOffsetsPage() {
   const name = resourceNameFromUrl();
@@ -149,118 +147,109 @@ interface PreviewProps {
   readonly group: GroupProgress["group"] | null;
 }
 
+/** The result of the last press of the button. It only belongs to the request that the form had then. */
+interface Attempt {
+  readonly resetRequest: OffsetResetRequest;
+  readonly planned: readonly PlannedOffset[];
+  readonly refusals: readonly ErrorWithHint[];
+  /** Undefined if no offset has changed. */
+  readonly reset: CompletedOffsetReset | undefined;
+}
+
+async function applyReset(
+  name: string,
+  planned: readonly PlannedOffset[],
+): Promise<Pick<Attempt, "refusals" | "reset">> {
+  const offsets = planned.map(({ topic, partition, offset, current }) => ({ topic, partition, offset, current }));
+  try {
+    const refusals = await callApi("resetGroup", { group: name, offsets });
+    // Some partitions may have been reset although others were refused.
+    return { refusals, reset: refusals.length < offsets.length ? saveOffsetResetForUndo(name, planned) : undefined };
+  } catch (error) {
+    return { refusals: [error as Error], reset: undefined };
+  }
+}
+
 function Preview({ name, resetRequest, group }: PreviewProps) {
   const { goal, topics } = resetRequest;
-  const { data, error, isPlaceholderData, refetch } = useQuery({
+  const members = group?.members.length ?? 0;
+  const { data, error, isFetching, refetch } = useQuery({
     // Members commit until they leave.
-    queryKey: ["plan", name, goal, topics, (group?.members.length ?? 0) > 0],
+    queryKey: ["plan", name, goal, topics, members > 0],
     queryFn: ({ signal }) => callApi("planReset", { group: name, goal, ...(topics && { topics }) }, signal),
     placeholderData: keepPreviousData,
     staleTime: Number.POSITIVE_INFINITY,
     gcTime: 0,
   });
+  const [lastAttempt, setAttempt] = useState<Attempt>();
+  const attempt = lastAttempt?.resetRequest === resetRequest ? lastAttempt : undefined;
+  const startOver = (): void => {
+    setAttempt(undefined);
+    void refetch();
+  };
+  const undo = attempt?.reset && (
+    <UndoOffsetReset name={name} tool={groupCommandName({ group })} reset={attempt.reset} done={startOver} />
+  );
+  if (attempt?.refusals.length === 0)
+    return (
+      <>
+        <div className="notice execute" role="status">
+          <p>Done: the group resumes at these offsets.</p>
+          <div className="actions">
+            {undo}
+            <button type="button" className="button" onClick={startOver}>
+              Preview another reset
+            </button>
+          </div>
+        </div>
+        <ResetTable label="What has changed" planned={attempt.planned} />
+      </>
+    );
   if (error !== null) return <ErrorNotice error={error} />;
   if (data === undefined) return <LoadingNotice what="the offsets" />;
   const { planned, refused } = data;
-  const skipped = planned.reduce((sum, each) => sum + Math.max(0, movedBy(each)), 0);
-  const again = planned.reduce((sum, each) => sum + Math.max(0, -movedBy(each)), 0);
+  const execute = async (): Promise<void> => {
+    setAttempt({ resetRequest, planned, ...(await applyReset(name, planned)) });
+    await refetch();
+  };
   return (
     <>
-      {refused.map(({ message }) => (
-        <ErrorNotice key={message} error={{ message }} />
+      {[...refused, ...(attempt?.refusals ?? [])].map((refusal) => (
+        <ErrorNotice key={refusal.message} error={refusal} />
       ))}
       <p className="outcome" role="status">
         {planned.length === 0
           ? "The group has no offsets there. Name a topic to give it some."
-          : formatOutcome(again, skipped)}
+          : formatResetEffect(planned)}
       </p>
+      {undo && <div className="notice">Only the other partitions were reset. {undo}</div>}
       {planned.length > 0 && (
         <>
           <Execute
-            name={name}
-            group={group}
             resetRequest={resetRequest}
-            planned={planned}
-            isReady={!isPlaceholderData}
-            done={() => void refetch()}
+            partitions={planned.length}
+            members={members}
+            isReady={!isFetching}
+            execute={execute}
           />
-          <VirtualizedTable label="What changes" rows={planned} columns={columns} keyOf={keyOf} />
-          <OffsetsNote figures="These numbers" />
+          <ResetTable label="What changes" planned={planned} />
         </>
       )}
     </>
   );
 }
 
-function formatOutcome(again: number, skipped: number): string {
-  if (again === 0 && skipped === 0) return "Skips nothing and reads nothing again.";
-  if (skipped === 0) return `Reads ${formatRecordCount(again)} again.`;
-  return again === 0
-    ? `Skips ${formatRecordCount(skipped)}.`
-    : `Reads ${formatRecordCount(again)} again and skips ${formatRecordCount(skipped)}.`;
-}
-
-/** Positive if records are skipped. */
-const movedBy = ({ current, offset }: Planned): number => (current === null ? 0 : offset - current);
-const keyOf = ({ topic, partition }: Planned): string => `${topic}-${partition}`;
-
-const columns: readonly TableColumn<Planned>[] = [
-  { title: "Partition", width: "minmax(0, 2fr)", cell: ({ topic, partition }) => `${topic} ${partition}` },
-  {
-    title: "From",
-    width: "7rem",
-    isAmount: true,
-    cell: ({ current }) => (current === null ? "–" : formatCount(current)),
-  },
-  { title: "To", width: "7rem", isAmount: true, cell: ({ offset }) => <strong>{formatCount(offset)}</strong> },
-  { title: "Effect", width: "minmax(0, 2fr)", cell: (planned) => meaningOf(planned) },
-  {
-    title: "Note",
-    width: "minmax(0, 2fr)",
-    cell: ({ requestedOffset, offset, startOffset, endOffset }) =>
-      requestedOffset === offset ? null : (
-        <span className="quiet">
-          {formatCount(requestedOffset)} is outside the log, which has {formatCount(startOffset)} to{" "}
-          {formatCount(endOffset)}.
-        </span>
-      ),
-  },
-];
-
-function meaningOf(planned: Planned): string {
-  const moved = movedBy(planned);
-  if (planned.current === null) return "begins here";
-  if (moved === 0) return "stays";
-  return moved > 0 ? `skips ${formatRecordCount(moved)}` : `reads ${formatRecordCount(-moved)} again`;
-}
-
 interface ExecuteProps {
-  readonly name: string;
-  readonly group: GroupProgress["group"] | null;
   readonly resetRequest: OffsetResetRequest;
-  readonly planned: readonly Planned[];
+  readonly partitions: number;
+  readonly members: number;
   readonly isReady: boolean;
-  readonly done: () => void;
+  readonly execute: () => Promise<void>;
 }
 
-function Execute({ name, group, resetRequest, planned, isReady, done }: ExecuteProps) {
-  const mayChange = useCanModifyCluster();
-  const [reset, setReset] = useState<CompletedOffsetReset>();
-  const [outcome, setOutcome] = useState<readonly { readonly message: string }[]>();
-  const members = group?.members.length ?? 0;
-  const execute = async (): Promise<void> => {
-    const offsets = planned.map(({ topic, partition, offset, current }) => ({ topic, partition, offset, current }));
-    try {
-      const refused = await callApi("resetGroup", { group: name, offsets });
-      setOutcome(refused);
-      // Some partitions may have been reset although others were refused.
-      if (refused.length < offsets.length) setReset(saveOffsetResetForUndo(name, planned));
-    } catch (error) {
-      setOutcome([error as Error]);
-    }
-    done();
-  };
-  if (!mayChange) return <p className="notice quiet">This console is read-only.</p>;
+function Execute({ resetRequest, partitions, members, isReady, execute }: ExecuteProps) {
+  const [isBusy, startReset] = useTransition();
+  if (!useCanModifyCluster()) return <p className="notice quiet">This console is read-only.</p>;
   return (
     <div className="execute">
       {members > 0 && (
@@ -269,32 +258,15 @@ function Execute({ name, group, resetRequest, planned, isReady, done }: ExecuteP
           cannot be reset. Stop its applications. A member that crashed is removed after its session timeout.
         </p>
       )}
-      <ClusterCommandSnippet words={resetRequest.command} />
+      <ClusterCommandSnippet words={resetRequest.command} input={resetRequest.commandInput} />
       <button
         type="button"
         className="button main"
-        disabled={!isReady || members > 0}
-        {...singleClickButtonProps(() => void execute())}
+        disabled={!isReady || isBusy || members > 0}
+        {...singleClickButtonProps(() => startReset(execute))}
       >
-        Reset {planned.length === 1 ? "1 partition" : `${formatCount(planned.length)} partitions`}
+        Reset {partitions === 1 ? "1 partition" : `${formatCount(partitions)} partitions`}
       </button>
-      {outcome?.map(({ message }) => (
-        <ErrorNotice key={message} error={{ message }} />
-      ))}
-      {reset !== undefined && (
-        <div className="notice" role="status">
-          <p>Done: the group resumes at these offsets.</p>
-          <UndoOffsetReset
-            name={name}
-            tool={groupCommandName({ group })}
-            reset={reset}
-            done={() => {
-              setReset(undefined);
-              done();
-            }}
-          />
-        </div>
-      )}
     </div>
   );
 }

@@ -42,7 +42,7 @@ test("the offset reset form accepts the CSV that the reset command exports", () 
     { topic: "paid", partition: 1, offset: 7 },
   ];
   assert.deepEqual(requested.goal, { offsets });
-  assert.equal(requested.command.join(" "), "groups reset-offsets billing --from-file offsets.csv --execute");
+  assert.equal(requested.command.join(" "), "groups reset-offsets billing --from-file /dev/stdin --execute");
 });
 
 test("the offset reset form reports missing and invalid input", () => {

@@ -25,6 +25,8 @@ export interface OffsetResetRequest {
   readonly goal: OffsetResetTarget;
   readonly topics: Topics | undefined;
   readonly command: readonly string[];
+  /** The text for the command's standard input. */
+  readonly commandInput: string | undefined;
 }
 
 export function isOffsetResetMode(text: string): text is OffsetResetMode {
@@ -58,7 +60,12 @@ export function parseOffsetResetRequest(
           .split(/\s+/)
           .flatMap((topic) => ["--topic", topic]);
   const command = [tool, "reset-offsets", group, ...(way === "list" ? [] : whose), ...words, "--execute"];
-  return { goal, topics: way === "list" ? undefined : topics, command };
+  return {
+    goal,
+    topics: way === "list" ? undefined : topics,
+    command,
+    commandInput: "offsets" in goal ? formatOffsetList(goal.offsets) : undefined,
+  };
 }
 
 /** Parses `orders paid:0,2`. Returns undefined for all topics of the group, and a sentence if the text is invalid. */
@@ -115,6 +122,13 @@ function isoDuration(ms: number): string {
   return `${start}${ms / unitMs}${unit}`;
 }
 
+/** The command reads the list from its standard input, so that it needs no file. */
+export const offsetListOptions: readonly string[] = ["--from-file", "/dev/stdin"];
+
+export function formatOffsetList(offsets: readonly { topic: string; partition: number; offset: number }[]): string {
+  return offsets.map(({ topic, partition, offset }) => `${topic},${partition},${offset}`).join("\n");
+}
+
 /** Parses the output of `samsa groups reset-offsets --export`: topic, partition and offset on each line. */
 function listOf(text: string): readonly [OffsetResetTarget, readonly string[]] | string {
   const lines = text.split("\n").filter((line) => line.trim() !== "");
@@ -125,5 +139,5 @@ function listOf(text: string): readonly [OffsetResetTarget, readonly string[]] |
     if (topic === undefined) return `“${line}” is not topic,partition,offset.`;
     offsets.push({ topic, partition: Number(partition), offset: Number(offset) });
   }
-  return [{ offsets }, ["--from-file", "offsets.csv"]];
+  return [{ offsets }, offsetListOptions];
 }

@@ -1,10 +1,14 @@
 /** Sets the offsets of a group back to what they were before its last reset. */
 import { useState } from "react";
 import { formatCount } from "../../../look/format.ts";
-import { callApi } from "../../api.ts";
+import { type ApiInput, callApi } from "../../api.ts";
 import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import type { ErrorWithHint } from "../../parts/notices.tsx";
-import { type CompletedOffsetReset, clearLastOffsetReset } from "./undo.ts";
+import { useApi } from "../../reading.ts";
+import { formatResetEffect } from "./reset-effect.tsx";
+import { formatOffsetList, offsetListOptions } from "./reset-request.ts";
+import { clearLastOffsetReset } from "./undo.ts";
+import type { CompletedOffsetReset } from "./undo-point.ts";
 
 interface UndoResetProps {
   readonly name: string;
@@ -14,14 +18,13 @@ interface UndoResetProps {
   readonly done: () => void;
 }
 
-/** The command takes the offsets from a file, which the shell writes first. */
-const linesShownMax = 50;
-
 export function UndoOffsetReset({ name, tool, reset, done }: UndoResetProps) {
   const [isOpen, setOpen] = useState(false);
   const mayChange = useCanModifyCluster();
   const { atMs, offsets } = reset;
-  const known = offsets.flatMap(({ before, ...rest }) => (before === null ? [] : [{ ...rest, offset: before }]));
+  const known = offsets.flatMap(({ topic, partition, before }) =>
+    before === null ? [] : [{ topic, partition, offset: before }],
+  );
   const unknown = offsets.filter(({ before }) => before === null);
   if (!mayChange) return null;
   const undo = async (): Promise<readonly ErrorWithHint[]> => {
@@ -33,7 +36,6 @@ export function UndoOffsetReset({ name, tool, reset, done }: UndoResetProps) {
     const requested = planned.map(({ topic, partition, offset, current }) => ({ topic, partition, offset, current }));
     return [...kept, ...refused, ...(await callApi("resetGroup", { group: name, offsets: requested }))];
   };
-  const lines = known.slice(0, linesShownMax).map(({ topic, partition, offset }) => `${topic},${partition},${offset}`);
   return (
     <>
       <button type="button" className="button" onClick={() => setOpen(true)}>
@@ -42,7 +44,9 @@ export function UndoOffsetReset({ name, tool, reset, done }: UndoResetProps) {
       {isOpen && (
         <ConfirmChangeDialog
           title={`Undo the reset of ${name}?`}
-          command={[tool, "reset-offsets", name, "--from-file", "offsets.csv", "--execute"]}
+          command={[tool, "reset-offsets", name, ...offsetListOptions, "--execute"]}
+          commandInput={formatOffsetList(known)}
+          losses={known.length > 0 ? <UndoEffect group={name} goal={{ offsets: known }} /> : undefined}
           action="Undo"
           change={undo}
           done={() => {
@@ -54,20 +58,18 @@ export function UndoOffsetReset({ name, tool, reset, done }: UndoResetProps) {
         >
           <p>
             The group returns to its offsets from before {new Date(atMs).toLocaleString("en-GB")}, in{" "}
-            {offsets.length === 1 ? "1 partition" : `${formatCount(offsets.length)} partitions`}. What it has read since
-            counts as unread, or as read, accordingly.
+            {offsets.length === 1 ? "1 partition" : `${formatCount(offsets.length)} partitions`}.
+            {unknown.length > 0 && " Where it had no offset, the offset is deleted. The command does not do that."}
           </p>
-          {lines.length > 0 && (
-            <details>
-              <summary>offsets.csv, for the command</summary>
-              <pre className="offsets">
-                {lines.join("\n")}
-                {known.length > linesShownMax && `\n… and ${formatCount(known.length - linesShownMax)} more`}
-              </pre>
-            </details>
-          )}
         </ConfirmChangeDialog>
       )}
     </>
   );
+}
+
+function UndoEffect(input: ApiInput<"planReset">) {
+  const { data, error } = useApi("planReset", input);
+  const failure = error ?? data?.refused[0];
+  if (failure != null) return <p>It is unknown which records the group then skips or reads again: {failure.message}</p>;
+  return <p>{data === undefined ? "Comparing the offsets …" : formatResetEffect(data.planned)}</p>;
 }

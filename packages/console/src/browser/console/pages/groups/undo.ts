@@ -1,25 +1,13 @@
 /** Remembers the offsets before the last reset of each group in this browser, so that the reset can be undone. */
-import type { ApiResult } from "../../api.ts";
 import { basePath } from "../../root.ts";
-
-type Planned = ApiResult<"planReset">["planned"][number];
-
-export interface CompletedOffsetReset {
-  readonly atMs: number;
-  readonly offsets: readonly {
-    readonly topic: string;
-    readonly partition: number;
-    /** Null if the group had no offset. */
-    readonly before: number | null;
-  }[];
-}
+import type { PlannedOffset } from "./reset-effect.tsx";
+import { type CompletedOffsetReset, recordReset } from "./undo-point.ts";
 
 /** The root distinguishes the clusters of one console. */
 const keyOf = (group: string): string => `samsa-reset ${basePath} ${group}`;
 
-export function saveOffsetResetForUndo(group: string, planned: readonly Planned[]): CompletedOffsetReset {
-  const offsets = planned.map(({ topic, partition, current }) => ({ topic, partition, before: current }));
-  const reset = { atMs: Date.now(), offsets };
+export function saveOffsetResetForUndo(group: string, planned: readonly PlannedOffset[]): CompletedOffsetReset {
+  const reset = recordReset(loadLastOffsetReset(group), planned, Date.now());
   try {
     localStorage.setItem(keyOf(group), JSON.stringify(reset));
   } catch {

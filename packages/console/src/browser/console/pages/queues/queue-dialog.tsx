@@ -1,14 +1,23 @@
 /** Confirms a change of a queue or of one of its dead jobs. */
 
+import { formatCount } from "../../../look/format.ts";
 import { callApi } from "../../api.ts";
 import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
 import { useRefresh } from "../../reading.ts";
 
 export type QueueChange =
-  { readonly action: "redrive" | "empty" } | { readonly action: "retry" | "discard"; readonly id: string };
+  | { readonly action: "redrive" | "empty" }
+  | {
+      readonly action: "retry" | "discard";
+      readonly id: string;
+      readonly error: string;
+      readonly value: string | null;
+    };
 
 interface QueueDialogProps {
   readonly name: string;
+  /** Null if they are unknown. */
+  readonly counts: Readonly<Record<"pending" | "delayed" | "dead", number>> | null;
   readonly change: QueueChange;
   readonly close: () => void;
 }
@@ -36,18 +45,28 @@ const texts = {
   },
 } as const;
 
-export function QueueDialog({ name, change, close }: QueueDialogProps) {
+export function QueueDialog({ name, counts, change, close }: QueueDialogProps) {
   const refresh = useRefresh();
   const { action } = change;
   const { title, button, about } = texts[action];
+  const job = "id" in change && (
+    <>
+      <p>
+        The job {change.id} has failed with: {change.error}
+      </p>
+      {change.value !== null && <code>{change.value}</code>}
+    </>
+  );
   return (
     <ConfirmChangeDialog
       title={`${title} ${name}?`}
       command={["queues", action, name, ...("id" in change ? [change.id] : [])]}
       action={button}
-      isDangerous={action === "empty" || action === "discard"}
+      losses={action === "empty" ? <DeletedJobs counts={counts} /> : action === "discard" ? job : undefined}
       change={() =>
-        "id" in change ? callApi("removeDeadJob", { name, ...change }) : callApi(`${change.action}Queue`, { name })
+        "id" in change
+          ? callApi("removeDeadJob", { name, id: change.id, action: change.action })
+          : callApi(`${change.action}Queue`, { name })
       }
       done={() => {
         close();
@@ -56,6 +75,18 @@ export function QueueDialog({ name, change, close }: QueueDialogProps) {
       close={close}
     >
       <p>{about}</p>
+      {action === "retry" && job}
     </ConfirmChangeDialog>
+  );
+}
+
+function DeletedJobs({ counts }: Pick<QueueDialogProps, "counts">) {
+  if (counts === null) return <p>This deletes an unknown number of jobs.</p>;
+  const { pending, delayed, dead } = counts;
+  return (
+    <p>
+      This deletes the jobs that the queue has now: {formatCount(pending)} pending, {formatCount(delayed)} delayed and{" "}
+      {formatCount(dead)} dead.
+    </p>
   );
 }

@@ -11,7 +11,8 @@ import { nameToPathSegment, resourceNameFromUrl } from "../../parts/name-path.ts
 import { EmptyState, ReadingNotice } from "../../parts/notices.tsx";
 import { StatusBadge } from "../../parts/status.tsx";
 import { type ApiReading, useApi } from "../../reading.ts";
-import { PageSection, ScrollableTable } from "../cluster/section.tsx";
+import { ScrollableTable } from "../cluster/section.tsx";
+import { DeadJobs } from "./dead-jobs.tsx";
 import { type QueueChange, QueueDialog } from "./queue-dialog.tsx";
 import { WaitingJobs } from "./waiting-jobs.tsx";
 import "./queues.css";
@@ -108,79 +109,14 @@ export function QueuePage() {
       <ReadingNotice of={reading} what="the queue" />
       {data !== undefined && queue === undefined && <EmptyState title="There is no such queue" />}
       {queue !== undefined && <QueueTable queues={[queue]} />}
-      {dead > 0 && <DeadJobs name={name} count={dead} choose={mayChange ? setChange : undefined} />}
+      {dead > 0 && <DeadJobs key={name} name={name} count={dead} choose={mayChange ? setChange : undefined} />}
       {(["pending", "delayed"] as const).map((state) => {
         const count = queue?.state?.[state] ?? 0;
         return count > 0 && <WaitingJobs key={`${state} ${name}`} name={name} state={state} count={count} />;
       })}
-      {change !== undefined && <QueueDialog name={name} change={change} close={() => setChange(undefined)} />}
-    </>
-  );
-}
-
-interface DeadJobsProps {
-  readonly name: string;
-  readonly count: number;
-  /** Undefined if the console is read-only. */
-  readonly choose: ((change: QueueChange) => void) | undefined;
-}
-
-function DeadJobs({ name, count, choose }: DeadJobsProps) {
-  const reading = useApi("listDeadJobs", { name }, { refreshMs });
-  return (
-    <PageSection title="Dead jobs" what="the dead jobs" reading={reading}>
-      {(jobs) => (
-        <>
-          <ScrollableTable label="Oldest dead jobs">
-            <thead>
-              <tr>
-                <th>Dead since</th>
-                <th>Error</th>
-                <th className="amount">Attempts</th>
-                <th>Value</th>
-                <th>Id</th>
-                {choose !== undefined && <th>Actions</th>}
-              </tr>
-            </thead>
-            <tbody className="jobs">
-              {jobs.map(({ id, timestamp, error, stack, attempts, value }, index) => (
-                // biome-ignore lint/suspicious/noArrayIndexKey: a job that ran twice can be dead twice.
-                <tr key={index}>
-                  <td>{new Date(timestamp).toLocaleString("en-GB")}</td>
-                  <td className="job-text">
-                    {error}
-                    {stack !== null && (
-                      <details>
-                        <summary>Stack</summary>
-                        <code>{stack}</code>
-                      </details>
-                    )}
-                  </td>
-                  <td className="amount">{attempts}</td>
-                  <td className="job-text">
-                    <code>{value}</code>
-                  </td>
-                  <td className="job-text">{id}</td>
-                  {choose !== undefined && (
-                    <td className="job-actions">
-                      <button type="button" className="button" onClick={() => choose({ action: "retry", id })}>
-                        Retry …
-                      </button>{" "}
-                      <button type="button" className="button" onClick={() => choose({ action: "discard", id })}>
-                        Discard …
-                      </button>
-                    </td>
-                  )}
-                </tr>
-              ))}
-            </tbody>
-          </ScrollableTable>
-          <p className="quiet">
-            {jobs.length < count && `These are the oldest ${jobs.length} of ${formatCount(count)}. `}
-            The topic <Link href={`/topics/${name}.dead`}>{name}.dead</Link> has all, with their headers.
-          </p>
-        </>
+      {change !== undefined && (
+        <QueueDialog name={name} counts={queue?.state ?? null} change={change} close={() => setChange(undefined)} />
       )}
-    </PageSection>
+    </>
   );
 }

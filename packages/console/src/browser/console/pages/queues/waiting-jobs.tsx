@@ -5,6 +5,7 @@ import { formatCount } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
 import { useApi } from "../../reading.ts";
 import { PageSection, ScrollableTable } from "../cluster/section.tsx";
+import { JobPages } from "./job-pages.tsx";
 
 type Page = ApiResult<"listWaitingJobs">;
 type Position = NonNullable<Page["next"]>;
@@ -23,39 +24,24 @@ export function WaitingJobs({ name, state, count }: WaitingJobsProps) {
   const [starts, setStarts] = useState<readonly Position[]>([]);
   const from = starts.at(-1);
   const reading = useApi("listWaitingJobs", { name, state, ...(from && { from }) }, { refreshMs, keepsPrevious: true });
-  const turnTo = (next: Position | null): void => {
+  const turnTo = (next: Position): void => {
     // While the former page is shown, a second click names the current one.
-    if (next !== null && (next.partition !== from?.partition || next.offset !== from.offset))
-      setStarts([...starts, next]);
+    if (next.partition !== from?.partition || next.offset !== from.offset) setStarts([...starts, next]);
   };
   return (
     <PageSection title={titles[state]} what={`the ${state} jobs`} reading={reading}>
       {({ jobs, next, mayHaveFinishedJobs }) => (
         <>
           {jobs.length > 0 && <JobTable state={state} jobs={jobs} />}
-          <div className="job-pages">
-            <p className="quiet">
-              Page {starts.length + 1}: {jobs.length} of {formatCount(count)}.{" "}
-              {state === "delayed" && "The order is roughly that of their times."}
-              {mayHaveFinishedJobs &&
-                "Some of the oldest have ended. Leaving them out needs the permission ClusterAction."}
-            </p>
-            {(from !== undefined || next !== null) && (
-              <>
-                <button
-                  type="button"
-                  className="button"
-                  disabled={from === undefined}
-                  onClick={() => setStarts(starts.slice(0, -1))}
-                >
-                  Previous page
-                </button>
-                <button type="button" className="button" disabled={next === null} onClick={() => turnTo(next)}>
-                  Next page
-                </button>
-              </>
-            )}
-          </div>
+          <JobPages
+            previous={from && (() => setStarts(starts.slice(0, -1)))}
+            next={next === null ? undefined : () => turnTo(next)}
+          >
+            Page {starts.length + 1}: {jobs.length} of {formatCount(count)}.{" "}
+            {state === "delayed" && "The order is roughly that of their times."}
+            {mayHaveFinishedJobs &&
+              "Some of the oldest have ended. Leaving them out needs the permission ClusterAction."}
+          </JobPages>
         </>
       )}
     </PageSection>

@@ -1,20 +1,19 @@
 /** The editor for a new version of a subject, or for a new subject. The registry checks the schema while it is typed. */
 import { useQuery, useQueryClient } from "@tanstack/react-query";
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { useLocation } from "wouter";
-import type { NewSchema, SchemaCheckResult } from "../../../../server/schema-registry.ts";
-import { callApi } from "../../api.ts";
+import type { NewSchema } from "../../../../server/schema-registry.ts";
+import { type ApiResult, callApi } from "../../api.ts";
 import { CodeEditor } from "../../editor/editor.tsx";
 import { ConfirmChangeDialog, useCanModifyCluster } from "../../parts/change-dialog.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
 import { resourceNameFromUrl } from "../../parts/name-path.ts";
 import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
+import { useAfterPause } from "../../parts/use-after-pause.ts";
 import { RequireRegistry, SchemaDiff, schemaTypeLabels, subjectPagePath, useSchema } from "./registry-parts.tsx";
 import { formatSchema, locateJsonPointer, locateSchemaError, type SchemaError } from "./schema-text.ts";
 
-const typingPauseMs = 300;
-const fileNames = { AVRO: "schema.avsc", JSON: "schema.json", PROTOBUF: "schema.proto" } as const;
 const example =
   '{\n  "type": "record",\n  "name": "Order",\n  "fields": [\n    { "name": "id", "type": "long" }\n  ]\n}';
 
@@ -51,15 +50,6 @@ function NewVersion({ subject }: { readonly subject: string }) {
   );
 }
 
-function useAfterPause<Value>(value: Value): Value {
-  const [settled, setSettled] = useState(value);
-  useEffect(() => {
-    const timer = setTimeout(() => setSettled(value), typingPauseMs);
-    return () => clearTimeout(timer);
-  }, [value]);
-  return settled;
-}
-
 /** For a new subject, `first` has no subject and there is no `baseVersion`. */
 function SchemaForm({ first, baseVersion }: { readonly first: NewSchema; readonly baseVersion?: number }) {
   const [draft, setDraft] = useState(first);
@@ -80,7 +70,8 @@ function SchemaForm({ first, baseVersion }: { readonly first: NewSchema; readonl
   const ofNewSchema = check?.messages.find((message) => message.includes("reader: new schema"));
   const position = invalid?.position ?? locateJsonPointer(ofNewSchema ?? "", schema);
   const [isConfirming, setConfirming] = useState(false);
-  const isReady = useCanModifyCluster() && check?.outcome === "compatible";
+  const isReady = useCanModifyCluster() && check?.outcome === "compatible" && check.sameVersion === null;
+  const base = baseVersion === undefined ? check?.latest : { version: baseVersion, schema: first.schema };
   return (
     <div className="stack">
       {isNewSubject && (
@@ -119,24 +110,23 @@ function SchemaForm({ first, baseVersion }: { readonly first: NewSchema; readonl
         <div role="status">
           {!isChanged && <p className="quiet">{isNewSubject ? "Enter the subject." : "This is the latest version."}</p>}
           {isChanged && error === null && <CheckResult check={check} invalid={invalid} />}
+          {isNewSubject && base != null && (
+            <p>
+              <span className="mark warn">Exists</span> {subject} has version {base.version} already.
+            </p>
+          )}
         </div>
         <button type="button" className="button main" disabled={!isReady} onClick={() => setConfirming(true)}>
           Register …
         </button>
       </div>
-      {isConfirming && (
-        <Register
-          draft={draft}
-          base={baseVersion === undefined ? undefined : { version: baseVersion, schema: first.schema }}
-          close={() => setConfirming(false)}
-        />
-      )}
+      {isConfirming && base !== undefined && <Register draft={draft} base={base} close={() => setConfirming(false)} />}
     </div>
   );
 }
 
 interface CheckResultProps {
-  readonly check: SchemaCheckResult | undefined;
+  readonly check: ApiResult<"checkSchema"> | undefined;
   readonly invalid: SchemaError | undefined;
 }
 
@@ -151,6 +141,13 @@ function CheckResult({ check, invalid }: CheckResultProps) {
       </p>
     );
   }
+  if (check.sameVersion !== null)
+    return (
+      <p>
+        <span className="mark warn">Registered</span> This is version {check.sameVersion} already, so the registry would
+        add no version.
+      </p>
+    );
   if (check.outcome === "compatible")
     return (
       <p>
@@ -169,18 +166,20 @@ function CheckResult({ check, invalid }: CheckResultProps) {
 
 interface RegisterProps {
   readonly draft: NewSchema;
-  /** The version that the editor has started with. */
-  readonly base: { readonly version: number; readonly schema: string } | undefined;
+  /** The version that the difference is shown to; null for a new subject. */
+  readonly base: { readonly version: number; readonly schema: string } | null;
   readonly close: () => void;
 }
 
 /** Otherwise the new version would undo changes that its difference does not show. */
-async function requireLatestVersion(subject: string, expected: number): Promise<void> {
-  const { version } = await callApi("readSchema", { subject, version: "latest" });
-  if (version !== expected)
-    throw new Error(
-      `The schema has changed: the latest version is now ${version}, but your edit is based on version ${expected}. Copy your changes, and reload the page.`,
-    );
+async function requireLatestVersion(draft: NewSchema, expected: number | undefined): Promise<void> {
+  const version = (await callApi("checkSchema", draft)).latest?.version;
+  if (version === expected) return;
+  const change =
+    expected === undefined
+      ? `The subject ${draft.subject} has been created meanwhile.`
+      : `The schema has changed: the latest version is now ${version ?? "deleted"}, but your edit is based on version ${expected}.`;
+  throw new Error(`${change} Copy your changes, and reload the page.`);
 }
 
 function Register({ draft, base, close }: RegisterProps) {
@@ -194,10 +193,22 @@ function Register({ draft, base, close }: RegisterProps) {
   return (
     <ConfirmChangeDialog
       title={`Register this version of ${subject}?`}
-      command={["schemas", "register", subject, fileNames[schemaType], ...referenceOptions]}
+      command={["schemas", "register", subject, "/dev/stdin", "--type", schemaType, ...referenceOptions]}
+      commandInput={schema}
+      losses={
+        base === null ? undefined : (
+          <>
+            <p>
+              This replaces version {base.version} as the latest one, so producers that use the latest version write
+              with these changes:
+            </p>
+            <SchemaDiff older={formatSchema(base.schema)} newer={formatSchema(schema)} />
+          </>
+        )
+      }
       action="Register"
       change={async () => {
-        if (base !== undefined) await requireLatestVersion(subject, base.version);
+        await requireLatestVersion(draft, base?.version);
         const { version } = await callApi("registerSchema", draft);
         for (const key of ["schemas", "listSubjects", "describeSubject"]) queries.removeQueries({ queryKey: [key] });
         go(`${subjectPagePath(subject)}?version=${version}`, { replace: true });
@@ -205,8 +216,6 @@ function Register({ draft, base, close }: RegisterProps) {
       }}
       done={close}
       close={close}
-    >
-      {base !== undefined && <SchemaDiff older={base.schema} newer={formatSchema(schema)} />}
-    </ConfirmChangeDialog>
+    />
   );
 }

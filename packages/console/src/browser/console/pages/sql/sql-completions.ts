@@ -70,3 +70,8 @@ export function buildTopicQuery({ sources, keywords }: SqlCompletionNames, topic
   const kafkaTopic = topic.replaceAll("'", "''");
   return `CREATE STREAM IF NOT EXISTS ${stream} WITH (KAFKA_TOPIC = '${kafkaTopic}');\nSELECT * FROM ${stream} EMIT CHANGES;`;
 }
+
+/** The statement that imports all tables of a database's connector, each into the schema that it has there. */
+export function buildImportStatement(connector: string): string {
+  return `IMPORT FOREIGN SCHEMA ALL FROM SERVER "${connector.replaceAll('"', '""')}" OPTIONS (keep_schemas 'true');`;
+}

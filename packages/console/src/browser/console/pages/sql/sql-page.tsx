@@ -12,7 +12,7 @@ import { ErrorNotice, LoadingNotice } from "../../parts/notices.tsx";
 import { useSearchParams } from "../../parts/search-params.ts";
 import { singleClickButtonProps } from "../../parts/single-click-button.ts";
 import { PersistentQueries } from "./queries.tsx";
-import { buildTopicQuery, quoteSqlIdentifier } from "./sql-completions.ts";
+import { buildImportStatement, buildTopicQuery, quoteSqlIdentifier } from "./sql-completions.ts";
 import { sqlLanguage } from "./sql-language.ts";
 import { SqlResult } from "./sql-result.tsx";
 import { useSqlExecution } from "./use-sql-run.ts";
@@ -56,10 +56,12 @@ function Statements({ names }: { readonly names: SqlCompletionNames }) {
   const userName = useConsoleInfo().data?.userName ?? null;
   const [search, changeSearch] = useSearchParams();
   const topic = search.get("topic");
-  const [text, setText] = useState(() =>
-    topic === null ? (drafts.get(userName) ?? "") : buildTopicQuery(names, topic),
-  );
-  const [dialect, setDialect] = useState(dialects.get(userName) ?? "postgresql");
+  const connector = search.get("import");
+  const [text, setText] = useState(() => {
+    if (connector !== null) return buildImportStatement(connector);
+    return topic === null ? (drafts.get(userName) ?? "") : buildTopicQuery(names, topic);
+  });
+  const [dialect, setDialect] = useState((connector === null ? dialects.get(userName) : undefined) ?? "postgresql");
   const [fromBeginning, setFromBeginning] = useState(true);
   /** The editor's text at the last run. The position of an error is only valid for it. */
   const [textOfRun, setTextOfRun] = useState<string>();
@@ -108,7 +110,10 @@ function Statements({ names }: { readonly names: SqlCompletionNames }) {
         change={(changed) => {
           setText(changed);
           drafts.set(userName, changed);
-          if (topic !== null) changeSearch((next) => next.delete("topic"));
+          if (search.size > 0)
+            changeSearch((next) => {
+              for (const name of ["topic", "import"]) next.delete(name);
+            });
         }}
         error={result?.error && textOfRun === text ? findPositionInErrorMessage(result.error, text) : undefined}
         language={language}

@@ -121,5 +121,6 @@ function Cell({ json, isDeletion }: { readonly json: string; readonly isDeletion
   if (json === "null") return <td className="quiet sql-null">{isDeletion ? "deleted" : "NULL"}</td>;
   const text = formatResultCell(json);
   const shown = text.length > cellLengthMax ? `${text.slice(0, cellLengthMax)}…` : text;
-  return <td title={shown}>{shown}</td>;
+  // All rows have one line, because their places are computed from their height.
+  return <td title={shown}>{shown.replaceAll(/\r\n?|\n/g, "↵")}</td>;
 }

@@ -167,37 +167,38 @@ export function TablePage() {
           title={`Rebuild the table ${table.name}?`}
           command={["tables", "rebuild", table.name]}
           action="Rebuild the table"
-          isDangerous
+          losses={
+            <p>
+              This empties the table,{" "}
+              {table.isRefused && table.columns.length === 0
+                ? "which may have the rows of another topic"
+                : `which has ${formatCount(table.rows)} row${table.rows === 1 ? "" : "s"}`}
+              , and fills it again from the topic {topic}. Rows whose records the topic no longer has are lost.
+            </p>
+          }
           change={() => callApi("rebuildTable", { topic })}
           done={() => {
             close();
             void refetch();
           }}
           close={close}
-        >
-          <p>
-            This empties the table,{" "}
-            {table.isRefused && table.columns.length === 0
-              ? "which may have the rows of another topic"
-              : `which has ${formatCount(table.rows)} row${table.rows === 1 ? "" : "s"}`}
-            , and fills it again from the topic {topic}. Rows whose records the topic no longer has are lost.
-          </p>
-        </ConfirmChangeDialog>
+        />
       )}
       {open === "end" && table !== undefined && (
         <ConfirmChangeDialog
           title={`End the table ${table.name}?`}
           command={["topics", "alter", topic, "--no-table"]}
           action="End the table"
-          isDangerous
+          losses={
+            <p>
+              New records of the topic {topic} are no longer written to the table. The topic and the table's files
+              remain.
+            </p>
+          }
           change={() => callApi("endTable", { topic })}
           done={() => go("/tables", { replace: true })}
           close={close}
-        >
-          <p>
-            New records of the topic {topic} are no longer written to the table. The topic and the table's files remain.
-          </p>
-        </ConfirmChangeDialog>
+        />
       )}
     </>
   );

@@ -38,7 +38,6 @@ export function TopicIcebergTable({ topic }: { readonly topic: string }) {
       {isOpen && !isTable && (
         <CreateTableDialog
           topic={topic}
-          address={address}
           done={() => {
             close();
             void refetch();

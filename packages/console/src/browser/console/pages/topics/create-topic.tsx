@@ -1,6 +1,7 @@
 /** The form for a new topic. Empty fields use the brokers' defaults. */
 import { useState } from "react";
 import { useLocation } from "wouter";
+import { formatDuration } from "../../../look/format.ts";
 import { callApi } from "../../api.ts";
 import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
@@ -10,6 +11,7 @@ export function CreateTopicDialog({ done, close }: { readonly done: () => void; 
   const [form, setForm] = useState({ name: "", partitions: "", replicas: "", keeps: "", settings: "" });
   const [, go] = useLocation();
   const topic = parseNewTopicForm(form);
+  const retentionMs = Number(topic.input.configs["retention.ms"]);
   const field = (name: keyof typeof form) => ({
     className: "field",
     value: form[name],
@@ -47,6 +49,9 @@ export function CreateTopicDialog({ done, close }: { readonly done: () => void; 
       <LabelledField title="Other settings, one on each line">
         <textarea {...field("settings")} rows={3} placeholder="segment.bytes=1 GB" spellCheck={false} />
       </LabelledField>
+      {topic.problem === undefined && retentionMs >= 0 && (
+        <p className="quiet">The topic keeps records for {formatDuration(retentionMs)}.</p>
+      )}
       {topic.problem !== undefined && form.name !== "" && <p className="quiet">{topic.problem}</p>}
     </ConfirmChangeDialog>
   );

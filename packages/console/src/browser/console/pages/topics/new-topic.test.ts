@@ -34,7 +34,7 @@ test("the new topic form accepts durations and sizes with units", () => {
 });
 
 test("the new topic form reports invalid input", () => {
-  assert.match(parseNewTopicForm({ ...empty, keeps: "3" }).problem ?? "", /unit/);
+  for (const keeps of ["3", "3600", "soon"]) assert.match(parseNewTopicForm({ ...empty, keeps }).problem ?? "", /unit/);
   assert.match(parseNewTopicForm({ ...empty, name: "my orders" }).problem ?? "", /name/);
   assert.match(parseNewTopicForm({ ...empty, partitions: "many" }).problem ?? "", /whole numbers/);
   assert.match(parseNewTopicForm({ ...empty, settings: "retention" }).problem ?? "", /not a setting/);

@@ -4,6 +4,7 @@
  */
 import { parseSettingValue } from "../../../look/amounts.ts";
 import type { ApiInput } from "../../api.ts";
+import { findMissingUnit } from "../../parts/retention-change.ts";
 
 interface Form {
   readonly name: string;
@@ -45,7 +46,8 @@ export function parseNewTopicForm({ name, partitions, replicas, keeps, settings 
     ],
     problem:
       problemOf(name, Object.values(counts), wrong) ??
-      (/^(-1|\d{4,})?$/.test(retention) ? undefined : "Enter a duration with a unit, such as 3 days or 12 h."),
+      findMissingUnit("retention.ms", keeps) ??
+      (/^(-1|\d+)?$/.test(retention) ? undefined : "Enter a duration with a unit, such as 3 days or 12 h."),
   };
 }
 

@@ -2,9 +2,9 @@
 import { useState } from "react";
 import { callApi } from "../../api.ts";
 import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
+import { Dependents } from "../../parts/dependents.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
 import { TopicUsage } from "./topic-use.tsx";
-import "./topics.css";
 
 interface TopicDialogProps {
   readonly topic: string;
@@ -54,66 +54,39 @@ export function AddPartitionsDialog({ topic, now, done, close }: TopicDialogProp
   );
 }
 
-/** A longer list would push the rest out of the dialog. */
-const argsMax = 50;
-
-export function EmptyTopicDialog({
-  topic,
-  partitions,
-  done,
-  close,
-}: TopicDialogProps & { readonly partitions: number }) {
-  const args = Array.from({ length: Math.min(partitions, argsMax) }, (_, partition) => `${topic}:${partition}:-1`);
+export function EmptyTopicDialog({ topic, partitions, ...ends }: TopicDialogProps & { readonly partitions: number }) {
   return (
-    <NamedDialog
-      topic={topic}
+    <ConfirmChangeDialog
       title={`Empty ${topic}?`}
-      command={["delete-records", ...args]}
+      command={["delete-records", ...Array.from({ length: partitions }, (_, partition) => `${topic}:${partition}:-1`)]}
       action="Delete all its records"
+      losses={<TopicUsage topic={topic} />}
+      confirmedBy={{ kind: "topic", name: topic }}
       change={() => callApi("emptyTopic", { topic })}
-      done={done}
-      close={close}
+      {...ends}
     >
-      All records that the topic has now are deleted permanently. The topic and its settings stay.
-      {partitions > argsMax && ` The command shows the first ${argsMax} partitions.`}
-    </NamedDialog>
+      <p>All records that the topic has now are deleted permanently. The topic and its settings stay.</p>
+    </ConfirmChangeDialog>
   );
 }
 
-export function DeleteTopicDialog({ topic, done, close }: TopicDialogProps) {
+export function DeleteTopicDialog({ topic, ...ends }: TopicDialogProps) {
   return (
-    <NamedDialog
-      topic={topic}
+    <ConfirmChangeDialog
       title={`Delete ${topic}?`}
       command={["topics", "delete", topic]}
       action="Delete the topic"
+      losses={
+        <>
+          <TopicUsage topic={topic} />
+          <Dependents kind="topic" name={topic} />
+        </>
+      }
+      confirmedBy={{ kind: "topic", name: topic }}
       change={() => callApi("deleteTopic", { topic })}
-      done={done}
-      close={close}
+      {...ends}
     >
-      The topic is deleted permanently, with all its records and settings.
-    </NamedDialog>
-  );
-}
-
-type ChangeProps = Parameters<typeof ConfirmChangeDialog>[0];
-
-/** Deleting takes more than a click: the user types the topic's name. */
-function NamedDialog({ topic, children, ...props }: ChangeProps & { readonly topic: string }) {
-  const [typed, setTyped] = useState("");
-  return (
-    <ConfirmChangeDialog {...props} isDangerous isReady={typed === topic}>
-      <p>{children}</p>
-      <TopicUsage topic={topic} />
-      <LabelledField title="Type the topic's name">
-        <input
-          className="field"
-          value={typed}
-          autoComplete="off"
-          spellCheck={false}
-          onChange={({ target }) => setTyped(target.value)}
-        />
-      </LabelledField>
+      <p>The topic is deleted permanently, with all its records and settings.</p>
     </ConfirmChangeDialog>
   );
 }

@@ -3,14 +3,13 @@
 import { Link } from "wouter";
 import type { TopicLog } from "../../../../server/live/topic-log.ts";
 import type { TopicConsumerGroups } from "../../../../server/topic-log/topic-group-offsets.ts";
-import { formatBytes, formatCount } from "../../../look/format.ts";
+import { formatBytes, formatCount, formatRecordCount } from "../../../look/format.ts";
 import { useFeed } from "../../live.ts";
 import { CountReason, RecordCount } from "../../parts/count.tsx";
+import { ShortList } from "../../parts/short-list.tsx";
 import { useApi } from "../../reading.ts";
 import { groupPagePath } from "../groups/format-group.tsx";
 import { useRecordCount } from "../topic/records/use-record-count.ts";
-
-const groupsMax = 8;
 
 export function TopicUsage({ topic }: { readonly topic: string }) {
   const { data: state, error } = useFeed("topicLog", { topic });
@@ -22,7 +21,7 @@ export function TopicUsage({ topic }: { readonly topic: string }) {
   const bytes = sizes?.partial.includes(topic) ? undefined : sizes?.topics.find(({ name }) => name === topic)?.bytes;
   const written = measured?.[0]?.recordsOfLastMinute ?? 0;
   return (
-    <div className="use">
+    <>
       <DeletedRecords topic={topic} log={state} bytes={bytes} />
       <Readers groups={state.groups} />
       {written > 0 && (
@@ -31,7 +30,7 @@ export function TopicUsage({ topic }: { readonly topic: string }) {
           {formatCount(written)} record{written === 1 ? "" : "s"} in the last minute.
         </p>
       )}
-    </div>
+    </>
   );
 }
 
@@ -71,16 +70,16 @@ function Readers({ groups: { groups, readers, isWhole, known, total } }: { reado
       <p>
         {readers === 1 ? "A group reads" : `${formatCount(readers)} groups read`} it{isWhole ? ":" : ", or more:"}
       </p>
-      <ul>
-        {groups.slice(0, groupsMax).map(({ groupId, state, lag }) => (
-          <li key={groupId}>
+      <ShortList
+        total={readers}
+        items={groups.map(({ groupId, state, lag }) => (
+          <>
             <Link href={groupPagePath(groupId)}>{groupId}</Link>{" "}
             {state === "Empty" || state === "Dead" ? "has no members now" : "active"}
-            {lag > 0 && `, ${formatCount(lag)} record${lag === 1 ? "" : "s"} behind`}
-          </li>
+            {lag > 0 && `, ${formatRecordCount(lag)} behind`}
+          </>
         ))}
-        {readers > groupsMax && <li>… and {formatCount(readers - groupsMax)} more</li>}
-      </ul>
+      />
     </div>
   );
 }

@@ -30,6 +30,14 @@ export const emptyRecordDraft: RecordDraft = {
   headers: [],
 };
 
+/** Drops the rows for headers that the user has added and left empty. An empty header of an existing record stays. */
+export function withoutEmptyHeaders(draft: RecordDraft): RecordDraft {
+  const headers = draft.headers.filter(
+    ({ name, value }) => name !== "" || value.text !== "" || value.kind === "null" || value.original !== undefined,
+  );
+  return { ...draft, headers };
+}
+
 /** A new text is written with the topic's schema, unless the user has selected another kind. */
 export function withTopicSchemas(draft: RecordDraft, topic: string, subjects: readonly string[]): RecordDraft {
   const partOf = (name: "key" | "value"): DraftKeyOrValue =>

@@ -19,6 +19,7 @@ import {
   findDraftJsonError,
   followsTopic,
   type RecordDraft,
+  withoutEmptyHeaders,
   withTopicSchemas,
 } from "./draft.ts";
 import { useNewestValues } from "./newest-values.ts";
@@ -58,7 +59,7 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyRecordDra
     validationError !== undefined
       ? `Line ${validationError.line}, column ${validationError.column} of the JSON: ${validationError.message}.`
       : findShapeDifference(to === topic && followsTopic(shown.value) ? newest : [], shown.value.text);
-  const command = buildProduceCommand(shown, to, registryAddress);
+  const command = buildProduceCommand(withoutEmptyHeaders(shown), to, registryAddress);
   /** The schemas may not have arrived yet. */
   const complete = async (): Promise<RecordDraft> => {
     if (!hasSchemas || isWarned || ![draft.key, draft.value].some(followsTopic)) return shown;
@@ -89,7 +90,7 @@ export function ProduceDialog({ topic, partitions, draft: given = emptyRecordDra
     }
     setSending(true);
     try {
-      const input = inputOf(to, await complete(), to === topic);
+      const input = inputOf(to, withoutEmptyHeaders(await complete()), to === topic);
       setWritten({ ...(await callApi("produceRecord", input)), topic: to });
     } catch (refused) {
       setError(Error.isError(refused) ? refused : new Error(String(refused)));
