@@ -164,7 +164,15 @@ export {
 } from "./progress/view-progress.ts";
 export { readLastProgress, ViewSteps } from "./progress/view-steps.ts";
 export { waitForSink } from "./progress/wait-for-sink.ts";
-export { deadTopicOf, delayedTopicOf, headersOfJob, readJobFields, withoutJobHeaders } from "./queue/job-record.ts";
+export { parseDueTimes } from "./queue/due-times.ts";
+export {
+  deadTopicOf,
+  delayedTopicOf,
+  headersOfJob,
+  readJobFields,
+  recurringTopicOf,
+  withoutJobHeaders,
+} from "./queue/job-record.ts";
 export { type PartitionRange, readRange, readRanges } from "./queue/offset-ranges.ts";
 export { createQueueTopics, recreateDeletedTopics, refuseTopicOfEvents } from "./queue/queue-setup.ts";
 export {
@@ -175,6 +183,7 @@ export {
   readPendingRanges,
   readQueueState,
 } from "./queue/queue-state.ts";
+export { readStoredSchedules } from "./queue/recurring-state.ts";
 export { createTopic } from "./replay/create-topic.ts";
 export { DeleteRetentions } from "./replay/delete-retentions.ts";
 export { FetchPause } from "./replay/fetch-pause.ts";

@@ -134,3 +134,13 @@ test("a queue's page lists a slow job as pending, but not the jobs that have end
   assert.deepEqual(await page.locator(".jobs code").allTextContents(), ['"slow"', '"slow too"']);
   await page.close();
 });
+
+test("a queue's page shows its recurring jobs with their next due times", async () => {
+  const reminders = kafka.queue("reminders");
+  const recurring = { tick: { cron: "* * * * * *" }, yearly: { cron: "30 2 1 1 *", timeZone: "Europe/Oslo" } };
+  await reminders.work(() => void reminders.close(), { recurring });
+  const page = await openPage("/queues/reminders", { timezoneId: "UTC" });
+  await page.getByRole("row", { name: /^yearly 30 2 1 1 \* Europe\/Oslo 01\/01\/\d{4}, 01:30:00$/ }).waitFor();
+  await checkAccessibility(page);
+  await page.close();
+});

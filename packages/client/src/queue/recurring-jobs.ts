@@ -12,8 +12,8 @@ import type { DelayMoverContext } from "./delay-mover.ts";
 import { type DueTimes, formatDueTime, parseDueTimes } from "./due-times.ts";
 import { dueTimeHeader, headersOfJob, type JobToWrite, recurringTopicOf } from "./job-record.ts";
 import { jobProducerOptions } from "./job-writer.ts";
-import { readRange, readRanges } from "./offset-ranges.ts";
 import type { RecurringJob } from "./queue-options.ts";
+import { readStoredSchedules, type StoredSchedule } from "./recurring-state.ts";
 
 /** A timer does not follow the wall clock, as after a suspend. */
 const sleepMsMax = 10_000;
@@ -35,8 +35,8 @@ export interface Schedule {
   readonly job: JobToWrite;
 }
 
-/** By name. All due times up to `untilMs` are added or skipped. The last record of the topic has it as a JSON list. */
-type State = ReadonlyMap<string, { readonly rule: string; readonly untilMs: number }>;
+/** By name. */
+type State = ReadonlyMap<string, Omit<StoredSchedule, "name">>;
 
 export async function parseSchedule(
   name: string,
@@ -165,16 +165,12 @@ export class RecurringJobs {
   }
 
   async #readState(): Promise<State> {
-    const { kafka } = this.#context;
-    const [range] = await readRanges(kafka.admin(), this.#topic, { isolation: "read_committed" });
-    if (range === undefined) {
+    const entries = await readStoredSchedules(this.#context.kafka, this.#context.queue);
+    if (entries === undefined) {
       await this.#createTopic();
       // A broker that does not know the topic yet is no proof that it is empty.
       throw new KafkaError("UNKNOWN_TOPIC_OR_PARTITION", `the topic ${this.#topic} was missing`);
     }
-    let last = "[]";
-    for await (const records of readRange(kafka, range)) last = String(records.at(-1)?.value);
-    const entries = JSON.parse(last) as readonly { name: string; rule: string; untilMs: number }[];
     return this.#remember(new Map(entries.map(({ name, ...entry }) => [name, entry])));
   }
 

@@ -58,6 +58,7 @@ import { rebuildTable } from "./platform/rebuild-table.ts";
 import { emptyQueue, redriveQueue, removeDeadJob } from "./queues/change-queue.ts";
 import { listDeadJobs } from "./queues/list-dead-jobs.ts";
 import { listQueues } from "./queues/list-queues.ts";
+import { listRecurringJobs } from "./queues/list-recurring-jobs.ts";
 import { listWaitingJobs } from "./queues/list-waiting-jobs.ts";
 import { checkFilter } from "./records/check-filter.ts";
 import { compareRow } from "./records/compare-row.ts";
@@ -142,6 +143,7 @@ export const apiOperations = {
   listTables,
   listQueues,
   listDeadJobs,
+  listRecurringJobs,
   listWaitingJobs,
   redriveQueue,
   removeDeadJob,

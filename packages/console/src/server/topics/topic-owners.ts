@@ -1,5 +1,5 @@
 /** The topics that a queue or a streams application has created for itself. Kafka does not record that, but names show it. */
-import { deadTopicOf, delayedTopicOf, findQueueNames } from "@samsa/client/internals";
+import { deadTopicOf, delayedTopicOf, findQueueNames, recurringTopicOf } from "@samsa/client/internals";
 import type { ConsoleContext } from "../context.ts";
 import { cacheRecentResult } from "../platform/shared-reading.ts";
 import { isInternalTopic } from "./internal-topics.ts";
@@ -29,8 +29,10 @@ export function findTopicOwners(
     const name = findApplicationId(topic, groupIds);
     if (name !== undefined) owners.set(topic, { kind: "application", name });
   }
-  for (const name of findQueueNames(new Map(topics.map((topic) => [topic.name, topic.partitions.length]))))
-    for (const topic of [delayedTopicOf(name), deadTopicOf(name)]) owners.set(topic, { kind: "queue", name });
+  const partitionCounts = new Map(topics.map((topic) => [topic.name, topic.partitions.length]));
+  for (const name of findQueueNames(partitionCounts))
+    for (const topic of [delayedTopicOf(name), deadTopicOf(name), recurringTopicOf(name)])
+      if (partitionCounts.has(topic)) owners.set(topic, { kind: "queue", name });
   return owners;
 }
 

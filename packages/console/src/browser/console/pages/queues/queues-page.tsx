@@ -14,6 +14,7 @@ import { type ApiReading, useApi } from "../../reading.ts";
 import { ScrollableTable } from "../cluster/section.tsx";
 import { DeadJobs } from "./dead-jobs.tsx";
 import { type QueueChange, QueueDialog } from "./queue-dialog.tsx";
+import { RecurringJobs } from "./recurring-jobs.tsx";
 import { WaitingJobs } from "./waiting-jobs.tsx";
 import "./queues.css";
 
@@ -110,6 +111,7 @@ export function QueuePage() {
       {data !== undefined && queue === undefined && <EmptyState title="There is no such queue" />}
       {queue !== undefined && <QueueTable queues={[queue]} />}
       {dead > 0 && <DeadJobs key={name} name={name} count={dead} choose={mayChange ? setChange : undefined} />}
+      {queue !== undefined && <RecurringJobs name={name} />}
       {(["pending", "delayed"] as const).map((state) => {
         const count = queue?.state?.[state] ?? 0;
         return count > 0 && <WaitingJobs key={`${state} ${name}`} name={name} state={state} count={count} />;
