@@ -60,7 +60,7 @@ export function statusesOfOwner(problems: KnownProblems, owner: string): Status[
   return problems.of(owner).map(statusOfProblem);
 }
 
-export const severityRank = ({ severity }: Status): number => severities.indexOf(severity);
+const severityRank = ({ severity }: Status): number => severities.indexOf(severity);
 
 /** Returns the label of the worst status with the reasons of all. Among equal ones, the earlier wins. */
 export function worstStatus(first: Status, ...others: readonly Status[]): Status {
