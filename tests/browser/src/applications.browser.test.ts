@@ -9,7 +9,7 @@ import { type Application, Builder, run, tumbling } from "@samsa/streams";
 import { checkAccessibility } from "./check-access.ts";
 import { openConsole } from "./console-under-test.ts";
 
-const { kafka, bootstrap: brokers, openPage } = await openConsole();
+const { address, kafka, bootstrap: brokers, openPage } = await openConsole();
 const admin = kafka.admin();
 
 test("an application's page shows its steps and a store's windows, and rebuilds it once it has stopped", async () => {
@@ -61,6 +61,24 @@ test("an application's page shows its steps and a store's windows, and rebuilds 
   await page.getByLabel("Key").fill("<b>Oslo");
   await page.getByRole("button", { name: "Look up" }).click();
   await row.waitFor();
+
+  await admin.records.delete([{ topic: "scans", partition: 0, offset: 1 }]);
+  await page.getByRole("button", { name: "Rebuild" }).click();
+  await page.getByLabel("Rebuild anyway").check();
+  await page.getByText("samsa streams rebuild parcels --accept-lost-records").waitFor();
+  await confirm.click();
+  await page.getByText("The application is reset.").waitFor();
+  await (await start()).close();
+  await page.goto(`${address}/groups/parcels/reset`);
+  const reset = page.getByRole("button", { name: /^Reset \d+ partition/ });
+  await reset.click();
+  await page.getByRole("alert").getByText("would count twice").waitFor();
+  await page.getByLabel("Keep the stores").check();
+  await page.getByText("--accept-double-counting").waitFor();
+  await reset.click();
+  await page.getByText("Done: the group resumes").waitFor();
+  await page.goto(`${address}/applications/parcels`);
+  await page.locator(".figures").waitFor();
   await page.setViewportSize({ width: 390, height: 800 });
   await page.waitForFunction("document.documentElement.scrollWidth <= 390");
   await page.close();

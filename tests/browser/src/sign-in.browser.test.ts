@@ -78,6 +78,11 @@ test("a console view tells an unauthorized user what is hidden, and shows the da
     assert.doesNotMatch(text, /AUTHORIZATION_FAILED|orders/, path);
     await checkAccessibility(page);
   }
+  // The browser logs the failed request.
+  page.removeAllListeners("console");
+  await page.route("**/api/signOut", (route) => route.abort(), { times: 1 });
+  await page.getByRole("button", { name: "Sign out" }).click();
+  await page.getByText("The sign-out has failed. You are still signed in.").waitFor();
   await page.getByRole("button", { name: "Sign out" }).click();
   await page.getByRole("heading", { name: "Sign in" }).waitFor();
   await signIn(page, "admin", passwords.admin);

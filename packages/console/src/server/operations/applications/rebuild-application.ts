@@ -3,18 +3,24 @@ import { rebuild } from "@samsa/streams/admin";
 import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
 
-const input = Type.Object({ group: Type.String(), fromMs: Type.Optional(Type.Integer()) });
+const input = Type.Object({
+  group: Type.String(),
+  fromMs: Type.Optional(Type.Integer()),
+  acceptLostRecords: Type.Optional(Type.Boolean()),
+});
 
 export const planRebuild = defineApiOperation({
   access: "read",
   input,
   needs: ({ group }) => ({ group: ["Describe", group] }),
-  handle: ({ kafka }, { group, fromMs }) => rebuild({ kafka, applicationId: group, fromMs, dryRun: true }),
+  handle: ({ kafka }, { group, fromMs, acceptLostRecords }) =>
+    rebuild({ kafka, applicationId: group, fromMs, acceptLostRecords, dryRun: true }),
 });
 
 export const rebuildApplication = defineApiOperation({
   access: "write",
   input,
   needs: ({ group }) => ({ group: ["Read", group] }),
-  handle: ({ kafka }, { group, fromMs }) => rebuild({ kafka, applicationId: group, fromMs }),
+  handle: ({ kafka }, { group, fromMs, acceptLostRecords }) =>
+    rebuild({ kafka, applicationId: group, fromMs, acceptLostRecords }),
 });

@@ -1,7 +1,6 @@
 /**
  * Deletes the committed offsets of a group for some partitions. This fails for topics that a member is subscribed to.
  */
-import { KafkaError } from "@samsa/client";
 import { deletedOffset, findDoubleCounting } from "@samsa/streams/admin";
 import { Type } from "typebox";
 import { isShareGroup } from "../../groups/describe-any-group.ts";
@@ -11,14 +10,19 @@ import { defineApiOperation } from "../../operation.ts";
 
 export const deleteGroupOffsets = defineApiOperation({
   access: "write",
-  input: Type.Object({ group: Type.String(), partitions: partitionListSchema }),
+  input: Type.Object({
+    group: Type.String(),
+    partitions: partitionListSchema,
+    acceptDoubleCounting: Type.Optional(Type.Boolean()),
+  }),
   needs: ({ group }) => ({ group: ["Delete", group] }),
-  async handle({ admin, kafka }, { group, partitions }) {
+  async handle({ admin, kafka }, { group, partitions, acceptDoubleCounting }) {
     if (!(await isShareGroup(admin, group))) {
       const [found] = await admin.groups.describe([group]);
       const isStreams = found?.error === undefined && found?.type === "streams";
-      const reason = isStreams ? await findDoubleCounting(kafka, group, [deletedOffset]) : undefined;
-      if (reason !== undefined) throw new KafkaError("BAD_VALUE", reason);
+      const reason =
+        isStreams && !acceptDoubleCounting ? await findDoubleCounting(kafka, group, [deletedOffset]) : undefined;
+      if (reason !== undefined) return [{ code: "DOUBLE_COUNTING", message: reason }];
       return collectItemErrors(await admin.groups.deleteOffsets(group, partitions));
     }
     // Share groups only forget whole topics, so the offsets of the other partitions are set again.

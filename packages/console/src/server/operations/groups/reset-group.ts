@@ -9,9 +9,13 @@ import { defineApiOperation } from "../../operation.ts";
 
 export const resetGroup = defineApiOperation({
   access: "write",
-  input: Type.Object({ group: Type.String(), offsets: plannedOffsetsSchema }),
+  input: Type.Object({
+    group: Type.String(),
+    offsets: plannedOffsetsSchema,
+    acceptDoubleCounting: Type.Optional(Type.Boolean()),
+  }),
   needs: ({ group }) => ({ group: ["Read", group] }),
-  async handle({ admin, kafka }, { group, offsets: planned }) {
+  async handle({ admin, kafka }, { group, offsets: planned, acceptDoubleCounting }) {
     const groups = (await isShareGroup(admin, group)) ? admin.shareGroups : admin.groups;
     const [described] = await groups.describe([group]);
     const members = described?.members?.length ?? 0;
@@ -33,8 +37,8 @@ export const resetGroup = defineApiOperation({
       );
     const changes = now.flatMap((each) => (each.error === undefined ? [each] : []));
     const isStreams = described !== undefined && "type" in described && described.type === "streams";
-    const reason = isStreams ? await findDoubleCounting(kafka, group, changes) : undefined;
-    if (reason !== undefined) throw new KafkaError("BAD_VALUE", reason);
+    const reason = isStreams && !acceptDoubleCounting ? await findDoubleCounting(kafka, group, changes) : undefined;
+    if (reason !== undefined) return [{ code: "DOUBLE_COUNTING", message: reason }];
     return collectItemErrors(await groups.alterOffsets(group, offsets));
   },
 });

@@ -14,12 +14,14 @@ interface RebuildDialogProps {
 }
 
 const refreshMs = 2000;
+const lostRecordsFlag = "--accept-lost-records";
 
 export function RebuildDialog({ name, close, done }: RebuildDialogProps) {
   const [time, setTime] = useState("");
+  const [acceptLostRecords, setAcceptLostRecords] = useState(false);
   const from = new Date(time);
   const hasTime = !Number.isNaN(from.getTime());
-  const input = { group: name, ...(hasTime && { fromMs: from.getTime() }) };
+  const input = { group: name, acceptLostRecords, ...(hasTime && { fromMs: from.getTime() }) };
   const { data: plan, error } = useQuery({
     queryKey: ["rebuild", input],
     queryFn: () => callApi("planRebuild", input),
@@ -30,7 +32,13 @@ export function RebuildDialog({ name, close, done }: RebuildDialogProps) {
   return (
     <ConfirmChangeDialog
       title={`Rebuild ${name}`}
-      command={["streams", "rebuild", name, ...(hasTime ? ["--from", from.toISOString()] : [])]}
+      command={[
+        "streams",
+        "rebuild",
+        name,
+        ...(hasTime ? ["--from", from.toISOString()] : []),
+        ...(acceptLostRecords ? [lostRecordsFlag] : []),
+      ]}
       action="Delete the state and reset"
       losses={plan === undefined ? <p>The state of the application is deleted.</p> : <Plan plan={plan} />}
       isReady={plan?.instances === 0}
@@ -41,6 +49,16 @@ export function RebuildDialog({ name, close, done }: RebuildDialogProps) {
       <LabelledField title="From this time, or empty for the start">
         <input className="field" type="datetime-local" value={time} onChange={({ target }) => setTime(target.value)} />
       </LabelledField>
+      {(acceptLostRecords || plan?.warnings.some((warning) => warning.includes(lostRecordsFlag))) && (
+        <label>
+          <input
+            type="checkbox"
+            checked={acceptLostRecords}
+            onChange={({ target }) => setAcceptLostRecords(target.checked)}
+          />{" "}
+          Rebuild anyway, although the stores will lack what the deleted records have added
+        </label>
+      )}
       {error !== null && <ErrorNotice error={error} />}
     </ConfirmChangeDialog>
   );

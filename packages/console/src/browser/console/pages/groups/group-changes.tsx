@@ -1,4 +1,5 @@
 /** The dialogs that confirm deleting a group, deleting its offsets for a topic, and removing a member. */
+
 import { useState } from "react";
 import { formatCount } from "../../../look/format.ts";
 import { callApi } from "../../api.ts";
@@ -6,6 +7,7 @@ import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
 import { countOfKnownParts, RecordCount } from "../../parts/count.tsx";
 import { LabelledField } from "../../parts/labelled.tsx";
 import { type GroupProgress, groupCommandName } from "./format-group.tsx";
+import { useDoubleCounting } from "./use-double-counting.tsx";
 
 interface DialogProps {
   readonly name: string;
@@ -80,15 +82,21 @@ export function DeleteOffsetsDialog({
   const [topic, setTopic] = useState(topics[0] ?? "");
   const deleted = state.partitions.filter((each) => each.topic === topic && each.offset !== null);
   const targets = deleted.map(({ partition }) => ({ topic, partition }));
+  const { acceptDoubleCounting, flags, checkbox, isRefused } = useDoubleCounting();
+  const change = async () => {
+    const errors = await callApi("deleteGroupOffsets", { group: name, partitions: targets, acceptDoubleCounting });
+    isRefused(errors);
+    return errors;
+  };
   const reads = state.group?.members.some(({ partitions }) => partitions.some((each) => each.topic === topic)) ?? false;
   return (
     <ConfirmChangeDialog
       title="Delete the offsets for a topic"
-      command={[groupCommandName(state), "delete-offsets", name, "--topic", topic]}
+      command={[groupCommandName(state), "delete-offsets", name, "--topic", topic, ...flags]}
       action="Delete the offsets"
       losses={<DeletedOffsets partitions={deleted} />}
       isReady={targets.length > 0}
-      change={() => callApi("deleteGroupOffsets", { group: name, partitions: targets })}
+      change={change}
       done={close}
       close={close}
     >
@@ -99,6 +107,7 @@ export function DeleteOffsetsDialog({
           ))}
         </select>
       </LabelledField>
+      {checkbox}
       {reads && (
         <p className="notice warning">Members are subscribed to this topic. Stop them before deleting its offsets.</p>
       )}

@@ -2,6 +2,7 @@
  * Resets the offsets of a group. A preview shows for each partition what that skips or reads again; confirming it sets
  * exactly these offsets.
  */
+
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useMemo, useState, useTransition } from "react";
 import { Link } from "wouter";
@@ -17,6 +18,7 @@ import { ErrorNotice, type ErrorWithHint, LoadingNotice } from "../../parts/noti
 import { useSearchParams } from "../../parts/search-params.ts";
 import { singleClickButtonProps } from "../../parts/single-click-button.ts";
 import { applicationPagePath, type GroupProgress, groupCommandName, groupPagePath } from "./format-group.tsx";
+import { type DoubleCounting, useDoubleCounting } from "./use-double-counting.tsx";
 import "./groups.css";
 import { formatResetEffect, type PlannedOffset, ResetTable } from "./reset-effect.tsx";
 import {
@@ -159,10 +161,12 @@ interface Attempt {
 async function applyReset(
   name: string,
   planned: readonly PlannedOffset[],
+  { acceptDoubleCounting, isRefused }: DoubleCounting,
 ): Promise<Pick<Attempt, "refusals" | "reset">> {
   const offsets = planned.map(({ topic, partition, offset, current }) => ({ topic, partition, offset, current }));
   try {
-    const refusals = await callApi("resetGroup", { group: name, offsets });
+    const refusals = await callApi("resetGroup", { group: name, offsets, acceptDoubleCounting });
+    if (isRefused(refusals)) return { refusals, reset: undefined };
     // Some partitions may have been reset although others were refused.
     return { refusals, reset: refusals.length < offsets.length ? saveOffsetResetForUndo(name, planned) : undefined };
   } catch (error) {
@@ -181,6 +185,7 @@ function Preview({ name, resetRequest, group }: PreviewProps) {
     staleTime: Number.POSITIVE_INFINITY,
     gcTime: 0,
   });
+  const doubleCounting = useDoubleCounting();
   const [lastAttempt, setAttempt] = useState<Attempt>();
   const attempt = lastAttempt?.resetRequest === resetRequest ? lastAttempt : undefined;
   const startOver = (): void => {
@@ -209,7 +214,7 @@ function Preview({ name, resetRequest, group }: PreviewProps) {
   if (data === undefined) return <LoadingNotice what="the offsets" />;
   const { planned, refused } = data;
   const execute = async (): Promise<void> => {
-    setAttempt({ resetRequest, planned, ...(await applyReset(name, planned)) });
+    setAttempt({ resetRequest, planned, ...(await applyReset(name, planned, doubleCounting)) });
     await refetch();
   };
   return (
@@ -225,8 +230,9 @@ function Preview({ name, resetRequest, group }: PreviewProps) {
       {undo && <div className="notice">Only the other partitions were reset. {undo}</div>}
       {planned.length > 0 && (
         <>
+          {doubleCounting.checkbox}
           <Execute
-            resetRequest={resetRequest}
+            resetRequest={{ ...resetRequest, command: [...resetRequest.command, ...doubleCounting.flags] }}
             partitions={planned.length}
             members={members}
             isReady={!isFetching}

@@ -30,6 +30,8 @@ export function UndoOffsetReset({ name, tool, reset, done }: UndoResetProps) {
   const undo = async (): Promise<readonly ErrorWithHint[]> => {
     const partitions = unknown.map(({ topic, partition }) => ({ topic, partition }));
     const kept = partitions.length === 0 ? [] : await callApi("deleteGroupOffsets", { group: name, partitions });
+    // This refusal is for the whole group, so the other offsets stay too.
+    if (kept.some(({ code }) => code === "DOUBLE_COUNTING")) return kept;
     if (known.length === 0) return kept;
     // Records may have been deleted since, and the plan stays within what is there.
     const { planned, refused } = await callApi("planReset", { group: name, goal: { offsets: known } });
