@@ -175,6 +175,29 @@ scenario("a view stops before later changes while a table is not read, and conti
   assert.deepEqual(warnings, ["none", "invalid", "none", "invalid"]);
 });
 
+scenario("after a connector's repair, reads fail until each view has applied the repair", async (sql) => {
+  await sql.publish();
+  await sql.servers.execute(
+    "one",
+    `${tables} CREATE MATERIALIZED VIEW whole AS ${total}; CREATE MATERIALIZED VIEW above AS SELECT total FROM whole;`,
+  );
+  await sql.node.sleep(4000);
+  await sql.publish({ kind: "differs", reason: "It lacks rows." });
+  await sql.node.sleep(4000);
+  await assert.rejects(sql.select("one", "above"), /It lacks rows/);
+  const slowId = [...sql.servers.on("one").runningQueries.keys()].find((id) => id.includes("ABOVE"));
+  await sql.servers.execute("one", `PAUSE ${slowId};`);
+  await sql.put("t", 1, 5);
+  await sql.publish();
+  await sql.node.sleep(4000);
+  assert.equal(await sql.select("one", "whole"), "5");
+  await assert.rejects(sql.select("one", "above"), /may be wrong.*repairing the topic t/s);
+  await sql.servers.execute("one", `RESUME ${slowId};`);
+  await sql.node.sleep(4000);
+  assert.equal(await sql.select("one", "above"), "5");
+  assert.deepEqual(await sql.problemCodes("one"), []);
+});
+
 scenario("a server that is cut off from the brokers warns about its rows", async (sql) => {
   await sql.servers.execute("one", `${tables} CREATE MATERIALIZED VIEW whole AS ${total};`);
   assert.equal(await sql.select("one", "whole"), "1");

@@ -71,6 +71,7 @@ export interface ViewChecks {
     acceptsFirstStep(ends: TopicEnds): boolean;
   };
   readonly sources: {
+    readonly repairs: { note(boundaries: ReadonlyMap<string, SourceBoundary>): void };
     readonly stopReason: string | undefined;
     readonly lacksColumn: boolean;
     stopsAt(topic: string): boolean;

@@ -517,7 +517,10 @@ export class TrackedView implements BarrierSource {
     this.#news = news;
     this.#timeReplay();
     const { sample } = this.#epochs.log;
-    if (sample !== undefined) this.running.watch?.migrations.noteBoundaries(sample.boundaries);
+    if (sample !== undefined) {
+      this.running.watch?.migrations.noteBoundaries(sample.boundaries);
+      this.running.watch?.sources.repairs.note(sample.boundaries);
+    }
     this.task?.notify(sampled);
     const step = this.steps.at(-1);
     if (step === undefined) return;

@@ -12,6 +12,7 @@ import { badColumnsReadBy, findMigratedColumn } from "../views/table/migrated-co
 import { changedDescendantsReasonOf } from "./changed-descendants.ts";
 import { changedKeyReasonOf } from "./changed-key.ts";
 import type { WatchOptions } from "./input-watch.ts";
+import { PendingRepairs } from "./pending-repairs.ts";
 import {
   columnNameOf,
   migrationRemedyOf,
@@ -29,7 +30,11 @@ const surveyMsMax = 6000;
 const badValuesCauseOf = ({ envelope }: DataSource): string =>
   `${envelope === undefined ? "" : `${missingColumnCause}, or `}has values that do not fit its type`;
 
+const unappliedRepairReasonOf = (topic: string): string =>
+  `The connector is repairing the topic ${topic}, or has just done so. Reads work again when the repair has been applied here.`;
+
 export class SourceWatch {
+  readonly repairs: PendingRepairs = new PendingRepairs();
   readonly #boundaries: ServiceEpochs["boundaries"];
   readonly #epochs: ServiceEpochs;
   readonly #running: WatchOptions["running"];
@@ -109,6 +114,10 @@ export class SourceWatch {
       const code = isUnread(fault) && this.stopsAt(topic) ? "view-stopped" : "source-differs";
       problems.push(createProblem(code, topic, fault.reason));
     }
+    const step = this.#running.view?.steps.at(-1);
+    for (const topic of step === undefined ? [] : this.repairs.missingIn(step.sources))
+      if (this.#boundaries.faultOf(topic) === undefined)
+        problems.push(createProblem("source-differs", topic, unappliedRepairReasonOf(topic)));
     // A record without the column can have stopped the view already.
     const reason = this.#running.watch?.migrations.isStopped ? undefined : this.#columnReason;
     if (reason !== undefined) problems.push(...problemIfAny("view-stopped", "", [reason]));
