@@ -17,7 +17,9 @@ function importTables(count: number) {
     const row = { key: '{"id":1}', value: '{"op":"r","source":{},"after":{"id":1,"owner":7}}' };
     await Promise.all(tables.map(({ topic }) => producer.send(topic, row)));
     const servers = new SqlServers(node, "memory");
-    await servers.start("one", { sendToConnect: async (_, path) => (path === "/connectors" ? ["shop"] : described) });
+    await servers.start("one", {
+      sendToConnect: async (_, path) => (path.startsWith("/connectors?") ? ["shop"] : described),
+    });
     node.simulation.startCounting();
     await servers.execute(
       "one",
