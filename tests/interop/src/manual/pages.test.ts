@@ -51,6 +51,7 @@ test("each guide has tested steps, unless it is listed here", () => {
     "client-in-pages",
     "event-sourcing",
     "events-and-jobs",
+    "migrations",
     "moving",
     "streams-examples",
     "testing",
