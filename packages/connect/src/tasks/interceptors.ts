@@ -1,4 +1,14 @@
-/** What a kind of connector adds to the work of its tasks. `given` is a record before the transforms, `changed` after them. */
+/**
+ * The hooks by which a kind of connector adds work to the generic sink and source tasks. A task only moves records
+ * between Kafka and its connector. Connectors that copy database rows need more, such as checks of keys and table
+ * definitions, which `rows/row-interceptor.ts` adds for sinks and `rows/change-events.ts` for sources.
+ *
+ *     sink     onAssigned ─▶ transformed, for each record ─▶ beforeBatch ─▶ written ─▶ afterBatch
+ *     source   transformed and keyConverted, for each record ─▶ takeNotes ─▶ beforeSend ─▶ the commit
+ *
+ * In all hooks, `given` is a record before the transforms, and `changed` is the record after them, or undefined if a
+ * transform has dropped the record. A *note* is a small value that a task keeps in the worker's storage.
+ */
 
 import type { TopicPartition } from "@samsa/client";
 import type { StepRecord } from "@samsa/client/internals";
@@ -17,7 +27,7 @@ export type ConsumedBytes = StepRecord;
 
 export interface SinkBatch {
   readonly consumed: readonly ConsumedBytes[];
-  /** Without those that are dropped or refused. */
+  /** The batch without the records that were dropped or refused. */
   readonly converted: readonly { readonly consumed: ConsumedBytes; readonly record: SinkRecord }[];
   readonly isAssigned: () => boolean;
 }
@@ -25,19 +35,19 @@ export interface SinkBatch {
 export interface SinkInterceptor {
   onAssigned(partitions: readonly SinkPartition[]): Promise<void>;
   onRevoked(partitions: readonly TopicPartition[]): void;
-  /** Returns the record to write. `isPreview`: the sink reads ahead, and gets the record again. */
+  /** Returns the record to write. With `isPreview`, the sink only reads ahead, and will get the record again. */
   transformed(
     given: ConnectRecord,
     changed: ConnectRecord | undefined,
     consumed: ConsumedBytes,
     isPreview: boolean,
   ): ConnectRecord | undefined;
-  /** Gives the target the definition of the topic's table, unless it has it. Rejects with TableRefused. */
+  /** Gives the target the definition of the topic's table, unless the target has it. Rejects with TableRefused. */
   define(topic: string): Promise<void>;
-  /** Calls `rewind` if the records from an offset on must be written again. Call it between batches. */
+  /** Calls `rewind` if the records from an offset on must be written again. Must be called between batches. */
   repairLateWrite(partition: TopicPartition, rewind: (offset: number) => Promise<void>): Promise<void>;
   beforeBatch(batch: SinkBatch): Promise<void>;
-  /** The sink has accepted a part of the batch. */
+  /** Called when the sink has accepted a part of the batch. */
   written(): void;
   /** Called before the batch's offset can be committed, and after a failure. */
   afterBatch(batch: SinkBatch, isComplete: boolean): Promise<void>;
@@ -47,7 +57,7 @@ export interface SinkInterceptor {
 export interface SinkTaskParts {
   readonly sink: OpenSink;
   readonly group: string;
-  /** The notes of all sinks, and those of this connector. */
+  /** `keys` has the notes that all sinks share, and `own` has the notes of this connector. */
   readonly storage: Readonly<Record<"keys" | "own", SinkStateStorage>> & {
     readonly definitions: DefinitionReader;
     /** The worker's storage topics. */
@@ -61,7 +71,7 @@ export type InterceptedSink = SinkConnector & {
 
 export interface SharedNote {
   readonly partition: SourcePartition;
-  /** Undefined deletes it. */
+  /** Undefined deletes the note. */
   readonly offset: SourceOffset | undefined;
 }
 
@@ -89,7 +99,10 @@ export interface SourceInterceptor {
     defaultsOf(topic: string): Pick<NewTopicSettings, "configs" | "optionalConfigs" | "fallbackConfigs">;
     /** Called when the topic exists, before the task's first record for it. */
     keepChanges(topic: string): Promise<void>;
-    /** Called before a definition is committed. `create` creates its topic. Returns whether a copy needs the rows again. */
+    /**
+     * Called before a table's definition is committed. `create` creates the table's topic. Returns whether a copy of
+     * the table needs the rows again.
+     */
     define(
       definition: TableDefinition,
       earlier: TableDefinition | undefined,
@@ -107,7 +120,7 @@ export interface SourceInterceptor {
     retry(signal: AbortSignal, commit: (request: SourceBatch) => void): Promise<void>;
     snapshotRequest(table: string): SourceBatch;
   };
-  /** Set if the source reads a table again when its topic differs. It resolves when the signal is aborted. */
+  /** Set if the source reads a table again when its topic differs from the table. Resolves when the signal aborts. */
   readonly repair?: (options: TableRepairOptions) => Promise<void>;
   /** See `PublishedEvents`. */
   readonly published?: {

@@ -436,7 +436,7 @@ class SourceTask {
     const { boundary } = this.#queue;
     const batches = this.#queue.take();
     await this.#context.watch(this.#inTurn(() => this.#commit(batches, boundary)));
-    if (this.#boundaries?.hasSavedRequest) this.#pacing.pause();
+    if (this.#boundaries?.wasSingleRequest) this.#pacing.pause();
     this.#queue.release(batches);
     this.#lag.setUncommitted(this.#queue.records);
     this.#wake();

@@ -1,10 +1,13 @@
 /**
- * Turns changes into whole documents with names, for targets that store a row under a text.
+ * Plans the writes of a sink whose target stores each row as a document under a *name*, as Redis and OpenSearch do.
+ * `changesWithRowNames` derives the name from the row's key. `planRowWrites` then builds the whole document, and reads
+ * the stored document first if a change lacks an unchanged large value, or if its name is ambiguous.
  *
- * The text of a key is its values joined by colons, so (`x:y`, `z`) and (`x`, `y:z`) have the same. The first of such rows
- * gets that text, and the others an escaped one. The stored document shows which row has it.
+ * A name contains the key's values joined by colons, so the keys (`x:y`, `z`) and (`x`, `y:z`) both give `x:y:z`. The
+ * row that arrives first gets this name. The other row gets its *escaped name*, such as `x,y%3Az`. The key columns in
+ * the stored document tell which row has the plain name.
  *
- * Invariant: a row is stored under one name, and keeps it until it is deleted.
+ * Invariant: a row is stored under one name, and keeps that name until the row is deleted.
  */
 
 import { createProblem, type RaiseProblem } from "@samsa/health/problems";
@@ -24,41 +27,42 @@ export type DocumentFields = Readonly<Record<string, unknown>>;
 export interface ChangeWithRowName {
   readonly change: RowChange;
   readonly name: string;
-  /** The name if another row has `name`; undefined if no other key has the same text. */
+  /** The name to use if another row has `name`; undefined if no other key can give the same name. */
   readonly escapedName: string | undefined;
 }
 
 export interface RowDocumentWrite extends ChangeWithRowName {
   /** Undefined for a deletion. */
   readonly document: DocumentFields | undefined;
-  /** The name was free, and another key has the same text. */
+  /** Set if the name was free, but another key could give the same name. */
   readonly isContested?: boolean;
-  /** Columns whose unchanged values were read from the target, and have its form already. */
+  /** The columns whose unchanged values were read from the target, and so are already in the target's format. */
   readonly storedColumns?: readonly string[];
 }
 
 /** Stands for a stored value without readable fields, such as a document without `_source`. */
 export const unreadableDocument: DocumentFields = {};
 
-/** Stands for a name that the user may not read, so it may have no value. */
+/** Stands for a document that the user may not read, and that may not even exist. */
 export const forbiddenDocument: DocumentFields = {};
 
 export interface RowDocumentStore {
-  /** Whether a value stands for a large one that did not change. */
+  /** Whether a value is the placeholder for a large value that did not change. */
   isPlaceholder(value: unknown): boolean;
   readonly report: RaiseProblem;
-  /** A write leaves the fields alone that it does not name. */
+  /** Whether a write keeps the stored fields that it does not name. */
   readonly keepsFields: boolean;
   /** Returns a document or undefined for each name. */
   read(names: readonly string[]): Promise<readonly (DocumentFields | undefined)[]>;
 }
 
-/** Documents that are read again have large values. */
+/** Small, because the documents that must be read contain large values. */
 const namesPerReadMax = 32;
 
 /**
- * Returns the change with its name. If its key has lost quotes or digits, the deletion of the name with them comes first,
- * so that a row of an earlier connector does not remain. `nameOf` gets the text of a key.
+ * Returns the change with its name. An earlier connector can have stored the row under another name, with quotes around
+ * the key or with further digits of a float. The deletion of that former name then comes first, so that the row is not
+ * stored twice. `nameOf` turns the text of a key into a name.
  */
 export function changesWithRowNames(
   change: RowChange,
@@ -69,7 +73,7 @@ export function changesWithRowNames(
   const named = namedChange(change, key, nameOf);
   const formerKey = undecodedKey ?? withWidenedFloats(change, key);
   if (formerKey === undefined) return [named];
-  // With quotes of its own, the text is the former name of another row, whose writes would delete this one.
+  // If the key itself has quotes, its text is the former name of another row, whose writes would delete this row.
   if (undecodedKey && unquoteJsonString({ value: formatRowKey(key) }) !== undefined)
     return [namedChange(change, undecodedKey, nameOf)];
   const former = namedChange({ ...change, row: undefined }, formerKey, nameOf);
@@ -90,7 +94,7 @@ function namedChange(change: RowChange, key: Row, nameOf: (text: string) => stri
   const values = Array.from(key, (column) => ({ type: typeof column[1].value, text: formatRowKey(new Map([column])) }));
   const texts = values.filter(({ type }) => type === "string" || type === "object");
   const isAmbiguous = texts.length > 1 && texts.some(({ text }) => text.includes(":"));
-  // Without a colon, it differs from the plain text of every key with several columns.
+  // An escaped name has no colon, so it differs from the plain name of every key with several columns.
   const escaped = (): string => values.map(({ text }) => text.replaceAll(/[%:,]/g, encodeURIComponent)).join(",");
   const name = nameOf(requireWellFormedText(change.record, formatRowKey(key)));
   return { change, name, escapedName: isAmbiguous ? nameOf(escaped()) : undefined };
@@ -166,7 +170,7 @@ export async function planRowWrites(
   });
 }
 
-/** Whether the document has another key with the same text. */
+/** Whether the document belongs to another key that gives the same name. */
 export function hasRowKeyCollision(document: DocumentFields | undefined, { key }: RowChange): boolean {
   if (document === undefined || key === undefined) return false;
   const columns = Object.entries(rowToDocument(key).fields);

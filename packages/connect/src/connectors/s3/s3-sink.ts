@@ -30,7 +30,7 @@ import { openSinkObjectStore, validateObjectStore } from "./store-location.ts";
 /** When the records that wait in memory exceed this, the largest object is written early. */
 const waitingBytesMax = 256 * 1024 * 1024;
 /** How often objects are looked for whose time has come. */
-const lookMs = 1000;
+const rotationCheckMs = 1000;
 /** A repeated object waits this much longer for its last record, which compaction may have removed. */
 const repetitionMsMax = 60_000;
 /** A stop waits this long for the broker to say whether a topic exists. */
@@ -100,7 +100,7 @@ class S3Objects {
     this.#store = opened.store;
     this.#names = new S3ObjectKeys(context, opened);
     this.#format = createS3ObjectFormat(context.config);
-    if (context.config["rotate.schedule.interval.ms"] >= 0) this.#look().catch(() => {});
+    if (context.config["rotate.schedule.interval.ms"] >= 0) this.#rotateOnSchedule().catch(() => {});
   }
 
   write(records: readonly SinkRecord[]): Promise<void> {
@@ -162,10 +162,10 @@ class S3Objects {
     return turn;
   }
 
-  async #look(): Promise<void> {
+  async #rotateOnSchedule(): Promise<void> {
     const { signal, sleep, clock, config, retrying } = this.#context;
     while (!signal.aborted && !this.#isClosed) {
-      await sleep(lookMs);
+      await sleep(rotationCheckMs);
       const lateMs = clock.monotonicMs() - config["rotate.schedule.interval.ms"];
       const due = [...this.#objects.values()].filter(
         (each) => each.sinceMs + (lacksRecords(each) ? repetitionMsMax : 0) <= lateMs,

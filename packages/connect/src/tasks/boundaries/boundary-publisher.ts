@@ -79,7 +79,7 @@ const coverageOf = ({ uncovered, outdatedColumns }: Boundary): string =>
 export class BoundaryPublisher {
   readonly topic: string;
   /** Whether the last commit had its records and its progress in one request. */
-  hasSavedRequest = false;
+  wasSingleRequest = false;
   readonly #context: TaskContext;
   readonly #options: BoundaryPublisherOptions;
   readonly #reader: SourceProgressReader;
@@ -225,7 +225,7 @@ export class BoundaryPublisher {
       ({ partition, offset }, at) => stored[at]?.partition === partition && stored[at].offset === offset,
     );
     if (isExpected === false) this.#lastMs.surprised = this.#nowMs;
-    this.hasSavedRequest = early !== undefined && isExpected === true && records.length > 0;
+    this.wasSingleRequest = early !== undefined && isExpected === true && records.length > 0;
     if (early && isExpected) return { stored, progress: early };
     const late = this.#progressAfter(stored, isAhead, early ? known : boundary());
     // Another producer has written to a topic. Readers get the correction with the same marker.

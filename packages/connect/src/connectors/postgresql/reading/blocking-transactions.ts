@@ -5,7 +5,7 @@ import type { PostgresSession } from "../connections/session.ts";
 import type { Queries } from "../connections/statements.ts";
 
 /** Shorter waits are normal. */
-const lookIntervalMs = 3000;
+const blockersIntervalMs = 3000;
 const pollMs = 200;
 
 /** Without `pg_read_all_stats`, the state and age of another role's session are null. */
@@ -103,7 +103,7 @@ export class BlockingTransactionWatch {
   async during<Result>(work: Promise<Result>, nextId = ""): Promise<Result> {
     const { clock, openSession } = this.#options;
     let session: Promise<PostgresSession | undefined> | undefined;
-    const look = async (): Promise<void> => {
+    const findBlockers = async (): Promise<void> => {
       // The work reports a failure of the database. A refused connection only leaves the wait without its reason.
       session ??= openSession().catch(() => undefined);
       const opened = await session;
@@ -112,9 +112,9 @@ export class BlockingTransactionWatch {
       if (!this.#found.has(work)) return;
       this.#found.set(work, blockers?.map(describeBlocker) ?? []);
       this.#report();
-      timer = clock.setTimer(lookIntervalMs, () => void look());
+      timer = clock.setTimer(blockersIntervalMs, () => void findBlockers());
     };
-    let timer = clock.setTimer(lookIntervalMs, () => void look());
+    let timer = clock.setTimer(blockersIntervalMs, () => void findBlockers());
     this.#found.set(work, []);
     try {
       return await work;
