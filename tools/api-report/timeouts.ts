@@ -17,8 +17,10 @@ const timeouts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "sql/src/language/settings/settings.ts": { "sql reads-and-locks": "usualMs" },
   "sql/src/serving/reads/views/common-epoch.ts": { "sql first-read": "firstReadTimeoutMs" },
   "sql/src/serving/reads/pull/restoring-table.ts": { "sql read-during-restore": "restoreWaitMsMax" },
-  "sql/src/engine/epochs/owner-wait.ts": { "sql read-during-failover": "failoverMsMax" },
-  "sql/src/engine/epochs/limited-wait.ts": { "sql read-without-last-step": "waitMsMax" },
+  "sql/src/engine/epochs/limited-wait.ts": {
+    "sql read-during-failover": "waitMsMax",
+    "sql read-without-last-step": "waitMsMax",
+  },
   "sql/src/serving/reads/views/last-steps.ts": { "sql read-before-replay": "replayWaitMsMax" },
   "sql/src/engine/epochs/silent-owner.ts": { "sql read-from-silent-server": "silenceMsMax" },
   "sql/src/common/lease.ts": { "sql read-lease": "leaseMs", "sql write-beside-silent-reader": "leaseMs" },

@@ -1,6 +1,6 @@
 /**
  * The time for which a server may rely on an answer of the brokers without asking again. `docs/internals/agreement.md`
- * explains the three uses: showing steps from memory, reading the server's own task, and reading idle tables.
+ * explains the three uses: publishing steps from memory, reading the server's own task, and reading idle tables.
  *
  * Invariant: a lease counts from the moment at which its request was sent. A process can be frozen at any point, so a
  * response that arrives after a freeze says nothing about the present.

@@ -176,7 +176,7 @@ export class TestService {
     for (const query of [...this.#queries.values()]) {
       if (!query.reads.has(topic)) continue;
       query.driver.topic(topic, raw).send({ headers: [], ...record });
-      this.#passOn(query);
+      this.#writeResults(query);
     }
   }
 
@@ -200,7 +200,7 @@ export class TestService {
     for (const [id, query] of this.#queries) {
       if (!("relation" in (this.catalogue.queries.get(id)?.plan ?? {}))) continue;
       query.driver.advance(0);
-      this.#passOn(query);
+      this.#writeResults(query);
     }
   }
 
@@ -287,10 +287,10 @@ export class TestService {
     driver.advance(0);
     for (const topic of reads)
       for (const record of this.records(topic)) driver.topic(topic, raw).send({ headers: [], ...record });
-    this.#passOn(running);
+    this.#writeResults(running);
   }
 
-  #passOn({ driver, writes }: RunningQuery): void {
+  #writeResults({ driver, writes }: RunningQuery): void {
     for (const topic of writes)
       for (const result of driver.read<Uint8Array, Uint8Array>(topic, raw)) this.write(topic, result);
   }

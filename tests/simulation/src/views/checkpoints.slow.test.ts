@@ -76,14 +76,14 @@ scenario("an owner that was paused shows no step of its own after the task has m
   await counter.countBeyondCheckpoint();
   const [copy] = sql.on("one").tableCopies.values();
   const task = copy?.view?.task ?? assert.fail("one is the owner");
-  const { shownStep } = task;
+  const { publishedStep } = task;
   sql.node.simulation.freeze("one");
   await counter.expectUntilOwner("two");
   await counter.count(5, "two");
   sql.node.simulation.thaw("one");
   assert.equal(await sql.read(query, {}, "one"), String(counter.n));
   await counter.count(5, "one");
-  assert.equal(task.shownStep, shownStep);
+  assert.equal(task.publishedStep, publishedStep);
 });
 
 scenario("an owner that gets no response from its group publishes no step after its lease has ended", async (sql) => {
@@ -96,7 +96,7 @@ scenario("an owner that gets no response from its group publishes no step after 
       await sql.put("t", 1, { n: ++counter.n });
       await sql.node.sleep(250);
     }
-    return task.shownStep;
+    return task.publishedStep;
   };
   const cluster = Object.getPrototypeOf(sql.node.kafka.cluster) as typeof sql.node.kafka.cluster;
   const [{ send }, returned] = [cluster, Promise.withResolvers<void>()];
@@ -104,7 +104,7 @@ scenario("an owner that gets no response from its group publishes no step after 
     const isForGroup = typeof request[0] === "object" && "group" in request[0];
     return isForGroup ? returned.promise.then(() => send.apply(this, request)) : send.apply(this, request);
   });
-  const steps = [task.shownStep, await stepAfter(10), await stepAfter(10)];
+  const steps = [task.publishedStep, await stepAfter(10), await stepAfter(10)];
   held.mock.restore();
   returned.resolve();
   assert(steps[0] !== steps[1], "steps are published from memory while the lease is valid");

@@ -51,16 +51,16 @@ function isExpression(part: object): part is Expression {
   return "type" in part && typeof part.type === "string" && expressionTypes.has(part.type);
 }
 
-/** Calls `look` for each part, the outermost first. If it returns `false`, the children of that part are skipped. */
-export function visitExpression(expression: Expression, look: (part: Expression) => boolean | undefined): void {
-  visitIn(expression, look);
+/** Calls `visitor` for each part, the outermost first. If it returns `false`, the children of that part are skipped. */
+export function visitExpression(expression: Expression, visitor: (part: Expression) => boolean | undefined): void {
+  visitIn(expression, visitor);
 }
 
-function visitIn(part: unknown, look: (part: Expression) => boolean | undefined): void {
-  if (Array.isArray(part)) for (const item of part) visitIn(item, look);
-  else if (typeof part === "object" && part !== null && !(isExpression(part) && look(part) === false))
+function visitIn(part: unknown, visitor: (part: Expression) => boolean | undefined): void {
+  if (Array.isArray(part)) for (const item of part) visitIn(item, visitor);
+  else if (typeof part === "object" && part !== null && !(isExpression(part) && visitor(part) === false))
     for (const key in part) {
       const value = part[key as keyof typeof part];
-      if (hasParts(key, value)) visitIn(value, look);
+      if (hasParts(key, value)) visitIn(value, visitor);
     }
 }

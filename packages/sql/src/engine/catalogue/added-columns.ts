@@ -1,7 +1,13 @@
 /**
- * Decides which value the existing rows of a table with its own topic get when a statement adds a column. A default
- * that is the same for all is computed once and logged with the statement, and records without the field are read with
- * it. Any other default needs each row to be written again.
+ * Decides which value the existing rows get when a statement adds a column to a table with its own topic. The old
+ * records in that topic have no field for the new column.
+ *
+ * - `ADD COLUMN n int DEFAULT 5` gives all rows the same value. The value is computed once, and is logged with the
+ *   statement. `missingFields` then tells the decoder to read 5 from each record without the field.
+ * - `ADD COLUMN id uuid DEFAULT gen_random_uuid()` needs a value for each row. The column is returned among the
+ *   `filledColumns`, for which each row must be written again.
+ *
+ * Invariant: replaying the statement never evaluates the default again, so all servers read the same value.
  */
 
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
@@ -18,7 +24,10 @@ import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import { type Catalogue, withMapEntry, withSource } from "./catalogue.ts";
 import type { CatalogueStatement, FilledColumn, StatementOutcome } from "./catalogue-statement.ts";
 
-/** `logged` has the values of a statement that is replayed. Those of 0.11 have none, so their rows keep NULL. */
+/**
+ * Adds the defaults of new columns to a statement's outcome. `logged` is set when the statement is replayed, and has
+ * the logged values by field. If an older statement has logged no value, the rows keep NULL.
+ */
 export function withAddedDefaults(
   given: StatementOutcome,
   before: Catalogue,
@@ -41,7 +50,7 @@ export function withAddedDefaults(
     if (column.role !== "value" || declared === undefined || fieldNamesOf(column).some((name) => known.has(name)))
       continue;
     const added = statement.type === "alter table" ? addedAs(declared, statement) : takesDefaults && declared;
-    // Such a table refuses NOT NULL without a default unless it is empty.
+    // A table with its own topic refuses NOT NULL without a default unless the table is empty.
     const isChecked = table.ownsTopic && table.kind === "TABLE";
     if (!added || !(added.default || (added.isNotNull && !isChecked))) continue;
     const initial = takesDefaults ? added.default : undefined;
@@ -62,7 +71,7 @@ export function withAddedDefaults(
   };
 }
 
-/** Several kinds of statements define a table again from its declaration. */
+/** Carries `missingFields` over, because several kinds of statements define a table again from its declaration. */
 function withKeptDefaults(outcome: StatementOutcome, before: Catalogue): StatementOutcome {
   let { sources } = outcome.catalogue;
   for (const [name, { missingFields }] of before.sources) {
@@ -73,7 +82,7 @@ function withKeptDefaults(outcome: StatementOutcome, before: Catalogue): Stateme
   return sources === outcome.catalogue.sources ? outcome : { ...outcome, catalogue: { ...outcome.catalogue, sources } };
 }
 
-/** A SET DEFAULT in the same statement is for later rows. */
+/** Returns the column as ADD COLUMN defines it. A SET DEFAULT in the same statement applies only to later rows. */
 function addedAs(
   { name }: ColumnDefinition,
   { changes }: Extract<CatalogueStatement, { type: "alter table" }>,
@@ -83,7 +92,7 @@ function addedAs(
     .at(0);
 }
 
-/** Returns it in JSON, or undefined if each row needs its own. As in PostgreSQL, all have the same `now()`. */
+/** Returns the default as JSON, or undefined if each row needs its own. As in PostgreSQL, all rows share `now()`. */
 function commonValueOf(
   { expression }: Exclude<FilledColumn["default"], string>,
   column: SourceColumn,
@@ -98,7 +107,7 @@ function commonValueOf(
   if (isVolatile) return undefined;
   const value = compileAssignment(expression, column.type, [], contextOf());
   const evaluate = keepsScales ? withScaleOf(expression, value, [], contextOf()) : value.evaluate;
-  // A user-defined function does not say whether it is volatile.
+  // A user-defined function does not say whether it is volatile, so two results are compared.
   const [one, other] = refusingAt(expression, () => [
     jsonOfValue(evaluate([]), column),
     jsonOfValue(evaluate([]), column),

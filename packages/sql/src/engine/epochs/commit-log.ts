@@ -1,11 +1,14 @@
 /**
- * Lists the offsets of SQL's commits to several partitions in a topic, so that no epoch has a part of one. Partitions
- * get their markers at different times, and a fetch does not name the other partitions of a transaction.
+ * Keeps an epoch from containing only a part of a SQL commit. The partitions of a transaction get their commit markers
+ * at different times, so a sample of end offsets can fall between two markers. A fetch does not name the other
+ * partitions of a transaction, so writers record the offsets of such commits in a topic, the *commit log*.
  *
- * A writer lists a commit before it ends the transaction, and a sampler reads the list after its sample. So the sampler
- * knows each commit that is visible in the sample.
+ * For example, a commit has offset 7 of `orders` and offset 3 of `items`, and a sample finds the ends 8 and 3. The
+ * commit log shows that `items` is incomplete, so the epoch gets the ends 7 and 3.
  *
- * The ACLs of 0.10 do not cover the list. A server that may not read it samples without it, as 0.10 did.
+ * Invariant: a writer records a commit before it ends the transaction, and a server reads the commit log after its
+ * sample. So the server knows each commit that is visible in the sample. A server whose ACLs do not cover the commit
+ * log samples without this protection.
  */
 
 import { type Kafka, KafkaError } from "@samsa/client";
@@ -16,7 +19,7 @@ import { fetchOffsetOf, isLoaded, type LogTail, type LogTails } from "./log-tail
 export type CommitPart = readonly [topic: string, partition: number, first: number, end: number];
 export type CommitParts = readonly CommitPart[];
 
-interface ListedCommit {
+interface RecordedCommit {
   readonly parts: CommitParts;
   /** By the monotonic clock. */
   readonly arrivedMs: number;
@@ -24,7 +27,7 @@ interface ListedCommit {
 
 /** A commit holds back its other partitions only this long, because one can be offline or deleted. */
 const holdMsMax = 45_000;
-/** A server that starts reads this many commits. */
+/** A server that starts reads only the end of the commit log. */
 const recentOffsets = 1000;
 const pollMs = 2;
 
@@ -33,7 +36,7 @@ export class CommitLog {
   readonly #tails: LogTails;
   readonly #tail: LogTail;
   /** The oldest comes first. */
-  #commits: ListedCommit[] = [];
+  #commits: RecordedCommit[] = [];
   #access: "unknown" | "granted" | "denied" = "unknown";
 
   constructor(kafka: Kafka, topic: string, tails: LogTails, create: () => Promise<void>, onDenied: () => void) {
@@ -58,8 +61,8 @@ export class CommitLog {
   }
 
   /**
-   * Returns the lower ends of those topics in which `sampled` has a part of a commit. They are not below `last`, the ends
-   * of the newest epoch. `topics` are the available ones that SQL can write.
+   * Returns lowered ends for the topics in which `sampled` contains only a part of a commit. No end falls below `last`,
+   * the ends of the newest epoch. `topics` are the available topics that SQL can write.
    */
   async holdBack(
     sampled: TopicEnds,
@@ -77,7 +80,7 @@ export class CommitLog {
     return endsBeforeSplitCommits(sampled, existing);
   }
 
-  /** Returns the high watermarks of those topics that are available. */
+  /** Reads the commit log to its end. Returns the high watermarks of the available topics. */
   async #readToEnd(topics: readonly string[], deadline: Deadline): Promise<TopicEnds> {
     const { cluster } = this.#kafka;
     const tail = this.#tail;
@@ -102,7 +105,7 @@ export class CommitLog {
   }
 }
 
-/** Returns only the topics whose ends are lowered. To leave out one commit can split a later one. */
+/** Returns only the topics whose ends are lowered. Leaving out one commit can split a later commit, hence the loop. */
 export function endsBeforeSplitCommits(sampled: TopicEnds, commits: readonly CommitParts[]): TopicEnds {
   const ends = new Map(sampled);
   const isSplit = (parts: CommitParts): boolean => hasBegun(parts, ends) && !isWhole(parts, ends);
@@ -117,7 +120,7 @@ export function endsBeforeSplitCommits(sampled: TopicEnds, commits: readonly Com
 const hasBegun = (parts: CommitParts, ends: TopicEnds): boolean =>
   parts.some(([topic, partition, first]) => (ends.get(topic)?.[partition] ?? 0) > first);
 
-/** It ignores the topics that `ends` lack. */
+/** Ignores the topics that are missing in `ends`. */
 const isWhole = (parts: CommitParts, ends: TopicEnds): boolean =>
   parts.every(([topic, partition, , end]) => !ends.has(topic) || (ends.get(topic)?.[partition] ?? 0) >= end);
 

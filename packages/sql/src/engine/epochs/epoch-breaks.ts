@@ -1,13 +1,20 @@
 /**
- * Remembers the last epochs before a long pause, and before a topic stopped being readable. After a crash, a stored
- * table can serve reads from such an epoch, without the backlog or the snapshot that follows it.
+ * Remembers the *breaks* in the sequence of epochs. A break follows an epoch if the next epoch comes over a minute
+ * later, or if a topic stops being readable there, as when its connector begins a snapshot.
+ *
+ * Breaks shorten the recovery of a stored table. After a crash, reads wait until the new owner has repeated the steps
+ * that were published only from memory. Suppose that the service crashes after epoch 90, and writes epoch 91 an hour
+ * later. No reader can have seen more than epoch 90, so the table steps to epoch 90 and serves reads. The hour's
+ * backlog follows in a later step.
+ *
+ * Invariant: no break is missing between the oldest remembered break and the newest epoch.
  */
 import { clockSkewMsMax, type Epoch } from "../views/task/barriers.ts";
 
 const breaksMax = 16;
 
 export class EpochBreaks {
-  /** By the number of each such epoch, the time of the next one. Invariant: it lacks no break after its first. */
+  /** Maps the number of the last epoch before each break to the time of the epoch after the break. */
   readonly nextMs: Map<number, number> = new Map();
 
   note(before: Epoch | undefined, next: Epoch): void {

@@ -20,7 +20,8 @@ export function sampleClock(
   let dueInMs = Number.POSITIVE_INFINITY;
   for (const { steps } of views) {
     const step = steps.at(-1);
-    // Otherwise the view has an epoch to take already, which a paused one never does.
+    // A view whose rows do not hold at the newest epoch already has an epoch to take. A paused view never takes that
+    // epoch, and must not cause further epochs.
     if (step?.clock !== undefined && isValidAt(step, lastMs))
       dueInMs = Math.min(dueInMs, isValidAt(step, clockMs) ? step.clock[1] - clockMs : 0);
   }

@@ -1,7 +1,14 @@
 /**
- * Appends the end offsets of the sources as epochs to a topic that all servers read and write. There is no leader: a
- * record names the offset that its writer has expected, and is valid only there. So each epoch was sampled after the one
- * before it was written, or continues that with later boundaries of connectors.
+ * Writes and follows the topic of epochs. A server takes a *sample*, which is the end offsets of all sources, and
+ * appends the sample as an epoch if something has changed. For the topic of a database's table, the sample takes the
+ * connector's *boundary* instead: the end offsets between two transactions of the database.
+ *
+ * All servers write the topic, and there is no leader. A record names the offset that its writer expects, and is valid
+ * only at that offset. If servers A and B both expect offset 12, and A's record arrives first, then B's record lands at
+ * offset 13. Every server ignores B's record, and B tries again.
+ *
+ * Invariant: each epoch was sampled after the previous epoch was written, or is the previous epoch with later
+ * boundaries, or is merged with the previous epoch (`merge-epochs.ts`).
  */
 
 import { type Kafka, KafkaError, type Producer, type TopicInfo } from "@samsa/client";
@@ -32,7 +39,7 @@ import { partialEpochsMax } from "./epoch-pacing.ts";
 import { fetchOffsetOf, isLoaded, type LogTail, type LogTails } from "./log-tails.ts";
 import { mergeEpochs, type NewEpoch } from "./merge-epochs.ts";
 
-/** The sources as this server last saw them. It lacks those that were unavailable. */
+/** The sources as this server last saw them, without the sources that were unavailable. */
 export interface SourceSample {
   readonly ends: TopicEnds;
   /** By topic, the time up to which a reader with these ends is complete. */
@@ -42,7 +49,7 @@ export interface SourceSample {
   readonly boundaries: ReadonlyMap<string, SourceBoundary>;
   /** The topics whose times are held by an open transaction. */
   readonly withOpenTransaction: ReadonlySet<string>;
-  /** Whether it leaves out a commit that only some of its partitions show yet. */
+  /** Whether the sample leaves out a commit that is visible in only some of its partitions so far. */
   readonly isHeldBack: boolean;
   /** Whether all sources are available, and none has an open transaction. */
   readonly isSteady: boolean;
@@ -54,20 +61,20 @@ const version = 1;
 const configs = { "cleanup.policy": "delete", "retention.ms": "3600000", "retention.bytes": "-1", ...smallSegments };
 /** The last epochs never expire, because a stored table needs them after a crash, however long the stop was. */
 const epochsConfigs = { ...configs, "retention.ms": "-1", "retention.bytes": "10485760" };
-/** An epoch is remembered for this many times its rank, so that slow views still meet. */
+/** An epoch is remembered for `keptPerRank * rankOf(epoch)` full epochs, so that slow views still share an epoch. */
 const keptPerRank = 16;
 /** A partial epoch can be the newest that two views have in common, until they have published a full one. */
 const keptPartial = 3 * partialEpochsMax;
-/** A server that starts reads the epochs that a busy table can have shown since its last checkpoint. */
+/** A server that starts reads the epochs that a busy table can have published since its last checkpoint. */
 const recentOffsets = 512;
 const sampleTimeoutMs = 3000;
-/** In each record once a server has listed a commit. Until then, a sample needs no look at that list. */
+/** Each record has this mark once a server has written the commit log. Until then, samples skip the commit log. */
 const commitLogMark = { hasCommitLog: true };
 
 export class EpochLog {
-  /** The oldest comes first. */
+  /** The remembered epochs, oldest first. */
   recent: readonly Epoch[] = [];
-  /** Their epochs stay in `recent`. */
+  /** The epochs before these breaks stay in `recent`. */
   readonly breaks: EpochBreaks = new EpochBreaks();
   sample: SourceSample | undefined;
   /** When the newest epoch arrived, by the monotonic clock. */
@@ -76,13 +83,13 @@ export class EpochLog {
   onEpoch: (epoch: Epoch) => void = () => {};
   /** Called with the views that have live queries on a server without their tasks. */
   onNotice: (topics: readonly string[]) => void = () => {};
-  /** Called when this server finds that it may not read the list of commits. */
+  /** Called when this server finds that it may not read the commit log. */
   onCommitsDenied: () => void = () => {};
-  /** A sample waits for it. */
+  /** Called with the metadata of each sample. The sample waits for the returned promise. */
   onMetadata: (topics: readonly TopicInfo[]) => Promise<unknown> | undefined = () => undefined;
   /** Whether no other server is known to run. */
   isAlone: () => boolean = () => false;
-  /** An old epoch is remembered while this holds. */
+  /** An old epoch is remembered while this function returns true. */
   isNeeded: (epoch: Epoch) => boolean = () => false;
   readonly #sampling: Mutex;
   readonly #kafka: Kafka;
@@ -94,7 +101,10 @@ export class EpochLog {
   #nextOffset = 0;
   readonly #commitsTopic: string;
   readonly #tails: LogTails;
-  /** A single server takes its epochs from the responses. No other tail is durable, so none shares the reader. */
+  /**
+   * A server that is alone stops fetching, because it knows the epochs that it writes. No other tail is durable, so no
+   * other tail shares the suspended reader.
+   */
   readonly #pause: FetchPause;
   #commits: CommitLog | undefined;
   #marking: Promise<unknown> | undefined;
@@ -133,9 +143,9 @@ export class EpochLog {
   }
 
   /**
-   * Appends an epoch if one of the topics has changed, the clock `isDue`, or the newest one is for fewer views. Returns
-   * false if another server's record came first. A sample that `isAwaited` is merged with the epochs that arrive
-   * meanwhile, because those of live queries can follow each other sooner than it takes.
+   * Samples the topics, and appends an epoch if a topic has changed, the clock `isDue`, or the newest epoch is for
+   * fewer views than `only`. Returns false if another server's record came first. If a reader waits for the sample
+   * (`isAwaited`), the sample is merged with the epochs that arrive meanwhile.
    */
   async update(
     topics: readonly string[],
@@ -221,8 +231,8 @@ export class EpochLog {
   }
 
   /**
-   * Like `update`, without a request for a sample: the topics of connectors go to the boundaries that have arrived, and
-   * all others stay. Returns undefined if more has changed than that.
+   * Like `update`, but without asking the brokers: the topics of connectors move to the boundaries that have arrived,
+   * and all other topics keep their ends. Returns undefined if anything else has changed, which needs a sample.
    */
   advance(
     topics: readonly string[],
@@ -261,13 +271,13 @@ export class EpochLog {
     return this.#append({ only, timeMs, clockMs, ends, completeMs }, this.#endOffset, signal);
   }
 
-  /** A lost record only delays some steps. */
+  /** Tells the owners of these views that live queries wait for them. A lost record only delays some steps. */
   sendNotice(topics: readonly string[]): void {
     if (topics.length === 0) return;
     this.#producer.send(this.tail.topic, { partition: 0, value: JSON.stringify({ live: topics }) }).catch(() => {});
   }
 
-  /** Returns the stable ends of the available topics, with each listed commit wholly or not at all. It writes no epoch. */
+  /** Returns the stable ends of the available topics, which split no recorded commit. Writes no epoch. */
   async sampleWholeCommits(topics: readonly string[], outer: Deadline): Promise<TopicEnds> {
     const { cluster } = this.#kafka;
     const deadline = new Deadline(
@@ -279,7 +289,7 @@ export class EpochLog {
       fetchAvailableEnds(cluster, names, { isReadCommitted: true, deadline });
     const ends = new Map(await this.#sampling.run(() => fetchEnds(topics)).catch(ignoreKafkaError));
     try {
-      // Another server can just have listed its first commit.
+      // Another server may just have begun the commit log, so this server first reads the epochs to their end.
       const [end = 0] = this.#commits ? [] : ((await fetchEnds([this.tail.topic])).get(this.tail.topic) ?? []);
       while (fetchOffsetOf(this.tail) !== undefined && this.#endOffset < end && !deadline.hasEnded) {
         this.#pause.end();
@@ -288,24 +298,24 @@ export class EpochLog {
       const lowered = await this.#commits?.holdBack(ends, undefined, topics, deadline);
       for (const [topic, lower] of lowered ?? []) ends.set(topic, lower);
     } catch (error) {
-      // The statement matters more than its list of commits, as the commit does in `listCommit`.
+      // The statement continues without the commit log, as a commit does in `ServiceEpochs.recordCommit`.
       ignoreKafkaError(error);
     }
-    // That list forgets the commits that an epoch has.
+    // The commit log forgets the commits that an epoch contains, so no end may be below the newest epoch.
     const newest = this.recent.at(-1)?.ends;
     return new Map(
       Array.from(ends, ([topic, own]) => [topic, own.map((end, at) => Math.max(end, newest?.get(topic)?.[at] ?? 0))]),
     );
   }
 
-  /** It fetches at once if it has not. */
+  /** Whether this server has read the topic of epochs up to `end`. If not, a paused fetch resumes at once. */
   hasRead(end: number): boolean {
     if (this.#endOffset < end) this.#pause.end();
     return isLoaded(this.tail) && this.#endOffset >= end;
   }
 
-  /** Must precede the end of the commit's transaction. */
-  async listCommit(parts: CommitParts): Promise<void> {
+  /** Must be called before the commit's transaction ends. */
+  async recordCommit(parts: CommitParts): Promise<void> {
     this.#marking ??= this.#startCommitLog().catch((error: unknown) => {
       this.#marking = undefined;
       throw error;
@@ -374,7 +384,10 @@ export class EpochLog {
     return this.#commits.holdBack(sampled, newest?.ends, writable, deadline);
   }
 
-  /** Another server has read later boundaries of these. An epoch goes back only if a source has lost records. */
+  /**
+   * Returns the connectors of which another server has read later boundaries. Their topics keep the ends of `epoch`,
+   * because an epoch may go back only if a source has lost records.
+   */
   #connectorsBehind(epoch: Epoch | undefined, boundaries: SourceSample["boundaries"]): Set<string> {
     const behind = [...boundaries].filter(
       ([topic, { ends, partial }]) =>
@@ -425,7 +438,7 @@ export async function ensureInternalTopic(
   if (found?.error !== undefined) await createTopic(kafka, { name, partitions: 1, configs: settings });
 }
 
-/** The stored records, and the servers of 0.12, have the topics with outdated columns apart. */
+/** In a stored record, the topics with outdated columns are under `partial` instead of `ends`. */
 function encodeEnds(ends: TopicEnds, outdatedColumns: OutdatedColumns): object {
   const partial = Array.from(outdatedColumns, ([topic, columns]) => [
     topic,
@@ -454,7 +467,7 @@ function ignoreKafkaError(error: unknown): undefined {
   if (!KafkaError.is(error)) throw error;
 }
 
-/** Whether these views take the epoch. Undefined stands for all. */
+/** Whether all `views` take the epoch. Undefined stands for all views of the service. */
 function isFor(epoch: Epoch, views: Epoch["only"]): boolean {
   return epoch.only === undefined || views?.every((topic) => epoch.only?.includes(topic)) === true;
 }

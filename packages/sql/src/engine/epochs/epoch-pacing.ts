@@ -1,7 +1,8 @@
 /**
- * Limits the steps of a service, because each step of a view is a transaction with about ten syncs, however little it
- * changes. Full epochs are 100 ms apart, and more after one for many views, so that their next steps combine more
- * changes. Meanwhile, partial epochs advance the urgent views: those that a reader waits for.
+ * Limits how often views take steps, because each step of a view is a transaction with about ten syncs, however little
+ * it changes. A *full* epoch is for all views. Full epochs are at least 100 ms apart, and a longer *pause* follows a
+ * full epoch that makes many views step. Meanwhile, *partial* epochs advance only the *urgent* views, which are the
+ * views that a reader waits for.
  *
  *     epoch        full   partial   partial   full
  *     urgent view   ●────────●─────────●───────●
@@ -14,12 +15,12 @@ import { type Epoch, fitsEpoch } from "../views/task/barriers.ts";
 
 /** The least time between two epochs, unless a reader waits for one. */
 export const epochIntervalMs = 100;
-/** The same for the sources of a live query. */
+/** The least time between two epochs if a source of a live query has changed. */
 export const liveIntervalMs = 5;
-/** Between two full epochs. A SELECT of several views can go back only so far. */
+/** The most partial epochs between two full epochs. A SELECT of several views can go back only a limited distance. */
 export const partialEpochsMax = 32;
 const pause = { msPerView: 20, msMax: 1000 };
-/** Epochs come early only while their sum of these times is at most `burstMs` ahead of the clock. */
+/** Each epoch is charged these estimated times. An early epoch needs the total to be at most `burstMs` ahead. */
 const budget = { msPerEpoch: 25, msPerTopic: 0.1, msPerView: 15, perWorkMs: 4, burstMs: 150 };
 /** A server repeats its list of remote views with live queries while epochs arrive. */
 const notice = { intervalMs: 1000, validMs: 2500 };
@@ -28,10 +29,10 @@ interface PacedView {
   readonly topic: string;
   readonly steps: readonly ViewProgress[];
   readonly isStopped: boolean;
-  /** Undefined if another server has it. */
+  /** Undefined if another server has the task. */
   readonly task: object | undefined;
   readonly running: { readonly target: { readonly stored?: object | undefined } };
-  /** Views with the same one share a transaction. */
+  /** Views with the same progress topic share a transaction. */
   readonly tail: object;
   readonly allSourceTopics: readonly string[];
   readonly inputViews: readonly PacedView[];
@@ -41,7 +42,7 @@ interface PacedView {
 /** All times are of the monotonic clock. */
 export class EpochPacing {
   pauseEndMs: number = Number.NEGATIVE_INFINITY;
-  /** From then on, all views may take another step. */
+  /** When all views may take their next step. */
   fullAtMs: number = Number.NEGATIVE_INFINITY;
   readonly #clock: Clock;
   readonly #views: ReadonlyMap<string, PacedView>;
@@ -63,12 +64,12 @@ export class EpochPacing {
     return this.#clock.monotonicMs() < this.pauseEndMs;
   }
 
-  /** Those of the urgent views, and of the views and tables that these read. */
+  /** The topics of the urgent views, and of the views and tables that the urgent views read. */
   get urgentTopics(): string[] {
     return Array.from(withInputs([...this.#readers.keys(), ...this.#remoteViews]), ({ topic }) => topic);
   }
 
-  /** The views that take an epoch which is written now; undefined for all. The steps of a stored table are cheap. */
+  /** The views that would take an epoch written now; undefined for all. Stored tables alone cause no partial epoch. */
   get only(): readonly string[] | undefined {
     const urgent = this.#clock.monotonicMs() < this.fullAtMs ? this.urgentTopics : [];
     if (urgent.length === 0) return undefined;
@@ -110,12 +111,12 @@ export class EpochPacing {
     return Math.min(this.fullAtMs, Math.max(this.#arrivedMs + intervalMs, affordableMs));
   }
 
-  /** Counts the work that a step has caused for live queries. With much of it, their steps combine more changes. */
+  /** Charges the work that a step has caused for live queries. Heavy work delays the next early epoch. */
   charge(workMs: number): void {
     this.#spend(budget.perWorkMs * workMs);
   }
 
-  /** Returns the views with live queries whose tasks are elsewhere, if their owners must learn that again. */
+  /** Returns the remote views that have live queries here, if their owners are due for a reminder. */
   takeNotice(): string[] {
     if (this.#arrivedMs < this.#noticedMs + notice.intervalMs) return [];
     this.#noticedMs = this.#arrivedMs;
@@ -128,7 +129,7 @@ export class EpochPacing {
       this.#remoteUntilMs.set(view, this.#clock.monotonicMs() + notice.validMs);
   };
 
-  /** Whether a view that has taken this epoch gets no other before the pause ends. */
+  /** Whether a view that has taken this epoch gets no further epoch before the pause ends. */
   pausesAfter(epoch: number, view: PacedView): boolean {
     return epoch >= this.#fullEpoch && this.isPausing && !this.#readers.has(view) && !this.#remoteUntilMs.has(view);
   }
@@ -169,7 +170,7 @@ export class EpochPacing {
 
 const isTable = ({ running }: PacedView): boolean => running.target.stored !== undefined;
 
-/** Adds the views and tables that these read. */
+/** Adds the views and tables that `views` read, directly or indirectly. */
 function withInputs(views: readonly PacedView[]): Set<PacedView> {
   const all = new Set(views);
   for (const view of all) for (const input of view.inputViews) all.add(input);

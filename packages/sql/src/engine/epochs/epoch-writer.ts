@@ -1,6 +1,11 @@
 /**
- * Decides when this server writes an epoch, and from what. A connector's boundary is enough for one. The brokers are
- * asked for a sample only if a task has fetched other records, a reader needs one, or the last one is old.
+ * Decides when this server writes an epoch. There are two ways to get the epoch's offsets. A connector's *boundary*,
+ * the ends of its topics between two database transactions, arrives by itself and costs no request. A *sample* asks the
+ * brokers for the ends of all sources. The server samples only if a task has fetched records that no connector has
+ * reported, if a reader needs a sample, or if the last sample is old.
+ *
+ * Invariant: a server writes one epoch at a time. Samples are numbered, so a caller can wait for a sample that began
+ * after its call.
  */
 
 import assert from "node:assert";
@@ -30,7 +35,7 @@ export interface EpochWriterOptions {
   readonly failed: () => void;
 }
 
-/** Tasks report new records. These samples find added partitions, and confirm that quiet sources are quiet. */
+/** The time between samples of idle sources. These samples find added partitions, and confirm that nothing is new. */
 export const quietIntervalMs = { watched: 1000, unwatched: 4000 } as const;
 const sampleIntervalMsMin = 20;
 /** A task can fetch a connector's records before their progress has arrived. */
@@ -53,7 +58,7 @@ export class EpochWriter {
   #begunCount = 0;
   /** The number of the last sample that must have the current time. */
   #timedCount = 0;
-  /** The number of the last sample that must be for all views. */
+  /** The number of the last sample whose epoch must be for all views. */
   #fullCount = 0;
   #retryAtMs = 0;
   /** When a SELECT last read a view. */
@@ -66,14 +71,14 @@ export class EpochWriter {
     options.signal.addEventListener("abort", () => this.#timer?.cancel());
   }
 
-  /** Samples the sources within this time after the newest epoch. */
+  /** Requests a sample at most `intervalMs` after the newest epoch. */
   request(intervalMs: number): void {
     if (intervalMs >= this.#requestedMs.sample) return;
     this.#requestedMs.sample = intervalMs;
     this.schedule();
   }
 
-  /** Returns the number of a sample that begins later, and whose epoch is for all views. */
+  /** Requests an epoch for all views. Returns the number of a sample that begins after the call. */
   requestFull(needsClock: boolean): number {
     const number = this.#begunCount + 1;
     this.#fullCount = number;
@@ -118,7 +123,7 @@ export class EpochWriter {
     else if (this.#unreported.size > 0) this.schedule();
   }
 
-  /** Must be called after each epoch or step, since it can make another epoch due. */
+  /** Must be called after each epoch or step, because either can make another epoch due. */
   schedule(): void {
     const { log, world, signal, hasViews } = this.#options;
     if (this.#isWriting || signal.aborted || !isLoaded(log.tail) || !hasViews()) return;
@@ -134,7 +139,7 @@ export class EpochWriter {
     this.#timer = { dueMs, cancel: () => timer.cancel() };
   }
 
-  /** A full epoch must follow a partial one. */
+  /** A full epoch must follow a partial epoch. */
   #boundaryAtMs(): number {
     const { log, pacing } = this.#options;
     return Math.min(pacing.dueMs(this.#requestedMs.boundary), log.recent.at(-1)?.only ? pacing.fullAtMs : never);
@@ -145,7 +150,8 @@ export class EpochWriter {
     const { sampledMs } = this;
     if (this.#requestedMs.sample === 0) return 0;
     const requestedAtMs = Math.max(pacing.dueMs(this.#requestedMs.sample), sampledMs + sampleIntervalMsMin);
-    // No task may report new records: those here do not fetch, and that of an urgent view can be on another server.
+    // During a pause, no task may report new records. Local tasks do not fetch, and the task of an urgent view can be
+    // on another server.
     if (sampledMs < pacing.pauseEndMs)
       return pacing.urgentTopics.length === 0
         ? pacing.pauseEndMs
@@ -163,14 +169,17 @@ export class EpochWriter {
     );
   }
 
-  /** Only the server with a task learns of its records, and its samples would always lose against the epochs of boundaries. */
+  /**
+   * Whether a remote task may have records that only a sample would find. Its owner cannot be relied on to add them,
+   * because the owner's samples would always lose the race against this server's quicker epochs from boundaries.
+   */
   get #mayLackRecords(): boolean {
     const { log, world, remoteTopics } = this.#options;
     if (world.clock.monotonicMs() - this.sampledMs < epochIntervalMs) return false;
     return remoteTopics().some((topic) => !log.sample?.boundaries.has(topic));
   }
 
-  /** Whether something depends on the time of the last sample. Readers do, unless a connector reports the topics' ends. */
+  /** Whether samples must be frequent, as for watermarks, or for readers of topics that no connector reports. */
   get #isWatched(): boolean {
     const { log, pacing, world, hasWatermarks } = this.#options;
     const { sample } = log;
@@ -184,7 +193,7 @@ export class EpochWriter {
     const { world, logger, signal } = this.#options;
     this.#isWriting = true;
     try {
-      // The caller may be in the middle of a change, and others of the same turn can join.
+      // The caller may be in the middle of a change. Waiting also lets other requests of this turn share the epoch.
       await undefined;
       const isCurrent = await this.#update(isSampleDue);
       // Two servers that retry in step would invalidate each other's records again.
@@ -224,9 +233,9 @@ export class EpochWriter {
     const intervalMs = Math.min(requestedMs.sample, requestedMs.boundary, epochIntervalMs);
     this.problem = undefined;
     if (isCurrent) this.confirmedCount = number;
-    // The other server's epoch can lack the urgent views of this one.
+    // The other server's epoch can leave out this server's urgent views.
     else this.request(only && pacing.isPausing ? 0 : intervalMs);
-    // No task reports the records of that commit again.
+    // No task reports the records of the held-back commit again.
     if (log.sample?.isHeldBack) this.request(Math.max(sampleIntervalMsMin, intervalMs));
     written(log.sample?.ends);
     return isCurrent;

@@ -1,6 +1,10 @@
 /**
- * What the next version of a view needs from its server to take over the view's topic. The old version can no longer
- * write if it is sealed, or if its group is empty: a task reads the log of statements to its end before it works.
+ * Gives a `Handover` what it needs from the server. When a view is replaced, the next version builds its rows beside
+ * the old version, and then takes over the view's topic.
+ *
+ * Invariant: the next version writes the topic only when no old version can. An old version cannot write if it is
+ * *sealed* (`retirement.ts`), or if its group is empty. An empty group suffices, because a task reads the log of
+ * statements to its end before it works, and so learns of the replacement.
  */
 
 import {
@@ -29,7 +33,7 @@ export interface ViewVersionLog {
   catchUp(deadline: Deadline): Promise<void>;
   /** Retries until the transition is logged or obsolete, and never rejects. */
   advance(query: PersistentQuery, action: ViewTransition["action"], reason?: string): Promise<void>;
-  /** Rejects if this version would lose history unasked. */
+  /** Rejects if this version would lose history without the user's consent. */
   requireHistory(query: PersistentQuery): Promise<void>;
 }
 
@@ -46,7 +50,7 @@ export function createHandoverHost(view: TrackedView, epochs: ServiceEpochs, log
     for (const id of running.query.lineage?.predecessorIds ?? []) {
       const predecessor = log.catalogue.queries.get(id);
       if (predecessor?.retirement === "sealed") continue;
-      // The group of its table set never empties.
+      // A view over stored tables uses the group of its table set, which never empties.
       if (predecessor && sharedTablesOf(predecessor).length > 0) return undefined;
       if ((await describeStreamsGroup(kafka, running.applicationIdOf(id), deadline))?.members.length) return undefined;
     }

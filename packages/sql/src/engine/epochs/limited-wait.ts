@@ -1,27 +1,35 @@
-/** Lets reads wait for something that a failover restores. If that takes longer, it delays them only once. */
+/**
+ * Limits how long reads wait for something that a failover restores, such as the owner of a view. All reads share one
+ * start time, so an outage that outlasts the limit delays reads only once.
+ */
 import type { Clock } from "@samsa/env";
 
-/** The time within which the partitions of a dead broker get new leaders. */
+/** Within this time, a dead broker's partitions get new leaders, and a group moves a dead server's task. */
 const waitMsMax = 15_000;
 
 export class LimitedWait {
   readonly #clock: Pick<Clock, "monotonicMs">;
-  #startMs: number | undefined;
+  #start: { readonly atMs: number; readonly step: number } | undefined;
 
   constructor(clock: Pick<Clock, "monotonicMs">) {
     this.#clock = clock;
   }
 
-  /** A further call keeps the time of the first one. */
-  start(): void {
-    this.#startMs ??= this.#clock.monotonicMs();
+  /** `step` is the step that could not be read, if the wait is for an owner. Only the first call after a reset counts. */
+  start(step: number = Number.POSITIVE_INFINITY): void {
+    this.#start ??= { atMs: this.#clock.monotonicMs(), step };
   }
 
   reset(): void {
-    this.#startMs = undefined;
+    this.#start = undefined;
   }
 
   get isOver(): boolean {
-    return this.#startMs !== undefined && this.#clock.monotonicMs() - this.#startMs >= waitMsMax;
+    return this.#start !== undefined && this.#clock.monotonicMs() - this.#start.atMs >= waitMsMax;
+  }
+
+  /** A step after the unreadable step proves that the view has an owner again. */
+  isWaitingFor(step: number): boolean {
+    return this.#start !== undefined && step <= this.#start.step && !this.isOver;
   }
 }

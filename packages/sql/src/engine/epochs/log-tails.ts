@@ -1,7 +1,7 @@
 /**
- * Tails topics with one partition, in shared fetches: the epochs, the list of commits, and the progress of each
- * view. A listener needs the current state of its topic, so a tail begins a little before the end. It reads the whole
- * topic only if those last records have no state.
+ * Follows topics with one partition in shared fetches: the epochs, the commit log, and the progress topic of each view.
+ * A *tail* is the position in one such topic. Its listener needs only the topic's current state, so a tail begins a
+ * little before the end (`searching`). The tail reads the whole topic only if these last records contain no state.
  *
  *     opening ─▶ searching ─▶ loading ─▶ following        Any of them ─▶ removed
  *        ▲           │           │           │
@@ -20,13 +20,13 @@ import {
 import { type Logger, messageOf, sleep } from "@samsa/env";
 
 export interface TailListener {
-  /** Resolves when the topic exists. It is called again, before the records are read again, if the log was replaced. */
+  /** Resolves when the topic exists. Called again whenever the tail restarts, before any record is read again. */
   readonly prepare: () => Promise<void>;
   /** Returns false for a record without a state. */
   readonly take: (record: RawRecord) => boolean;
   /** How far before the end a state is expected. */
   readonly recentOffsets?: number;
-  /** A single node syncs each record before it is taken. */
+  /** If true, a single node syncs each record before the listener gets the record. */
   readonly isDurable?: boolean;
   /** Called when the records from before the start are taken. */
   readonly loaded?: () => void;
@@ -34,7 +34,7 @@ export interface TailListener {
 
 type Phase =
   | { readonly name: "opening" | "removed" }
-  /** It reads the last records, and none has had a state. `first` and `end` are the log's offsets at the opening. */
+  /** No record has had a state so far. `first` and `end` are the log's offsets when the tail was opened. */
   | {
       readonly name: "searching";
       readonly cursor: ConsumedPartitionState;
@@ -58,14 +58,14 @@ export interface LogTail {
   readonly listener: TailListener;
   readonly reader: PartitionReader;
   phase: Phase;
-  /** Why it cannot be opened. */
+  /** Why the tail cannot be opened. */
   problem: string | undefined;
 }
 
 const recentOffsets = 64;
 const retryMs = 1000;
 const timeoutMs = 30_000;
-/** A fetch that waits this long is cut when a topic is added. */
+/** Adding a topic interrupts a waiting fetch, so the wait can be long. */
 const fetchWaitMsMax = 10_000;
 
 const cursorOf = ({ phase }: LogTail): ConsumedPartitionState | undefined =>
@@ -88,7 +88,10 @@ export class LogTails {
   readonly #changed: () => void;
   readonly #signal: AbortSignal;
   readonly #tails = new Set<LogTail>();
-  /** With whether each is durable. A reader has each partition once, but the versions of a view follow one topic. */
+  /**
+   * Maps each reader to whether it is durable. A reader can have a partition only once, so each version of a view needs
+   * another reader for their shared progress topic.
+   */
   readonly #readers = new Map<PartitionReader, boolean>();
   readonly #createReader: (isDurable: boolean) => PartitionReader;
 

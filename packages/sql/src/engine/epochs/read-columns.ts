@@ -1,4 +1,7 @@
-/** Finds the columns of a database's tables that a view reads, so it can go on while a connector reloads others. */
+/**
+ * Finds the columns of a database's tables that a view reads. The view continues while a connector reloads other
+ * columns.
+ */
 
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import type { DataSource } from "../../language/sources/source.ts";
@@ -25,11 +28,11 @@ export interface ReadColumn {
   readonly name: string;
 }
 
-/** Whether it is one of these columns of the topic's table, in any case. */
+/** Whether the column belongs to the table in `topic` and is one of `names`, ignoring case. */
 export const isAmong = ({ source, name }: ReadColumn, topic: string, names: readonly string[]): boolean =>
   source.topic === topic && names.some((each) => each.toUpperCase() === name.toUpperCase());
 
-/** Those that it reads from the tables of databases, without keys. */
+/** Returns the columns that the dataflow reads from the tables of databases, without key columns. */
 export function listReadColumns(root: DataflowNode): ReadColumn[] {
   return allNodes(root).flatMap((node) => {
     if (node.type !== "scan" || node.source.envelope !== "DEBEZIUM" || node.source.kind !== "TABLE") return [];

@@ -1,8 +1,11 @@
 /**
- * Wraps the task of a view, and stops it when the view's next version is ready to take over. One more commit proves that
- * it was still the owner then. So it logs that its query is sealed, and the next version may write the topic.
+ * Wraps the task of a view, and stops the task when the view's next version is ready to take over the view's topic. The
+ * task commits once more, which proves that this server is still the owner. The task then records in the log of
+ * statements that its query is *sealed*.
  *
  *     working ── the last commit is prepared ─▶ sealing ── it is committed ─▶ sealed
+ *
+ * Invariant: a sealed query never writes again, so the next version may write the topic.
  */
 import assert from "node:assert";
 import type { WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";

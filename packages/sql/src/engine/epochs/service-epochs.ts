@@ -1,4 +1,14 @@
-/** One server's registry of consistent views. It has their epochs, and lets reads wait for them. */
+/**
+ * The entry to this folder: one server's registry of consistent views and stored tables, and of the epochs that they
+ * share. A read uses the registry to request an epoch, to find the steps of a common epoch, and to wait for them.
+ *
+ *     EpochWriter ─▶ EpochLog ─▶ TrackedView ─▶ ViewTask ─▶ progress topic ─▶ TrackedView on each server
+ *     decides when   has the     makes barriers  takes the                    has the published steps
+ *                    epochs      of epochs       step
+ *
+ * A step *fits* an epoch if the step has read its sources exactly to the epoch's ends. So the last step of an idle view
+ * fits many epochs. `docs/internals/agreement.md` has the protocol between the servers.
+ */
 
 import type { Kafka } from "@samsa/client";
 import {
@@ -26,18 +36,18 @@ import type { TrackedView } from "./tracked-view.ts";
 
 /** An outage must not delay a report of how current a view is. */
 const confirmMsMax = 250;
-/** It covers the failover of a broker, and is below the timeout of the transaction. */
-const listTimeoutMs = 15_000;
+/** Longer than the failover of a broker, and shorter than the timeout of the commit's transaction. */
+const recordTimeoutMs = 15_000;
 
 export class ServiceEpochs {
-  /** By `viewKeyOf`. It includes the copies of stored tables that are read. */
+  /** The versions of views and the copies of stored tables that reads use, by `viewKeyOf`. */
   readonly views: Map<string, TrackedView> = new Map();
-  /** Also those that are being built, or have just been replaced. */
+  /** All versions and copies, including those that are being built or have just been replaced. */
   readonly versions: Set<TrackedView> = new Set();
-  /** Also those in stages, which can be between a view and its original sources. */
+  /** Includes the queries of views in stages, which can lie between a consistent view and its original sources. */
   readonly queries: Set<TrackedQuery> = new Set();
   readonly sourceIds: SourceIds = new SourceIds(this.queries);
-  /** Those of the consistent views without a query. */
+  /** The topics of the consistent views whose queries were terminated. */
   terminatedTopics: ReadonlySet<string> = new Set();
   readonly kafka: Kafka;
   /** The clock of `now()`. */
@@ -46,13 +56,13 @@ export class ServiceEpochs {
   readonly boundaries: SourceBoundaries;
   /** By topic, the connectors from which the catalogue's tables were imported. */
   importedFrom: ReadonlyMap<string, string> = new Map();
-  /** Those of the catalogue. A running query has them as they were when it was planned. */
+  /** The sources in the current catalogue. A running query has its sources as they were when it was planned. */
   sources: ReadonlyMap<string, DataSource> = new Map();
-  /** A commit of SQL's writes holds it, so that no sample of this server falls between its markers. */
+  /** A SQL commit holds this lock, so that no sample of this server falls between the commit's markers. */
   readonly sampling: Mutex = new Mutex();
   readonly pacing: EpochPacing;
   readonly readPermits: ReadPermits;
-  /** That of the epochs. */
+  /** The topic of epochs. */
   readonly topic: string;
   readonly #commitsTopic: string;
   readonly #logger: Logger;
@@ -60,10 +70,10 @@ export class ServiceEpochs {
   readonly #closing = new AbortController();
   readonly #waiters = new Set<() => void>();
   #opened: { readonly log: EpochLog; readonly writer: EpochWriter } | undefined;
-  /** How the last attempt to list a commit has ended. */
-  #listing: "working" | "failing" = "working";
+  /** How the last attempt to record a commit has ended. */
+  #commitLogState: "working" | "failing" = "working";
 
-  /** `prefix` is that of the service's topics. */
+  /** `prefix` begins the names of the service's topics. */
   constructor(kafka: Kafka, prefix: string, logger: Logger, nowMs: () => number) {
     this.nowMs = nowMs;
     this.kafka = kafka;
@@ -81,13 +91,13 @@ export class ServiceEpochs {
     });
   }
 
-  /** It is opened for the first view, so a service without one has no such topic. */
+  /** The log is opened for the first view, so a service without views has no topic of epochs. */
   get log(): EpochLog {
     this.#opened ??= this.#open();
     return this.#opened.log;
   }
 
-  /** Returns undefined unless it is a consistent view, or a stored table that is read from its copy. */
+  /** Returns undefined unless the source is a consistent view, or a stored table that is read from its copy. */
   viewOf(source: Pick<DataSource, "topic"> & Partial<DataSource>): TrackedView | undefined {
     const view = this.views.get(viewKeyOf(source));
     // A plan can be older than a table with the same name.
@@ -103,7 +113,7 @@ export class ServiceEpochs {
     return this.#opened?.log.tail.problem ?? this.#opened?.writer.problem;
   }
 
-  /** Whether the last sample has found one. Only the sources of consistent views are sampled. */
+  /** As of the last sample. Only the sources of consistent views are sampled. */
   hasOpenTransaction(topic: string): boolean {
     return this.#opened?.log.sample?.withOpenTransaction.has(topic) === true;
   }
@@ -123,14 +133,17 @@ export class ServiceEpochs {
     this.#writer.noteFetched(ends);
   }
 
-  /** Lets the views confirm that these sources are quiet, unless that is recent or a connector does it. Never rejects. */
+  /** Samples the sources, unless the last sample is recent or connectors report all `topics`. Never rejects. */
   async confirmQuiet(topics: readonly string[], waitMs: number): Promise<void> {
     const isRecent = this.#clock.monotonicMs() - this.#writer.sampledMs <= quietIntervalMs.watched;
     if (isRecent || topics.every((topic) => this.log.sample?.boundaries.has(topic))) return;
     await this.sampleNow(new Deadline(this.#clock, Math.min(waitMs, confirmMsMax))).catch(() => {});
   }
 
-  /** Returns the number of an epoch that has all stable records and boundaries from before the call, and with `needsClock` its time. */
+  /**
+   * Returns the number of an epoch that contains all stable records and boundaries from before the call. With
+   * `needsClock`, the epoch's value of `now()` is current too.
+   */
   async sampleNow(deadline: Deadline, needsClock = false): Promise<number> {
     const [{ log }, writer] = [this, this.#writer];
     const needed = writer.requestFull(needsClock);
@@ -146,31 +159,35 @@ export class ServiceEpochs {
       throw deadline.endError(`reading the topic ${this.topic}`);
   }
 
-  /** Keeps epochs from splitting a commit whose transaction is about to end. Never rejects, because the write matters more. */
-  async listCommit(all: CommitParts, recordCount: number): Promise<void> {
+  /** Records a commit in the commit log, so that no epoch splits it. Never rejects, because the write matters more. */
+  async recordCommit(all: CommitParts, recordCount: number): Promise<void> {
     // In a shared table, another transaction can begin between the records of one partition.
     const partsMin = all.reduce((sum, [, , first, end]) => sum + end - first, 0) > recordCount ? 1 : 2;
     if (all.length < partsMin) return;
     const topics = this.#sourceTopics;
     const parts = all.filter(([topic]) => topics.has(topic));
     if (parts.length < partsMin) return;
-    const listing = this.log.listCommit(parts).then(() => {
-      this.#listing = "working";
+    const recording = this.log.recordCommit(parts).then(() => {
+      this.#commitLogState = "working";
     });
     try {
       // While the topic fails, only the first commit waits for it.
-      const deadline = new Deadline(this.#clock, this.#listing === "failing" ? 0 : listTimeoutMs, this.#closing.signal);
-      await deadline.within(listing, "no broker responded");
+      const deadline = new Deadline(
+        this.#clock,
+        this.#commitLogState === "failing" ? 0 : recordTimeoutMs,
+        this.#closing.signal,
+      );
+      await deadline.within(recording, "no broker responded");
     } catch (error) {
-      if (this.#listing === "working" && !this.#closing.signal.aborted)
+      if (this.#commitLogState === "working" && !this.#closing.signal.aborted)
         this.#logger.warn(
           `A view can take a commit in two steps while the topic ${this.#commitsTopic} is not written: ${messageOf(error)}`,
         );
-      this.#listing = "failing";
+      this.#commitLogState = "failing";
     }
   }
 
-  /** Returns the steps of the newest epoch that all views have published, among those of the log and the `others`. */
+  /** Returns the steps of the newest epoch that all views have published. `others` adds epochs that the log lacks. */
   commonSteps(views: readonly TrackedView[], others?: readonly EpochEnds[]): readonly ViewProgress[] | undefined {
     if (views.some(({ steps }) => steps.length === 0)) return undefined;
     const lastSteps = views.map(({ steps }) => steps.at(-1) as ViewProgress);
@@ -202,7 +219,7 @@ export class ServiceEpochs {
     return [(recent[first] as Epoch).number, (recent[last] as Epoch).number];
   }
 
-  /** Whether a running view with such a last step lacks the newest epoch. */
+  /** Whether a running view is behind the newest epoch, and has a last step that `matches`. */
   hasLaggingView(matches: (last: ViewProgress) => boolean): boolean {
     const newest = this.log.recent.at(-1);
     for (const view of this.views.values()) {
@@ -294,7 +311,7 @@ export class ServiceEpochs {
   }
 }
 
-/** A read that has returned no row starts again after it. */
+/** A read that has returned no row yet starts again after this error. */
 export function viewReplacedError(source: DataSource): ViewTaskMoved {
   const message = `The ${kindInWords(source)} ${source.name} was replaced during the query. Try again.`;
   return new ViewTaskMoved("REBALANCE_IN_PROGRESS", message, { retriable: true });

@@ -1,7 +1,7 @@
 /**
- * A circuit breaker for the requests that a server forwards to the owner of a view's task. After a timeout they fail at
- * once, and one of them is repeated in the background as a probe. Otherwise each write to a stored table would wait for
- * its own timeout, and lose its fence meanwhile.
+ * A circuit breaker for the requests that a server forwards to the owner of a view. After a timeout, further requests
+ * fail at once, and one request is repeated in the background as a probe. Otherwise each write to a stored table would
+ * wait for its own timeout, and lose its fence meanwhile.
  *
  *     responding ── a request times out ─▶ silent ── any response, or another error ─▶ responding
  */
@@ -14,7 +14,7 @@ type OwnerState =
   | { readonly name: "silent"; readonly endpoint: string; readonly error: unknown; readonly atMs: number };
 
 const responding: OwnerState = { name: "responding" };
-/** After this long without a request, the next one is sent, because its fallback can be costly. */
+/** A timeout that is older than this no longer blocks requests, because their fallback can be costly. */
 const silenceMsMax = 5000;
 
 export class SilentOwner {

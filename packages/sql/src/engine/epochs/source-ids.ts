@@ -1,6 +1,7 @@
 /**
- * Notices a source that was created again, before its offsets are compared with those of a view. They can be the same as
- * in the former topic, and the view's task learns of the new one only with its next fetch.
+ * Notices that a source's topic was deleted and created again, before a sample's offsets are compared with a view's.
+ * The new topic can have the same offsets as the former topic, so the view would look current. The view's task learns
+ * of the new topic only with its next fetch.
  */
 import type { TopicInfo } from "@samsa/client";
 import { BoundedMap } from "@samsa/env";
@@ -18,7 +19,7 @@ export class SourceIds {
     this.#queries = queries;
   }
 
-  /** Resolves when each view that has read a former topic is in doubt. Never rejects. */
+  /** Resolves when each view that has read a former topic is marked as possibly wrong. Never rejects. */
   readonly check = (topics: readonly TopicInfo[]): Promise<unknown> => {
     const changed = topics.filter(({ name, id }) => this.#ids.get(name) !== id);
     if (changed.length === 0) return this.#checking;

@@ -1,7 +1,7 @@
 /**
- * A read lease on the steps that a server knows of a view. A server answers from its own task without asking the
- * brokers. After a pause of its process, another server can have that task and later steps. So reads rely on the known
- * steps only for a short time after these were compared with the topic.
+ * A lease that lets a server answer reads from its own task without asking the brokers. While a process is frozen, its
+ * task can move to another server, which then publishes later steps. So reads rely on the steps that this server knows
+ * only for a short time after it has read the progress topic to its end.
  */
 
 import type { Kafka } from "@samsa/client";

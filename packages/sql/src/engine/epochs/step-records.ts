@@ -1,4 +1,4 @@
-/** Reads a view's topic up to the end of a step, on a server that does not have the rows of that step. */
+/** Reads a view's topic up to the end of a step, for a server whose store lacks the rows of that step. */
 import type { Kafka } from "@samsa/client";
 import { type ConsumedPartitionState, type PartitionReader, StepCursor } from "@samsa/client/internals";
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
@@ -33,7 +33,9 @@ export class StepRecords {
     );
   }
 
-  /** Only a step with at least these ends fits the records so far; see `StepCursor`. */
+  /**
+   * By partition, the offset after the records taken so far. They fit only a step that reaches it; see `StepCursor`.
+   */
   get takenBefore(): number[] {
     return this.#cursors.map(({ takenBefore }) => takenBefore);
   }

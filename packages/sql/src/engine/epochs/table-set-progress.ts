@@ -1,7 +1,10 @@
 /**
- * Follows the progress topic of a table set, and keeps the last step of each copy. The key of a step is the id of its
- * copy, and an idle table writes none. So the last steps of all are repeated now and then after a marker, from which a
- * server that starts can read.
+ * Follows the progress topic of a *table set*, which is the stored tables that share one task, and keeps the last step
+ * of each copy. The key of a step's record is the id of the copy.
+ *
+ * An idle table writes no records, so its last step recedes from the end of the topic. The owner therefore regularly
+ * writes a *marker*, and repeats the last steps of all copies after it. A server that starts reads only from the last
+ * marker.
  */
 
 import type { Producer } from "@samsa/client";
@@ -23,9 +26,9 @@ export interface LoggedStep {
 }
 
 export interface TableSetProgressListener {
-  /** Those of its tables. */
+  /** The topics of the set's tables. */
   readonly topics: () => readonly string[];
-  /** Called after the last steps were loaded. That is repeated if the topic is replaced. */
+  /** Called after the last steps were loaded, and again if the progress topic is replaced. */
   readonly loaded: () => void;
   /** Called for each later step. */
   readonly stepped: (id: string, step: LoggedStep) => void;
@@ -33,7 +36,7 @@ export interface TableSetProgressListener {
 
 /** No id of a copy begins with this character. */
 const markerKey = "!";
-/** Between two markers, without the repeated steps. */
+/** The distance between two markers, not counting the repeated steps. */
 const offsetsPerMarker = 2000;
 
 export class TableSetProgress {
@@ -78,7 +81,9 @@ export class TableSetProgress {
     return this.#left.has(id);
   }
 
-  /** Returns the marker and the last steps of these copies, if that is due. `written` can be newer than the tail. */
+  /**
+   * Returns the marker and the last steps of these copies, if a marker is due. `written` can be newer than the tail.
+   */
   repeat(ids: () => Iterable<string>, written: ReadonlyMap<string, string>): (readonly [string, string])[] {
     const offset = fetchOffsetOf(this.tail) ?? 0;
     if (!isLoaded(this.tail) || offset < this.#markerDueAt) return [];
@@ -90,14 +95,14 @@ export class TableSetProgress {
     return [[markerKey, ""], ...steps];
   }
 
-  /** For a step in memory. Returns the offset of its record. */
+  /** Appends the record of a step in memory, outside any transaction. Returns the record's offset. */
   async append(key: string, value: string): Promise<number> {
     if (this.tail.phase.name === "removed") throw new Error("The table set is closed.");
     this.#producer ??= this.#epochs.kafka.producer({ lingerMs: 0 });
     return (await this.#producer.send(this.tail.topic, { partition: 0, key, value })).offset;
   }
 
-  /** The last checkpoint has the steps whose records are unsent. */
+  /** Unsent records are dropped, because the last checkpoint contains their steps. */
   async close(): Promise<void> {
     this.#epochs.tails.remove(this.tail);
     await this.#producer?.close({ timeoutMs: 0 }).catch(() => {});

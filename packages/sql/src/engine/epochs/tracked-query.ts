@@ -27,7 +27,7 @@ export interface TrackedQuery {
   readonly failure: QueryFailure | undefined;
   /** Why a view keeps its last state. */
   readonly stopReason: string | undefined;
-  /** How far this server has followed `query.retirement`. */
+  /** How far this server has followed the replacement of the view (`query.retirement`). */
   readonly duty: "writing" | "serving" | "left";
   readonly closing: AbortSignal;
   /** Aborts when the next version of its view has taken its place. */
@@ -40,7 +40,7 @@ export interface TrackedQuery {
   readonly view: TrackedView | undefined;
   /** Set for any view. */
   readonly watch: ViewChecks | undefined;
-  /** Set if it shares its task. */
+  /** Set if the query shares the task of a set of stored tables. */
   readonly tableSet:
     | { readonly applicationId: string; readonly isAlone: boolean; copyOf(id: string): TrackedQuery | undefined }
     | undefined;

@@ -1,6 +1,13 @@
 /**
- * What one server knows of a consistent view or a copy: its published steps, and its task if that runs here. Reads find
- * their step here, and the task gets its barriers from here.
+ * What one server knows of a consistent view, or of a copy of a stored table: the published steps, and the task if this
+ * server is the owner. Every server has a `TrackedView` for each view, and fills `steps` from the view's progress
+ * topic.
+ *
+ * A read chooses its step from `steps`. The task gets its *barriers* from here, which are the parts of epochs that
+ * concern this view (`views/task/barriers.ts`).
+ *
+ * A busy stored table publishes steps from memory between its checkpoints. After a crash, the next owner *replays*
+ * those steps. Invariant: `isKnown` is false while readers can have seen later rows of a table than this server has.
  */
 
 import {
@@ -44,7 +51,6 @@ import { epochIntervalMs } from "./epoch-pacing.ts";
 import { createHandoverHost, type ViewVersionLog } from "./handover-host.ts";
 import { LimitedWait } from "./limited-wait.ts";
 import { isLoaded, type LogTail } from "./log-tails.ts";
-import { OwnerWait } from "./owner-wait.ts";
 import { createColumnTest, listReadColumns, type ReadColumn } from "./read-columns.ts";
 import { withRetirement } from "./retirement.ts";
 import { type ServiceEpochs, viewKeyOf } from "./service-epochs.ts";
@@ -53,11 +59,11 @@ import { StepLease } from "./step-lease.ts";
 import type { TableSetProgress } from "./table-set-progress.ts";
 import type { TrackedQuery } from "./tracked-query.ts";
 
-/** Beyond `max`, only the `recent` steps and those of remembered epochs are kept. */
+/** Beyond `max` steps, only the `recent` steps and the steps of remembered epochs are kept. */
 const keptSteps = { recent: 32, max: 256 };
 const openTimeoutMs = 10_000;
 export const idleFetchWaitMs = 5000;
-/** The session of a view lasts longer, and began before the view last advanced. */
+/** Shorter than the session of a view's task, which began before the view last advanced. */
 const cutOffMsMin = 5000;
 
 /**
@@ -70,39 +76,39 @@ type ReadGate = { readonly name: "open" | "sampling" } | { readonly name: "waiti
 
 export class TrackedView implements BarrierSource {
   readonly running: TrackedQuery;
-  /** Its key in the service's `views`. That of a stored table is no topic, since views can read the table's own. */
+  /** The key in `ServiceEpochs.views`. A stored table's key is not its topic, because views can read that topic. */
   readonly topic: string;
   readonly graph: ReturnType<typeof buildWholeTopology>;
   readonly tail: LogTail;
-  /** The SELECTs that read it now. They can end although the view is replaced. */
+  /** The SELECTs that are reading the view. They may finish even if the view is replaced. */
   readonly reads: Set<object> = new Set();
-  /** In the order of their offsets. A step without a record has the offset of the one before it. */
+  /** In the order of their records' offsets. A step without a record has the offset of the previous step. */
   steps: (StepProgress & { readonly offset: number })[] = [];
   task: ViewTask | undefined;
-  /** Those of the catalogue, which can be newer than the query's target. */
+  /** The indexes in the current catalogue, which can be newer than the query's target. */
   indexes: readonly ViewIndex[] = [];
-  /** Its rows have all that the original sources had committed at this time; undefined during the first read. */
+  /** The rows contain all that the original sources had committed at this time. Undefined during the first read. */
   completeMs: number | undefined;
   /** By the monotonic clock: when `completeMs` last advanced. */
   advancedMs: number;
   readonly lease: StepLease;
   readonly readColumns: readonly ReadColumn[];
-  readonly ownerWait: OwnerWait;
-  /** It runs while neither the brokers nor the owner tell the last step. */
+  readonly ownerWait: LimitedWait;
+  /** Runs while neither the brokers nor the owner can name the last step. */
   readonly confirmationWait: LimitedWait;
   readonly silentOwner: SilentOwner;
-  /** Its `commit.interval.ms`. */
+  /** The view's `commit.interval.ms`. */
   readonly intervalMs: number;
-  /** Whether it has a watermark. */
+  /** Whether the view has a watermark. */
   readonly isTimed: boolean;
   readonly #epochs: ServiceEpochs;
   readonly #versions: ViewVersionLog;
-  /** It runs from this server's first attempt to repeat the steps after a checkpoint. */
+  /** Runs from this server's first attempt to replay the steps after a checkpoint. */
   readonly #replayWait: LimitedWait;
   readonly #hasClock: boolean;
   readonly #readsOwnColumns: ReturnType<typeof createColumnTest>;
   readonly #isTable: boolean;
-  /** The ids of the copies whose task it shares. */
+  /** The ids of the copies whose task this view shares. */
   readonly #copyIds: readonly string[];
   /** The views that share the task of this copy. */
   #readers: readonly TrackedView[] = [];
@@ -111,7 +117,7 @@ export class TrackedView implements BarrierSource {
   /** The newest epoch, sample and steps at the last `notify`. */
   #news: readonly unknown[] = [];
 
-  /** A stored table has the `shared` progress of its table set, which passes it its steps, and decides whether it is read. */
+  /** `shared` is set for a stored table. Its table set then adds the steps, and decides whether reads use this copy. */
   constructor(
     running: TrackedQuery,
     query: PersistentQuery,
@@ -146,7 +152,7 @@ export class TrackedView implements BarrierSource {
         },
         take: ({ value, offset }) => {
           const progress = decodeViewProgress(value);
-          // All versions of a view share the topic. The first one does not name itself.
+          // All versions of a view share the progress topic. The first version's records name no writer.
           if (progress !== undefined && JSON.parse(String(value)).writer !== (query.lineage && query.id)) return true;
           // The offsets in a restored backup are those of the original.
           if (progress !== undefined && (isLoaded(this.tail) || progress.topicId === this.#topicId))
@@ -156,7 +162,7 @@ export class TrackedView implements BarrierSource {
       });
     this.lease = shared?.lease ?? new StepLease(this.tail, epochs);
     this.silentOwner = new SilentOwner(epochs.kafka.cluster.world.clock);
-    this.ownerWait = new OwnerWait(epochs.kafka.cluster.world.clock);
+    this.ownerWait = new LimitedWait(epochs.kafka.cluster.world.clock);
     this.confirmationWait = new LimitedWait(epochs.kafka.cluster.world.clock);
     this.#replayWait = new LimitedWait(epochs.kafka.cluster.world.clock);
     epochs.versions.add(this);
@@ -170,7 +176,7 @@ export class TrackedView implements BarrierSource {
     return this.running.query.id;
   }
 
-  /** The topics that it reads directly, without those of consistent views. */
+  /** The topics that the view reads directly, without the topics of consistent views. */
   get sourceTopics(): string[] {
     return this.graph.view.plan.sources.filter((source) => !this.#isConsistent(source)).map(({ topic }) => topic);
   }
@@ -179,13 +185,13 @@ export class TrackedView implements BarrierSource {
     return this.graph.view.plan.sources.filter((source) => this.#isConsistent(source)).map(({ topic }) => topic);
   }
 
-  /** A replacement can have made it consistent since this view was planned. */
+  /** A replacement can have made the source consistent since this view was planned. */
   #isConsistent({ topic, view }: DataSource): boolean {
     if (view === undefined || (this.#takesLastRows && this.#epochs.terminatedTopics.has(topic))) return false;
     return view.hasEpochs || this.#epochs.views.has(topic);
   }
 
-  /** Whether it goes on with the last rows of a paused or terminated input, as a view in stages does. */
+  /** Whether the view continues with the last rows of a paused or terminated input, as a view in stages does. */
   get #takesLastRows(): boolean {
     return !this.running.query.waitsForInputs;
   }
@@ -199,14 +205,14 @@ export class TrackedView implements BarrierSource {
     return this.inputViews.some((view) => view.isPaused || view.#readsPausedView);
   }
 
-  /** An input of an older dialect can have gone on with such rows. Its states then belong to no single epoch. */
+  /** Whether an input has continued with the last rows of a stopped view. Such a state belongs to no single epoch. */
   #hasLastRows({ hasPausedInput, sources }: Barrier): boolean {
     return hasPausedInput === true || [...sources.keys()].some((topic) => this.#epochs.terminatedTopics.has(topic));
   }
 
-  /** False until it is known whether the view has a step. Around a replacement it has one, if of the other version. */
+  /** Whether `steps` is loaded and lacks no published step. Around a replacement, an empty list is not trusted. */
   get isKnown(): boolean {
-    return this.#hasSteps && !this.mayLackShownSteps;
+    return this.#hasSteps && !this.mayLackPublishedSteps;
   }
 
   /** Unlike a live query, a SELECT can also use the last known step of a table that may lack later ones. */
@@ -223,41 +229,46 @@ export class TrackedView implements BarrierSource {
   }
 
   /**
-   * Whether readers can have seen later rows of this table than this server has. That lasts until a new owner has taken
-   * its first step, until the owner has noticed this server, or until the checkpoint after a reload of the steps.
+   * Whether readers can have seen later rows of this table than this server has. This is so until a new owner has taken
+   * its first step, until an owner that was alone has noticed this server, or until the first checkpoint after the
+   * steps were loaded again.
    */
-  get mayLackShownSteps(): boolean {
+  get mayLackPublishedSteps(): boolean {
     const [last, { task }] = [this.steps.at(-1), this];
     if (last === undefined || !this.#isTable) return false;
-    if (task !== undefined && (task.shownStep || task.firstStep) > last.step) return true;
-    return last.hasUnlistedSteps === true && last.step > (task?.shownStep ?? 0);
+    if (task !== undefined && (task.publishedStep || task.firstStep) > last.step) return true;
+    return last.hasUnlistedSteps === true && last.step > (task?.publishedStep ?? 0);
   }
 
-  /** False if the checkpoint has the last step that was listed, or if the replay has failed or not begun in time. */
+  /** False if the checkpoint contains the last recorded step, or if the replay has failed or not begun in time. */
   get awaitsReplay(): boolean {
     this.#timeReplay();
-    if (!this.mayLackShownSteps || (this.#replayWait.isOver && !this.task?.isInStep)) return false;
+    if (!this.mayLackPublishedSteps || (this.#replayWait.isOver && !this.task?.isInStep)) return false;
     const last = this.steps.at(-1);
     return last?.hasUnlistedSteps === true || last?.step !== this.task?.checkpointStep;
   }
 
   #timeReplay(): void {
-    if (!this.mayLackShownSteps) this.#replayWait.reset();
+    if (!this.mayLackPublishedSteps) this.#replayWait.reset();
     else if ((this.task ?? this.running.failure) !== undefined) this.#replayWait.start();
   }
 
-  /** Whether its task runs here, and `steps` has those of the former owners too. */
+  /** Whether the task runs here, and `steps` also contains the steps of the former owners. */
   get hasLastSteps(): boolean {
-    return this.task !== undefined && this.task.firstStep <= (this.steps.at(-1)?.step ?? 0) && !this.mayLackShownSteps;
+    return (
+      this.task !== undefined && this.task.firstStep <= (this.steps.at(-1)?.step ?? 0) && !this.mayLackPublishedSteps
+    );
   }
 
-  /** Whether its task can have moved, and this server cannot learn that. */
+  /** Whether the task can have moved to another server while this server cannot reach the brokers. */
   get isCutOff(): boolean {
     if (this.lease.hasBrokers || this.task === undefined) return false;
     return this.#epochs.kafka.cluster.world.clock.monotonicMs() - this.advancedMs > cutOffMsMin;
   }
 
-  /** Reads of a table's topic have had all its records, so the first one of the copy must not go back. */
+  /**
+   * Earlier reads of the table's topic returned all its records, so the first read of the copy must contain them too.
+   */
   async skipStepsBeforeNow(): Promise<void> {
     const { kafka, log } = this.#epochs;
     const { target, closing } = this.running;
@@ -268,7 +279,7 @@ export class TrackedView implements BarrierSource {
     this.#epochs.notify();
   }
 
-  /** Whether it, or a view that it reads, takes no steps. */
+  /** Whether this view, or a view that it reads, takes no steps. */
   get isStopped(): boolean {
     const { failure, stopReason, query } = this.running;
     return (
@@ -287,7 +298,7 @@ export class TrackedView implements BarrierSource {
     return this.#epochs.views.get(this.topic) === this;
   }
 
-  /** The offsets of its sources between its last step and the newest epoch. */
+  /** The number of source offsets between the last step and the newest epoch. */
   get lag(): number {
     const [newest, read] = [this.#epochs.log.recent.at(-1)?.ends, this.steps.at(-1)?.sources];
     let lag = 0;
@@ -300,13 +311,13 @@ export class TrackedView implements BarrierSource {
     return this.#epochs.pacing.urgentTopics.includes(this.topic);
   }
 
-  /** Called when its query has changed in the catalogue. */
+  /** Called when the view's query has changed in the catalogue. */
   follow(): void {
     if (this.running.query.replacement === undefined) this.#epochs.views.set(this.topic, this);
     this.#epochs.notify();
   }
 
-  /** The consistent views that it reads directly. */
+  /** The consistent views that this view reads directly. */
   get inputViews(): TrackedView[] {
     const views: TrackedView[] = [];
     for (const source of this.graph.view.plan.sources) {
@@ -316,23 +327,23 @@ export class TrackedView implements BarrierSource {
     return views;
   }
 
-  /** Those whose task it shares. */
+  /** The copies whose task this view shares. */
   get copies(): TrackedQuery[] {
     return this.#copyIds.flatMap((id) => this.running.tableSet?.copyOf(id) ?? []);
   }
 
-  /** Those at a migration that it waits for, which can include itself. */
+  /** The stopped views that this view waits for, which can include the view itself. */
   get stoppedViews(): TrackedView[] {
     const upstream = this.inputViews.flatMap((view) => view.stoppedViews);
     return this.running.stopReason === undefined ? upstream : [...upstream, this];
   }
 
-  /** Also those of the views that it reads. */
+  /** Includes the sources of the views that this view reads. */
   get allSourceTopics(): string[] {
     return [...new Set([...this.sourceTopics, ...this.inputViews.flatMap((view) => view.allSourceTopics)])];
   }
 
-  /** Whether it, or a view that it reads, uses one of these columns of a database's table. */
+  /** Whether this view, or a view that it reads, uses one of these columns of a database's table. */
   readsColumns(topic: string, columns: readonly string[]): boolean {
     return this.#readsOwnColumns(topic, columns) || this.inputViews.some((view) => view.readsColumns(topic, columns));
   }
@@ -349,7 +360,7 @@ export class TrackedView implements BarrierSource {
   get runOptions(): Pick<InternalRunOptions, "openWholeTask" | "fetchWaitMsMax"> {
     return {
       openWholeTask: this.openTask,
-      // An open transaction holds back the watermark, and only the end of a fetch reports it.
+      // An open transaction holds back the watermark, and only the end of a fetch reports that transaction.
       fetchWaitMsMax: this.isTimed ? undefined : idleFetchWaitMs,
     };
   }
@@ -398,7 +409,7 @@ export class TrackedView implements BarrierSource {
     this.#configureTask();
   }
 
-  /** A copy keeps its history and their indexes for these views. */
+  /** Sets the views that read this copy. The copy keeps its earlier steps, and the indexes that these views need. */
   setReaders(readers: readonly TrackedView[]): void {
     this.#readers = readers;
     this.#configureTask();
@@ -476,7 +487,7 @@ export class TrackedView implements BarrierSource {
     return this.running.watch?.migrations.acceptsFirstStep(sources) !== false;
   }
 
-  doubtsStored(): Promise<void> | undefined {
+  storeDoubts(): Promise<void> | undefined {
     return this.running.watch?.input.stored();
   }
 
@@ -496,7 +507,7 @@ export class TrackedView implements BarrierSource {
 
   published(progress: StepProgress, offset: number | undefined): void {
     const last = this.steps.at(-1);
-    // A step without a record must not hide one of the next owner.
+    // A step without a record must not hide a step of the next owner.
     if (offset !== undefined || progress.step > (last?.step ?? 0)) this.add(progress, offset ?? last?.offset ?? 0);
     this.#epochs.notify();
   }
@@ -547,7 +558,7 @@ export class TrackedView implements BarrierSource {
   /** A step of this server's task arrives twice, and a checkpoint repeats a table's last step. */
   add(progress: StepProgress, offset: number): void {
     const last = this.steps.at(-1);
-    // A SELECT of several tables could otherwise go back to a step before the unlisted ones.
+    // A SELECT of several tables could otherwise go back to a step before the steps without a record.
     const hasGap = last?.hasUnlistedSteps && progress.step > last.step + 1;
     if (progress.topicId !== this.#topicId || hasGap) this.steps = [];
     this.#topicId = progress.topicId;

@@ -230,7 +230,7 @@ export class TableSet {
         members: this.#members,
         isObsolete: (id, number) => isLoaded(tail) && isObsolete(id, number),
         repeatedRecords: (written) => this.progress.repeat(copyIds, written),
-        list: (id, value) => this.progress.append(id, value),
+        appendProgress: (id, value) => this.progress.append(id, value),
       },
       context,
     );

@@ -44,7 +44,7 @@ type SeveralRecords = readonly TableRecord[] | LargeCommit;
 
 /** What readers must know of a commit. */
 export interface CommitListeners {
-  readonly epochs: Pick<ServiceEpochs, "sampling" | "listCommit">;
+  readonly epochs: Pick<ServiceEpochs, "sampling" | "recordCommit">;
   readonly acknowledged: Pick<AcknowledgedCommits, "record">;
 }
 
@@ -227,7 +227,7 @@ export class Commits {
           ...Array.from(scope.locked, (topic) =>
             sent.has(topic) ? undefined : this.#verify(topic, records, new Map([[topic, [1]]]), scope),
           ),
-          this.#epochs.listCommit(parts, "batches" in records ? Number.POSITIVE_INFINITY : records.length),
+          this.#epochs.recordCommit(parts, "batches" in records ? Number.POSITIVE_INFINITY : records.length),
         ]);
         await new Promise<void>(
           (begin) =>

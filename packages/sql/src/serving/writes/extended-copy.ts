@@ -1,7 +1,11 @@
 /**
- * Lets statements use a stored table after ADD COLUMN, while its next copy is built. Rows of the former copy get the
- * new columns' defaults. That is only right for rows without a later record, so the caller reads the topic from ADD
- * COLUMN on.
+ * Lets statements use a stored table right after ADD COLUMN. The table's next copy, which has the new column, takes
+ * time to build. Meanwhile, statements read the former copy, and this file *extends* each row with the new columns'
+ * defaults.
+ *
+ * For example, after `ADD COLUMN n int DEFAULT 5`, the stored row (1, 'a') is read as (1, 'a', 5). That is wrong if an
+ * UPDATE has set `n` since, because the former copy drops that field. So the caller (`current-copy.ts`) must also read
+ * the table's topic from the ADD COLUMN on, and prefer these records.
  */
 
 import { missingScalesOf } from "../../engine/records/record-scales.ts";
@@ -14,7 +18,7 @@ import type { StoreReader } from "../reads/access/store-reader.ts";
 import { TableColumns } from "../reads/views/table-columns.ts";
 
 export interface CopyColumns {
-  /** Those that the copy has. */
+  /** The table's columns that the former copy contains. */
   readonly table: TableColumns;
   complete(store: StoreReader): StoreReader;
 }

@@ -44,7 +44,7 @@ export function combineOperator(
     return { row, count: 0, parts: emptyParts(), valueBytes: 0 };
   });
 
-  function passOn({ row, count, parts }: PartialGroup): void {
+  function emitPartial({ row, count, parts }: PartialGroup): void {
     const partial = pickColumns(row, keys);
     partial.push(count);
     for (const [index, part] of parts.entries())
@@ -55,7 +55,7 @@ export function combineOperator(
   function add(row: Row, weight: number): void {
     const group = groups.entryOf(row);
     if (group.valueBytes > partialBytesMax) {
-      passOn(group);
+      emitPartial(group);
       Object.assign(group, { count: 0, parts: emptyParts(), valueBytes: 0 });
     }
     const { parts } = group;
@@ -73,7 +73,7 @@ export function combineOperator(
     }
   }
 
-  return { inputs: [add], flush: () => forEachIncrementally(groups.take(), passOn) };
+  return { inputs: [add], flush: () => forEachIncrementally(groups.take(), emitPartial) };
 }
 
 /** Returns true if the value is new. */

@@ -1,9 +1,12 @@
 /**
- * The types of epochs and barriers, and the functions that match them with the steps of views. A barrier is what a
- * reader takes of an epoch: the ends of its sources, and the step of each view that has these ends.
+ * Defines epochs and barriers, and matches them with the steps of views. A *barrier* is the part of an epoch that one
+ * view needs: the offsets at which the view stops reading each source, and each view that it reads.
+ *
+ * A step *fits* an epoch if the step has read its sources exactly to the epoch's ends. So an idle view's last step fits
+ * later epochs too. A view that reads other views can take an epoch only if each input has a step that fits:
  *
  *     epoch        7    8    9   10   11   12
- *     view a       ●────●─────────●─────────●      ● a step's end. An idle view's last step fits later epochs too.
+ *     view a       ●────●─────────●─────────●      ● is the end of a step
  *     view b            ●────●──────────────●
  *     a JOIN b          ●───────────────────●
  */
@@ -13,32 +16,32 @@ export type OutdatedColumns = ReadonlyMap<string, readonly string[]>;
 
 export interface Epoch {
   readonly number: number;
-  /** It counts only the full epochs. */
+  /** Counts only the full epochs, which are the epochs for all views. */
   readonly fullNumber: number;
-  /** Set for a partial epoch: the topics of the views that take it. A full one always follows. */
+  /** Set for a partial epoch: the topics of the views that take the epoch. A full epoch always follows. */
   readonly only: readonly string[] | undefined;
   readonly timeMs: number;
   /** The value of `now()`. */
   readonly clockMs: number;
-  /** It lacks a table until its connector has completed the initial snapshot. */
+  /** A database's table is missing here until its connector has completed the initial snapshot. */
   readonly ends: TopicEnds;
   /** Replaces `timeMs` for the tables of a database. */
   readonly completeMs: ReadonlyMap<string, number>;
-  /** The tables whose connectors no longer read them. Their ends are older than those of the others. */
+  /** The tables that their connectors no longer read. Their ends are older than the ends of the other tables. */
   readonly unread?: readonly string[] | undefined;
   /** By topic, the columns that a connector is reloading. The epoch is only for views that read none of them. */
   readonly outdatedColumns?: OutdatedColumns;
 }
 
-/** It is enough to find the steps of an epoch. */
+/** The part of an epoch that is needed to find its steps. */
 export type EpochEnds = Pick<Epoch, "number" | "clockMs" | "ends">;
 
 export type BadValues = readonly (readonly [column: string, rows: number])[];
 
-/** The `ends` of a stored table are those of its own topic. */
+/** A step as its progress record describes it. The `ends` of a stored table are the ends of the table's own topic. */
 export interface StepProgress extends ViewProgress {
   readonly badValues?: BadValues | undefined;
-  /** Set if the owner of a table was the only server, and so can have shown later steps without a record. */
+  /** Set if the table's owner was the only server, and so can have published later steps without a record. */
   readonly hasUnlistedSteps?: true | undefined;
   /** Set in a record outside a transaction, which does not fence a former owner. */
   readonly isInMemory?: true | undefined;
@@ -59,11 +62,11 @@ export type Barrier = Pick<
   "epoch" | "completeMs" | "sources" | "views" | "clock" | "hasPausedInput" | "failedInputs"
 >;
 
-/** The clocks of servers may differ by this much. `now()` stands still instead of going back so little. */
+/** The most that the clocks of servers may differ. If the clock goes back by less, `now()` stands still. */
 export const clockSkewMsMax = 60_000;
 const rankMax = 2 ** 14;
 
-/** Returns undefined if the epoch lacks one of the topics, or a view has no step for it. */
+/** Returns undefined if the epoch lacks one of the topics, or if an input view has no step that fits the epoch. */
 export function barrierAt(
   epoch: Epoch,
   topics: readonly string[],
@@ -91,7 +94,7 @@ export function barrierAt(
   };
 }
 
-/** The failed rows of the query's step, and those of its inputs. */
+/** The failed rows of the query's step and of its inputs. */
 export function failuresAt(
   { failedRows = [], failedInputs = [] }: ViewProgress,
   queryId: string,
@@ -99,7 +102,7 @@ export function failuresAt(
   return [...failedInputs, ...failedRows.map((failed) => ({ ...failed, queryId }))];
 }
 
-/** Returns a paused view with a last step that fits the epoch, so that its reader goes on with those rows. */
+/** Returns the paused view with its last step changed to fit the epoch, so that a reader continues with those rows. */
 export function pausedViewAt(epoch: Epoch, view: InputView): InputView {
   const last = view.steps.at(-1);
   if (last === undefined || last.epoch > epoch.number || fitsEpoch(last, epoch)) return view;
@@ -111,8 +114,9 @@ export function pausedViewAt(epoch: Epoch, view: InputView): InputView {
 }
 
 /**
- * Returns the step of each view. A watermark can give a view several steps in one epoch, and the views that read it must
- * agree on one. So these readers choose first.
+ * Returns each view's step for the epoch, or undefined if a view has none. A watermark can give a view several steps in
+ * one epoch, and all views that read it must agree on the same step. So the views with the most input views choose
+ * first.
  */
 export function stepsAt(epoch: EpochEnds, views: readonly PublishedView[]): ViewProgress[] | undefined {
   const depthOf = ({ steps }: PublishedView): number => steps.at(-1)?.views.size ?? 0;
@@ -153,7 +157,7 @@ export function isSameBarrier(one: Barrier, other: Barrier): boolean {
     return false;
   // A replaced view can have fewer sources.
   if (one.sources.size !== other.sources.size || one.views.size !== other.views.size) return false;
-  // It can also follow the clock in another way.
+  // A replaced view can also follow the clock in another way.
   const [fromMs, untilMs] = one.clock ?? [0, Number.POSITIVE_INFINITY];
   if (!isValidAt(other, fromMs) || untilMs < (other.clock?.[1] ?? Number.POSITIVE_INFINITY)) return false;
   return isPartOf(one.sources, other.sources) && isPartOf(one.views, other.views);
@@ -163,10 +167,13 @@ export function endsOf({ sources, views }: Barrier): TopicEnds {
   return new Map([...sources, ...views]);
 }
 
-/** The highest power of two that divides the number. Views that skip epochs prefer a high one, and so they meet. */
+/**
+ * The rank of a full epoch is the highest power of two that divides its number. A view that skips epochs prefers a high
+ * rank. So views that can choose among the epochs 5 to 9, or 7 to 11, both take 8, and share that epoch.
+ */
 export function rankOf({ number, fullNumber, only }: Epoch): number {
   const powerOf = (value: number): number => Math.min(rankMax, Math.abs(value & -value) || rankMax);
-  // A partial epoch is below all full ones, where the urgent views must meet the others.
+  // A partial epoch ranks below all full epochs, because the urgent views must meet the other views at a full epoch.
   return only === undefined ? powerOf(fullNumber) : powerOf(number) / (2 * rankMax);
 }
 

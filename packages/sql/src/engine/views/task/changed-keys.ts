@@ -1,13 +1,14 @@
 /**
- * The keys of the rows and index entries that the last steps of a view have changed, for the live queries that have read
- * ranges of them. Unlike the undo logs it has no rows, so it also covers steps of several transactions.
+ * Remembers the keys of the rows and index entries that a view's last steps have changed. A live query compares these
+ * keys with the ranges that it has read, to learn whether it must run again. Unlike an undo log, this list contains no
+ * rows, so it can also cover a step of several transactions.
  */
 import { entryBytes } from "../../../common/values/value-bytes.ts";
 
 export interface KeyChanges {
   /** Without an order, and maybe with repetitions. */
   readonly keys: readonly string[];
-  /** The ids of the indexes whose keys are all among them. */
+  /** The ids of the indexes whose changed keys are all in `keys`. */
   readonly indexes: readonly number[];
 }
 
@@ -19,13 +20,13 @@ interface StepKeys {
 }
 
 const stepsMax = 256;
-/** A view is watched while somebody has asked within its last `stepsMax` steps. */
+/** A view is watched if `between` was called within its last `stepsMax` steps. */
 const bytesMax = { watched: 8 * 1024 * 1024, unwatched: 256 * 1024 };
 
 export class ChangedKeys {
   /** The oldest comes first. */
   readonly #steps: StepKeys[] = [];
-  /** Those of the unfinished step; undefined if some are missing. */
+  /** The keys of the unfinished step; undefined if some keys are missing. */
   #keys: string[] | undefined;
   #bytes = 0;
   #stepsSinceAsked = stepsMax;

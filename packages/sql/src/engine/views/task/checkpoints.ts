@@ -1,6 +1,10 @@
 /**
- * Decides when the stored tables of a shared task may show steps from memory, and tells the other servers of these.
- * Each commit of the task is a checkpoint. It proves that this server is the owner, and so renews a short lease.
+ * Lets the stored tables of a shared task publish steps from memory, and decides when they need a checkpoint. A
+ * transaction for each small step would be slow, so a busy table commits only about once a second.
+ *
+ * Each commit of the shared task is a checkpoint. The group accepts a commit only from the owner, so a checkpoint also
+ * renews a short lease. Invariant: a step is published from memory only while that lease is valid. If other servers
+ * run, the step's progress record is appended first. See `docs/internals/agreement.md`.
  */
 
 import { Deadline } from "@samsa/client/internals";
@@ -11,8 +15,8 @@ import type { Audience } from "./step-reservation.ts";
 import type { ViewTask } from "./view-task.ts";
 
 const groupCheckMs = 1000;
-/** A step whose record takes longer is shown by a checkpoint. */
-const listTimeoutMs = 1000;
+/** If a step's record takes longer to append, a checkpoint publishes the step instead. */
+const recordTimeoutMs = 1000;
 
 export class Checkpoints {
   audience: Audience = "all servers";
@@ -33,7 +37,7 @@ export class Checkpoints {
     this.#reservedTables = reservedTables;
   }
 
-  /** Whether it requests each checkpoint itself. */
+  /** True while `#watchGroup` runs, which then requests each checkpoint. */
   get isWatching(): boolean {
     return this.#watching !== undefined;
   }
@@ -49,21 +53,21 @@ export class Checkpoints {
     if (this.#watching === undefined && this.#reservedTables().length > 0) this.#watching = this.#watchGroup();
   }
 
-  /** Shows the step that the table has ended in memory. Returns false if only a checkpoint can. */
-  async show(table: ViewTask, list: (record: string) => Promise<number>): Promise<boolean> {
+  /** Publishes the step that the table has ended in memory. Returns false if only a checkpoint can publish the step. */
+  async publish(table: ViewTask, append: (record: string) => Promise<number>): Promise<boolean> {
     if (!this.lease.isValid) return false;
-    const record = table.takeRecordToList(this.audience);
+    const record = table.prepareProgressRecord(this.audience);
     let offset: number | undefined;
     if (record !== undefined) {
-      const deadline = new Deadline(this.#clock, listTimeoutMs);
-      offset = await deadline.within(list(record), "a step was not listed").catch(() => undefined);
+      const deadline = new Deadline(this.#clock, recordTimeoutMs);
+      offset = await deadline.within(append(record), "a step was not listed").catch(() => undefined);
       if (offset === undefined) return false;
     }
-    table.showStep(offset);
+    table.publishStep(offset);
     return true;
   }
 
-  /** It requests a checkpoint only after a response, because one during an outage would restart the task. */
+  /** Requests a checkpoint only after the group has responded, because a commit during an outage restarts the task. */
   async #watchGroup(): Promise<void> {
     const { countMembers, signal, wake } = this.#context;
     do {

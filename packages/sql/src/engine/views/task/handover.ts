@@ -1,9 +1,12 @@
 /**
- * Lets a view's next version take over the topic, by publishing only the rows that differ in its first step. It
- * compares with the topic, not with the old state, which may be damaged or in stages. A task that starts again begins
- * at `following`, with what it has compared so far:
+ * Lets the next version of a replaced view take over the view's topic. In its first step, the next version computes all
+ * its rows, compares them with the topic, and publishes only the rows that differ. The old version's state is not used,
+ * because that state may be damaged, or may belong to a view in stages.
  *
  *     following the sources and the topic ─▶ caught up ─▶ waiting for the old writer's end ─▶ owning the topic
+ *
+ * The old version keeps writing, so the comparison takes several *rounds*. A task that restarts begins at `following`,
+ * and keeps what it has compared. Invariant: nothing is sent to the topic before the stage `owning`.
  */
 
 import assert from "node:assert";
@@ -17,11 +20,11 @@ import { type ComparedRecord, RowDifference } from "./row-difference.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
 import type { ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
 
-/** What the old versions have left. */
+/** Where the old versions have stopped: the ends of the view's topic, and their last step. */
 export interface Inheritance {
   readonly ends: readonly number[];
   readonly step: number;
-  /** It includes all that they have read. */
+  /** An epoch that contains all records that the old versions have read. */
   readonly epoch: number;
 }
 
@@ -29,13 +32,13 @@ export interface HandoverHost {
   readonly queryId: string;
   /** Called before the first record of the sources is read. */
   begin(): Promise<void>;
-  /** Yields the records of the view's topic. Without `ends` it reads up to the stable ones. */
+  /** Yields the records of the view's topic, up to `ends` or else up to the last stable offsets. */
   readPublished(
     starts: readonly number[],
     ends: readonly number[] | undefined,
     signal: AbortSignal,
   ): AsyncIterable<readonly (ComparedRecord & { readonly partition: number; readonly offset: number })[]>;
-  /** Resolves when no old version can write any more. Resolves with undefined if it is too early for that. */
+  /** Resolves when no old version can write any more. Resolves with undefined if the switch cannot begin yet. */
   takeOver(signal: AbortSignal): Promise<Inheritance | undefined>;
 }
 
@@ -46,9 +49,9 @@ type Stage =
 
 type StoredHandover = readonly [topicId: string, positions: readonly number[], lastStep: number];
 
-/** It sorts before the keys of `RowDifference`. */
+/** Sorts before the keys of `RowDifference`. */
 const ownKey = "\0";
-/** The view stands still for the round after the last. So that begins after a short one, or when rounds do not shrink. */
+/** The view stands still during the takeover. So the takeover begins after a short round, or after `max` rounds. */
 const rounds = { shortMs: 1000, max: 5 };
 const readTimeoutMs = 30_000;
 
@@ -117,7 +120,7 @@ export class Handover {
     return this.#difference.save();
   }
 
-  /** The old version stops only after this one has shown that it can commit its result. */
+  /** The old version is stopped only after the next version has proved that it can commit its result. */
   committed(): void {
     if (this.#stage.name !== "caught up") return;
     this.#stage = { name: "waiting" };
@@ -133,7 +136,7 @@ export class Handover {
       });
   }
 
-  /** Like that of the circuit. It needs no key to continue, because it removes what it has sent. */
+  /** Replaces `WholeCircuit.publish`. No key is needed to continue, because the rows that were sent are removed. */
   *publish(): Generator<void, string | undefined, undefined> {
     const { publishing } = this.#circuit;
     let [rows, bytes] = [0, 0];

@@ -1,10 +1,11 @@
 /**
- * Builds an index in bulk, over any number of transactions: it scans the rows into a sorter, and then stores the sorted
- * entries as whole runs. No snapshot reads an index before it is ready, so they need no undo log. One object does one
- * round, for a range of the rows, and a restart repeats only that.
+ * Builds an index in bulk, over any number of transactions. The build scans the rows into a sorter, and then stores the
+ * sorted entries as whole runs. No snapshot reads an index before it is ready, so the entries need no undo log. One
+ * `IndexBuild` does one *round*, which covers a range of the rows. A restart repeats only the last round.
  *
- * Rows change meanwhile, and write their entries to the store as usual. That can outdate a sorted entry. A Bloom filter
- * has the keys of those changes, and an entry that passes it is compared with its row.
+ * Rows keep changing meanwhile, and write their entries to the store as usual. Suppose that the scan finds row 7 with
+ * the city Oslo, and a step then changes the city to Rome. The sorter's entry (Oslo, 7) is now outdated. A Bloom filter
+ * contains the keys of all changed entries, and a sorted entry that matches the filter is checked against its row.
  */
 
 import { newRow } from "../../../common/values/new-row.ts";
@@ -26,15 +27,15 @@ export interface BuiltIndex {
   readonly search: SearchEntries | undefined;
 }
 
-/** It takes 2 MB. After 100,000 changes, 0.6 % of the other entries are compared in vain. */
+/** The filter takes 2 MB. After 100,000 changes, 0.6 % of the unchanged entries are checked in vain. */
 const filterBits = 24;
 const entriesPerYield = 64;
 
 export class IndexBuild {
   readonly index: BuiltIndex;
-  /** Those of the rows that were scanned. */
+  /** The size of the rows that were scanned. */
   scannedBytes = 0;
-  /** The key at which the next round begins; undefined if this one has scanned the last row. */
+  /** The key at which the next round begins; undefined if this round has scanned the last row. */
   restKey: string | undefined;
   readonly #store: LsmStore;
   readonly #sorter: EntrySorter;
@@ -43,7 +44,7 @@ export class IndexBuild {
   /** The first character of all keys of rows. */
   readonly #rowsPrefix: string;
   readonly #round: "first" | "later";
-  /** The key at which the scan continues, or after it the sorted entries. */
+  /** The key at which the scan continues. After the scan, the sorted entries that remain to be stored. */
   #next: string | SortedEntries;
   #scannedRows = 0;
   #filter: Uint8Array | undefined;
@@ -158,7 +159,7 @@ export class IndexBuild {
 const bitOf = (entry: Entry): number =>
   Math.imul(prefixHashOf(entry, entry.keyLength), 0x9e3779b1) >>> (32 - filterBits);
 
-/** Returns these columns of an entry's row, which is its last item. They are valid until the next call. */
+/** The decoder returns these columns of the row, which is an entry's last item. Each call reuses the same array. */
 function decoderOf(order: readonly SortIndex[]): DecodeValue {
   const length = Math.max(0, ...order.map(({ index }) => index + 1));
   const isRead = Array.from({ length }, (_, at) => order.some(({ index }) => index === at));

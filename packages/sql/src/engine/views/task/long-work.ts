@@ -1,22 +1,25 @@
-/** How far a step or an index is that takes several transactions. All servers get it from the progress topic. */
+/**
+ * Measures the progress of a step or an index build that takes several transactions. The owner writes the result to the
+ * progress topic, so every server can report it.
+ */
 
 import type { WholeTaskContext } from "@samsa/streams/internals";
 import { TimeLeft } from "./time-left.ts";
 import type { WholeCircuit } from "./whole-circuit.ts";
 
 export interface LongWork {
-  /** The sum of its offsets in all partitions. A view that shares its task has the rows that it has read of `rows`. */
+  /** The sum of the task's offsets in all partitions. For a view over stored tables, how many of `rows` it has read. */
   readonly position: number;
   readonly rows: number;
   /** See `ResultIndexes.builtRows`. */
   readonly indexes: readonly (readonly [id: number, rows: number, ...secondsLeft: number[]])[];
   /** Set while a table or a view stores the sorted rows of its load. */
   readonly storedPercent?: number | undefined;
-  /** Only of a first step. */
+  /** Set only during a first step. */
   readonly secondsLeft?: number | undefined;
 }
 
-/** About the time to store a record of a load, and to add it to one index, relative to reading it. */
+/** The approximate times to store a record of a load and to add it to one index, relative to the time to read it. */
 const cost = { storing: 0.3, index: 0.25 };
 
 export class LongWorkMeter {

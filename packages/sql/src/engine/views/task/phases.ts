@@ -4,7 +4,7 @@ import type { Barrier } from "./barriers.ts";
 
 export type Phase =
   | { readonly name: "published" }
-  /** It has no barrier after a restart, or when the inputs were read beyond the last one. */
+  /** `barrier` is undefined after a restart, or when the inputs were read beyond the last barrier. */
   | { readonly name: "reading"; readonly barrier: Barrier | undefined }
   | { readonly name: "publishing"; readonly barrier: Barrier; readonly afterKey: string };
 

@@ -1,6 +1,7 @@
 /**
- * A semaphore that lets only a few views of a server read a backlog, for one transaction each. Reading all at once,
- * each would hold a buffer and commit a few records at a time, and small flushes cost more reads and merges.
+ * A semaphore that lets only a few views of a server read a backlog, for one transaction each. If all views read at
+ * once, each view would hold a buffer and commit only a few records at a time. Such small flushes cost more reads and
+ * merges.
  */
 import type { Clock } from "@samsa/env";
 
@@ -9,7 +10,7 @@ interface ReadingTask {
   notify(): void;
 }
 
-/** Each has its own permits, so a view that has readers never waits for a new one. */
+/** Each kind has its own permits, so a view that already has readers never waits for a new view's first load. */
 export type BacklogKind = "firstLoad" | "laterStep";
 
 interface Permit {
@@ -18,11 +19,11 @@ interface Permit {
   expiresMs: number | undefined;
 }
 
-/** One computes while the other waits for the brokers. */
+/** One view computes while the other view waits for the brokers. */
 const concurrency = 2;
-/** A view that waits for a partition then loses its permit. Each sample of the sources wakes the others. */
+/** A permit expires, so that a view which waits for a partition cannot block others. Each sample wakes the others. */
 const permitMsMax = { reading: 5000, committing: 20_000 };
-/** A view with fewer records left needs no permit, so it does not wait for large ones. */
+/** A view with fewer unread records needs no permit, so it does not wait for views with large backlogs. */
 export const permitRecordsMin = 10_000;
 
 export class ReadPermits {
@@ -34,7 +35,7 @@ export class ReadPermits {
     this.#clock = clock;
   }
 
-  /** If it returns false, the task is notified when it has its permit. Without a kind it needs none. */
+  /** After a result of false, the task is notified when it gets its permit. Without a kind, no permit is needed. */
   request(task: ReadingTask, kind: BacklogKind | undefined): boolean {
     if (kind === undefined) {
       if (this.isWaiting(task)) this.remove(task);
@@ -52,7 +53,7 @@ export class ReadPermits {
     return this.#queue.has(task) && this.#queue.get(task)?.expiresMs === undefined;
   }
 
-  /** Most of the work is done before the commit, and a further view would make it slower still. */
+  /** Extends the permit, because most of the work happens in the commit, and a further view would slow that down. */
   committing(task: ReadingTask): void {
     const permit = this.#queue.get(task);
     if (permit?.expiresMs !== undefined) permit.expiresMs = this.#clock.monotonicMs() + permitMsMax.committing;

@@ -1,11 +1,15 @@
 /**
- * The indexes of a view. An entry is a copy of its row, so a range needs no lookups. Entries are in the store of the
- * rows, and so share their undo log and their snapshots. The first character of a key tells them apart:
+ * Maintains the indexes of a view or stored table. An index entry is a copy of its row, so reading a range needs no
+ * lookups. The entries are in the same store as the rows, and so share their undo log and their snapshots. The first
+ * character of a key says what the key holds:
  *
- *     0  the key's columns                      a row
- *     1  index id, its columns, the key's       a copy of the row
- *     1  index id, a term, the key's         nothing, in a search index (`search-entries.ts`)
- *     2  index id                               `IndexState`
+ *     0, the row's key                               a row
+ *     1, index id, indexed columns, the row's key    a copy of the row
+ *     1, index id, a term, the row's key             nothing, in a search index (`search-entries.ts`)
+ *     2, index id                                    an `IndexState`
+ *
+ * The *wanted* indexes are the indexes in the catalogue. A missing index is built, and an unwanted index is removed, a
+ * part in each commit. Invariant: an index that is ready at a step has the entries of all rows of that step.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -34,7 +38,7 @@ type IndexState =
 const pendingBytesMax = 4 * 1024 * 1024;
 /** What a change of a search index's entry takes in memory, besides its key. */
 const termOverheadBytes = 64;
-/** What one transaction removes. The view's next step waits for it. */
+/** The most entries that one transaction removes. The view's next step waits for that transaction. */
 const removedEntriesMax = 10_000;
 
 export class ResultIndexes {
@@ -42,13 +46,13 @@ export class ResultIndexes {
   readonly #change: (...change: EntryChange) => void;
   readonly #openFile: OpenTemporaryFile;
   readonly #states = new Map<number, IndexState>();
-  /** Those of the collations with which the entries were written. */
+  /** By index id, the versions of the collations with which the entries were written. */
   readonly #versions = new Map<number, string>();
   /** The order of each index in the catalogue, by its id. */
   #wanted = new Map<number, readonly SortIndex[]>();
   /** The wanted indexes that have several entries for a row. */
   #searches = new Map<number, SearchEntries>();
-  /** Those that have missed changes. They must be removed, even if they are wanted again. */
+  /** The indexes that have missed changes. They must be removed, even if they are wanted again. */
   readonly #outdated = new Set<number>();
   #pending: EntryChange[] = [];
   #pendingBytes = 0;
@@ -81,7 +85,7 @@ export class ResultIndexes {
     return this.#states.size === 0;
   }
 
-  /** A load waits only for these, since a search index can take many times as long as the rows. */
+  /** A load waits only for ordered indexes, because a search index can take many times as long as the rows. */
   get lacksOrderedIndex(): boolean {
     return this.orderedIds.some((id) => this.#states.get(id)?.[1] !== "ready");
   }
@@ -90,7 +94,7 @@ export class ResultIndexes {
   want(indexes: readonly ViewIndex[], view: Pick<DataSource, "columns">): void {
     this.#wanted = new Map();
     this.#searches = new Map();
-    // They are built in this order.
+    // The indexes are built in this order.
     for (const index of indexes.toSorted((one, other) => Number(!!one.search) - Number(!!other.search))) {
       const { id, columns } = index;
       const search = searchEntriesOf(index, view, indexPrefix(id));
@@ -114,7 +118,7 @@ export class ResultIndexes {
     return ids;
   }
 
-  /** The id of each index that is being built, and about how many rows it has. */
+  /** The id of each index that is being built, and about how many rows it contains. */
   get builtRows(): (readonly [id: number, rows: number])[] {
     const built = (id: number): number => (this.#build?.index.id === id ? this.#build.builtRows : 0);
     return [...this.#states.values()].flatMap((state) =>
@@ -141,7 +145,7 @@ export class ResultIndexes {
     if (this.#pendingBytes > pendingBytesMax) for (const change of this.#takePending()) this.#change(...change);
   }
 
-  /** Must be called before each commit. It also builds or removes a part of an index. */
+  /** Must be called before each commit. Writes the pending entries, and builds or removes a part of an index. */
   *update(step: number): Work {
     for (const change of this.#takePending()) yield this.#change(...change);
     for (const id of [...this.#outdated]) yield* this.#remove(id);
@@ -175,7 +179,7 @@ export class ResultIndexes {
     return sortedByKey(this.#pending.splice(0));
   }
 
-  /** Indexes are built one after the other. Small ones share a transaction. */
+  /** Indexes are built one after the other. Small indexes share a transaction. */
   *#buildSome(step: number): Work {
     for (const id of this.#wanted.keys()) if (!this.#states.has(id)) this.#setState(id, [id, "building", rowsPrefix]);
     // Views and statements wait for ordered indexes, so a search index begins its round again after them.
@@ -236,7 +240,7 @@ export class ResultIndexes {
   }
 }
 
-/** Returns their bytes. */
+/** Returns the estimated size of the added entries. */
 function appendEntries(all: EntryChange[], added: readonly EntryChange[]): number {
   for (const change of added) all.push(change);
   return added.reduce((bytes, [key]) => bytes + key.length + termOverheadBytes, 0);

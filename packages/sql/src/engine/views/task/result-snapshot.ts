@@ -1,4 +1,10 @@
-/** A read snapshot for a SELECT: the rows of a view as of one step, while later steps change them. */
+/**
+ * Gives a SELECT the rows of a view as of one step, while later steps change the store in place.
+ *
+ * A snapshot copies nothing when it is opened. A read takes the current entries, and replaces each changed entry with
+ * its old value from the undo logs of the later steps. When a further step is published, the store hands that step's
+ * old entries to the snapshot (`preserve`). Invariant: among the old entries of a key, the oldest one is read.
+ */
 
 import { KafkaError } from "@samsa/client";
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -16,7 +22,7 @@ export interface ResultChange {
   readonly after: Row | undefined;
 }
 
-/** What a committed step has changed. All snapshots of earlier steps share it. */
+/** The changes of a committed step. All snapshots of earlier steps share this object. */
 export class CommittedStep {
   readonly bytes: number;
   readonly changes: ReadonlyMap<string, ResultChange>;
@@ -33,10 +39,10 @@ export interface SnapshotMemory {
 }
 
 export interface SnapshotSource {
-  /** The first one that has a key has its oldest entry. They are valid until the event loop runs. */
+  /** The store's current layers. The first layer with a key has its oldest entry. Valid until the event loop runs. */
   readonly layers: () => {
     readonly undo: LsmStore | undefined;
-    /** It only grows. */
+    /** The unfinished step's undo log in memory. This map only grows. */
     readonly changes: ReadonlyMap<string, ResultChange>;
     readonly rows: Pick<LsmStore, "take">;
   };
@@ -50,9 +56,9 @@ export interface RangeRequest {
   /** Ascending, without overlaps, and with the prefix of the index. */
   readonly ranges: readonly KeyRange[];
   readonly isBackward: boolean;
-  /** Set if the reader will probably stop after so many entries. */
+  /** Set if the reader will probably stop after `count` entries. */
   readonly count: number | undefined;
-  /** An attempt to finish sooner, which has a limit of its own. It does not count as what a live query must read. */
+  /** Marks a speculative read, which has its own limit. It does not count among the rows that a live query needs. */
   readonly isExtra?: boolean | undefined;
 }
 
@@ -79,9 +85,9 @@ export class ResultSnapshot {
   readonly step: number;
   readonly #memory: SnapshotMemory;
   readonly #source: SnapshotSource;
-  /** Those that were committed when it was taken. The newest comes first. */
+  /** The later steps that were already committed when the snapshot was opened, newest first. */
   #laterSteps: readonly CommittedStep[] = [];
-  /** The entries that steps have replaced since then. */
+  /** The entries that steps have replaced since the snapshot was opened. */
   #preserved = new Map<string, Row | undefined>();
   #failure: { readonly error: unknown } | undefined;
 
@@ -128,13 +134,13 @@ export class ResultSnapshot {
     if (rows.length > 0) yield { rows, lastKey };
   }
 
-  /** Goes back through these steps. Like `preserve`, it never throws. */
+  /** Makes reads undo these steps. Like `preserve`, this method never throws. */
   undo(laterSteps: readonly CommittedStep[]): void {
     this.#laterSteps = laterSteps;
     this.#account(bytesOfSteps(laterSteps));
   }
 
-  /** Called by the writer, so it never throws. */
+  /** Never throws, because the view's task calls this method and must not fail for a reader. */
   preserve(key: string, entry: Row | undefined): void {
     if (this.#preserved.has(key) || this.#failure !== undefined) return;
     this.#preserved.set(key, entry);
@@ -196,7 +202,7 @@ export class ResultSnapshot {
     return lastKey;
   }
 
-  /** Appends entries from one end of the range. Returns the key up to which it has read, if the range may have more. */
+  /** Appends entries from one end of the range. Returns the last key that was read, if the range may contain more. */
   #readPart(
     { undo, changes, rows }: Layers,
     range: KeyRange,

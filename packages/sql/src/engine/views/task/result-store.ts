@@ -1,10 +1,15 @@
 /**
- * The rows of a consistent view. A step changes them in place, and its undo log has their old entries. So the log hides
- * the step from readers, and at its end names the rows to publish. It moves from memory to the store if the step takes
- * several transactions. The first step needs none, because nothing was published before it.
+ * Stores the rows of a consistent view. A step changes the rows in place, and an *undo log* keeps their old entries.
+ * The undo log hides the unfinished step from readers, and at the end of the step it names the rows to publish. The log
+ * moves from memory to the store if the step takes several transactions. The first step needs no undo log, because
+ * nothing was published before it.
  *
- * A SELECT goes back to the epoch of a slower view through the undo logs of the last steps. Before such a step would be
- * forgotten, the rows are frozen with these logs.
+ * A SELECT that joins a slower view needs an earlier step, so the undo logs of the last steps stay in memory, as the
+ * *history*. A SELECT of step 40 in a store at step 42 undoes the steps 42 and 41. Before the history would forget a
+ * step that a slower view still needs, the rows are *frozen*: the store keeps its current blocks together with the
+ * history.
+ *
+ * Invariant: a snapshot returns exactly the rows of one published step.
  */
 
 import assert from "node:assert";
@@ -41,20 +46,20 @@ interface FrozenStep extends Pick<SnapshotSource, "layers"> {
 }
 
 export class ResultStore extends LsmStore {
-  /** Whether another view is not yet beyond the epoch of that step. */
+  /** Whether another view has not yet passed the epoch of this step. */
   hasSlowerView: (step: number) => boolean = () => false;
   /** Called before a step after the first changes a row or an entry of an ordered index. */
   onChange: ((key: string, before: Row | undefined, step: number) => void) | undefined;
-  /** After a crash, the first rows have the end of a reservation as their step. Readers know them by a lower one. */
-  checkpoint: { readonly shownStep: number; readonly storedStep: number } | undefined;
+  /** After a crash, the stored rows are numbered with the end of a reservation. Readers know them by a lower number. */
+  checkpoint: { readonly publishedStep: number; readonly storedStep: number } | undefined;
   readonly indexes: ResultIndexes;
-  /** Its values have one item, which is null for a new row. */
+  /** Each value has one item: the old entry, or null for a new row. */
   readonly #undo: LsmStore;
   readonly #changedKeys: ChangedKeys;
   readonly #snapshots = new Set<ResultSnapshot>();
   /** The last step that is committed. */
   #step: number;
-  /** The step that the stored undo log belongs to; undefined if that is empty. */
+  /** The step that the stored undo log belongs to; undefined if the stored log is empty. */
   #undoStep: number | undefined;
   #changes = new Map<string, ResultChange>();
   #changesBytes = 0;
@@ -147,7 +152,7 @@ export class ResultStore extends LsmStore {
     this.#freezeFor(this.areChangesStored || length > this.#history.length ? undefined : this.#step - length);
   }
 
-  /** `step` is the newest one that is about to be forgotten. An older frozen step stays while it is needed. */
+  /** `step` is the newest step that is about to be forgotten. An older frozen step stays while it is needed. */
   #freezeFor(step: number | undefined): void {
     if (this.#frozen && (this.#frozen.snapshots.size > 0 || this.hasSlowerView(this.#frozen.step))) return;
     this.#frozen = undefined;
@@ -185,7 +190,7 @@ export class ResultStore extends LsmStore {
     this.#changesBytes = 0;
   }
 
-  /** While a snapshot needs the entries, it removes that many at most. */
+  /** If a snapshot needs the old entries, one call removes at most `countMax` entries. */
   *clearUndoLog(countMax: number): Generator<void, void, undefined> {
     let left = countMax;
     this.#undo.timestamp = this.timestamp;
@@ -201,8 +206,8 @@ export class ResultStore extends LsmStore {
   }
 
   /** Returns undefined if the rows of that step are not known here. The caller must close the snapshot. */
-  snapshot(shownStep: number, memory: SnapshotMemory): ResultSnapshot | undefined {
-    const step = shownStep === this.checkpoint?.shownStep ? this.checkpoint.storedStep : shownStep;
+  snapshot(publishedStep: number, memory: SnapshotMemory): ResultSnapshot | undefined {
+    const step = publishedStep === this.checkpoint?.publishedStep ? this.checkpoint.storedStep : publishedStep;
     const frozen = this.#step - step > this.#history.length ? this.#frozen : undefined;
     const [steps, snapshots] = frozen ? [frozen.history, frozen.snapshots] : [this.#history, this.#snapshots];
     const age = (frozen?.step ?? this.#step) - step;

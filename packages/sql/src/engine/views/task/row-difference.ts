@@ -1,4 +1,8 @@
-/** Finds the records that a handover must publish: the keys where a view's topic and its next version differ. */
+/**
+ * Finds the records that a replaced view must publish when it takes over its topic (`handover.ts`). For each key, the
+ * store holds a digest of the value in the topic, and the value that the next version has computed. Only the keys where
+ * the two differ are published.
+ */
 
 import { hash } from "node:crypto";
 import { nullKeyHeaderName, toBufferView, typesHeaderName } from "@samsa/values";
@@ -18,7 +22,7 @@ export interface ComparedRecord {
 interface Change {
   readonly key: Buffer;
   readonly hasNullKey: boolean;
-  /** That of the value in the topic. Undefined means unchanged, and null no row. */
+  /** The digest of the value in the topic. Undefined means unchanged, and null means that there is no row. */
   digest?: string | null;
   /** The value of the next version. */
   value?: Buffer | null;
@@ -35,7 +39,7 @@ type Entry = readonly [
   nullDocuments?: string | null,
 ];
 
-/** Changes are sorted before they are stored, so that each block is read once for this many bytes. */
+/** Changes are sorted in batches of this size before they are stored, so that a batch reads each block once. */
 const changesBytesMax = 16 * 1024 * 1024;
 const changeOverheadBytes = 300;
 const digestLength = 22;
@@ -80,7 +84,9 @@ export class RowDifference {
     this.#store.save();
   }
 
-  /** Removes the saved keys, and yields the record of each that differs, or else undefined. A deletion gets `newestMs`. */
+  /**
+   * Removes the saved keys. Yields a record for each key that differs, or else undefined. A deletion gets `newestMs`.
+   */
   *take(newestMs: number): Generator<(ComparedRecord & { readonly timestamp: number }) | undefined, void, undefined> {
     for (const [name, entry] of this.#store.scan("\x01", "")) {
       const [key, hasNullKey, digest, value, timestamp, nullDocuments] = entry as Entry;
@@ -109,7 +115,7 @@ export class RowDifference {
   }
 }
 
-/** It includes the types, because the same JSON can be a number or a time, and which nulls are documents. */
+/** Covers the types, because the same JSON can be a number or a time. Also covers which nulls are JSON documents. */
 function digestOf({ value, headers }: ComparedRecord): string | null {
   if (value === null) return null;
   const types = headers.find(({ key }) => key === typesHeaderName)?.value;

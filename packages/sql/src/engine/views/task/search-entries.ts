@@ -1,6 +1,6 @@
 /**
- * The entries of a search index. A row has one for each of its terms, which are lexemes or trigrams. The key of an entry
- * is the index's prefix, the term and the row's key. Its value is empty.
+ * Computes the entries of a search index. A row has one entry for each of its *terms*, which are lexemes or trigrams.
+ * The key of an entry consists of the index's prefix, the term and the row's key. The value is empty.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";

@@ -1,6 +1,6 @@
 /**
- * Divides the one state store of a consistent view into sections. The first byte of a key names its section, and each
- * operator has its own.
+ * Divides the single state store of a consistent view into sections, so that the input positions and the operators'
+ * state are committed together. The first byte of a key names the section, and each operator has its own section.
  */
 import { bytes } from "@samsa/streams";
 import type { StoreDefinition, StoreRows } from "@samsa/streams/internals";
@@ -11,7 +11,7 @@ export const sharedStoreName = "state";
 /** The operators follow in the order of `storeNames`. */
 export const sections = { positions: 0, undo: 1, handover: 6, history: 8, backlogs: 12, firstOperator: 16 } as const;
 
-/** Only closed segments are compacted. Some hosted clusters refuse smaller ones. */
+/** Only closed segments are compacted, so segments should be small. Some hosted clusters refuse a smaller size. */
 export const smallSegments: Readonly<Record<string, string>> = { "segment.bytes": "52428800" };
 
 export const sharedStoreDefinition: StoreDefinition = {
@@ -23,7 +23,7 @@ export const sharedStoreDefinition: StoreDefinition = {
   open: (context) => context,
 };
 
-/** In the store of several tables and views, the keys of each begin with these bytes of a hash of its id. */
+/** In a store of several tables and views, each member's keys begin with this many bytes of a hash of its id. */
 export const memberPrefixBytes = 8;
 
 export const memberStoreDefinition: StoreDefinition = { ...sharedStoreDefinition, groupBytes: () => memberPrefixBytes };

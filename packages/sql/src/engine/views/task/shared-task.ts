@@ -1,11 +1,16 @@
 /**
- * Runs several `ViewTask`s as the members of one task, with one store, changelog and transaction. Each has its own
- * inputs, phase and steps. A view writes only while it prepares a commit, and takes part only in those that it requests.
- * So a member that waits costs the others nothing, and one that fails leaves between two commits. A busy table also ends
- * steps between the commits, which are its checkpoints. It leaves after the next one.
+ * Runs stored tables, and the views over them, as the *members* of one task with one store, changelog and transaction.
+ * Each member is a `ViewTask` with its own inputs, phase and steps. A busy table also ends steps in memory between the
+ * commits, which are its checkpoints.
  *
- * In a commit the tables come first, so their views can take the same step. Then each view gets one slice of its work,
- * until the commit's budget is spent. At last all write their progress side by side, so that they share the requests.
+ * A commit has three stages:
+ *
+ * 1. The tables compute first, so that their views can take the same step.
+ * 2. Each view computes one *slice* of its work, until the commit's time budget is spent.
+ * 3. All members write their progress records side by side, so that they share the requests.
+ *
+ * Invariant: a view writes only while it prepares a commit that it has requested. So a waiting member costs the others
+ * nothing, and a failed member can leave between two commits. A busy table leaves after its next checkpoint.
  */
 
 import { hash } from "node:crypto";
@@ -25,19 +30,19 @@ import { ViewTask } from "./view-task.ts";
 export type MemberProcessor = WholeTaskProcessor & { readonly history?: TableHistory | undefined };
 
 export interface TaskMember {
-  /** The key of its progress records. */
+  /** The key of the member's progress records. */
   readonly id: string;
-  /** That of its statement. */
+  /** The number of the member's statement. */
   readonly number: number;
   readonly topics: readonly string[];
   /** Set for a view: the topics of its rows and of its progress. */
   readonly outputs?: { readonly rows: string; readonly progress: string } | undefined;
   readonly open: (context: WholeTaskContext, tables: SharedTables) => Promise<MemberProcessor>;
-  /** For other servers. It is written with each of its commits in which it has changed. */
+  /** Describes long work for other servers. The text is written with each commit in which it has changed. */
   readonly describeWork: () => string;
-  /** Whether it is paused, or waits for a repair. */
+  /** Whether the member is paused, or waits for a repair. */
   readonly isStopped: () => boolean;
-  /** It must leave the `members`. It can join again as another object. */
+  /** The callee must remove the member from `members`. The member can join again as a new object. */
   readonly failed: (error: unknown) => void;
 }
 
@@ -45,53 +50,53 @@ export interface SharedTaskOptions {
   readonly members: ReadonlySet<TaskMember>;
   /** Whether nobody needs the state of this former member. */
   readonly isObsolete: (id: string, number: number) => boolean;
-  /** Returns the progress records that must be written again before further ones, given those that this task wrote. */
+  /** Returns the progress records that are due to be repeated. `written` has this task's last record of each member. */
   readonly repeatedRecords: (written: ReadonlyMap<string, string>) => Iterable<readonly [key: string, value: string]>;
   /** Appends a progress record outside the transaction, and returns its offset. */
-  readonly list: (key: string, value: string) => Promise<number>;
+  readonly appendProgress: (key: string, value: string) => Promise<number>;
 }
 
 interface Slot {
   readonly member: TaskMember;
   readonly inputs: WholeTaskContext["inputs"];
   readonly closing: AbortController;
-  /** Undefined while it is being opened. */
+  /** Undefined while the member is being opened. */
   processor: MemberProcessor | undefined;
-  /** The same for a stored table. */
+  /** The same object as `processor`, if the member is a stored table. */
   table?: ViewTask | undefined;
   /** Set for a view. */
   readonly writes: UndoableWrites | undefined;
-  /** Set while it computes its part of a commit. */
+  /** Set while the member computes its part of a commit. */
   computed?: (() => void) | undefined;
-  /** The commits that its step has taken so far, and the number of its last one. */
+  /** How many commits the current step has taken so far, and the number of the member's last commit. */
   slices: number;
   lastCommit: number;
   work?: string;
 }
 
 interface Preparation {
-  /** Rejects if the member fails before that. */
+  /** Rejects if the member fails before it has computed its part. */
   readonly computed: Promise<void>;
   readonly ended: Promise<void>;
 }
 
-/** The id of a member follows. */
+/** Begins the key of a record that describes a member's long work. The member's id follows. */
 export const workKeyPrefix = "work ";
-/** The same for one that will write nothing more, so that its topics can be deleted. */
+/** Begins the key of a record which says that a member will write no more, so that its topics can be deleted. */
 export const leftKeyPrefix = "left ";
-/** Its value lists the id and the number of each member with state. */
+/** The store's entry with the id and the number of each member that has state. */
 const directoryKey = "members";
-/** It replaces the number. A member that returns then waits for the end, and starts without state. */
+/** Replaces a member's number while its state is deleted. If the member returns, it waits and then starts empty. */
 const partlyRemoved = -1;
-/** Most are blocks of 8 KB. */
+/** The most rows of obsolete state that one commit deletes. Most rows are blocks of 8 KB. */
 const removedRowsMax = 1000;
 
-/** No further view begins in a commit after this time, or after so many have left work. */
+/** No further view begins in a commit after `ms`, or once `unfinished` views have work left. */
 const viewBudget = { ms: 400, unfinished: 12 };
 
 const outputCheckMs = 300;
 
-/** The task can start again at once. */
+/** After this error, the task can start again at once. */
 export class MemberLeftError extends Error {}
 
 export class SharedTask implements WholeTaskProcessor {
@@ -104,11 +109,11 @@ export class SharedTask implements WholeTaskProcessor {
   /** The last progress record of each member. */
   readonly #written = new Map<string, string>();
   readonly #slotsById = new Map<string, Slot>();
-  /** The keys of its records about members that have left. */
+  /** The keys of the records that this task has written about members that have left. */
   readonly #announced = new Set<string>();
   readonly #checkpoints: Checkpoints;
   #busy: Slot[] = [];
-  /** Those that have requested the next commit. */
+  /** The members that have requested the next commit. */
   readonly #due = new Set<Slot>();
   /** The tables that end a step in memory instead. */
   readonly #stepping = new Set<Slot>();
@@ -137,7 +142,7 @@ export class SharedTask implements WholeTaskProcessor {
     this.#context.wake();
   }
 
-  /** Whether the group had no other member a moment ago. It is known only while a table is busy. */
+  /** Whether the group had no other server a moment ago. This is known only while a table is busy. */
   get isAlone(): boolean {
     return this.#checkpoints.audience === "this server";
   }
@@ -244,12 +249,12 @@ export class SharedTask implements WholeTaskProcessor {
 
   async #stepInMemory(slot: Slot): Promise<void> {
     const { member, table } = slot;
-    const list = (record: string): Promise<number> => {
+    const append = (record: string): Promise<number> => {
       this.#written.set(member.id, record);
-      return this.#options.list(member.id, record);
+      return this.#options.appendProgress(member.id, record);
     };
     if (table === undefined || !(await table.stepInMemory())) this.#due.add(slot);
-    else if (await this.#checkpoints.show(table, list)) return;
+    else if (await this.#checkpoints.publish(table, append)) return;
     this.#context.requestCommit();
   }
 
@@ -260,7 +265,7 @@ export class SharedTask implements WholeTaskProcessor {
     return table.renewReservation(this.#leaving.has(slot) ? "leaving" : this.#checkpoints.audience) || isDue;
   }
 
-  /** Views with short steps come first. The one that has waited longest precedes them, so that none starves. */
+  /** The view that has waited longest comes first, so that no view starves. Views with short steps follow. */
   async #computeViews(timestamp: number): Promise<Map<Slot, Preparation>> {
     const { clock } = this.#context.kafka.cluster.world;
     const views = [...this.#slots.values()].filter((slot) => slot.writes && this.#isDue(slot));
@@ -287,7 +292,7 @@ export class SharedTask implements WholeTaskProcessor {
     return prepared;
   }
 
-  /** The producer would wait for a deleted topic until its timeout. So this aborts the transaction, without that view. */
+  /** Aborts the transaction and fails a view whose topic was deleted. The producer would wait until its timeout. */
   async #watchOutputs(slots: readonly Slot[], writing: Promise<unknown>): Promise<void> {
     const { kafka } = this.#context;
     // Nearly all writes end in this time, and then need no signal, whose abort creates an error with a stack.
@@ -342,7 +347,7 @@ export class SharedTask implements WholeTaskProcessor {
     await this.#afterComputing(slot, false);
     const [before, work] = [slot.work, slot.member.describeWork()];
     slot.work = work;
-    // It also waits for the records of an unfinished view.
+    // The announcement also waits for the records that an unfinished view has sent.
     if (work !== before || slot.slices > 0) await this.#context.announce(workKeyPrefix + slot.member.id, work, true);
   }
 
@@ -430,7 +435,7 @@ export class SharedTask implements WholeTaskProcessor {
     return openSection(this.#store, hash("sha256", id, "buffer").subarray(0, memberPrefixBytes));
   }
 
-  /** It also removes a part of the obsolete state. */
+  /** Adds new members to the directory, and deletes a part of the state of one obsolete member. */
   #updateDirectory(due: readonly Slot[], timestamp: number): void {
     const directory = this.#directory;
     const added = due.filter(({ member }) => !directory.has(member.id));
@@ -454,7 +459,7 @@ function throwFirstFailure(outcomes: readonly PromiseSettledResult<unknown>[], s
   throw reason;
 }
 
-/** Returns true if none is left. */
+/** Returns true if no row is left. */
 function removeSomeRows({ rows, writeChange }: PageStorage, timestamp: number): boolean {
   const found = rows.between(Buffer.of(0), Buffer.of(0xff), removedRowsMax);
   for (const [key] of found) {

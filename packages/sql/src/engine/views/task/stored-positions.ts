@@ -1,4 +1,4 @@
-/** Stores a task's bookkeeping, such as its phase and its input offsets. A commit writes those that have changed. */
+/** Stores a task's bookkeeping, such as its phase and its input offsets. A commit writes only the changed entries. */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { decodeRowBytes } from "../../../storage/formats/read-row.ts";
@@ -8,7 +8,7 @@ import { isIdentical } from "../../../storage/stores/row-map.ts";
 
 export class StoredPositions {
   readonly #storage: PageStorage;
-  /** A task does not outlive a failed commit, so these equal the store. */
+  /** A task does not outlive a failed commit, so these rows always equal the stored rows. */
   readonly #rows = new Map<string, Row>();
 
   constructor(storage: PageStorage) {
@@ -20,7 +20,7 @@ export class StoredPositions {
     return stored && decodeRowBytes(stored.value);
   }
 
-  /** For entries that come and go, so none is kept in memory. Undefined deletes it. */
+  /** For entries that come and go, which are not cached in memory. Undefined deletes the entry. */
   write(name: string, row: Row | undefined, timestamp: number): void {
     const [key, value] = [keyBytes(name), row === undefined ? null : (encodeRowBytes(row) as Buffer)];
     this.#storage.writeChange(key, value, timestamp);

@@ -6,7 +6,7 @@ export class TimeLeft {
   /** At least `windowMs.min` apart. The oldest comes first. */
   #samples: (readonly [timeMs: number, left: number])[] = [];
 
-  /** `left` is the remaining work in any unit. Returns whole seconds; undefined unless it has become less. */
+  /** `left` is the remaining work in any unit. Returns whole seconds, or undefined unless `left` has decreased. */
   estimate(left: number, nowMs: number): number | undefined {
     const samples = this.#samples.filter(([timeMs, then]) => nowMs - timeMs <= windowMs.max && then >= left);
     const [timeMs = nowMs, before = left] = samples[0] ?? [];

@@ -1,4 +1,7 @@
-/** Logs what a view in a shared task writes for a commit. If the view fails, that is undone, and the others commit. */
+/**
+ * Logs what a view in a shared task writes for a commit. If the view fails, its writes are undone, so that the other
+ * members can still commit.
+ */
 
 import type { PageStorage } from "../../../storage/stores/operator-store.ts";
 

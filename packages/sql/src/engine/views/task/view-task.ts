@@ -1,8 +1,15 @@
 /**
- * Takes a consistent view from one epoch to a later one. A small step is one transaction. A large one can commit in any
- * phase, and continues there after a crash. A busy stored table ends its small steps in memory instead.
+ * The entry to this folder: takes a consistent view, or the copy of a stored table, from one epoch to a later epoch.
+ * The task chooses a *barrier*, which is an epoch's end offsets for this view's sources. It passes the records up to
+ * the barrier through the operators (`whole-circuit.ts`), and then publishes the changed rows.
  *
  *     published ─▶ reading: up to a barrier ─▶ publishing: the changed rows, then the progress ─▶ published
+ *
+ * A small step is one transaction. A large step can commit in any phase, and continues there after a crash. A busy
+ * stored table ends its small steps in memory instead, within a reserved range of step numbers (`step-reservation.ts`).
+ * Its next commit, the checkpoint, stores these steps.
+ *
+ * Invariant: each published step is the query's result at one epoch. Readers never see a part of a step.
  */
 
 import assert from "node:assert";
@@ -30,7 +37,7 @@ import { type Audience, StepReservation, unsavedStepsMsMax } from "./step-reserv
 import { StoredPositions } from "./stored-positions.ts";
 import { type ViewDefinition, WholeCircuit } from "./whole-circuit.ts";
 
-/** What the server knows of the epochs, and of the views that this one reads. */
+/** What the server knows of the epochs, and of the views that this view reads. `TrackedView` implements it. */
 export interface BarrierSource {
   /** Whether a reader waits for the view's next step. */
   readonly isUrgent: boolean;
@@ -43,25 +50,25 @@ export interface BarrierSource {
   awaitEpochs(signal: AbortSignal): Promise<void>;
   /** Returns the last barrier of a table up to this time; undefined if that is not known for certain. */
   lastBarrierUntil(timeMs: number): Barrier | undefined;
-  /** A view prefers the highest rank. It is 0 if the epoch is only for other views. */
+  /** A view prefers the barrier with the highest rank. The rank is 0 if the epoch is only for other views. */
   rankOf(barrier: Barrier): number;
-  /** Whether no later barrier can differ. It spares the search for one. */
+  /** Whether no later barrier can differ from this barrier, which saves the search for the next barrier. */
   isNewest(barrier: Barrier): boolean;
-  /** Whether the next barrier is not due yet. The task is notified when that ends. */
+  /** Whether the next barrier is not due yet. The task is notified when the pause ends. */
   pausesAfter(barrier: Barrier): boolean;
   /** False if a source has lost records of the barrier. */
   isReachable(barrier: Barrier): boolean;
-  /** Called when the first step is read. If it returns false, the barrier is no longer reachable. */
+  /** Called when the first step has read its records. After a result of false, the barrier is no longer reachable. */
   acceptsFirstStep(barrier: Barrier): boolean;
-  /** Resolves when all servers can know the doubts about the records so far. */
-  doubtsStored(): Promise<void> | undefined;
-  /** Whether a SELECT that also reads another view can need this step, or an earlier one. */
+  /** A doubt is a reason why the view may be wrong. Resolves when the status topic has all doubts found so far. */
+  storeDoubts(): Promise<void> | undefined;
+  /** Whether a SELECT that also reads another view can need this step or an earlier step. */
   hasSlowerView(step: number): boolean;
   /** By topic, the connectors from which the barrier's sources were imported. */
   connectorsOf(barrier: Barrier): ViewProgress["connectors"];
   /** Called when a source has new records, with the last stable offsets of the fetches. */
   requestEpoch(fetched: TopicEnds): void;
-  /** Called for each step that readers may see, with the offset of its record if it has one. A checkpoint repeats it. */
+  /** Called for each step that readers may see, with the offset of its record if any. A checkpoint repeats the call. */
   published(progress: StepProgress, offset: number | undefined): void;
   closed(task: ViewTask): void;
 }
@@ -70,38 +77,43 @@ export interface ViewTaskOptions extends ViewDefinition {
   readonly barriers: BarrierSource;
   readonly readPermits: ReadPermits;
   readonly watermarks: WatermarkOptions;
-  /** If above 0, the view takes at most two steps in this time: to an epoch that others also take, and to the newest. */
+  /**
+   * If above 0, the view takes at most two steps in this time: to an epoch that other views share, and to the newest.
+   */
   readonly stepIntervalMs: number;
-  /** It includes all that was committed when the task was opened. */
+  /** An epoch that contains all that was committed when the task was opened. */
   readonly firstEpoch: number;
   /** Set for each version of a view but the first. */
   readonly handoverHost?: HandoverHost | undefined;
 }
 
-/** `step` can be the end of a `StepReservation`, which adds the last two. `barrier` is a progress without the view's ends. */
+/**
+ * With a reservation, `step` is the reservation's end, and the last two items are set. `barrier` is encoded like a
+ * progress record without the view's own ends.
+ */
 type StoredPhase = readonly [
   step: number,
   watermarkMs: number,
   name: Phase["name"],
   barrier: string,
   afterKey: string,
-  shownUntilMs?: number,
+  publishedUntilMs?: number,
   checkpointStep?: number,
 ];
 
 type TopicPosition = Pick<ViewProgress, "topicId" | "ends">;
 
-/** No name of a partition has this character. */
+/** Stored beside the positions of partitions, whose names never contain this character. */
 const phaseKey = "!";
 
 export class ViewTask implements WholeTaskProcessor {
   readonly circuit: WholeCircuit;
-  /** The number that was stored when it was opened. */
+  /** The step number that the store had when the task was opened. */
   readonly firstStep: number;
   /** Set if the former owner had a reservation: the step whose rows were stored. */
   readonly checkpointStep: number | undefined;
-  /** The last step that this task has shown; 0 if none. */
-  shownStep = 0;
+  /** The last step that this task has published; 0 if none. */
+  publishedStep = 0;
   readonly #options: ViewTaskOptions;
   readonly #context: WholeTaskContext;
   readonly #positions: StoredPositions;
@@ -109,9 +121,9 @@ export class ViewTask implements WholeTaskProcessor {
   readonly #reservation = new StepReservation();
   /** As of the last `#save`, without the reservation. */
   #storedPhase: StoredPhase;
-  /** Set if the former owner had a reservation. It has shown no epoch with a later time. */
-  readonly #shownUntilMs: number | undefined;
-  /** Set until the first step of a version that replaces another. */
+  /** Set if the former owner had a reservation. That owner has published no epoch with a later time. */
+  readonly #publishedUntilMs: number | undefined;
+  /** Set until the first step of a version that replaces another version. */
   #handover: Handover | undefined;
   readonly #meter = new LongWorkMeter();
   #phase: Phase;
@@ -121,13 +133,13 @@ export class ViewTask implements WholeTaskProcessor {
   /** See `stepIntervalMs`. */
   #aim: "shared" | "newest" = "shared";
   #endsSum = 0;
-  /** The step that has its record `pending`. */
+  /** The last step that a `pending` record has announced as unfinished. */
   #announcedStep = 0;
-  /** Undefined until this task has published. So each start publishes ends that are valid, also in a restored topic. */
+  /** Undefined until this task has ended a step. So each start publishes valid ends, even in a restored topic. */
   #last: { readonly progress: StepProgress; readonly writtenBytes: number } | undefined;
-  /** Set while other servers can know a step that is not shown here yet. */
-  #showing: PromiseWithResolvers<void> | undefined;
-  /** That of the progress record in the open transaction. */
+  /** Set while other servers can know a step that is not published on this server yet. */
+  #publication: PromiseWithResolvers<void> | undefined;
+  /** The offset of the progress record in the open transaction. */
   #recordOffset: number | undefined;
 
   private constructor(options: ViewTaskOptions, context: WholeTaskContext) {
@@ -137,9 +149,9 @@ export class ViewTask implements WholeTaskProcessor {
       openSection(context.store<StoreContext>(sharedStoreName), sections.positions),
     );
     this.#storedPhase = (this.#positions.get(phaseKey) ?? [0, -1, "published", "", ""]) as StoredPhase;
-    const [step, watermarkMs, name, barrier, afterKey, shownUntilMs, checkpointStep] = this.#storedPhase;
+    const [step, watermarkMs, name, barrier, afterKey, publishedUntilMs, checkpointStep] = this.#storedPhase;
     this.checkpointStep = checkpointStep;
-    this.#shownUntilMs = shownUntilMs;
+    this.#publishedUntilMs = publishedUntilMs;
     this.#step = this.firstStep = step;
     this.#epoch = options.firstEpoch;
     this.#phase =
@@ -149,7 +161,7 @@ export class ViewTask implements WholeTaskProcessor {
     this.circuit = new WholeCircuit(options, context, { step, watermarkMs, isInStep: name !== "published" });
     if (this.circuit.result) this.circuit.result.hasSlowerView = (own) => options.barriers.hasSlowerView(own);
     if (this.circuit.result && checkpointStep !== undefined)
-      this.circuit.result.checkpoint = { shownStep: checkpointStep, storedStep: step };
+      this.circuit.result.checkpoint = { publishedStep: checkpointStep, storedStep: step };
     if (step === 0 && options.handoverHost)
       this.#handover = new Handover(options, options.handoverHost, this.circuit, context);
   }
@@ -157,7 +169,7 @@ export class ViewTask implements WholeTaskProcessor {
   static async open(options: ViewTaskOptions, context: WholeTaskContext): Promise<ViewTask> {
     const task = new ViewTask(options, context);
     const load = (name: string): StoredInput | undefined => task.#positions.get(name) as StoredInput | undefined;
-    if (task.#shownUntilMs !== undefined) await options.barriers.awaitEpochs(context.signal);
+    if (task.#publishedUntilMs !== undefined) await options.barriers.awaitEpochs(context.signal);
     if (options.shared === undefined)
       await context.inputs.open({ sources: task.circuit.createSources(), watermarks: options.watermarks, load });
     if (task.#positions.get(phaseKey) === undefined) await options.handoverHost?.begin();
@@ -180,7 +192,7 @@ export class ViewTask implements WholeTaskProcessor {
     return this.#options.barriers.isPaused || this.#options.guard?.isStopped === true;
   }
 
-  /** Whether it has records to read, and waits neither for an epoch nor for another view. */
+  /** Whether the task has records to read, and waits neither for an epoch nor for another view. */
   get isReading(): boolean {
     if (this.#options.readPermits.isWaiting(this)) return false;
     return this.#phase.name === "reading" && this.#phase.barrier !== undefined && !this.#options.guard?.isStopped;
@@ -192,16 +204,16 @@ export class ViewTask implements WholeTaskProcessor {
     return this.#meter.measure(this.circuit, this.#context, this.isInFirstStep);
   }
 
-  /** The group's offsets can show a step before this server has the response to its commit. */
+  /** Set while other servers can already see a step whose commit has not been confirmed to this server. */
   get commitEnded(): Promise<void> | undefined {
-    return this.#showing?.promise;
+    return this.#publication?.promise;
   }
 
   get hasReservation(): boolean {
     return this.#reservation.end > 0;
   }
 
-  /** Whether the commit that it has requested is only for the end of a small step. */
+  /** Whether the requested commit would only end a small step, which needs no transaction. */
   get canStepInMemory(): boolean {
     const { circuit } = this;
     if (this.#step + 1 >= this.#reservation.end || this.#phase.name !== "reading") return false;
@@ -253,36 +265,37 @@ export class ViewTask implements WholeTaskProcessor {
     await this.#context.announce(progressKeys.pending, String(this.#announcedStep), false);
   }
 
-  /** Returns whether the step has ended. It must then be shown, by `showStep` or by a checkpoint. */
+  /** Returns whether the step has ended. If so, `publishStep` or a checkpoint must publish the step. */
   async stepInMemory(): Promise<boolean> {
     return (await this.#compute()) === "ended";
   }
 
-  /** Returns the progress record of a step in memory; undefined if it needs none. */
-  takeRecordToList(audience: Audience): string | undefined {
+  /** Returns the record that must be appended before a step in memory is published; undefined if none is needed. */
+  prepareProgressRecord(audience: Audience): string | undefined {
     if (this.#reservation.hasUnlistedSteps && this.#ownAudience(audience) === "this server") return undefined;
     this.#reservation.hasUnlistedSteps = false;
-    this.#showing = Promise.withResolvers();
+    this.#publication = Promise.withResolvers();
     const progress: StepProgress = { ...this.#lastProgress, isInMemory: true };
     return encodeViewProgress(progress);
   }
 
-  showStep(offset: number | undefined): void {
+  publishStep(offset: number | undefined): void {
     this.#options.readPermits.committed(this);
-    if (this.shownStep < this.#step) this.circuit.result?.published(this.#step);
-    this.shownStep = this.#step;
+    if (this.publishedStep < this.#step) this.circuit.result?.published(this.#step);
+    this.publishedStep = this.#step;
     this.#options.barriers.published(this.#lastProgress, offset);
-    this.#showing?.resolve();
-    this.#showing = undefined;
+    this.#publication?.resolve();
+    this.#publication = undefined;
   }
 
   /**
-   * Called with a step that some server has read from the progress topic. If this task still waits for the response, it
-   * shows the step now. The ends tell it from the next owner's step with the same number.
+   * Called with a step that some server has read from the progress topic. If this task still waits for the response to
+   * that commit, it publishes the step now. The ends distinguish the step from a next owner's step with the same
+   * number.
    */
-  showCommitted({ step, ends }: Pick<ViewProgress, "step" | "ends">): void {
-    if (this.#showing !== undefined && step === this.#step && areSameEnds(ends, this.#lastProgress.ends))
-      this.showStep(undefined);
+  publishIfCommitted({ step, ends }: Pick<ViewProgress, "step" | "ends">): void {
+    if (this.#publication !== undefined && step === this.#step && areSameEnds(ends, this.#lastProgress.ends))
+      this.publishStep(undefined);
   }
 
   get hasUnsavedStep(): boolean {
@@ -293,26 +306,26 @@ export class ViewTask implements WholeTaskProcessor {
     return this.#reservation.isOutdated(this.#ownAudience(audience), this.#nowMs);
   }
 
-  /** Called for a table before a commit of its task. Returns whether it needs `prepareCheckpoint` or `prepareCommit`. */
+  /** Called before the shared task commits. Returns whether this table needs `prepareCheckpoint` or `prepareCommit`. */
   renewReservation(audience: Audience): boolean {
     return this.#reservation.renew(this.#step, this.#ownAudience(audience), this.#nowMs);
   }
 
-  /** Writes the number and the progress of the last step. The records that it has read since stay in memory. */
+  /** Writes the number and the progress of the last step. The records that were read after that step stay in memory. */
   async prepareCheckpoint(): Promise<void> {
     // A view of a shared task must not write after it has waited for the brokers.
     if (this.#options.target.stored) this.#savePhase();
     if (!this.#reservation.needsRecord) return;
     this.#reservation.needsRecord = false;
     this.#recordOffset = await this.#context.announce(progressKeys.step, encodeViewProgress(this.#lastProgress), true);
-    if (this.shownStep < this.#step) this.#showing ??= Promise.withResolvers();
+    if (this.publishedStep < this.#step) this.#publication ??= Promise.withResolvers();
   }
 
   /** Writes what the records so far have changed. */
   async #compute(): Promise<"stopped" | "unfinished" | "ended"> {
     this.#options.readPermits.committing(this);
-    await this.#options.barriers.doubtsStored();
-    // The step stays unfinished, so readers keep the last one.
+    await this.#options.barriers.storeDoubts();
+    // The step stays unfinished, so readers keep the previous step.
     if (this.#options.guard?.isStopped || this.circuit.tables?.areTablesOpen === false) return "stopped";
     const { circuit } = this;
     const { inputs } = this.#context;
@@ -350,7 +363,7 @@ export class ViewTask implements WholeTaskProcessor {
   committed(): void {
     this.#options.readPermits.committed(this);
     this.#handover?.committed();
-    if (this.#recordOffset !== undefined) this.showStep(this.#recordOffset);
+    if (this.#recordOffset !== undefined) this.publishStep(this.#recordOffset);
     this.#recordOffset = undefined;
   }
 
@@ -361,7 +374,7 @@ export class ViewTask implements WholeTaskProcessor {
     this.#handover?.close();
     this.#options.readPermits.remove(this);
     this.#options.barriers.closed(this);
-    this.#showing?.resolve();
+    this.#publication?.resolve();
   }
 
   get #nowMs(): number {
@@ -373,14 +386,17 @@ export class ViewTask implements WholeTaskProcessor {
     return { ...this.#last.progress, hasUnlistedSteps: this.#reservation.hasUnlistedSteps || undefined };
   }
 
-  /** Reads switch to a table's next copy when its last record covers that of the former one. So both list each step. */
+  /**
+   * Reads switch to a table's next copy when its last progress record covers the former copy's last record. So both
+   * copies must record each step, even on a server that is alone.
+   */
   #ownAudience(audience: Audience): Audience {
     const { barriers, currentTable, target } = this.#options;
     if (audience !== "this server") return audience;
     return barriers.isRead && currentTable?.()?.stored?.id === target.stored?.id ? audience : "all servers";
   }
 
-  /** A busy view does that work with its steps. */
+  /** Whether an idle view needs a commit for its indexes. A busy view builds them within its steps. */
   get #buildsIndexes(): boolean {
     return this.#phase.name === "published" && this.circuit.result?.indexes.hasWork === true;
   }
@@ -396,12 +412,12 @@ export class ViewTask implements WholeTaskProcessor {
     return this.#context.inputs.hasRecord && this.#options.readPermits.request(this, this.#backlogKind);
   }
 
-  /** Otherwise one transaction would have a slice of each table that loads. */
+  /** Writing a sorted load needs a permit. Otherwise one transaction would contain a slice of every loading table. */
   #waitsToWrite(): boolean {
     return this.circuit.load?.isWriting === true && !this.#options.readPermits.request(this, "firstLoad");
   }
 
-  /** Undefined if it needs no permit. A version that has stopped the old one must not wait. */
+  /** Undefined if the task needs no permit. A version that has stopped the old version must not wait. */
   get #backlogKind(): BacklogKind | undefined {
     if (this.#handover?.ownsTopic || this.#context.inputs.lag < permitRecordsMin) return undefined;
     if (this.isInFirstStep) return "firstLoad";
@@ -416,7 +432,9 @@ export class ViewTask implements WholeTaskProcessor {
     this.#context.inputs.readUpTo(barrier && endsOf(barrier));
   }
 
-  /** One fetch at the next barrier replaces one for each commit of the sources. */
+  /**
+   * Suspends fetches during a pause between epochs. One later fetch replaces a fetch for each commit of the sources.
+   */
   #paceFetches(): void {
     const [{ inputs }, phase] = [this.#context, this.#phase];
     const barrier = phase.name === "published" ? this.#last?.progress : phase.barrier;
@@ -440,7 +458,7 @@ export class ViewTask implements WholeTaskProcessor {
     } else if (!this.#needsCommit && nowMs >= this.#nextStepMs) {
       const barrier = this.#nextBarrier();
       if (barrier === undefined) return;
-      // The records of a longer interval must not wait for a second one.
+      // With a long interval, the newest records must not wait for a second interval.
       const needsSecondStep =
         stepIntervalMs > 0 &&
         this.#aim === "shared" &&
@@ -461,9 +479,9 @@ export class ViewTask implements WholeTaskProcessor {
       .filter(isPossible);
   }
 
-  /** Reads wait for the first step after a crash, so that goes no further than the former owner can have gone. */
+  /** Reads wait for the first step after a crash, so that step goes no further than the former owner can have gone. */
   get #replayBarrier(): Barrier | undefined {
-    const [phase, untilMs] = [this.#phase, this.#shownUntilMs];
+    const [phase, untilMs] = [this.#phase, this.#publishedUntilMs];
     if (untilMs === undefined || this.#last !== undefined) return undefined;
     return phase.name === "published" || phase.barrier === undefined
       ? this.#options.barriers.lastBarrierUntil(untilMs)
@@ -549,8 +567,8 @@ export class ViewTask implements WholeTaskProcessor {
     if (this.hasReservation)
       row.push(Math.floor(this.#context.kafka.cluster.world.clock.nowMs()) + unsavedStepsMsMax, step);
     // A second crash can interrupt the replay.
-    else if (step === this.firstStep && this.#shownUntilMs !== undefined)
-      row.push(this.#shownUntilMs, this.checkpointStep ?? step);
+    else if (step === this.firstStep && this.#publishedUntilMs !== undefined)
+      row.push(this.#publishedUntilMs, this.checkpointStep ?? step);
     this.#positions.set(phaseKey, row, this.circuit.timestamp);
   }
 }

@@ -1,4 +1,11 @@
-/** Runs all operators of a consistent view for its `ViewTask`, from the records of its sources to those of its topic. */
+/**
+ * Runs all operators of a consistent view for its `ViewTask`, from the records of the sources to the records of the
+ * view's topic. A *circuit* is the running operators of a plan with their stores. It is *whole* because one task runs
+ * all operators, unlike in a view in stages.
+ *
+ * Records are buffered as they arrive. `flush` computes their changes into the stores, and `publish` sends the changed
+ * rows. Both stop at the limit of one transaction, and continue in the next transaction.
+ */
 
 import { messageOf } from "@samsa/env";
 import type { StoreContext, WholeSource, WholeTaskContext } from "@samsa/streams/internals";
@@ -60,7 +67,7 @@ export interface ViewDefinition extends Pick<ViewHost, "closing"> {
   readonly guard?: MigrationGuard | undefined;
   /** For a copy: its table as the catalogue has it now. */
   readonly currentTable?: () => DataSource | undefined;
-  /** Set if it runs in the task of its stored tables. */
+  /** Set if the view runs in the task of its stored tables. */
   readonly shared?: SharingView | undefined;
 }
 
@@ -70,24 +77,24 @@ export interface CircuitStart {
   readonly watermarkMs: number;
 }
 
-/** A task that has buffered this much commits. */
+/** A task commits when its buffers reach this size. */
 const bufferBytesMax = 16 * 1024 * 1024;
-/** The other members of a table set wait for that commit. */
+/** Smaller in a shared task, because the other members wait for the commit. */
 const memberBufferBytesMax = 4 * 1024 * 1024;
 /** What one transaction publishes of a large step. */
 export const publishing: { readonly rowsMax: number; readonly bytesMax: number } = {
   rowsMax: 50_000,
   bytesMax: 16 * 1024 * 1024,
 };
-/** What one transaction computes of a large step. The rows are those of one operator. */
+/** What one transaction computes of a large step. `rowsMax` counts the rows of one operator. */
 const computing = { rowsMax: 250_000, msMax: 5000 };
 
-/** The same for a view that shares its task. `work` is that of `TableReader`. Tests shorten them. */
+/** The limits of one transaction for a view in a shared task. `work` is counted by `TableReader`. Tests lower them. */
 export const slice = { work: 200_000, rowsMax: 10_000, bytesMax: 4 * 1024 * 1024, msMax: 150 };
 const deferredErrorsMax = 10;
 
 export class WholeCircuit {
-  /** Undefined if the rows never change. They are written to the topic at once then. */
+  /** Undefined if the view's rows never change. Such rows are written to the topic at once. */
   readonly result: ResultStore | undefined;
   /** Set for a stored table. */
   readonly history: TableHistory | undefined;
@@ -97,12 +104,12 @@ export class WholeCircuit {
   readonly load: TableLoad | undefined;
   /** Set if a view that shares its task is in its first step, and can sort its groups. */
   readonly groupLoad: GroupLoad | undefined;
-  /** Set if they fail its reads. */
+  /** Set if failed rows make reads of the view fail. */
   readonly failures: RowFailures | undefined;
   /** What one transaction publishes. */
   readonly publishing: typeof publishing;
   readonly stores: Map<string, OperatorStore> = new Map();
-  /** That of the last flush. */
+  /** The watermark of the last flush. */
   watermarkMs: number;
   /** The bytes that were sent to the view's topic. */
   writtenBytes = 0;
@@ -112,11 +119,11 @@ export class WholeCircuit {
   readonly #context: WholeTaskContext;
   readonly #circuit: Circuit;
   readonly #budget: TransactionBudget;
-  /** Those of a stored table's rows in this step, by their reasons. */
+  /** The errors of a stored table's rows in this step, by their reasons. */
   readonly #deferredErrors = new Map<string, ProcessingError>();
   /** Set for a stored table. */
   readonly #seenColumns: SeenColumns | undefined;
-  /** The last reading of the clock, which a backlog does not need for each row. */
+  /** The last reading of the clock. Rows of a backlog have older timestamps, and need no new reading. */
   #nowMs = 0;
 
   constructor(view: ViewDefinition, context: WholeTaskContext, { step, isInStep, watermarkMs }: CircuitStart) {
@@ -200,7 +207,7 @@ export class WholeCircuit {
     return this.load?.holdsRecords === true;
   }
 
-  /** Whether the last flush has left work to the next one. */
+  /** Whether the last flush has left work for the next flush. */
   get hasBacklog(): boolean {
     const isStoring = this.load?.isFull === true || this.groupLoad?.isStoring === true;
     return this.#circuit.hasBacklog || this.tables?.isInPassage === true || isStoring;
@@ -214,7 +221,7 @@ export class WholeCircuit {
     return entries.length === 0 ? undefined : entries;
   }
 
-  /** That of the newest input. Brokers refuse one that is far ahead of their clock. */
+  /** The timestamp of the newest input, but not a future time: brokers refuse timestamps far ahead of their clock. */
   get timestamp(): number {
     const { inputs, kafka } = this.#context;
     const streamTimeMs = this.tables?.timeMs ?? inputs.streamTimeMs;
@@ -227,7 +234,7 @@ export class WholeCircuit {
     return Array.from(byTopic, ([topic, sources]) => this.#createSource(topic, sources));
   }
 
-  /** Narrows the times of a barrier that was flushed to those for which the rows hold. */
+  /** Narrows the barrier's range of `now()` to the values for which the flushed rows hold. */
   validityAt({ clock }: Barrier): Barrier["clock"] {
     if (clock === undefined) return undefined;
     const [fromMs, untilMs] = this.#circuit.validity;
@@ -239,7 +246,7 @@ export class WholeCircuit {
     return [clock[0], Math.min(clock[1], untilMs)];
   }
 
-  /** Takes the changes of its stored tables up to the barrier, as far as one transaction allows. A flush must follow. */
+  /** Reads the stored tables' changes up to the barrier, as far as one transaction allows. A flush must follow. */
   async readTables(barrier: Barrier | undefined): Promise<void> {
     const { tables } = this;
     if (tables === undefined || this.#circuit.hasBacklog || this.groupLoad?.isStoring === true) return;
@@ -255,7 +262,7 @@ export class WholeCircuit {
     tables.pinSteps();
   }
 
-  /** `nowMs` is the value of `now()`, by default that of the last flush. `isComplete` if the step has all its records. */
+  /** `nowMs` is the value of `now()`, by default as in the last flush. `isComplete`: the step has all its records. */
   async flush(nowMs: number = this.#circuit.nowMs, isComplete = false): Promise<void> {
     this.#circuit.nowMs = nowMs;
     const watermarkMs = Math.max(this.watermarkMs, this.#context.inputs.watermarkMs);
@@ -297,7 +304,7 @@ export class WholeCircuit {
     return undefined;
   }
 
-  /** `step` is the one that the stored rows belong to. */
+  /** `step` is the step that the stored rows belong to. */
   *updateIndexes(step: number): Work {
     // A load builds the indexes when it has stored its rows.
     if (this.result === undefined || this.load?.defersIndexes) return;

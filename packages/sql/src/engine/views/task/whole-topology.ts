@@ -1,6 +1,6 @@
 /**
- * Builds the streams topology that a consistent view declares to its group. Its records pass no node of this topology:
- * see `WholeTask`.
+ * Builds the streams topology that a consistent view declares to its group. The topology only names the view's topics
+ * and its store. No record passes through its nodes, because the task reads the sources itself (see `WholeTask`).
  */
 
 import { Builder, bytes } from "@samsa/streams";

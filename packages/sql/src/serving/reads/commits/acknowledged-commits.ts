@@ -1,6 +1,7 @@
 /**
  * For READ COMMITTED: tracks up to which offsets any server has acknowledged commits to stored tables. A SELECT must
- * read that far. This server knows its own commits, and asks the brokers while a table has another writer.
+ * read that far. This server knows its own commits. It asks the brokers for a table's end only while a *write notice*
+ * in the status topic says that another server writes the table (`write-notices.ts`).
  *
  * Invariant: after `record` has resolved, `knownEnds` and `fetchEnds` of each server include that commit.
  */
@@ -18,9 +19,9 @@ import { type WriteNotice, WriteNotices } from "./write-notices.ts";
 
 interface WrittenTable {
   ends: readonly number[];
-  /** When they last grew, by the monotonic clock. */
+  /** When `ends` last grew, by the monotonic clock. */
   changedMs: number;
-  /** They were fetched after this notice was replayed. */
+  /** `ends` was fetched after this notice was replayed. */
   checkedNotice?: WriteNotice | undefined;
 }
 
@@ -52,7 +53,7 @@ export class AcknowledgedCommits {
     this.#publisher = new CommitPublisher({ status, check, notices, clock, logger, closing: this.#closing.signal });
   }
 
-  /** Whether it is that of a stored table. The copy of a database's table follows its connector's commits instead. */
+  /** Whether SQL's commits to this topic are tracked. The copy of a database's table follows its connector instead. */
   follows(topic: string): boolean {
     const epochs = this.#epochs;
     return (
@@ -64,7 +65,7 @@ export class AcknowledgedCommits {
     return this.#tables.has(topic) || this.#notices.of(topic) !== undefined;
   }
 
-  /** Takes the ends of a commit that is stored, and precedes its acknowledgement. Never rejects. */
+  /** Must be called with the ends of a stored commit, before the commit is acknowledged. Never rejects. */
   async record(written: TopicEnds): Promise<void> {
     const commit = new Map([...written].filter(([topic]) => this.follows(topic)));
     if (commit.size === 0) return;
@@ -73,10 +74,10 @@ export class AcknowledgedCommits {
     this.#forgetDroppedTables();
   }
 
-  /** Returns undefined if the brokers must be asked. It has only the tables that were written. */
+  /** Returns the ends of the tables that were written, or undefined if the brokers must be asked. */
   knownEnds(tables: readonly DataSource[]): TopicEnds | undefined {
     const { lease } = this.#check;
-    // A server that seldom reads takes no lease, because writers would wait for that after a kill.
+    // A server that seldom reads takes no lease, because writers would wait for the lease if the server were killed.
     if (!lease.isValid) return undefined;
     this.#notices.requestLease();
     if (lease.needsRenewal) this.#check.runInBackground(this.#closing.signal);

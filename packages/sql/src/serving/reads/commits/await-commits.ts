@@ -1,4 +1,7 @@
-/** READ COMMITTED: a statement waits until its stored tables have each commit that was acknowledged before it. */
+/**
+ * For READ COMMITTED: lets a statement wait until its stored tables contain each commit that was acknowledged before
+ * the statement began. If a table is behind, the statement requests an epoch, and waits for the table's step.
+ */
 
 import { KafkaError } from "@samsa/client";
 import { coversEnds, Deadline, fetchAvailableEnds, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
@@ -17,8 +20,8 @@ const loadOffsetsMin = 10_000;
 const unconfirmedReason = "The brokers cannot be reached, so the rows can lack the commits of other servers.";
 
 /**
- * `reads` are those of the statement at one epoch. Returns a promise only if there is something to wait for. It rejects
- * with ViewTaskMoved if a table gets another copy meanwhile.
+ * `reads` are the statement's reads at one epoch. Returns a promise only if there is something to wait for. The promise
+ * rejects with ViewTaskMoved if a table gets another copy meanwhile.
  */
 export function awaitCommits(
   reads: ReadonlyMap<DataSource, ViewRead>,
@@ -32,7 +35,7 @@ export function awaitCommits(
     if (source.stored !== undefined && commits.follows(source.topic)) tables.push(source);
   }
   if (tables.length === 0) return undefined;
-  // The setting is read last, because that costs more than the usual case.
+  // The setting is read last, because reading it costs more than the usual case.
   const known = commits.knownEnds(tables);
   if ((known && haveEnds(views, known, epochs)) || !waitsForCommits(properties)) return undefined;
   return wait(tables, views, commits, options).then((needed) => {
@@ -42,7 +45,7 @@ export function awaitCommits(
   });
 }
 
-/** Returns the needed ends. A paused or failed view would never get them, so it waits only for the others. */
+/** Returns the needed ends. A paused or failed view would never reach them, so only the other views are awaited. */
 async function wait(
   tables: readonly DataSource[],
   views: readonly TrackedView[],
@@ -53,7 +56,7 @@ async function wait(
   const { clock } = kafka.cluster.world;
   const deadlineOf = (usualMs?: number): Deadline => new Deadline(clock, waitTimeoutOf(properties, usualMs), signal);
   let deadline = deadlineOf();
-  // A read after a pause also renews these, so both requests are sent at once.
+  // A read after a pause must also renew the leases of its views, so both requests are sent at once.
   for (const { task, lease } of views) if (task !== undefined) lease.check();
   const neededEnds = async (): Promise<TopicEnds> => {
     const known = commits.knownEnds(tables);
@@ -91,7 +94,7 @@ async function wait(
   throw deadline.endError("The query", new KafkaError("TIMED_OUT", reason));
 }
 
-/** Whether the steps that a read would take now have these ends. One that cannot advance is read with a warning. */
+/** Whether the steps that a read would take now reach these ends. A stopped view passes, and is read with a warning. */
 function haveEnds(views: readonly TrackedView[], needed: TopicEnds, epochs: ServiceEpochs): boolean {
   if (needed.size === 0) return true;
   const takesLast = views.length === 1 || views.some(({ stoppedViews }) => stoppedViews.length > 0);

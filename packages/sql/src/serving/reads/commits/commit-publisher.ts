@@ -1,4 +1,16 @@
-/** Before a commit is acknowledged, writes the write notices that make other servers read its tables to their ends. */
+/**
+ * Makes a commit to stored tables visible to the other servers before the client gets its acknowledgement.
+ *
+ * Other servers read an idle table without asking the brokers, and would miss the commit. A *write notice* in the
+ * status topic tells them to ask for the table's end offsets first (`write-notices.ts`). For a commit to `orders`:
+ *
+ * 1. The writer reads the status topic to its end, and fetches the last stable offsets of `orders`.
+ * 2. The writer appends a notice, unless a fitting notice exists. If the commit lies behind another producer's open
+ *    transaction, the notice is marked *hidden*, and readers then use the high watermark.
+ * 3. The writer waits until no other server can rely on what it knew before the notice.
+ *
+ * Invariant: unless the status topic fails, a SELECT on any server that begins after `publish` includes the commit.
+ */
 
 import { coversEnds, Deadline, type TopicEnds } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";
@@ -15,13 +27,13 @@ interface CommitPublisherOptions {
   readonly closing: AbortSignal;
 }
 
-/** It covers the failover of a broker. */
+/** Longer than the failover of a broker. */
 const timeoutMs = 15_000;
 const retryMs = { whileWaiting: 50, inBackground: 1000 };
 
 export class CommitPublisher {
   readonly #options: CommitPublisherOptions;
-  /** By their topics, the commits that share the next check. */
+  /** The commits that share the next read of the status topic, by their joined topic names. */
   readonly #batches = new Map<string, { readonly commits: TopicEnds[]; readonly done: Promise<void> }>();
   /** The topics whose notices have failed, and are retried in the background. */
   readonly #failed = new Set<string>();

@@ -1,4 +1,7 @@
-/** Fetches the end offsets of tables, and catches up with the status topic, which says who else writes them. */
+/**
+ * Reads the status topic to its end, which says what tables other servers write, and fetches the end offsets of tables
+ * in the same request. A successful check renews the lease within which a SELECT may rely on that knowledge.
+ */
 
 import type { Kafka } from "@samsa/client";
 import { Deadline, fetchAvailableEnds, type TopicEnds } from "@samsa/client/internals";

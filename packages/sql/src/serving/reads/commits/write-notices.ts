@@ -20,11 +20,11 @@ import { isPlainObject } from "@samsa/values";
 import { leaseMs } from "../../../common/lease.ts";
 import type { StatusEntry, StatusTopic } from "../../../engine/status/status-topic.ts";
 
-/** Each record of a table's notice has its own object. */
+/** Each record of a table's notice becomes a new object, so identity tells whether the notice has changed. */
 export interface WriteNotice {
-  /** `others` includes this server. With `hidden`, a commit was behind an open transaction when it was acknowledged. */
+  /** `others` can include this server. `hidden`: a commit was behind an open transaction when it was acknowledged. */
   readonly writers: "this server" | "another server" | "others" | "hidden" | "deleted";
-  /** Those of the last record that was no deletion. The position counts replayed entries, and the time is monotonic. */
+  /** Both describe the last record that was no deletion. `position` counts replayed entries. The time is monotonic. */
   readonly position: number;
   readonly replayedMs: number;
 }
@@ -134,7 +134,7 @@ export class WriteNotices {
     if (exists) this.#leases.set(id, this.#position);
     else this.#leases.delete(id);
     if (id === this.#ownLease && !exists) this.#ownLease = undefined;
-    // Its request has failed, but was stored.
+    // The request for this lease has failed, although its record was stored.
     else if (exists && id !== this.#ownLease && id.startsWith(this.#server)) void this.#deleteLease(id);
     this.#wakeWriters();
   }

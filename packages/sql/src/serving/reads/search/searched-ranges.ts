@@ -1,10 +1,16 @@
 /**
- * Reads the ranges of an access path, but leaves out rows that lack the terms of its search. The filter above rechecks
- * the others.
+ * Reads the ranges of an access path, but leaves out the rows that lack the terms of a text search. A search index
+ * gives the keys of the matching rows in key order (`posting-lists.ts`). The query's filter rechecks all returned rows.
  *
- * - The posting lists have the order of the key. So a range of the key is searched directly, and a LIMIT stops that.
- * - An ordered index is read in turns with the search, since either can have far fewer rows. If the search ends first,
- *   its rows are sorted like that index, and stand in for it from there on.
+ * If the path reads by the table's key, both have the same order. Each range is then searched directly, and a LIMIT
+ * stops the search early.
+ *
+ * If the path reads an ordered index, as for `WHERE body @@ 'refund' ORDER BY at LIMIT 10`, the index and the search
+ * *race*: they are read in turns. With a common word, the index on `at` soon yields ten matches. With a rare word, the
+ * search ends first and has *won*. Its rows are then sorted like the index, and replace the rest of the index. A search
+ * that finds too many keys has *lost*, and the index continues alone.
+ *
+ * Invariant: each row that can match is returned once, in the order of the path.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -27,18 +33,18 @@ import { type FoundKeys, PostingLists, type Postings, rangeOfKey, requestFor } f
 type RowBatches = Generator<Row[] | Wait, void, undefined>;
 type ReadRanges = (request: RangeRequest) => RowBatches;
 
-/** The search beside an ordered index. */
+/** The state of the search. `rest` is still unsearched, and `lead` is how many keys the search may read in its turn. */
 type Race =
   { readonly state: "running"; readonly rest: KeyRange; readonly lead: number } | { readonly state: "won" | "lost" };
 
 /** The entries that an ordered index has for the rows of a search. */
 interface FoundEntries {
-  /** They ascend. */
+  /** In ascending order. `rowKeys` maps each of these index keys to its row's key. */
   readonly keys: readonly string[];
   readonly rowKeys: ReadonlyMap<string, string>;
 }
 
-/** Keys of a search. A request to another server costs as much as some hundred of them. */
+/** How many keys a search reads at a time. A request to another server costs as much as some hundred keys. */
 const batchLengths = { first: 32, remote: 256, max: 500 };
 /** A row with its recheck costs as much as several keys. */
 const race = { leadKeys: 200, keysPerRow: 4, keysMax: 20_000 };
@@ -73,7 +79,7 @@ class SearchedRanges {
   readonly #store: StoreReader;
   readonly #memory: MemoryAccount;
   #race: Race = { state: "running", rest: ["", afterAllKeys], lead: race.leadKeys };
-  /** What the race has found, and what that depends on. */
+  /** The keys that the search has found, and the ranges in which a change could add a key. */
   readonly #keys: string[] = [];
   readonly #dependencies: RangeRequest[] = [];
   /** By the id of the index. */
@@ -114,7 +120,7 @@ class SearchedRanges {
       }
   }
 
-  /** `keyOf` returns the key of a row's entry, up to the row's key. */
+  /** `keyOf` returns the key of a row's index entry, without the row's key at its end. */
   *readIndex(request: RangeRequest, keyOf: (row: Row) => string): RowBatches {
     let { ranges } = request;
     if ((yield* this.#advance(0)) === "lost") return yield* this.#read(request);
@@ -133,7 +139,7 @@ class SearchedRanges {
     yield* this.#readFound({ ...request, ranges }, keyOf);
   }
 
-  /** Continues the search, after the index has passed on so many more rows. */
+  /** Gives the search its turn, after the ordered index has yielded `rows` further rows. */
   *#advance(rows: number): Generator<[] | Wait, Race["state"], undefined> {
     if (this.#race.state === "running") this.#race = { ...this.#race, lead: this.#race.lead + rows * race.keysPerRow };
     while (this.#race.state === "running" && this.#race.lead > 0) {
@@ -165,7 +171,7 @@ class SearchedRanges {
     }
   }
 
-  /** It keeps no rows, because documents can be large. */
+  /** Sorts the found rows like the index. Keeps only their keys, because documents can be large. */
   *#sortFound(keyOf: (row: Row) => string): Generator<[] | Wait, FoundEntries, undefined> {
     for (const dependency of this.#dependencies.splice(0)) this.#store.dependOn?.(dependency);
     const rowKeys = new Map<string, string>();

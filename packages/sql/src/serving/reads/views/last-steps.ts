@@ -49,7 +49,7 @@ export async function learnLastSteps(
     if (!views.every((view) => isReadable(view, options))) continue;
     if (!deadline.hasEnded && unconfirmed.some(({ confirmationWait }) => !confirmationWait.isOver)) continue;
     for (const view of views)
-      if (view.mayLackShownSteps && view.steps.at(-1)?.hasUnlistedSteps)
+      if (view.mayLackPublishedSteps && view.steps.at(-1)?.hasUnlistedSteps)
         warn(view, "This server cannot repeat the steps after the last checkpoint", options);
       else if (unconfirmed.includes(view) || cutOff.includes(view) || view.isCutOff)
         warn(view, "The brokers do not respond", options);
@@ -79,7 +79,7 @@ async function awaitReadable(views: readonly TrackedView[], options: EpochReadOp
   // No change of a step or an epoch marks the end of a limited wait.
   while (!(await epochs.until(areReadable, within(briefMs, options), views))) {
     const unreadable = views.filter((view) => !isReadable(view, options));
-    const deadline = unreadable.every(({ mayLackShownSteps }) => mayLackShownSteps) ? replaying : loading;
+    const deadline = unreadable.every(({ mayLackPublishedSteps }) => mayLackPublishedSteps) ? replaying : loading;
     if (!deadline.hasEnded && !epochs.isClosed) continue;
     const reason = explainWait(views, epochs, (view) => unreadable.includes(view));
     throw deadline.endError("The query", new KafkaError("TIMED_OUT", reason));
@@ -102,11 +102,11 @@ async function confirmSteps(views: readonly TrackedView[], options: EpochReadOpt
   await epochs.until(() => !others.some(isComing) || undefined, brief);
   const findings = { epochs: [] as EpochEnds[], unconfirmed: [] as TrackedView[], cutOff: [] as TrackedView[] };
   const askOwner = async (view: TrackedView): Promise<void> => {
-    const shown = await RemoteView.fetchShownSteps(view, views, options.forwardQuery, options.signal);
-    if (shown !== undefined) {
-      for (const step of shown.steps) view.add(step, step.offset);
-      findings.epochs.push(...shown.epochs);
-      if (shown.isCutOff) findings.cutOff.push(view);
+    const published = await RemoteView.fetchPublishedSteps(view, views, options.forwardQuery, options.signal);
+    if (published !== undefined) {
+      for (const step of published.steps) view.add(step, step.offset);
+      findings.epochs.push(...published.epochs);
+      if (published.isCutOff) findings.cutOff.push(view);
       return epochs.notify();
     }
     const isRead = hasRead(view, ends) || (ends.has(view.tail.topic) && (await hasReadCommitted(view, options)));
@@ -121,7 +121,7 @@ async function awaitCommit(view: TrackedView, deadline: Deadline): Promise<void>
   const { task } = view;
   await deadline.wait(task?.commitEnded ?? Promise.resolve());
   const last = view.steps.at(-1);
-  if (last !== undefined) task?.showCommitted(last);
+  if (last !== undefined) task?.publishIfCommitted(last);
 }
 
 async function fetchEnds(

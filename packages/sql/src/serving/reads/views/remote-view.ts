@@ -25,7 +25,7 @@ import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
 import { forwardedBody, isRowLine, type QueryForwarder } from "../pull/forward-query.ts";
 import { restoreErrorOfQuery } from "../pull/restoring-table.ts";
 import type { SourceRowsOptions } from "../pull/source-rows.ts";
-import { decodeShownSteps, encodeShownSteps, type ShownSteps } from "./shown-steps.ts";
+import { decodePublishedSteps, encodePublishedSteps, type PublishedSteps } from "./published-steps.ts";
 
 /** Unlike a local read, it ends after `count` entries. */
 interface CountedRequest extends RangeRequest {
@@ -84,12 +84,12 @@ export class RemoteView {
   }
 
   /** Returns undefined if the owner does not respond. The epochs are for a SELECT of all the `views`. */
-  static async fetchShownSteps(
+  static async fetchPublishedSteps(
     view: TrackedView,
     views: readonly TrackedView[],
     forward: QueryForwarder | undefined,
     signal: AbortSignal,
-  ): Promise<ShownSteps | undefined> {
+  ): Promise<PublishedSteps | undefined> {
     const others = views.filter((each) => each !== view);
     const remote = RemoteView.of(view, view.steps.at(-1)?.step ?? 0, forward, signal, others);
     if (remote === undefined) return undefined;
@@ -97,7 +97,7 @@ export class RemoteView {
       const lists: Row[] = [];
       for await (const line of remote.#send({ ...noRanges, asksForSteps: true }))
         if (isRowLine("The server", line)) lists.push(listOf(line));
-      return lists[1] === undefined ? undefined : decodeShownSteps(String(lists[1][0]));
+      return lists[1] === undefined ? undefined : decodePublishedSteps(String(lists[1][0]));
     } catch {
       return undefined;
     }
@@ -203,14 +203,14 @@ export async function* serveRanges(
     throw new Error("This server does not have that version of the view.");
   const encode = (list: Row) => ({ columns: [toBufferView(encodeRowBytes(list)).toString("base64")] });
   if (request.asksForSteps)
-    return yield* [[], [await encodeShownSteps(running.view, request.step, sources, epochs)]].map(encode);
+    return yield* [[], [await encodePublishedSteps(running.view, request.step, sources, epochs)]].map(encode);
   const { task } = running.view;
   const open = (): ResultSnapshot | undefined => task?.circuit.result?.snapshot(request.step, memory);
   let snapshot = open();
   if (snapshot === undefined && task?.commitEnded !== undefined) {
     await new Deadline(clock, commitWaitMs, signal).wait(task.commitEnded);
     // The other server would read the step from the topic, and later reads here would go back.
-    if (Array.isArray(request.ends)) task.showCommitted({ step: request.step, ends: request.ends });
+    if (Array.isArray(request.ends)) task.publishIfCommitted({ step: request.step, ends: request.ends });
     snapshot = open();
   }
   if (snapshot === undefined)

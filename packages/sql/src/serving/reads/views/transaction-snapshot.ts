@@ -142,7 +142,7 @@ export class TransactionSnapshot {
     const all = [...new Set([...needed, ...advancingViews(epochs)])];
     const release = epochs.pacing.hurry(all);
     try {
-      const first = Math.max(await epochs.sampleNow(deadline), await lastShownEpochOf(needed, options));
+      const first = Math.max(await epochs.sampleNow(deadline), await lastPublishedEpochOf(needed, options));
       const epochOf = (views: readonly TrackedView[]): Epoch | undefined =>
         epochs.log.recent.findLast((epoch) => epoch.number >= first && stepsAt(epoch, views) !== undefined);
       const brief = new Deadline(epochs.kafka.cluster.world.clock, otherViewsWaitMs, signal);
@@ -206,7 +206,7 @@ export class TransactionSnapshot {
 }
 
 /** Returns 0 if the last sample has all their sources, because it then includes what any server has shown. */
-async function lastShownEpochOf(views: readonly TrackedView[], options: EpochReadOptions): Promise<number> {
+async function lastPublishedEpochOf(views: readonly TrackedView[], options: EpochReadOptions): Promise<number> {
   const { log, boundaries } = options.epochs;
   const isSampled = (topic: string): boolean =>
     log.sample?.ends.has(topic) === true && !boundaries.mayBeOutdated(topic);

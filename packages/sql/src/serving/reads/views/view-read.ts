@@ -173,9 +173,9 @@ export class ViewRead {
       if (remote !== undefined) ownerWait.reset();
     } catch (error) {
       if (error instanceof TableRestoring) return error;
-      if (!this.#options.signal.aborted && isUnreachable(error)) ownerWait.failed(step);
+      if (!this.#options.signal.aborted && isUnreachable(error)) ownerWait.start(step);
     }
-    if (!ownerWait.isWaiting(step) || this.#options.isForwarded) return undefined;
+    if (!ownerWait.isWaitingFor(step) || this.#options.isForwarded) return undefined;
     return new TableRestoring(
       `The server with the ${kindInWords(running.target)} ${running.target.name} cannot be reached. Try again later.`,
     );

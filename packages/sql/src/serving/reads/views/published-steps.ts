@@ -7,7 +7,7 @@ import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
 import type { EpochEnds } from "../../../engine/views/task/barriers.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 
-export interface ShownSteps {
+export interface PublishedSteps {
   readonly steps: TrackedView["steps"];
   /** Those that the owner remembers. */
   readonly epochs: readonly EpochEnds[];
@@ -16,7 +16,7 @@ export interface ShownSteps {
 }
 
 /** The epochs have only the topics behind `sources`, which the user may read. */
-export async function encodeShownSteps(
+export async function encodePublishedSteps(
   view: TrackedView,
   afterStep: number,
   sources: readonly DataSource[],
@@ -38,7 +38,7 @@ export async function encodeShownSteps(
 }
 
 /** Throws if the text has another form. */
-export function decodeShownSteps(text: string): ShownSteps {
+export function decodePublishedSteps(text: string): PublishedSteps {
   const { steps, epochs, isCutOff } = JSON.parse(text);
   return {
     steps: (steps as string[]).map((value) => {
