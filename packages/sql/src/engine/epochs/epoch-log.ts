@@ -63,7 +63,7 @@ const configs = { "cleanup.policy": "delete", "retention.ms": "3600000", "retent
 const epochsConfigs = { ...configs, "retention.ms": "-1", "retention.bytes": "10485760" };
 /** An epoch is remembered for `keptPerRank * rankOf(epoch)` full epochs, so that slow views still share an epoch. */
 const keptPerRank = 16;
-/** A partial epoch can be the newest that two views have in common, until they have published a full one. */
+/** A partial epoch can be the newest common epoch of two views, until both have published a full epoch. */
 const keptPartial = 3 * partialEpochsMax;
 /** A server that starts reads the epochs that a busy table can have published since its last checkpoint. */
 const recentOffsets = 512;
@@ -135,7 +135,7 @@ export class EpochLog {
       },
       take: ({ value, offset }) => {
         this.#take(String(value), offset);
-        // Without a recent epoch, this server writes one.
+        // Every record counts as a state: if no recent record is an epoch, this server writes a new epoch.
         return true;
       },
     });

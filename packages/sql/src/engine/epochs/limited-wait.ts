@@ -15,7 +15,7 @@ export class LimitedWait {
     this.#clock = clock;
   }
 
-  /** `step` is the step that could not be read, if the wait is for an owner. Only the first call after a reset counts. */
+  /** In a wait for an owner, `step` is the step that could not be read. Only the first call after a reset counts. */
   start(step: number = Number.POSITIVE_INFINITY): void {
     this.#start ??= { atMs: this.#clock.monotonicMs(), step };
   }

@@ -21,7 +21,7 @@ import { type ProgressReader, StepLease } from "./step-lease.ts";
 export interface LoggedStep {
   readonly progress: StepProgress;
   readonly offset: number;
-  /** False in a restored backup, where the offsets are those of the original. */
+  /** False in a restored backup, whose records still name the offsets of the original topics. */
   readonly isValid: boolean;
 }
 

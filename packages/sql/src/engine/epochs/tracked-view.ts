@@ -215,7 +215,7 @@ export class TrackedView implements BarrierSource {
     return this.#hasSteps && !this.mayLackPublishedSteps;
   }
 
-  /** Unlike a live query, a SELECT can also use the last known step of a table that may lack later ones. */
+  /** Unlike a live query, a SELECT can also use the last known step of a table that may lack later steps. */
   get isReadable(): boolean {
     return this.#hasSteps && !this.awaitsReplay;
   }

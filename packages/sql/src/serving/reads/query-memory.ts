@@ -41,7 +41,7 @@ export class QueryMemory {
     return this.bytesMax / 2;
   }
 
-  /** A cache must ask, because small accounts are never refused, and many of them would crowd out other queries. */
+  /** A cache must check this, because small accounts are never refused, and many would crowd out other queries. */
   get hasRoomForCaches(): boolean {
     return this.#bytes < this.bytesMax / 4;
   }
@@ -66,7 +66,7 @@ export class QueryMemory {
 
   #refusal(own: number): KafkaError {
     const limit = `the server's limit of ${Math.round(this.bytesMax / 2 ** 20)} MiB`;
-    // Its share decides, because a query that is too large rarely runs quite alone.
+    // The query's share of the limit decides, because a query that is too large rarely runs quite alone.
     if (own < 0.9 * this.bytesMax) {
       const message = `The running queries need more memory than ${limit}. Try again later.`;
       return new KafkaError("THROTTLING_QUOTA_EXCEEDED", message, { retriable: true });

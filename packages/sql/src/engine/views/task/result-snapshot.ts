@@ -3,7 +3,7 @@
  *
  * A snapshot copies nothing when it is opened. A read takes the current entries, and replaces each changed entry with
  * its old value from the undo logs of the later steps. When a further step is published, the store hands that step's
- * old entries to the snapshot (`preserve`). Invariant: among the old entries of a key, the oldest one is read.
+ * old entries to the snapshot (`preserve`). If several steps have changed a key, the oldest entry wins.
  */
 
 import { KafkaError } from "@samsa/client";

@@ -1,4 +1,13 @@
-/** Chooses how one scan reads a view: by its key or by indexes, in which direction, and which ranges. */
+/**
+ * Chooses the *access path* of one scan: whether it reads a view by the key or by an index, in which direction, and
+ * which ranges. For `WHERE customer = 7 ORDER BY at DESC LIMIT 10`, an index on (customer, at) gives one range, which
+ * is read backwards.
+ *
+ * There are no statistics, so each path gets a score from the kinds of its conditions. A *trial* is a second plan that
+ * a slow query tries once these guesses have proved wrong (`../cursors/trial-plans.ts`).
+ *
+ * Invariant: the paths contain every row that can match. The scan's filter still checks all conditions.
+ */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { namesOf } from "../../../engine/dataflow/flow.ts";
@@ -33,20 +42,22 @@ export interface AccessNeeds extends OrderNeeds {
 export interface AccessPath extends PathOrder {
   /** Undefined for the view's key. */
   readonly index: ViewIndex | undefined;
-  /** `key` is the position in a join's key from which the column gets its value, or already its collation's key. */
+  /** `key` is the position of the column's value in a join's key. With `isKeyCollated`, the value is a sort key. */
   readonly columns: readonly (SortColumn & { readonly key: number; readonly isKeyCollated?: boolean })[];
   readonly bounds: Bounds;
   /** The leading columns that narrow the ranges. */
   readonly bounded: readonly Column[];
   /** Higher for a path that probably reads fewer rows. */
   readonly score: number;
-  /** A guess of the rows that it reads for one key, in a table of `tableRows`. */
+  /** A guess of the rows that the path reads for one key, in a table of `tableRows` rows. */
   readonly rows: number;
-  /** It serves a branch of an OR in a join, and reads nothing for a key with NULL in its column. */
+  /** Set if the path serves a branch of an OR in a join, and reads nothing for a key with NULL in its column. */
   readonly skipsNullKeys?: boolean | undefined;
-  /** Set if the path has the order for a limit, and others have conditions that it lacks. They are read in turns. */
+  /**
+   * Set if this path has the order for a limit, and other paths have conditions that it lacks. Both are read in turns.
+   */
   readonly filter?: FilterPaths | undefined;
-  /** Set if search indexes narrow its ranges. All paths of a scan have the same. */
+  /** Set if search indexes narrow the ranges. All paths of a scan have the same search. */
   readonly search?: PlannedSearch | undefined;
   /** As in `RangeRequest`. */
   readonly isExtra?: boolean | undefined;
@@ -54,15 +65,18 @@ export interface AccessPath extends PathOrder {
 
 export interface FilterPaths {
   readonly paths: readonly AccessPath[];
-  /** That of the ordered path, with the columns that break its ties. */
+  /** The order of the ordered path, with the columns that break its ties. */
   readonly order: readonly SortIndex[];
-  /** They have a higher score than the ordered path. */
+  /** Whether `paths` have a higher score than the ordered path. */
   readonly isProbablyNarrow: boolean;
 }
 
 /** There are no statistics, so each table is taken to have this many rows. */
 export const tableRows = 1e6;
-/** A condition leaves a tenth of the rows for each point. A boolean or an enum has few values, so it counts less than a limit. */
+/**
+ * Each point stands for a condition that leaves a tenth of the rows. A boolean or an enum has few values, so it counts
+ * less than a limit.
+ */
 const scores = {
   wholeKey: 100,
   joinKey: 5,
@@ -79,7 +93,7 @@ const limitShare = 1 / 200;
 /** A guess of the rows that a search finds. */
 export const searchedRows = 100;
 
-/** Returns one path, or one for each branch of an OR. These can have rows in common. */
+/** Returns one path, or one path for each branch of an OR. These paths can have rows in common. */
 export function chooseAccessPaths(
   scan: Scan,
   conditions: readonly Scalar[],
@@ -121,7 +135,7 @@ export function usedKeysOf(paths: readonly AccessPath[]): number[] {
   return [...new Set(all)].filter((key) => key >= 0).sort((one, other) => one - other);
 }
 
-/** Whether it is better than the other path by more than the sort that it may spare. */
+/** Whether `path` is better than `other` by more than the sort that it may save. */
 export const readsLess = (path: AccessPath, other: AccessPath): boolean =>
   path.score > other.score + scores.order || !isSubset(path.bounded, other.bounded);
 
@@ -155,7 +169,7 @@ function withoutNulls(path: AccessPath, conditions: readonly Scalar[]): AccessPa
 
 type Paths = readonly AccessPath[];
 
-/** Only the rows of a table have a key by which their second copy is found. */
+/** Only the rows of a table have a key, which is needed to recognize a row that two paths return. */
 export const hasRowKey = ({ source }: Scan): boolean => source.kind === "TABLE";
 const takesKeys = ({ columns }: AccessPath): boolean => columns.some(({ key }) => key >= 0);
 
@@ -170,7 +184,7 @@ function candidatesOf(scan: Scan, all: readonly Bounds[], indexes: readonly View
   return [...singles(all, needs), ...unions];
 }
 
-/** Among equally good ones it takes the first. */
+/** Among equally good candidates, the first wins. */
 function bestOf(candidates: readonly Paths[]): Paths | undefined {
   const scoreOf = (paths: Paths): number =>
     Math.min(...paths.map(({ score }) => score)) + (paths.length > 1 ? scores.or : 0);

@@ -1,13 +1,14 @@
 /**
- * Feeds say which rows of views a one-off SELECT reads, and in which sequence. The operators are those of a full scan:
- * they only get fewer rows.
+ * Feeds say which rows of views a one-off SELECT reads, and in which sequence. The operators are the same as for a full
+ * scan, and only get fewer rows.
  *
  *     TOP 20 ORDER BY o.at                  limit: stops the feed below once 20 rows have arrived
  *       JOIN ON c.id = o.customer           lookup: passes the keys of its outer input to the inner one
  *         READ orders o                     range: by an index on (at)
  *         READ customers c                  range: by the key
  *
- * Invariant: once a feed has run for some keys, its relation has exactly its rows with these keys, and maybe others.
+ * Invariant: once a feed has run for some keys, its relation contains all its rows with these keys. The relation may
+ * contain other rows too.
  */
 
 import type { Relation } from "../../../language/postgresql/relations/relation.ts";
@@ -29,15 +30,15 @@ export interface LookupFeed {
   readonly type: "lookup";
   /** The outer input. */
   readonly relation: Relation;
-  /** Their left operands are the keys. */
+  /** The left operands of these comparisons are the keys. */
   readonly equalities: readonly Comparison<Column>[];
-  /** Set if the inner input searches for the values of these outer columns. They end each key. */
+  /** Set if the inner input searches for the values of these outer columns. The values end each key. */
   readonly searchedBy?: readonly Column[] | undefined;
   readonly outer: Feed;
   readonly inner: Feed;
   /** The inner input has the needed order, so it gets all keys at once. */
   readonly isInnerOrdered: boolean;
-  /** The outer input has all rows of its tables. If these are many, one scan costs less than their lookups. */
+  /** Set if the outer input is unfiltered. If it has many rows, one scan of the inner input costs less than lookups. */
   readonly mayScan: boolean;
 }
 
@@ -50,7 +51,7 @@ export interface LimitFeed {
   readonly input: Feed;
 }
 
-/** Only the last one can be in order. */
+/** Only the last feed can yield its rows in the needed order. */
 export interface SequenceFeed {
   readonly type: "sequence";
   readonly feeds: readonly Feed[];
@@ -64,7 +65,7 @@ export function allFeeds(feed: Feed): Feed[] {
 
 export const rangeFeedsOf = (feed: Feed): RangeFeed[] => allFeeds(feed).filter((each) => each.type === "range");
 
-/** Whether it stops after the first rows of each key. */
+/** Whether the feed stops after the first rows of each key. */
 export const stopsForEachKey = (feed: Feed): boolean =>
   allFeeds(feed).some((each) => each.type === "limit" && each.isPerKey);
 

@@ -1,4 +1,4 @@
-/** Finds the indexes with which a SELECT would read fewer rows: the planner is offered likely ones, and chooses. */
+/** Finds the indexes with which a SELECT would read fewer rows, by offering likely indexes to the planner. */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { relationOfSource } from "../../../language/planning/read-source.ts";
@@ -43,7 +43,7 @@ export function printHints(plan: PlannedStandardSelect): string[] {
 const isWhole = ({ bounded, orderedBy, rows, search }: AccessPath): boolean =>
   rows > 0 && !search && bounded.length === 0 && orderedBy.length === 0;
 
-/** Returns a CREATE INDEX statement for each. */
+/** Returns a CREATE INDEX statement for each index that would help. */
 export function adviseIndexes(plan: PlannedStandardSelect, indexesOf: IndexesOf): string[] {
   const all = candidatesOf(plan.relation, { keys: [], orders: plan.limit === undefined ? [] : [plan.order] });
   const byText = new Map(all.map((candidate) => [printIndex(...candidate), candidate]));
@@ -69,7 +69,7 @@ export function adviseIndexes(plan: PlannedStandardSelect, indexesOf: IndexesOf)
   return [...new Set(used.flatMap(({ index }) => (index !== undefined && index.id < 0 ? [index.name] : [])))];
 }
 
-/** Of two that are read in turns, a probably narrow filter needs no index for the order. */
+/** Of two paths that are read in turns, a probably narrow filter needs no index for the order. */
 function advisedPathsOf(path: AccessPath): readonly AccessPath[] {
   return path.filter?.isProbablyNarrow ? path.filter.paths : [path, ...(path.filter?.paths ?? [])];
 }
@@ -87,7 +87,7 @@ function usesBelow(node: Relation, uses: Uses): Uses {
       return { ...uses, keys: [...uses.keys, columns] };
     }
     case "aggregate": {
-      // That is for min and max.
+      // These orders serve min and max.
       const orders = node.calls.map(({ value }) => value.inputs.map((column) => ({ column, ...ascending })));
       return { ...uses, orders: [...uses.orders, ...orders] };
     }

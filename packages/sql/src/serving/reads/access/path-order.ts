@@ -18,14 +18,15 @@ export interface OrderNeeds {
 export interface PathOrder {
   /** Whether the rows come in the needed order, or only in that of its first columns. */
   readonly order: "whole" | "first columns" | "none";
-  /** Those columns, by their positions in the scan. */
+  /** The columns that are in order, by their positions in the scan. */
   readonly orderedBy: readonly SortIndex[];
   /** False if any order would do. */
   readonly isOrderUsed: boolean;
   readonly isBackward: boolean;
   /**
-   * Set if only the rows of each range are in order. So many leading columns have one value in a range. If the next one
-   * has NULL at the wrong end, its rows get a range of their own.
+   * Set if the rows are in order only within each range, so that the ranges must be merged. The first `fixedColumns`
+   * columns have one value in a range. With `splitsNulls`, the next column has NULL at the wrong end, so its NULL rows
+   * get a range of their own.
    */
   readonly merge: { readonly fixedColumns: number; readonly splitsNulls: boolean } | undefined;
 }

@@ -10,7 +10,7 @@ import type { AccessPath } from "./access-path.ts";
 type Alternatives = readonly (readonly Bound[])[];
 type PathColumn = AccessPath["columns"][number];
 
-/** These leave a gap, because the server that gets a request joins adjacent ranges. No key begins in it. */
+/** These ranges leave gaps, because the server that gets a request joins adjacent ranges. No key begins in a gap. */
 const keysByNull: Readonly<Record<"first" | "others" | "last", KeyRange>> = {
   first: ["", "\x03"],
   others: ["\x04", "\xfc"],
@@ -24,7 +24,7 @@ export function rangesOf(path: AccessPath, alternatives: Alternatives, keys: rea
   return mergeRanges(ranges);
 }
 
-/** Appends the range of one alternative for one key, unless they contradict each other. It can be empty. */
+/** Appends the range of one alternative for one key, unless the two contradict each other. The range can be empty. */
 export function addRange(ranges: KeyRange[], path: AccessPath, bounds: readonly Bound[], key: Row): void {
   if (fits(path, bounds, key)) ranges.push(keyRangeOf(path, bounds, key));
 }
@@ -101,7 +101,7 @@ function equalValueOf(own: PathColumn, bounds: readonly Bound[]): Bound["value"]
   return undefined;
 }
 
-/** Any order has the texts together that begin with the same characters. */
+/** In any collation, the texts that begin with the same characters are adjacent. */
 function serves({ collation }: PathColumn, bound: Bound): boolean {
   if (bound.collation === undefined && /^(?:=|begins with|is not null)$/.test(bound.operator)) return true;
   return collation?.version === bound.collation?.version;

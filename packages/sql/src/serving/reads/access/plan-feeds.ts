@@ -1,4 +1,11 @@
-/** Chooses the feeds of a one-off SELECT. Of the two sides that can drive a join, it takes the one that reads fewer rows. */
+/**
+ * Chooses the feeds of a one-off SELECT (`feeds.ts`). The planner walks down the plan, and tells each node its *needs*:
+ * the keys that a join will supply, the order, and whether a limit stops the read. Each scan chooses an access path for
+ * these needs, and the estimated costs return upwards.
+ *
+ * A join can be driven by either side. For `orders JOIN customers … WHERE customers.id = 7`, reading one customer and
+ * looking up its orders costs less than reading all orders, so `customers` becomes the outer input.
+ */
 
 import { completeSides, type JoinSide, sidesOf } from "../../../language/postgresql/relations/join-facts.ts";
 import type {
@@ -43,22 +50,22 @@ interface Choice {
   /** The positions of the keys that narrow what is read. */
   readonly usedKeys: readonly number[];
   readonly order: AccessPath["order"];
-  /** Guesses of the rows that it reads and returns, for one key. */
+  /** Guesses of the rows that the feed reads (`cost`) and returns (`rows`), for one key. */
   readonly cost: number;
   readonly rows: number;
   /** False if no condition, key or limit leaves out rows of its tables. */
   readonly isNarrow: boolean;
 }
 
-/** Undefined for a source that can only be read whole. These are read first. */
+/** Returns undefined for a source that can only be read completely. Such sources are read first. */
 export type IndexesOf = (source: DataSource) => readonly ViewIndex[] | undefined;
 
-/** These return the same for a row, whichever others they get. */
+/** These nodes return the same for a row, whichever other rows they get. */
 const passesSearch: ReadonlySet<Relation["type"]> = new Set(["scan", "filter", "extend", "expand", "join"]);
 const noNeeds: AccessNeeds = { keys: [] };
 /** A guess of what a condition without an index leaves of a table. */
 const filteredRows = tableRows / 100;
-/** A trial rather begins with a scan of another table, which may be small, than with a range that was too long. */
+/** A trial prefers a scan of another table, which may be small, to a range that has proved too long. */
 const triedCostFactor = 10;
 
 export function planFeeds(given: Relation, { wide, ...needs }: AccessNeeds, indexesOf: IndexesOf): FedRelation {
@@ -95,9 +102,9 @@ function unshared(node: Relation): Relation {
 class FeedPlanner {
   readonly #indexesOf: IndexesOf;
   readonly #wide: AccessNeeds["wide"];
-  /** By the needs. Without them, each join would double the work. */
+  /** The known choices by their needs. Without this cache, each join would double the work. */
   readonly #choices = new Map<Relation, Map<string, Choice>>();
-  /** By the outer input. Their positions stand for them in the ids of needs. */
+  /** By the outer input. In the id of a need, a search is represented by its position in this map. */
   readonly #joinSearches = new Map<Relation, JoinSearch>();
 
   constructor(indexesOf: IndexesOf, wide: AccessNeeds["wide"]) {
@@ -276,7 +283,7 @@ class FeedPlanner {
     return second.cost + second.rows < first.cost + first.rows ? second : first;
   }
 
-  /** Both sides can only be read whole, and the left one may be the small one. A trial finds that out. */
+  /** True if both sides can only be read completely, and the left side may be small. A trial finds that out. */
   #triesFirstMatches({ left, right }: Join, { feed }: Choice): boolean {
     if (this.#wide === undefined || feed.type !== "lookup" || !stopsForEachKey(feed.inner)) return false;
     return this.choose(left, noNeeds).cost <= tableRows && this.choose(right, noNeeds).cost >= tableRows;
@@ -369,7 +376,7 @@ function costOfLookups(outer: Choice, inner: Choice): number {
   return outer.cost + Math.max(inner.cost, (lookups * tableRows) / (lookups + tableRows));
 }
 
-/** An outer row with NULL in one of them can still match by another, so they do not have the operator `=`. */
+/** An outer row with NULL in one key can still match by another key, so the keys do not have the operator `=`. */
 function keysOfBranches({ branches }: Scalar, own: Relation): Comparison<Column>[] | undefined {
   const keys = (branches ?? []).flatMap((branch) => {
     const { left, right } = equalityOf(branch, own) ?? {};

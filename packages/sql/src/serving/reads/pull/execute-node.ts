@@ -1,6 +1,6 @@
 /**
- * Runs the nodes of a pull query over the current rows. The nodes are the same as for persistent queries, but without
- * streams: groups, joins and tables are kept in memory.
+ * Runs the nodes of a pull query, which is a one-off SELECT in ksqlDB's dialect. The nodes are the same as in a
+ * persistent query, but they run without `streams`: groups, joins and tables are kept in memory.
  */
 
 import { withSortedMaps } from "../../../common/values/maps.ts";

@@ -6,7 +6,7 @@ import type { MemoryAccount } from "../query-memory.ts";
 import { bufferedRowsMax } from "./execute-node.ts";
 import type { HashRange } from "./hash-range.ts";
 
-/** Its bytes are latin1 strings, because a buffer would keep its whole response alive. */
+/** Keeps the bytes as latin1 strings, because a buffer would keep its whole fetch response alive. */
 export interface PackedRecord extends Pick<StoredRecord, "timestamp" | "partition" | "offset"> {
   readonly key: string;
   readonly value: string;
@@ -21,7 +21,7 @@ export class LatestByKey<Item> {
   readonly #share: HashRange | undefined;
   #bytes = 0;
 
-  /** With a share, it keeps only the keys of that, and narrows it when they do not fit. */
+  /** With `share`, only the keys in that hash range are kept, and the range is narrowed when they do not fit. */
   constructor(table: string, memory: MemoryAccount, bytesOf: (item: Item) => number, share?: HashRange) {
     this.#share = share;
     this.#table = table;

@@ -42,13 +42,16 @@ export interface RecordRowsOptions {
   readonly keys?: readonly LookupKey[] | undefined;
   /** Only the rows of these keys are returned. */
   readonly share?: HashRange;
-  /** Called before the rows are returned, if one has taken an unchanged large value from its previous row. */
+  /** Called before the rows are returned, if a row has taken an unchanged large value from its previous version. */
   readonly checkCompaction?: (topic: string) => Promise<void>;
 }
 
 type PositionedRow = PartitionAndTimestamp & { readonly row: Row };
 
-/** For a table, returns only the latest row of each key, without deleted ones. The scales of `scaledColumnsOf` follow each. */
+/**
+ * For a table, returns only the latest row of each key, unless the key is deleted. Each row ends with the scales of
+ * `scaledColumnsOf`.
+ */
 export async function* decodeRecordsToRows(node: ReadNode, records: Batches, options: RecordRowsOptions): RowBatches {
   const { source } = node;
   if (source.kind === "TABLE" && hasIrreproducibleKeyBytes(source)) {
@@ -112,7 +115,7 @@ function changeReader(
   };
 }
 
-/** Such keys are only known after decoding, and a row may depend on the one before it. */
+/** For keys that are only known after decoding. A row may also depend on its previous version. */
 async function latestRows(
   node: ReadNode,
   records: Batches,

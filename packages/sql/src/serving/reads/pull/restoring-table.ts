@@ -7,7 +7,7 @@ import type { DataSource } from "../../../language/sources/source.ts";
 /** Below the idle timeouts of load balancers. */
 export const restoreWaitMsMax = 30_000;
 export const restorePollIntervalMs = 100;
-/** Reading a topic with so few offsets is quicker than waiting. */
+/** Up to this many offsets, reading the topic is quicker than waiting for a restore. */
 const smallTopicOffsetsMax = 10_000;
 
 /** The rows will be in a store soon. */

@@ -1,4 +1,4 @@
-/** Reads the rows of a table from the stores of the query that writes it, and those on other servers from there. */
+/** Reads a table's rows from the stores of the query that writes the table, including the stores on other servers. */
 import { KafkaError } from "@samsa/streams";
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { SerializedKey } from "../../../engine/records/flow.ts";

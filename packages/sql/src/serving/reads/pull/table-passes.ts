@@ -38,7 +38,7 @@ export async function* readTableInPasses(node: ReadNode, options: TopicRowsOptio
   yield* decodeInPasses(node, records, options, bytesMax);
 }
 
-/** Each call of `records` must yield the same ones. */
+/** Each call of `records` must yield the same records. */
 export async function* decodeInPasses(
   node: ReadNode,
   records: () => AsyncIterable<readonly StoredRecord[]>,

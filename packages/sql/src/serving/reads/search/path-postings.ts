@@ -1,4 +1,7 @@
-/** Turns the ranges of an access path into posting lists, so that its rows can be merged with those of a search. */
+/**
+ * Turns the ranges of an access path into posting lists, which are sorted lists of row keys. For a condition such as
+ * `body @@ 'refund' OR customer = 7`, the path's rows can then be merged with the rows of the search.
+ */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { indexPrefix } from "../../../engine/views/task/result-indexes.ts";
@@ -18,7 +21,7 @@ export function postingsOfPath(path: AccessPath, layout: readonly Column[]): Pos
   const alternatives = bounds.alternatives();
   const ranges = rangesOf(path, alternatives, [[]]);
   if (index === undefined) return { type: "key ranges", ranges };
-  // The entries with one value in each column of the index are sorted by the rows' keys, like those of a term.
+  // The entries with a single value in each column of the index are sorted by the rows' keys, like a term's entries.
   const prefixes = alternatives.map((each) => prefixOf(path, each, [], index.columns.length));
   if (prefixes.length > listsMax || prefixes.some(({ length }) => length < index.columns.length))
     return { type: "index ranges", index: index.id, ranges, prefixOf: entryPrefixOf(path, layout) };
@@ -28,7 +31,7 @@ export function postingsOfPath(path: AccessPath, layout: readonly Column[]): Pos
   );
 }
 
-/** Its function returns the key of a row's entry in the path's index, up to the row's key. */
+/** The returned function gives the key of a row's entry in the path's index, without the row's key at its end. */
 export function entryPrefixOf({ index, columns }: AccessPath, layout: readonly Column[]): (row: Row) => string {
   const order = columns
     .slice(0, index?.columns.length)

@@ -1,7 +1,8 @@
 /**
- * Matches the searches of a scan's conditions with its search indexes. A search is no access path of its own: it narrows
- * the ranges of any path, which keeps its order, its limit and the keys of its join. The other branches of its OR add
- * the keys that their own paths find, as in PostgreSQL's BitmapOr.
+ * Matches the text searches in a scan's conditions with the table's search indexes. A search is not an access path of
+ * its own. It narrows the ranges of any path, so the path keeps its order, its limit and the keys of its join. If the
+ * search is one branch of an OR, the other branches add the keys that their own paths find, as in PostgreSQL's
+ * BitmapOr.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -20,9 +21,9 @@ import type { Postings } from "./posting-lists.ts";
 
 export interface PlannedSearch {
   readonly indexes: readonly ViewIndex[];
-  /** Those of the branches of an OR that are no searches. */
+  /** The paths of an OR's other branches, which are not searches. */
   readonly branches: readonly AccessPath[];
-  /** The positions in a join's key from which its queries get their values. */
+  /** The positions in a join's key from which the search's queries get their values. */
   readonly usedKeys: readonly number[];
   /** Depends on the parameters. A key without values stands for all keys. */
   readonly postings: (key: Row) => Postings;
@@ -31,7 +32,7 @@ export interface PlannedSearch {
 /** The searches among the conditions of a join. */
 export interface JoinSearch {
   readonly conditions: readonly Scalar[];
-  /** The outer column of each value in a key. Those of the equalities come first, and are undefined here. */
+  /** The outer column of each value in a key. The values of equalities come first, and are undefined here. */
   readonly keyLayout: readonly (Column | undefined)[];
 }
 
@@ -125,5 +126,5 @@ function searchIn(
   return isLiteral && postings([]) === anyRow ? undefined : { indexes: [index], branches: [], usedKeys, postings };
 }
 
-/** Whether a join gives the scan of these paths its queries. */
+/** Whether these paths search with queries that come from a join. */
 export const searchesForKeys = (paths: readonly AccessPath[]): boolean => (paths[0]?.search?.usedKeys.length ?? 0) > 0;

@@ -1,12 +1,14 @@
 /**
- * Finds the keys of the rows that have the terms of a search. The entries of a term, its posting list, are sorted by the
- * rows' keys. So lists are intersected and merged batch by batch, within any range of keys and in either direction.
+ * Finds the keys of the rows that contain the terms of a search. The index entries of a term, its *posting list*, are
+ * sorted by the rows' keys. So lists can be intersected and merged batch by batch, within any range of keys and in
+ * either direction.
  *
- * There are no statistics. An intersection reads a batch of each list, continues with the one that gets furthest, and
- * looks up its keys in the others. So it costs what its rarest term does.
+ * There are no statistics. An intersection reads a batch of each list, continues with the list that gets furthest, and
+ * looks up that list's keys in the other lists. If a batch of "the" ends at row 40 and a batch of "refund" at row
+ * 9,000, "refund" is the rarer term, and only its keys are looked up.
  *
- * The ranges of an ordered index have another order, so their keys are collected and sorted first. Long ones are read in
- * turns with the table, since a LIMIT may soon be reached there.
+ * The ranges of an ordered index have another order, so their keys are collected and sorted first. Long ranges are read
+ * in turns with the table, because the table may soon reach a LIMIT.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -24,7 +26,7 @@ import { isWait, type Wait, withWaits } from "../select/waits.ts";
 
 type Waits<Result> = Generator<Wait, Result, undefined>;
 
-/** The keys are those of rows, without their prefix. */
+/** The range contains keys of rows, without their prefix. */
 export interface KeyRequest {
   readonly range: KeyRange;
   readonly isBackward: boolean;
@@ -32,7 +34,7 @@ export interface KeyRequest {
 }
 
 export interface FoundKeys {
-  /** They ascend. */
+  /** In ascending order. */
   readonly keys: readonly string[];
   /** The range was searched up to this key; undefined if all of it was. */
   readonly lastKey: string | undefined;
@@ -47,12 +49,12 @@ interface KeyList {
   readonly dependencies: readonly RangeRequest[];
 }
 
-/** Its term begins with the prefixes of the index and the document. */
+/** `term` begins with the prefixes of the index and the document. */
 interface IndexedTerm extends NeededTerm {
   readonly index: number;
 }
 
-/** They ascend, and have the prefix of the rows. */
+/** The ranges ascend, and have the prefix of the rows. */
 interface KeyRanges {
   readonly type: "key ranges";
   readonly ranges: readonly KeyRange[];
@@ -74,11 +76,14 @@ type Collection =
   | { readonly state: "whole"; readonly list: KeyList }
   | { readonly state: "too long" };
 
-/** The recheck of so few rows costs less than their lookups in other lists. */
+/** Rechecking this many rows costs less than looking them up in other lists. */
 const uncheckedKeysMax = 2;
-/** A prefix with more lexemes than these reads find narrows nothing. */
+/** A prefix is not used to narrow a search if these reads do not find all its lexemes. */
 const prefixReads = { entries: 200, countMax: 100 };
-/** The entries of an ordered index that are read at once, and then for each key of the table. More keys narrow nothing. */
+/**
+ * Of an ordered index, `lead` entries are read at once, and then `entriesPerKey` for each key of the table. Ranges with
+ * more than `keysMax` keys are not used to narrow a search.
+ */
 const rangeReads = { lead: 1000, entriesPerKey: 8, keysMax: 50_000 };
 const allRows: KeyRanges = { type: "key ranges", ranges: [[rowsPrefix, rowsPrefix + afterAllKeys]] };
 
@@ -183,7 +188,7 @@ export class PostingLists {
     // A single term is the cheapest to try.
     const waiting = parts.toSorted((one, other) => Number(one.type !== "term") - Number(other.type !== "term"));
     for (let part = waiting.shift(); part !== undefined; part = waiting.shift()) {
-      // Its first batch costs as much as many of any other part.
+      // The first batch of index ranges costs as much as many batches of any other part.
       if (part.type === "index ranges" && tried.length > 0) continue;
       const found = yield* this.find(part, request);
       if (found !== undefined) tried.push({ part, found });
@@ -208,7 +213,7 @@ export class PostingLists {
     return { keys, lastKey: rarest.lastKey, dependencies };
   }
 
-  /** A skip scan: it takes the entries of rare lexemes at once, and passes over those of common ones. */
+  /** Expands a prefix by a skip scan, which takes the entries of rare lexemes at once, and skips common lexemes. */
   *#expand({ index, term: prefix }: IndexedTerm): Waits<Postings | undefined> {
     const end = prefix + afterAllKeys;
     const [keys, common] = [new Set<string>(), [] as IndexedTerm[]];

@@ -13,7 +13,7 @@ import { anyRow } from "../../../language/postgresql/text-search/terms.ts";
 import type { IndexesOf } from "../access/plan-feeds.ts";
 import type { PlannedStandardSelect } from "../select/plan-select.ts";
 
-/** Returns a CREATE INDEX statement for each. */
+/** Returns a CREATE INDEX statement for each missing index. */
 export function adviseSearchIndexes({ relation }: PlannedStandardSelect, indexesOf: IndexesOf): string[] {
   const adviceBelow = (node: Relation): string[] => {
     if (node.type !== "filter" || node.input.type !== "scan") return inputsOf(node).flatMap(adviceBelow);
@@ -35,7 +35,7 @@ function searchesOf(condition: SearchCondition | undefined): Search[] {
   return condition.type === "search" ? [condition] : condition.parts.flatMap(searchesOf);
 }
 
-/** Advice has none of a query's values, so a document may only have blanks, weights and configurations. */
+/** Advice must not reveal a query's values, so its only constants are blanks, weights and text configurations. */
 const harmlessConstant = /^(?:\s*|[A-D]|simple|english)$/;
 
 /** Returns the item of CREATE INDEX, or undefined if no index would serve the search. */

@@ -1,9 +1,12 @@
 /**
- * Rewrites the plan of a SELECT so that it fails only for errors that its result needs. Operators also compute other
- * values, as for the other groups of a subquery. So errors become values, which later nodes can drop.
+ * Rewrites the plan of a SELECT so that it fails only for errors that its result needs. Operators also compute values
+ * that the result does not need. For example, a subquery with `1 / n` is computed for all groups, although the outer
+ * query may never use the group where `n` is 0. So errors become values, called *failures*, which later nodes can drop.
  *
- * A row whose condition has failed is kept, with the failure in a column of its own, its *taint*. Whatever depends on
- * a tainted row has that failure too. So a result without any failure is the same whatever those values would be.
+ * A row whose condition has failed is kept, with the failure in an added column, the row's *taint*. Whatever depends on
+ * a tainted row gets that failure too.
+ *
+ * Invariant: a result without any failure is the same whatever the failed values would have been.
  */
 
 import { booleanType, varcharType } from "../../../common/values/sql-type.ts";
@@ -46,7 +49,7 @@ export interface Carried {
 /** An error in a node with this text is certainly needed. */
 export const neededFailureText = "a needed value";
 
-/** The smallest text, so "" wins over all failures. */
+/** Aggregates to the smallest text, so "" wins over all failures. */
 const leastText: Accumulator = { kind: "first", keyOf: String };
 const textColumn = (name: string): Column => ({ name, type: varcharType });
 const present = constantScalar(booleanType, true);
@@ -72,7 +75,7 @@ export class FailureCarrier {
     return carried;
   }
 
-  /** A row whose place is unknown may come before all others, so it comes first, and is tainted. */
+  /** A row whose sort key has failed might belong before all other rows, so it comes first, and is tainted. */
   sort(input: Carried, order: readonly SortColumn[]): Carried & { readonly order: readonly SortColumn[] } {
     const failing = this.#markedAmong(order.map(({ column }) => column));
     if (failing.length === 0) return { ...input, order };
@@ -124,7 +127,9 @@ export class FailureCarrier {
     return (column === undefined && this.#hasFailed(text)) || this.#markedAmong(inputs).length > 0;
   }
 
-  /** Its value is the failure. It has none of the facts by which later rules could move it. */
+  /**
+   * The returned scalar yields a failure instead of throwing. It has none of the facts by which rules could move it.
+   */
   #caught(scalar: Scalar): Scalar {
     if (!this.#canFail(scalar)) return scalar;
     const { text, type, inputs } = scalar;
@@ -228,7 +233,9 @@ export class FailureCarrier {
     return { relation, taints: [...input.taints, taint] };
   }
 
-  /** A row whose key has failed may belong to any group. It forms its own, which is tainted and has no known result. */
+  /**
+   * A row whose key has failed may belong to any group. It forms a tainted group of its own, without a known result.
+   */
   #aggregate(node: Aggregate, { relation: input, taints }: Carried): Carried {
     if (node.mergesSessions) {
       const read = [...taints, ...node.calls.flatMap(({ value }) => value.inputs)];
@@ -297,7 +304,7 @@ export class FailureCarrier {
         create: (indexOf) => withFailures(call.create(over(indexOf)), taints.map(indexOf), failing.map(indexOf)),
       };
     });
-    // A tainted row must not take the place of another one, and the rows after it may be beyond the limit.
+    // A tainted row must not take the place of another row, and the rows after it may be beyond the limit.
     const limited = node.calls.filter(({ limit }) => limit !== undefined && taints.length > 0);
     const least = limited.map(
       ({ column, create }): WindowCall => ({
@@ -362,7 +369,7 @@ export class FailureCarrier {
     );
     if (node.kind === "mark")
       return { relation: this.#mark(node.mark as Column, sides.left, pairs, matched), taints: left.taints };
-    // A tainted match may be padding instead. If it is the only one, the row exists either way.
+    // A tainted match may really be padding. If it is the only match, the row exists either way.
     const [joined, taint] = this.#extend(pairs.relation, failureAmong(pairs.taints));
     const isSingle = isUniqueKey(
       comparisons.filter(isEquality).map((each) => each.right),
@@ -389,7 +396,7 @@ export class FailureCarrier {
     };
   }
 
-  /** One certain match decides. Otherwise the mark is the failure of a tainted one. */
+  /** One certain match makes the mark true. Otherwise the mark is the failure of a tainted match, if there is one. */
   #mark(mark: Column, left: Relation, { relation, taints }: Carried, matched: Column): Relation {
     const [input, constant] = extend(relation, present);
     const best = textColumn("match");

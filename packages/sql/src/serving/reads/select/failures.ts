@@ -1,6 +1,7 @@
 /**
- * An expression's error as a value, which a SELECT carries to its result. It is a text, so that operators can store and
- * sort it, and only the columns that `carry-failures.ts` has marked are searched for one.
+ * Represents an expression's error as a value, a *failure*, which a SELECT can carry to its result. A failure is a
+ * text, so that operators can store and sort it. Only the columns that `carry-failures.ts` has marked can contain
+ * failures.
  */
 import { messageOf } from "@samsa/env";
 import { conditionError, conditionNamed, conditionOf } from "../../../common/parser/sql-state.ts";

@@ -1,4 +1,8 @@
-/** Reads the rows that the feeds of a pull query name, and passes them to its operators. */
+/**
+ * Runs the feeds of a SELECT (`access/feeds.ts`): reads the ranges that the feeds name, and passes the rows to the
+ * operators of a view. The runner watches the rows inside these operators. So a lookup learns the keys of a join's
+ * outer input, and a limit learns when enough rows have passed the filters.
+ */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { indexIn } from "../../../engine/dataflow/flow.ts";
@@ -14,20 +18,20 @@ import type { FeedFlow, PlannedReads } from "./plan-reads.ts";
 import { inOrder, prefetchedEntries, RangeReader } from "./range-reader.ts";
 import { isWait, type Wait } from "./waits.ts";
 
-/** Yields true when all rows so far come before all others in the needed order, and have met their matches. */
+/** Yields true when the rows so far precede all unread rows in the needed order, and have met their join matches. */
 type Feeding = Generator<boolean | Wait, void, undefined>;
 
 interface Lookup {
   /** `undecided` until the outer input has many rows, or the first keys are looked up. */
   state: "undecided" | "by keys" | "scan is due" | "scanned";
   outerRows: number;
-  /** Those that the outer input has emitted since they were last taken. */
+  /** The keys that the outer input has emitted since the last lookup. */
   readonly newKeys: Map<string | number, Row>;
 }
 
 /** A feed that gets this in place of keys reads all rows. */
 const allKeys: readonly Row[] = [[]];
-/** A table without a condition is looked up in another one up to this size. */
+/** Up to this many rows of an unfiltered outer table are looked up. With more rows, the inner table is scanned. */
 export const lookedUpRowsMax = 5000;
 
 export class FeedRunner {
@@ -60,7 +64,7 @@ export class FeedRunner {
     this.#context = context;
   }
 
-  /** `count` is set if the caller will probably stop after so many rows. */
+  /** `count` is set if the caller will probably stop after that number of rows. */
   run(feed: Feed, keys: readonly Row[] = [[]], count?: number): Feeding {
     switch (feed.type) {
       case "range":
@@ -86,8 +90,8 @@ export class FeedRunner {
   }
 
   /**
-   * Brings the relation of a feed up to date, or else the result. The operators above it wait, so that a join does not
-   * pad the rows whose matches are read next.
+   * Brings the relation of a feed up to date, or without a feed the whole result. The operators above that relation
+   * wait, so that a join does not pad the rows whose matches are read next.
    */
   flush(feed?: Feed): Generator<Wait, void, undefined> {
     return this.local.run(this.local.circuit.advance(feed && this.#flowOf(feed).nodes));

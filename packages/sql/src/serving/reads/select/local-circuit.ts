@@ -1,4 +1,4 @@
-/** All operators of a pull or push query in standard SQL, with their state in memory. */
+/** Runs the operators of a view for a single SELECT or push query, with their state in memory. */
 
 import { type Clock, foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { InMemoryStoreRows } from "@samsa/streams/internals";
@@ -38,7 +38,7 @@ export class LocalCircuit {
   readonly #isAppendOnly: boolean;
   readonly #context: LocalQueryContext;
   readonly #stores: InMemoryStoreRows[] = [];
-  /** By their rows once they can cancel out. */
+  /** A list at first. Becomes a map by row once changes can cancel out. */
   #results: Change[] | Map<string, Change> = [];
   #resultBytes = 0;
   #accountedBytes = 0;
@@ -70,7 +70,7 @@ export class LocalCircuit {
     this.circuit.add(root, (row, weight) => this.#addResult(row, weight));
   }
 
-  /** Yields whenever it has let the event loop run. It ends early if the query is cancelled. */
+  /** Yields after each pause for the event loop. Ends early if the query is cancelled. */
   async *flush(): AsyncGenerator<void, void, undefined> {
     this.slice.begin();
     for (const wait of this.run(this.circuit.flush())) {

@@ -1,6 +1,7 @@
 /**
- * A SELECT fails only for a value that its result needs. Its usual plan cannot tell, so after an error it runs again,
- * with a plan that carries the errors of that expression as values. A SELECT without errors pays nothing for this.
+ * Makes a SELECT fail only for a value that its result needs. The usual plan cannot tell whether a failed value is
+ * needed. So after an error, the SELECT runs again with a plan that carries the errors of that expression as values
+ * (`carry-failures.ts`). A SELECT without errors pays nothing for this.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -20,7 +21,7 @@ export const rerunsMax = 4;
 
 export const doingOf = (text: string): string => `evaluating ${text}`;
 
-/** Whether no other plan avoids an error of the plan that carries these. */
+/** Whether the error is final, because it has occurred although the plan carries the errors in `carried`. */
 export function isNeededError({ doing }: ProcessingError, carried: ReadonlySet<string>): boolean {
   return carried.has(doing) || doing === doingOf(neededFailureText);
 }
@@ -47,7 +48,7 @@ export async function* withNeededErrors(
     },
   };
   let [known, hasBegun] = [failed, false];
-  /** Returns whether the run has new errors. Throws one that no other plan avoids. */
+  /** Returns whether the run has new errors. Throws an error that no other plan avoids. */
   const takeErrors = (): boolean => {
     const fresh = errors.splice(0).filter(({ rows = 1 }) => rows > 0);
     for (const error of fresh) if (reruns === rerunsMax || isNeededError(error, failed)) context.log(error);
@@ -56,7 +57,7 @@ export async function* withNeededErrors(
     return known.size > before.size;
   };
   const rerun = (each: PlannedStandardSelect): RowBatches => withNeededErrors(each, run, context, known, reruns + 1);
-  // The rows that were returned cannot be taken back, so this run continues if another one needs none of its NULLs.
+  // Returned rows cannot be taken back. So this run continues if a second run shows that no failed value is needed.
   const verify = async (): Promise<void> => {
     const isOrdered = plan.order.length > 0;
     for await (const _ of rerun(isOrdered ? plan : { ...plan, limit: undefined, offset: 0 }));
@@ -90,7 +91,7 @@ async function* runCarrying(
   // This rule computes parts of a condition in nodes of their own, whose texts the errors have.
   const { relation, taints, order } = carrier.sort(carrier.carry(joinSingleValues(plan.relation)), plan.order);
   const hidden = taints.map((column) => ({ ...column, written: column.name, column, isKey: false }));
-  // Pages break their ties by the key, also if this one starts at the first row.
+  // Pages break their ties by the key, even though this run starts at the first row.
   const ties = offset === 0 ? [] : relation.keys[0].map((column) => ({ column, ...ascending }));
   const carrying = {
     ...plan,

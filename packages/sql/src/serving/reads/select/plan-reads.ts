@@ -19,7 +19,7 @@ import { type FedRelation, type IndexesOf, isRowByRow, planFeeds } from "../acce
 import type { PlannedStandardSelect } from "./plan-select.ts";
 
 export interface PlannedReads {
-  /** Its rows have the fields, and then the values by which they must be sorted. */
+  /** The root's rows have the result's fields, and then the values by which they must be sorted. */
   readonly root: RepartitionNode;
   /** The plan that the root was built from, and the columns of its rows. */
   readonly relation: Relation;
@@ -30,27 +30,27 @@ export interface PlannedReads {
   /** The scans of each source that has no feed. */
   readonly wholeScans: readonly (readonly [ScanNode, ...ScanNode[]])[];
   readonly isAppendOnly: boolean;
-  /** Each result is final and in its place when it arrives. */
+  /** Whether each result is final and in its place when it arrives. */
   readonly isStreamed: boolean;
   readonly isLimited: boolean;
   readonly isBuffered: boolean;
-  /** It calls a function whose result differs for each call. */
+  /** Whether the query calls a function whose result differs for each call. */
   readonly isRandom: boolean;
-  /** Nothing depends on the order in which its operators emit, and they can compute a result again. */
+  /** Whether nothing depends on the order in which the operators emit, and they can compute a result again. */
   readonly startsSmall: boolean;
 }
 
-/** That of a feed's relation. */
+/** The operators that compute a feed's relation. */
 export interface FeedFlow extends Flow {
   readonly firstNode: DataflowNode;
   readonly nodes: ReadonlySet<DataflowNode>;
-  /** Its rows can wait for a flush. */
+  /** Whether rows can stay in these operators until a flush. */
   readonly isBuffered: boolean;
 }
 
 interface KnownReads {
   readonly reads: PlannedReads;
-  /** Those of each source. */
+  /** The indexes that each source had when the reads were planned. */
   readonly indexes: readonly ReturnType<IndexesOf>[];
   readonly count: number;
 }
@@ -158,5 +158,5 @@ function isBuffered(node: Relation): boolean {
   return ["aggregate", "join", "ordered", "expand"].includes(node.type) || inputsOf(node).some(isBuffered);
 }
 
-/** As if all were built. */
+/** The indexes in the catalogue, as if all were built. */
 export const declaredIndexes: IndexesOf = (source) => (hasStore(source) ? indexesOf(source) : undefined);

@@ -1,4 +1,7 @@
-/** Plans a one-off SELECT in standard SQL, and decides whether a SELECT is one. */
+/**
+ * Plans a one-off SELECT in standard SQL, and decides whether a SELECT runs in standard SQL or in ksqlDB's dialect. A
+ * *pull* query returns the current rows and ends. A *push* query, with EMIT CHANGES, continues with their changes.
+ */
 
 import type { Token } from "../../../common/parser/lexer.ts";
 import { SqlError } from "../../../common/parser/sql-error.ts";
@@ -28,13 +31,13 @@ import { readAsStandardSelect, type StandardSelect } from "../../../language/sta
 export interface PlannedStandardSelect extends StandardPlan {
   readonly statement: StandardSelect;
   readonly kind: "pull" | "push";
-  /** Its rows have the fields, and in a pull query then the values of ORDER BY. */
+  /** The root's rows have the result's fields, and in a pull query then the values of ORDER BY. */
   readonly root: RepartitionNode;
   /** The number of results after which the query ends. */
   readonly limit: number | undefined;
-  /** The results that a pull query skips. Neither this nor its limit is in `relation`, and both can be parameters. */
+  /** The results that a pull query skips. Offset and limit are not in `relation`, because both can be parameters. */
   readonly offset: number;
-  /** Plans the same result columns over other versions of its sources. Throws StatementError if these lack one. */
+  /** Plans the same result columns over other versions of the sources. Throws StatementError if a column is missing. */
   readonly replan: (versionOf: (source: DataSource) => DataSource) => PlannedStandardSelect;
 }
 
@@ -65,7 +68,10 @@ export function sessionPlanContext(
   };
 }
 
-/** Returns the statement itself if it runs in ksqlDB's dialect: it is valid there, reads no view, and no SET says otherwise. */
+/**
+ * Returns the statement itself if it runs in ksqlDB's dialect. That is so if the statement is valid there, reads no
+ * view, and no SET says otherwise.
+ */
 export function chooseDialect(
   select: SelectStatement | StandardSelect,
   context: SelectContext,

@@ -21,7 +21,7 @@ export function printReads(plan: PlannedStandardSelect): string {
   return `${printDataflow(reads.root, 0, notes)}\nIt runs on ${runner}.`;
 }
 
-/** It is empty for a scan of all rows, and has no values. */
+/** The text is empty for a scan of all rows, and contains none of the query's values. */
 export function printAccess(feed: RangeFeed, executor: ReturnType<typeof chooseExecutor>): string {
   const bounded = executor.type === "cursors" ? executor.bounded.get(feed) : undefined;
   return bounded ? printBounded(bounded) : printAccessPaths(feed.paths);

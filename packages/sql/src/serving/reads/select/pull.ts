@@ -1,4 +1,8 @@
-/** Runs a pull query in standard SQL over the current rows: on cursors, or else on the operators of a view. */
+/**
+ * The entry to this folder: runs a one-off SELECT in standard SQL, which ksqlDB calls a pull query. The plan runs on
+ * cursors (`../cursors/`) if they support it. Otherwise the plan runs once on the operators of a view, and its feeds
+ * decide which rows these operators get.
+ */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { ScanNode } from "../../../engine/dataflow/nodes.ts";

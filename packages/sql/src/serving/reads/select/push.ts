@@ -13,7 +13,7 @@ import type { EpochReadOptions } from "../views/common-epoch.ts";
 import { LocalCircuit } from "./local-circuit.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
 
-/** The changes from the feed of a view. It returns false, without any, if the query must read the topic itself. */
+/** A view's changes, which several queries share. Returns false without any if the query must read the topic itself. */
 export type SharedChanges = AsyncGenerator<readonly Change[], boolean, undefined>;
 
 type PushOptions = Omit<PushQueryOptions, "limit"> & Pick<EpochReadOptions, "checkResult">;
@@ -30,7 +30,7 @@ export async function* runStandardPush(
   for await (const changes of changesOf(plan, options, shared)) {
     if (changes.length > 0) await options.checkResult?.();
     const insertions = changes.filter(({ weight }) => weight > 0);
-    // A new row replaces the one with its key. Without a key, the old row is deleted with all its columns.
+    // A new row replaces the row with the same key. Without a key, the old row is deleted with all its columns.
     const replaced = new Set(
       key.length === 0 || insertions.length === changes.length
         ? []

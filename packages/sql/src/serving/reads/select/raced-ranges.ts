@@ -1,13 +1,15 @@
 /**
- * Reads the first rows in an order, if one index has that order and another one the rows of the filter. The first is
- * quick if many rows pass the filter, and the second if few do. A guess would also be wrong whenever those rows lie at
- * one end of the order, so both are read in turns:
+ * Reads the first rows of a query such as `WHERE customer = 7 ORDER BY at LIMIT 10`, if one index has the order and
+ * another index has the rows of the filter. The ordered index is quick if many rows pass the filter, and the filter's
+ * index is quick if few rows do. A guess would also be wrong whenever the matching rows lie at one end of the order. So
+ * both indexes are read in turns:
  *
- * - The rows of the ordered index are passed on at once. The reader stops as soon as it has enough of them.
- * - The rows of the filter's index are kept. If it ends first, they are sorted and passed on, and that is all.
+ * - The rows of the ordered index are yielded at once. The reader stops as soon as it has enough rows.
+ * - The rows of the filter's index are kept. If that index ends first, its rows are sorted and yielded.
  *
- * A short query so reads about twice as many rows as the better index alone. In a long one the planner's favourite gets
- * most of the turns. Only its rows count for the limit of a live query.
+ * A short query thus reads about twice as many rows as the better index alone. In a long query, the index that the
+ * planner expects to win, the *favourite*, gets most of the turns. Only the favourite's rows count towards the limit of
+ * a live query.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -20,17 +22,17 @@ import { isWait, type Wait } from "./waits.ts";
 
 type RowBatches = Generator<Row[] | Wait, void, undefined>;
 
-/** Beyond this, only the first half of the filter's rows is kept. The favourite is read again for the others. */
+/** Beyond this size, only the first half of the filter's rows is kept. The favourite is read again for the rest. */
 const keptBytesMax = 768 * 1024;
 const batchLengthMax = 500;
-/** A filter that is probably narrow reads so many rows before the ordered index gets its first turn. */
+/** The rows that a probably narrow filter reads before the ordered index gets its first turn. */
 export const filterLeadRows = 200;
 const evenRowsMax = 4000;
-/** The rows that the favourite then reads for each row of the other index. */
+/** After `evenRowsMax` rows, the favourite reads this many rows for each row of the other index. */
 const favouriteShare = 8;
 
 export class RangeRace {
-  /** False once it passes on rows of the filter that it could not keep. A plan with a narrow filter sorts its rows. */
+  /** False once the race yields filter rows that it could not keep. A plan with a narrow filter sorts its rows. */
   isInOrder = true;
   readonly #feed: RangeFeed;
   readonly #filter: FilterPaths;
@@ -39,7 +41,7 @@ export class RangeRace {
   #keptBytes = 0;
   /** The first of the filter's rows that was not kept. */
   #firstDropped: Row | undefined;
-  /** The last row that was passed on, and the keys of those that tie with it. */
+  /** The last row that was yielded, and the keys of the rows that tie with it. */
   #last: Row | undefined;
   readonly #ties = new Set<string | number>();
 
@@ -49,7 +51,10 @@ export class RangeRace {
     this.#memory = memory;
   }
 
-  /** Yields the rows in the feed's order, each once. The reader will probably stop after `count`. `again` repeats `filtered`. */
+  /**
+   * Yields each row once, in the feed's order. The reader will probably stop after `count` rows. `again` is a second
+   * read of the same rows as `filtered`.
+   */
   *read(ordered: RowBatches, filtered: RowBatches, again: RowBatches, count: number): RowBatches {
     try {
       const { isProbablyNarrow } = this.#filter;
@@ -105,7 +110,7 @@ export class RangeRace {
     return this.#kept.sort((one, other) => compareRows(one, other, this.#filter.order));
   }
 
-  /** Takes sorted rows, and leaves out those that were passed on or come before one that was. */
+  /** Takes sorted rows, and leaves out each row that was already yielded or precedes a yielded row. */
   #takeNew(rows: readonly Row[]): Row[] {
     const { size } = this.#ties;
     const fresh = rows.filter((row) => {

@@ -1,4 +1,8 @@
-/** The index scan of a SELECT: reads key ranges of a store one after the other, or merges them in order. */
+/**
+ * The index scan of a SELECT: reads the key ranges of one feed from a store, one after the other or merged in order.
+ * For `WHERE customer IN (7, 8) ORDER BY at LIMIT 10` and an index on (customer, at), each customer is one range in the
+ * order of `at`, and the two ranges are merged.
+ */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes } from "../../../common/values/value-bytes.ts";
@@ -17,7 +21,7 @@ import { isWait, type Wait, withWaits } from "./waits.ts";
 
 type RowBatches = Generator<Row[] | Wait, void, undefined>;
 
-/** Stands between batches: all rows so far come before all others in the needed order. */
+/** Yielded between batches when the rows so far precede all unread rows in the needed order. */
 export const inOrder = "in order";
 export type OrderedBatches = Generator<Row[] | Wait | typeof inOrder, void, undefined>;
 
@@ -30,12 +34,12 @@ interface Cursor {
   next: number;
 }
 
-/** More ranges are read whole. */
+/** With more ranges than this, the ranges are read completely instead of being merged. */
 const mergedRangesMax = 5000;
 const batchLengthMax = 500;
 /** What one request to another server gets for the limits of several keys. */
 export const prefetchedEntries = 500;
-/** So many ranges of one key are prefetched together with those of other keys. */
+/** Up to this many ranges of one key are prefetched together with the ranges of other keys. */
 const fewRanges = 2;
 
 interface FeedColumns {
@@ -66,18 +70,18 @@ function columnsOf(feed: RangeFeed): FeedColumns {
 export class RangeReader {
   readonly #feed: RangeFeed;
   readonly #store: StoreReader;
-  /** The first reads all rows of its ranges, and the second only those of the search. */
+  /** `#readAll` reads all rows of its ranges, and `#readRanges` only the rows that the search finds. */
   readonly #readAll: ReadRanges;
   readonly #readRanges: ReadRanges;
   readonly #memory: MemoryAccount;
   readonly #usedKeys: readonly number[];
-  /** No range is read twice. */
+  /** The join keys that were read, so that no range is read twice. */
   readonly #readKeys = new Set<string | number>();
   /** The keys of the rows so far, if several paths or searches can have a row. */
   #readRows: Set<string | number> | undefined;
   #race: RangeRace | undefined;
 
-  /** Its rows are laid out as in `ReadNode`. Only `columns` must have their values. */
+  /** The rows are laid out as in `ReadNode`. Only `columns` must have their values. */
   constructor(feed: RangeFeed, store: StoreReader, columns: readonly number[], memory: MemoryAccount) {
     const { compared, usedKeys } = columnsOf(feed);
     this.#readAll = rangeReaderOf(store, compared.length === 0 ? columns : [...columns, ...compared]);
@@ -88,7 +92,7 @@ export class RangeReader {
     this.#usedKeys = usedKeys;
   }
 
-  /** `count` is set if the caller will probably stop after so many rows. It may stop only after `inOrder`. */
+  /** `count` is the number of rows after which the caller will probably stop. It may stop only after `inOrder`. */
   read(keys: readonly Row[], count: number | undefined): OrderedBatches {
     if (searchesForKeys(this.#feed.paths)) return this.search(keys, true);
     const { batches, isOrdered } = this.#batchesOf(keys, count);
@@ -105,7 +109,7 @@ export class RangeReader {
     }
   }
 
-  /** Each stop costs the caller some work, so their distance doubles. */
+  /** Adds the `inOrder` marks. Each mark costs the caller some work, so their distance doubles. */
   *#withStops(batches: RowBatches, count: number): OrderedBatches {
     const { order, orderedBy } = this.#feed;
     let [passed, due] = [0, count];
@@ -204,7 +208,7 @@ export class RangeReader {
   }
 
   *#merged(ranges: readonly (readonly KeyRange[])[], count: number): RowBatches {
-    /** The one with the first row comes last. */
+    /** Sorted so that the cursor with the first row comes last. */
     const cursors: Cursor[] = [];
     const total = ranges.flat().length;
     const countOfEach = total <= fewRanges ? count : 1 + Math.ceil(count / total);
@@ -248,7 +252,7 @@ export class RangeReader {
   }
 }
 
-/** Its rows are laid out as in `ReadNode`. Only `columns` must have their values. */
+/** The rows are laid out as in `ReadNode`. Only `columns` must have their values. */
 export function rangeReaderOf(store: StoreReader, columns: readonly number[]): ReadRanges {
   const readRows = store.rowReaderOf?.(columns);
   return (request) => rowsOf(store, request, readRows?.(request));
@@ -282,7 +286,7 @@ function requestOf(
   return { index: index?.id, ranges, isBackward, count, isExtra };
 }
 
-/** Returns the first of the rows that tie with the last one, or -1 if the row before them does too. */
+/** Returns the position of the first row that ties with the last row, or -1 if the row `before` ties too. */
 function startOfLastTie(rows: readonly Row[], before: Row | undefined, order: readonly SortIndex[]): number {
   const last = rows.at(-1) as Row;
   const start = rows.findLastIndex((row) => compareRows(row, last, order) !== 0) + 1;

@@ -20,8 +20,9 @@ export function withCurrentVersions(plan: PlannedStandardSelect, { views }: Serv
 }
 
 /**
- * A SELECT waits for the end of a switch if the old version cannot serve meanwhile, or if the new one lacks its columns.
- * Its client has not got their description yet. Returns true if it must be planned again.
+ * A SELECT waits until a view has switched to its new version, if the old version cannot serve meanwhile or the new
+ * version lacks the SELECT's columns. The client has not yet received a description of the columns. Returns true if the
+ * SELECT must be planned again.
  */
 export async function awaitSwitches(
   plan: PlannedStandardSelect,

@@ -1,4 +1,9 @@
-/** Opens the sources of a SELECT, with all views at one epoch, and gives its scans their rows. */
+/**
+ * Opens the sources of a SELECT, and gives its scans their rows. Before the query runs, it waits for the acknowledged
+ * commits (`../commits/`), and pins one step of each view at a common epoch (`../views/`).
+ *
+ * Invariant: a query starts again only before its first row, so a result never mixes two epochs.
+ */
 
 import { printIdentifier, printTextLiteral } from "../../../common/parser/names.ts";
 import { StatementError } from "../../../common/statement-error.ts";

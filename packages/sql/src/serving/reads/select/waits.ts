@@ -1,6 +1,7 @@
 /**
- * A SELECT is a chain of synchronous generators, because each item of an asynchronous one costs several promises. One
- * that must wait yields a promise instead of an item. Each caller passes it on, and the outermost one awaits it.
+ * A SELECT is a chain of synchronous generators, because each item of an asynchronous generator costs several promises.
+ * A generator that must wait yields a promise instead of an item. Each caller yields that promise in turn, and the
+ * outermost caller awaits it.
  */
 
 export type Wait = Promise<unknown>;

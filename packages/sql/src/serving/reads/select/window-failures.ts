@@ -1,4 +1,7 @@
-/** Wraps window functions for a SELECT that carries errors as values. A tainted row is one whose condition failed. */
+/**
+ * Wraps window functions for a SELECT that carries errors as values (`carry-failures.ts`). A *tainted* row is a row
+ * whose condition has failed, so the row may not exist.
+ */
 
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import type { RowAt, WindowFunction } from "../../../language/postgresql/functions/window-function.ts";
@@ -7,7 +10,7 @@ import { firstFailureIn, orFailure } from "./failures.ts";
 const failureAt = (row: Row | undefined, positions: readonly number[]): string | null =>
   firstFailureIn(positions.map((at) => row?.[at] ?? null));
 
-/** The result is the failure of any row that the function has looked at so far, since a state can build on the previous one. */
+/** The result is the failure of any row that the function has read so far, because each state builds on the last. */
 export function withFailures(
   inner: WindowFunction,
   taints: readonly number[],

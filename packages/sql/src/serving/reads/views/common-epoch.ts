@@ -1,4 +1,11 @@
-/** Gives a SELECT a consistent read: finds an epoch that all its views have published, and pins their steps. */
+/**
+ * Gives a SELECT a consistent read: finds the newest epoch at which all its views have published a step, and *pins*
+ * these steps, which keeps their rows readable while the views advance.
+ *
+ * For example, `orders` has steps at the epochs 7, 8 and 9, and a slower view has a step at epoch 8 and is still
+ * computing epoch 9. A join reads both at epoch 8. If all tasks run on this server and their leases are valid, pinning
+ * needs no request. Otherwise the server first learns the steps that other servers have published (`last-steps.ts`).
+ */
 
 import { KafkaError } from "@samsa/client";
 import { Deadline, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
@@ -29,31 +36,31 @@ export interface EpochReadOptions extends SourceRowsOptions {
     | undefined;
   /** Set if the session needs the current rows of some stored tables, and not those of an epoch. */
   readonly ownTables?: OwnTables | undefined;
-  /** How a query reads its stored tables if one has a new column that its copy lacks. Without it, the query waits. */
+  /** How to read stored tables if a copy still lacks a new column. Without this option, the query waits. */
   readonly extendedReads?: (() => Pick<EpochReadOptions, "readOwnRows" | "ownTables">) | undefined;
   /** The offsets up to which the statement reads these tables. Otherwise each is read to its end. */
   readonly ownEnds?: TopicEnds | undefined;
   readonly epochs: ServiceEpochs;
   /** Set if the read must have the acknowledged commits to its stored tables. A live query follows them instead. */
   readonly commits?: AcknowledgedCommits | undefined;
-  /** That of a REPEATABLE READ transaction. */
+  /** Set within a REPEATABLE READ transaction. */
   readonly snapshot?: TransactionSnapshot | undefined;
-  /** Reads the last step while the next is being committed. A busy view is doing that much of the time. */
+  /** Reads the last step even while the next step is being committed, which a busy view does much of the time. */
   readonly skipsCommitWait?: true;
   /** Gets the step of each view before its rows are read, and again if the query starts again. */
   readonly onPinned?: ((steps: Steps, views: readonly TrackedView[]) => void) | undefined;
-  /** Returns steps of one epoch, which are read instead of the newest ones if the views still have them. */
+  /** Returns steps of one epoch, which are read instead of the newest steps if the views still have them. */
   readonly preferredSteps?: ((views: readonly TrackedView[]) => Steps | undefined) | undefined;
-  /** A live query checks each result instead. */
+  /** Unset for a live query, which checks each result instead. */
   readonly checkResult?: ResultCheck | undefined;
   readonly properties: ReadonlyMap<string, string>;
 }
 
-/** Returns a promise, which rejects, only if the sources or these steps of them are known to be wrong. */
+/** Returns a rejecting promise if the sources, or the steps that are read, are known to be wrong. */
 export type ResultCheck = (reads?: Iterable<Pick<ViewRead, "view" | "step">>) => Promise<never> | undefined;
 
 export interface OwnTables {
-  /** Those of a statement's sources that it does not read at an epoch. */
+  /** Returns the sources that the statement does not read at an epoch. */
   among(sources: readonly DataSource[]): readonly DataSource[];
   /** Returns undefined if the statement reads at most one of their rows. */
   fetchEnds(
@@ -72,12 +79,12 @@ export interface OwnStore extends StoreReader {
   close(): void;
 }
 
-/** By view; undefined for one that has published nothing. */
+/** One step for each view; undefined for a view that has published nothing. */
 type Steps = readonly (ViewProgress | undefined)[];
 
 export const firstReadTimeoutMs = 300_000;
 
-/** Ends after `samsa.wait.timeout.ms`, or after `usualMs` if the session has not set that. */
+/** Ends after `samsa.wait.timeout.ms`, or after `usualMs` if the session lacks that setting. */
 export function waitDeadlineOf(
   { kafka, properties, signal }: Pick<EpochReadOptions, "kafka" | "properties" | "signal">,
   usualMs?: number,
@@ -85,7 +92,7 @@ export function waitDeadlineOf(
   return new Deadline(kafka.cluster.world.clock, waitTimeoutOf(properties, usualMs), signal);
 }
 
-/** Returns a promise only if it may have to wait. */
+/** Returns a promise only if the read may have to wait. */
 export function pinCommonEpoch(reads: readonly ViewRead[], options: EpochReadOptions): Promise<void> | undefined {
   if (options.snapshot !== undefined) return options.snapshot.pin(reads, options);
   options.epochs.noteRead();
@@ -132,7 +139,7 @@ async function awaitCommonEpoch(
   const pin = (steps: Steps | undefined): Steps | undefined =>
     steps && reads.map((read, index) => read.pin(steps[index])).every(Boolean) ? steps : undefined;
   for (const restoring = within(isForwarded ? 0 : restoreWaitMsMax); ;) {
-    // A store that has moved on is quicker to wait for than its topic is to read.
+    // If a store no longer has the step, waiting for the next common epoch is quicker than reading the topic.
     let steps = await epochs.until(() => pin(fitting()), within(briefMs));
     if (steps === undefined) {
       const deadline = within(waitTimeoutOf(properties));
@@ -155,7 +162,10 @@ async function tryPin(reads: readonly ViewRead[], steps: Steps): Promise<boolean
   return true;
 }
 
-/** The dialect `postgresql` waits for a common epoch. The others warn, and take the newest step of each view. */
+/**
+ * Returns the function that chooses the steps. The dialect `postgresql`, and any read of a stored table, waits for a
+ * common epoch. Other reads wait briefly, and then take the newest step of each view with a warning.
+ */
 async function chooserOf(
   views: readonly TrackedView[],
   otherEpochs: readonly EpochEnds[],

@@ -1,4 +1,11 @@
-/** `samsa.fresh`: waits until a SELECT's sources have everything that was committed before it began. */
+/**
+ * Implements `samsa.fresh`: waits until a SELECT's sources contain everything that was committed before the SELECT
+ * began. The wait has three stages:
+ *
+ * 1. Each persistent query that writes a source topic catches up with its own sources, recursively.
+ * 2. The brokers name the end of each topic. For a database's table, the connector names a current boundary instead.
+ * 3. The views publish steps of a common epoch that reaches these ends.
+ */
 
 import { type Kafka, KafkaError } from "@samsa/client";
 import {
@@ -26,15 +33,15 @@ export interface FreshContext {
   readonly deadline: Deadline;
   /** The sources are all topics of a sink. */
   readonly isOfSink?: boolean;
-  /** Limits the wait to these source topics. By default it is for all. */
+  /** Limits the wait to these source topics. By default, all topics are awaited. */
   readonly isAwaited?: (topic: string) => boolean;
 }
 
 const pollMs = { min: 2, max: 100 };
 
 /**
- * Returns why the sources may still lack commits. `path` has the queries that wait for these sources. A query can write
- * to a topic that it reads.
+ * Returns the reasons why the sources may still lack commits. `path` has the queries that wait for these sources, which
+ * ends the recursion if a query writes to a topic that it reads.
  */
 export async function awaitFresh(
   sources: readonly Pick<DataSource, "topic">[],
@@ -136,7 +143,10 @@ function throwIfStopped({ stopReason, target, view }: TrackedQuery): void {
   for (const { running } of view?.inputViews ?? []) throwIfStopped(running);
 }
 
-/** Whether a reader with these ends of the view has the step of its replacement, for which no source has changed. */
+/**
+ * Whether a reader with these ends of the view includes the first step of the view's new version. A replacement changes
+ * the rows although no source has changed.
+ */
 function hasVersion(view: TrackedView | undefined, ends: readonly number[]): boolean {
   return view?.running.query.lineage === undefined || (view.isKnown && coversEnds(ends, view.steps[0]?.ends));
 }
@@ -151,7 +161,7 @@ async function awaitCaughtUp(writer: TrackedQuery, { epochs, deadline }: FreshCo
   }
 }
 
-/** Names the first view on the way from the sources that is behind. */
+/** Explains a wait by the view that is behind and nearest to the sources. */
 export function explainWait(
   views: readonly TrackedView[],
   epochs: ServiceEpochs,
@@ -176,7 +186,7 @@ export function explainWait(
   return `${subject} ${view.steps.length === 0 ? "has not finished its first read" : "is behind its sources"}. DESCRIBE shows its progress.`;
 }
 
-/** A committed record can be behind another producer's open transaction. */
+/** Waits until `needed` can be read, because a committed record can lie behind another producer's open transaction. */
 export async function awaitStable(needed: TopicEnds, kafka: Kafka, deadline: Deadline, subject: string): Promise<void> {
   const topics = [...needed.keys()];
   let reason = "is not available";

@@ -1,7 +1,10 @@
 /**
- * Before a SELECT chooses its steps, this server learns all that any server has shown, and their epochs. It has those of
- * its own tasks. For the others it compares the progress topic with its end, and asks the owner if that fails. If neither
- * responds, the read waits for a failover, and then goes on with a warning.
+ * Keeps reads from going back: before a SELECT chooses its steps, this server learns every step that any server has
+ * published, and the epochs of these steps. Otherwise a client could read step 42 on server A, and then step 41 here.
+ *
+ * The server already knows the steps of its own tasks. For any other view, it reads the progress topic to its end, and
+ * asks the view's owner if that fails. If neither responds, the read waits for a failover, and then continues with a
+ * warning.
  */
 
 import { KafkaError } from "@samsa/client";
@@ -18,11 +21,11 @@ import { explainWait } from "./fresh-reads.ts";
 import { RemoteView } from "./remote-view.ts";
 
 interface Findings {
-  /** Those that owners have sent. This server's log can lack them. */
+  /** The epochs that owners have sent. This server's log can lack them. */
   readonly epochs: readonly EpochEnds[];
-  /** Another server can have shown later steps of these. */
+  /** The views of which another server can have published later steps. */
   readonly unconfirmed: readonly TrackedView[];
-  /** The same, but the read does not wait, because their owners respond. */
+  /** The views whose owners respond, but cannot reach the brokers. The read warns, and does not wait. */
   readonly cutOff: readonly TrackedView[];
 }
 
@@ -31,7 +34,7 @@ export const briefMs = 1000;
 /** A crashed owner keeps its task for a session, which lasts 45 seconds on Apache Kafka. */
 const replayWaitMsMax = 45_000;
 
-/** Returns the epochs that the read needs besides those of the log. */
+/** Returns the epochs that the read needs besides the epochs in this server's log. */
 export async function learnLastSteps(
   views: readonly TrackedView[],
   options: EpochReadOptions,
@@ -66,7 +69,7 @@ function within(timeoutMs: number, { kafka, signal }: EpochReadOptions): Deadlin
   return new Deadline(kafka.cluster.world.clock, timeoutMs, signal);
 }
 
-/** A live query asks for its steps. It never goes back, so it waits for the end of a replay. */
+/** Only a live query sets `onPinned`. A live query must never go back, so it waits for the end of a replay. */
 function isReadable(view: TrackedView, { onPinned }: EpochReadOptions): boolean {
   return onPinned === undefined ? view.isReadable : view.isKnown;
 }
@@ -138,7 +141,7 @@ function hasRead({ tail }: TrackedView, ends: TopicEnds): boolean {
   return isLoaded(tail) && (fetchOffsetOf(tail) ?? 0) >= (ends.get(tail.topic)?.[0] ?? Number.POSITIVE_INFINITY);
 }
 
-/** Whether only an undecided transaction follows, as that of a long step or of a dead owner. */
+/** Whether only an undecided transaction is unread in the progress topic, as from a long step or a dead owner. */
 async function hasReadCommitted(view: TrackedView, options: EpochReadOptions): Promise<boolean> {
   const { epochs } = options;
   const { applicationId } = view.running.tableSet ?? view.running;
@@ -151,7 +154,7 @@ async function hasReadCommitted(view: TrackedView, options: EpochReadOptions): P
   return hasRead(view, await fetchEnds([view], true, epochs, deadline));
 }
 
-/** Whether the read would skip the view's last step, and this server does not know the epoch of that. */
+/** Whether the read would skip the view's last step, because this server does not know that step's epoch. */
 function lacksEpochOf(view: TrackedView, views: readonly TrackedView[], epochs: ServiceEpochs): boolean {
   const last = view.steps.at(-1);
   if (views.length === 1 || last === undefined || view.isStopped) return false;

@@ -1,4 +1,7 @@
-/** What the owner of a view has shown. Another server asks for that when the brokers cannot tell it. */
+/**
+ * Encodes the steps that a view's owner has published. Another server asks for them when it cannot read the view's
+ * progress topic (`last-steps.ts`).
+ */
 
 import { decodeViewProgress, encodeViewProgress, topicEndsOf } from "@samsa/client/internals";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
@@ -9,13 +12,13 @@ import type { DataSource } from "../../../language/sources/source.ts";
 
 export interface PublishedSteps {
   readonly steps: TrackedView["steps"];
-  /** Those that the owner remembers. */
+  /** The epochs that the owner remembers. */
   readonly epochs: readonly EpochEnds[];
   /** Set if the task can have moved without the owner's knowledge. */
   readonly isCutOff: boolean;
 }
 
-/** The epochs have only the topics behind `sources`, which the user may read. */
+/** The encoded epochs contain only the topics behind `sources`, which the user may read. */
 export async function encodePublishedSteps(
   view: TrackedView,
   afterStep: number,

@@ -1,9 +1,12 @@
 /**
- * Reads ranges of a view's store on the server that has its task. The request is a SELECT from the view, so it needs
- * the same permission, with the ranges in a property. Each row of the response is one list in row-bytes.ts's format:
- * first the ids of the built indexes, and then batches of entries. A request for changed keys gets batches of these
- * instead, and last a list with the ids of their indexes. Without that list the keys are not known. A request
- * for the shown steps gets an empty list, and then one with their text.
+ * Reads ranges of a view's store on the view's owner. `RemoteView` is the client, and `serveRanges` runs on the owner.
+ * The request is a SELECT from the view, so it needs the same permission, and a property carries the ranges. Each row
+ * of the response is one list in the format of `row-bytes.ts`:
+ *
+ *     request for       first list                  further lists
+ *     ranges            the ids of built indexes    batches of entries
+ *     changed keys      the ids of built indexes    batches of keys, then their indexes' ids; none if unknown
+ *     published steps   empty                       one list with the text of `published-steps.ts`
  */
 
 import { Deadline } from "@samsa/client/internals";
@@ -27,19 +30,19 @@ import { restoreErrorOfQuery } from "../pull/restoring-table.ts";
 import type { SourceRowsOptions } from "../pull/source-rows.ts";
 import { decodePublishedSteps, encodePublishedSteps, type PublishedSteps } from "./published-steps.ts";
 
-/** Unlike a local read, it ends after `count` entries. */
+/** Unlike a local read, a remote read ends after `count` entries. */
 interface CountedRequest extends RangeRequest {
   readonly countsEachRange?: boolean;
   /** Asks for the keys that have changed after this step. */
   readonly changedAfter?: number;
-  /** Asks for the steps after the request's, instead of rows. */
+  /** Asks for the steps after the request's `step`, instead of rows. */
   readonly asksForSteps?: true;
 }
 
 interface RemoteRequest extends CountedRequest {
   readonly queryId: string;
   readonly step: number;
-  /** Those of the step. */
+  /** The step's ends in the view's topic. */
   readonly ends?: readonly number[] | undefined;
 }
 
@@ -49,7 +52,7 @@ const rangesMax = 2000;
 const keysPerRow = 2000;
 /** The wait for a step that the requesting server has seen first. */
 const commitWaitMs = 1000;
-/** Set while the last request has succeeded. It saves the next query a request. */
+/** A view's built indexes, as long as the last request has succeeded. They save the next query a request. */
 const knownIndexes = new WeakMap<TrackedView, readonly number[]>();
 
 export class RemoteView {
@@ -103,7 +106,7 @@ export class RemoteView {
     }
   }
 
-  /** Rejects if that server cannot read its store. */
+  /** Rejects if the owner cannot read its store. */
   async fetchReadyIndexes(): Promise<readonly number[]> {
     const known = knownIndexes.get(this.#view);
     if (known !== undefined && this.#view.indexes.every(({ id }) => known.includes(id))) return known;
@@ -111,7 +114,7 @@ export class RemoteView {
     return knownIndexes.get(this.#view) ?? [];
   }
 
-  /** Returns undefined if that server does not know them. */
+  /** Returns undefined if the owner does not know the changed keys. */
   async fetchKeyChanges(changedAfter: number): Promise<KeyChanges | undefined> {
     const lists: unknown[][] = [];
     for await (const list of this.#request({ ...noRanges, changedAfter })) lists.push(list);

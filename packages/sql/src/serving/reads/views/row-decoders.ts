@@ -1,4 +1,4 @@
-/** Decodes the entries of a store for a SELECT. Of a stored table it takes only the needed columns. */
+/** Decodes the entries of a store for a SELECT. For a stored table, only the needed columns are decoded. */
 
 import { newRow } from "../../../common/values/new-row.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -9,9 +9,9 @@ import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
 
 /** How the `TableEntry` of a table's copy becomes a row. */
 export interface TableLayout {
-  /** For each column of the row, its position in the stored one, or -1. */
+  /** For each column of the result, its position in the stored row, or -1. */
   readonly positions: readonly number[];
-  /** The column with the timestamp. That with the partition follows it. */
+  /** The column with the timestamp. The column with the partition follows it. */
   readonly timeAt: number;
   readonly rowOf: (entry: StoreEntry) => Row;
 }
@@ -25,7 +25,7 @@ export function wholeDecoder(rowOf: TableLayout["rowOf"]): RowDecoder {
   return { fromBytes: (reader) => rowOf(["", reader.value() as Row]), fromEntry: rowOf };
 }
 
-/** Its rows may have NULL in all other columns than these. */
+/** The decoded rows may have NULL in every column that is not in `columns`. */
 export function tableDecoder({ positions, timeAt, rowOf }: TableLayout, columns: readonly number[]): RowDecoder {
   const whole = wholeDecoder(rowOf);
   if (columns.includes(timeAt) || columns.includes(timeAt + 1)) return whole;

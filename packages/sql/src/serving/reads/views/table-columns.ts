@@ -35,9 +35,9 @@ import type { ViewNeeds } from "./view-read.ts";
 type RowOf = (entry: StoreEntry) => Row;
 
 export interface CopyReader {
-  /** Its rows are laid out as in `ReadNode`, and end with the scales of `scaledColumnsOf`. */
+  /** The rows are laid out as in `ReadNode`, and end with the scales of `scaledColumnsOf`. */
   readonly rowOf: RowOf;
-  /** Its rows have that layout too, but may have NULL in all other columns than these. */
+  /** The rows have the same layout, but may have NULL in every column that is not in `columns`. */
   readonly decoderOf: (columns: readonly number[]) => RowDecoder;
 }
 
@@ -59,8 +59,9 @@ export class TableColumns {
   }
 
   /**
-   * Gives the indexes of the copy the names of the plan, which can lack their columns. An index has a bad value as NULL,
-   * so a condition on that column would miss its row in silence.
+   * Returns the copy's indexes with the column names of the plan. Leaves out an index on a column that is read and has
+   * a *bad value*, which is a value that does not fit its type. The index stores such a value as NULL, so a condition
+   * on that column would silently miss the row.
    */
   usableIndexes(indexes: readonly ViewIndex[], copy: DataSource, step: StepProgress | undefined): ViewIndex[] {
     const bad = step?.badValues?.map(([name]) => columnNameIn(this.source, name, copy));
@@ -69,7 +70,7 @@ export class TableColumns {
     );
   }
 
-  /** The older rows of the copy still have such a column, and the newer ones have NULL. */
+  /** Throws if the database has dropped a column that is read. Older rows still have it, and newer rows have NULL. */
   requireInDatabase({ boundaries }: ServiceEpochs): void {
     const { source } = this;
     for (const dropped of source.envelope ? boundaries.droppedColumnsOf(source.topic) : []) {
@@ -91,7 +92,7 @@ export class TableColumns {
     const isRead = (at: number): boolean => this.#names.has(layout[at]?.name ?? "");
     if (layout.some(({ isPseudo }, at) => !isPseudo && isRead(at) && positions[at] === -1)) return undefined;
     const read = positions.filter((_, at) => isRead(at));
-    // A copy from before KEEP_SCALES is read without them.
+    // A copy from before KEEP_SCALES is read without scales.
     const scaled = scaledColumnsOf(copy).map(({ name }) => name);
     for (const column of scaledColumnsOf(this.source)) {
       const at = scaled.indexOf(columnNameIn(copy, column.name, this.source) ?? "");
@@ -111,7 +112,7 @@ export class TableColumns {
       row[timeAt + 1] = (entry as TableEntry)[1];
       return row;
     };
-    // Each run of the plan asks for the same few.
+    // Each run of the plan asks for the same few decoders.
     const known: { readonly columns: readonly number[]; readonly decoder: RowDecoder }[] = [];
     const decoderOf = (columns: readonly number[]): RowDecoder => {
       for (const each of known) if (isSameList(each.columns, columns)) return each.decoder;
@@ -158,7 +159,7 @@ function badValueError(source: DataSource, index: number, row: Row): Error {
   );
 }
 
-/** `*` leaves out the columns that only a copy in its first load has, so that it need not wait. A fresh read has them. */
+/** `*` leaves out a column that only a copy in its first load has, so the query need not wait. A fresh read waits. */
 export function pendingColumnsOf(
   epochs: ServiceEpochs,
   properties: ReadonlyMap<string, string>,
@@ -174,7 +175,7 @@ export function pendingColumnsOf(
   };
 }
 
-/** Whether all are tables that SQL writes, and one is read with an added column that its copy lacks. */
+/** Whether all sources are tables that SQL writes, and one is read with an added column that its copy lacks. */
 export function needsExtendedRead(
   all: readonly (readonly [DataSource, ViewNeeds])[],
   { epochs }: EpochReadOptions,

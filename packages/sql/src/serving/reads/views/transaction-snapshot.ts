@@ -1,7 +1,9 @@
 /**
- * What a REPEATABLE READ transaction reads: all consistent views and stored tables at one epoch, and any other source up
- * to fixed offsets. Nothing is copied. A store on this server preserves the rows that later steps replace, and one on
- * another server has its last steps. A read that cannot have exactly these rows fails with a serialization failure.
+ * The snapshot of a REPEATABLE READ transaction: all consistent views and stored tables at one epoch, and every other
+ * source up to fixed offsets. Nothing is copied in advance. A store on this server preserves the rows that later steps
+ * replace. A store on another server keeps only its last steps.
+ *
+ * Invariant: each read returns exactly the rows of the snapshot, or fails with a serialization failure.
  */
 
 import { KafkaError } from "@samsa/client";
@@ -27,7 +29,7 @@ import { explainWait } from "./fresh-reads.ts";
 import { learnLastSteps } from "./last-steps.ts";
 import { recordsBefore, type ViewNeeds, type ViewRead } from "./view-read.ts";
 
-/** The rows that later steps have replaced. */
+/** The limit for the rows that later steps have replaced. */
 const preservedBytesMax = 64 * 1024 * 1024;
 /** The wait for views that the first statement does not read. */
 const otherViewsWaitMs = 2000;
@@ -57,7 +59,7 @@ export class TransactionSnapshot {
     this.#memory = memory;
   }
 
-  /** Chooses an epoch that has all stable records from before the call. `sources` are those of the first statement. */
+  /** Chooses an epoch with all stable records from before the call. `sources` belong to the first statement. */
   async take(sources: readonly DataSource[], options: EpochReadOptions): Promise<void> {
     const { epochs } = options;
     const needed = sources.flatMap((source) => epochs.viewOf(source) ?? []);
@@ -177,7 +179,7 @@ export class TransactionSnapshot {
     return pinned;
   }
 
-  /** Returns false unless all have a step of the epoch that agrees with the pinned ones. */
+  /** Returns false unless each view has a step of the epoch that agrees with the pinned steps. */
   #tryPin(given: readonly TrackedView[]): boolean {
     const views = given.filter(({ topic }) => !this.#views.has(topic));
     const pinned = Array.from(this.#views, ([topic, { step }]) => ({ topic, steps: [step] }));
@@ -193,7 +195,7 @@ export class TransactionSnapshot {
     this.#views.set(view.topic, { view, step, local: rows && { task, rows } });
   }
 
-  /** An error ends the snapshot of this view only, which frees its rows. */
+  /** An error ends only this view's snapshot, which frees its rows. */
   #preserve(view: TrackedView, bytes: number): void {
     this.#preservedBytes += bytes;
     this.#memory.add(bytes);
@@ -205,7 +207,7 @@ export class TransactionSnapshot {
   }
 }
 
-/** Returns 0 if the last sample has all their sources, because it then includes what any server has shown. */
+/** Returns 0 if the last sample covers all the views' sources, because it then includes every published step. */
 async function lastPublishedEpochOf(views: readonly TrackedView[], options: EpochReadOptions): Promise<number> {
   const { log, boundaries } = options.epochs;
   const isSampled = (topic: string): boolean =>

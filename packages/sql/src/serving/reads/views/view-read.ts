@@ -1,4 +1,10 @@
-/** The rows of one step of a view, for a SELECT: from this server's store, from the server with the task, or from the topic. */
+/**
+ * Gives a SELECT the rows of one step of a view. The rows come from this server's store if the task runs here, or else
+ * from the store of the view's owner. As a last resort, they are rebuilt from the view's topic.
+ *
+ * The caller first chooses the step with `pin`, and then calls `load`. Afterwards it reads `store` if that is set, and
+ * `rows` otherwise.
+ */
 
 import { coversEnds, type ViewProgress } from "@samsa/client/internals";
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -58,7 +64,7 @@ export class ViewRead {
     return this.#step;
   }
 
-  /** False if records of a later step were read already. */
+  /** False if records of a later step were already read from the topic. */
   fits(step: ViewProgress | undefined): boolean {
     return coversEnds(step?.ends, this.#records?.takenBefore);
   }
@@ -74,7 +80,7 @@ export class ViewRead {
     return step === undefined || result === undefined || this.#snapshot !== undefined;
   }
 
-  /** Reads exactly this step, from `rows` if a transaction has preserved them. Returns false if that is impossible. */
+  /** Reads exactly this step, from `rows` if a transaction has preserved them. Returns false if the step is gone. */
   async pinExactly(step: ViewProgress, rows: ResultSnapshot | undefined): Promise<boolean> {
     const { target } = this.view.running;
     this.pin(step);
@@ -85,7 +91,7 @@ export class ViewRead {
     return (await this.load()) === undefined && this.fits(step);
   }
 
-  /** Gets the rows that the store does not have. Returns the reason if it is better to wait for a restore. */
+  /** Gets the rows if the local store lacks them. Returns the reason if it is better to wait for a restore. */
   async load(): Promise<TableRestoring | undefined> {
     const { kafka, signal, isForwarded } = this.#options;
     const target = this.#source;
@@ -110,13 +116,13 @@ export class ViewRead {
     return undefined;
   }
 
-  /** Sets `store` if another server has the pinned step. Otherwise it returns the reason if a store will have it soon. */
+  /** Sets `store` if another server has the pinned step. Otherwise returns the reason if a store will have it soon. */
   async openRemote(): Promise<TableRestoring | undefined> {
     if (this.#step === undefined || this.#reader === undefined || this.view.task !== undefined) return undefined;
     return (await this.#forward(this.#step)) ?? restoreErrorOfQuery(this.view.running);
   }
 
-  /** Those of the topic. They are laid out as in `ReadNode`. */
+  /** Yields the rows from the topic, laid out as in `ReadNode`. */
   async *rows(): RowBatches {
     const { kafka, signal, log } = this.#options;
     const target = this.#source;
@@ -164,7 +170,7 @@ export class ViewRead {
     };
   }
 
-  /** Returns the reason if a store will have the rows soon. After any other failure of that server, the topic is read. */
+  /** Returns the reason if a store will have the rows soon. After any other failure of the owner, the topic is read. */
   async #forward({ step }: ViewProgress): Promise<TableRestoring | undefined> {
     const remote = RemoteView.of(this.view, step, this.#options.forwardQuery, this.#options.signal);
     const { ownerWait, running } = this.view;
@@ -187,7 +193,7 @@ function isUnreachable(error: unknown): boolean {
   return Error.isError(error) && ("code" in error || isUnreachable(error.cause));
 }
 
-/** Compaction removes only aborted records and markers there, so the step needs no extension. */
+/** For rows that are only appended. Compaction removes no such row, so no record beyond the step is needed. */
 export async function* recordsBefore(
   ends: readonly number[],
   batches: ReturnType<StepRecords["upTo"]>,
