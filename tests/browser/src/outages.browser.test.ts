@@ -109,11 +109,16 @@ test("while the quorum is lost, the dead nodes are named, and none of them serve
     "/topics/orders": [/Partition 1 has no leader/],
     "/topics/orders/settings": [/cleanup\.policy/],
     "/groups": [/billing|Some groups may be missing|no response/],
-    "/groups/billing": [/at least 1 record|no response/],
+    "/groups/billing": [/billing/],
     "/queues": [/There is no queue yet/],
     "/cluster": [sentence, /2\s*Offline.*3\s*Offline/, /No controller responds as the leader/],
     "/cluster/1": [/Serving/],
   });
+  // The group's coordinator can be one of the dead nodes. The page then has an error in place of the lag.
+  await page.goto(`${address}/groups/billing`);
+  await page.getByRole("main").getByRole("alert").first().waitFor();
+  const lag = await page.locator(".figures dd").allTextContents();
+  assert(lag.length === 0 || lag[0] === "at least 1 record", await page.locator("main").innerText());
   await page.goto(`${address}/topics/returns`);
   await shows(/Partition 0 (cannot be read|has no leader).*an unknown number of records/);
   assert.doesNotMatch(await page.locator("main").innerText(), /No records yet/);
