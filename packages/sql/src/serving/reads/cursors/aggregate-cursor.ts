@@ -1,4 +1,8 @@
-/** GROUP BY, DISTINCT and aggregate functions, in a hash table. If the input comes in order, so do the groups. */
+/**
+ * Computes GROUP BY, DISTINCT and aggregate functions for a SELECT, with a hash table of the groups. The groups are
+ * returned at the end of the input. If the input is sorted, they are also returned at each of its `inOrder` markers, so
+ * a LIMIT above can stop early.
+ */
 
 import { messageOf } from "@samsa/env";
 import { newRow } from "../../../common/values/new-row.ts";
@@ -19,9 +23,12 @@ import { type CursorRun, type Expression, expressionOf, type Waits } from "./cur
 import { DistinctRows } from "./distinct-rows.ts";
 
 export interface GroupOptions {
-  /** They then have the order in which the operator emits them. */
+  /** Sorts the groups as the aggregate operator does, so that both executors agree on a query without ORDER BY. */
   readonly sortsGroups: boolean;
-  /** For DISTINCT with a LIMIT, whose input has no order: a group that was returned can come again. */
+  /**
+   * Remembers the groups that were returned. DISTINCT with a LIMIT returns groups early although its input is not
+   * sorted, so later rows can belong to a returned group.
+   */
   readonly keepsGroups: boolean;
 }
 
@@ -29,16 +36,19 @@ type Call = Omit<AggregateCall, "value"> & { readonly value: Expression; readonl
 
 interface GroupsPlan extends GroupOptions {
   readonly groupBy: readonly number[];
-  /** Those of them that tell the groups apart. */
+  /** The positions in an input row that identify its group: `groupBy` without the columns that the others determine. */
   readonly keys: readonly number[];
-  /** The same in a group. */
+  /** The positions of the same columns in a `Group`. */
   readonly groupKeys: readonly number[];
   readonly calls: readonly Call[];
 }
 
 type CountedValues = Map<string, [value: SqlValue, count: number]>;
 
-/** It becomes a row of the result. Until then, each call has the state of its fold, its first value or its size. */
+/**
+ * The GROUP BY values, followed by one slot for each aggregate call. A slot holds the call's state, such as a running
+ * sum, the least value so far, or the size of a list. The result replaces the state when the group is returned.
+ */
 type Group = SqlValue[];
 
 export function aggregatePlan(
@@ -62,7 +72,7 @@ export function aggregatePlan(
   };
 }
 
-/** 1 for the least value of a column and -1 for the greatest, which need no keys. Otherwise 0. */
+/** Returns 1 for `min` and -1 for `max` of a column whose values can be compared without sort keys, and otherwise 0. */
 function signOf({ firstBy, value }: AggregateCall): number {
   return firstBy === undefined || firstBy.collation || firstBy.column !== value.column
     ? 0
@@ -77,13 +87,13 @@ class AggregateCursor implements Cursor {
   readonly #run: CursorRun;
   readonly #values: readonly Evaluate[];
   #groups: DistinctRows<Group>;
-  /** For each call that needs them, the different values of a group by their keys. */
+  /** The distinct values of a group with their counts, for each call with DISTINCT or a list, such as `array_agg`. */
   #counted = new Map<Group, CountedValues[]>();
-  /** So many of the groups were returned. */
+  /** With `keepsGroups`: the number of groups that were already returned. */
   #returned = 0;
-  /** Of the groups. Those that the account lacks are added after each batch. */
+  /** The memory of the groups. Its growth is charged to the query after each batch. */
   #bytes = 0;
-  /** What the largest list of the current batch will need for its result. */
+  /** The memory that the largest list of the current batch will need to build its result. */
   #workBytes = 0;
 
   constructor(plan: GroupsPlan, input: Cursor, run: CursorRun) {
@@ -106,7 +116,7 @@ class AggregateCursor implements Cursor {
         yield* this.#takeResults();
         yield item;
       }
-    // Without GROUP BY the result has a row also without any input.
+    // Without GROUP BY, the result has one row even if the input is empty.
     if (this.#plan.groupBy.length === 0 && this.#groups.rows.length === 0) this.#addGroup([]);
     yield* this.#takeResults();
   }
@@ -161,7 +171,7 @@ class AggregateCursor implements Cursor {
     }
   }
 
-  /** Returns how often the group has the value now. */
+  /** Adds one occurrence of the value to the group, and returns the value's new count. */
   #count(group: Group, call: number, key: string, value: SqlValue): number {
     const counted = this.#counted.get(group) ?? [];
     if (counted.length === 0) {

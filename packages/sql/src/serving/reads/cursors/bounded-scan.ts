@@ -1,6 +1,9 @@
 /**
- * Passes the inequalities of a join to the index of its inner input. For `x.channel = m.channel AND x.id > m.last_read`,
- * each outer row gives one range of an index on (channel, id). No entry is read twice, also if these ranges overlap.
+ * Reads the inner input of a join through an index, using the join's inequalities as well as its equalities.
+ *
+ * Take `members m JOIN messages x ON x.channel = m.channel AND x.id > m.last_read`. Each member, the outer row, gives
+ * one range of an index on (channel, id), so only unread messages are read. The ranges of several members overlap. The
+ * scan remembers what it has read and returns no message twice, because the join keeps the messages in its hash table.
  */
 
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
@@ -29,21 +32,22 @@ import { type Batches, type Cursor, type CursorPlan, idOf } from "./cursor.ts";
 import type { CursorRun } from "./cursor-run.ts";
 import { positionsIn, withPauses } from "./scan-cursor.ts";
 
+/** An index path for the inner input of a join, whose ranges depend on the join's inequalities. */
 export interface BoundedPath {
   readonly feed: RangeFeed;
   readonly path: AccessPath;
-  /** The left operands are the outer values. A key of the join has those of its equalities, and then these. */
+  /** The left operands are outer columns. A join key contains their values after the values of the equalities. */
   readonly inequalities: readonly Comparison<Column>[];
   readonly equalityCount: number;
-  /** Further outer columns, whose values end each key. */
+  /** Further outer columns, whose values follow at the end of each join key. */
   readonly otherKeys?: readonly Column[];
 }
 
-/** After so many separate ranges for the same equal values, it reads all their entries. */
+/** Once one value of the equalities has more separate ranges than this, the scan reads all entries with that value. */
 const readRangesMax = 1000;
 const noRanges: readonly KeyRange[] = [];
 
-/** Returns undefined unless an inequality narrows the path of the feed further. */
+/** Returns undefined unless an inequality makes the read narrower than the path that the feed already has. */
 export function chooseBoundedPath(
   feed: Feed,
   comparisons: readonly Comparison<Column>[],
@@ -64,7 +68,7 @@ export function chooseBoundedPath(
   return isNarrower ? { feed, path: { ...path, isExtra }, inequalities, equalityCount: keys.length } : undefined;
 }
 
-/** Stands for an inequality while a path is chosen. Its value is only known for each outer row. */
+/** A placeholder that tells the choice of an index that the column has a range. The bound comes from each outer row. */
 export function rangeCondition(inequality: Comparison<Column>): Scalar {
   const bounds: Bounds = { kinds: new Map([[inequality.right, "range"]]), alternatives: () => [[]] };
   return { ...columnComparison(inequality), bounds };
@@ -74,7 +78,7 @@ export function boundOf(inequality: Comparison<Column>, value: SqlValue = null):
   return { column: inequality.right, operator: mirrored(inequality).operator as Bound["operator"], value };
 }
 
-/** Unlike other cursors it takes any keys, and yields each row at most once in a run. */
+/** Unlike other cursors, this one accepts repeated keys. It yields each row at most once in a run. */
 export function boundedScanPlan(scan: Scan, bounded: BoundedPath, needed: readonly Column[]): CursorPlan {
   const [columns, usedKeys] = [positionsIn(scan, needed), usedKeysOf([bounded.path])];
   return {
@@ -93,7 +97,7 @@ class BoundedScan implements Cursor {
   readonly #usedKeys: readonly number[];
   readonly #readRanges: ReadRanges;
   readonly #run: CursorRun;
-  /** By the values of the equalities. */
+  /** The ranges that were already read, by the values of the equalities. */
   readonly #read = new Map<unknown, readonly KeyRange[]>();
 
   constructor(bounded: BoundedPath, usedKeys: readonly number[], readRanges: ReadRanges, run: CursorRun) {

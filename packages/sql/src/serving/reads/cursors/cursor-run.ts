@@ -1,4 +1,7 @@
-/** What the cursors of one run share: its stores, its memory, its errors, and its turns on the event loop. */
+/**
+ * The state that all cursors share during one execution of a SELECT: the stores that they read, the memory account, the
+ * errors of expressions, and the time slice after which they let the event loop run.
+ */
 
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -15,20 +18,24 @@ import type { MemoryAccount } from "../query-memory.ts";
 import type { LocalQueryContext } from "../select/local-circuit.ts";
 import type { Wait } from "../select/waits.ts";
 
+/** Work that produces no rows, and yields a promise whenever its caller must wait. */
 export type Waits<Result = void> = Generator<Wait, Result, undefined>;
 
-/** More rows are sorted by keys, and with pauses. */
+/** A longer list is sorted in steps, so that the sort does not block the event loop. */
 const sortedAtOnceMax = 2000;
 
 export class CursorRun {
   readonly storeOf: (source: DataSource) => StoreReader;
   readonly errors: ErrorCounts = new ErrorCounts();
-  /** `close` frees only what this run has added. */
+  /** A part of the query's memory account. `close` frees only the bytes that this run has added. */
   readonly memory: MemoryAccount;
-  /** For hash tables. No result depends on it. */
+  /** The seed of the run's hash tables. No result depends on it. */
   readonly seed: number;
   rowsRead = 0;
-  /** From so many rows on, each check pauses. So the caller gets its turn also while no result comes. */
+  /**
+   * Once `rowsRead` reaches this number, `pause` always returns a promise. The code that drives the run then regains
+   * control, and can try another plan, even if the query has produced no row yet.
+   */
   pausesAtRows: number = Number.POSITIVE_INFINITY;
   readonly #context: LocalQueryContext;
   readonly #slice: TimeSlice;
@@ -46,14 +53,17 @@ export class CursorRun {
     this.memory = { add, close: () => add(-this.#bytes) };
   }
 
-  /** Returns a promise if other work must run first. `steps` counts the work since the last call, beside reading. */
+  /**
+   * Returns a promise that the cursor must yield if other work should run first. `steps` is the work since the last
+   * call, apart from reading rows, and is charged to the cost of a live query.
+   */
   pause(steps = 0): Wait | undefined {
     if (steps > 0) this.#context.onWork?.(steps);
     if (this.#slice.isOver) return this.#slice.pause();
     return this.rowsRead < this.pausesAtRows ? undefined : Promise.resolve();
   }
 
-  /** Counts the memory of rows that are kept, and returns their bytes. Throws if the query needs too much. */
+  /** Charges rows that a cursor holds to the memory account, and returns their bytes. Throws above the limit. */
   keep(rows: readonly Row[]): number {
     let bytes = rows.length * entryBytes;
     for (const row of rows) bytes += estimateBytes(row);
@@ -61,7 +71,10 @@ export class CursorRun {
     return bytes;
   }
 
-  /** Frees the memory that the work has added, once it ends. What the caller adds between its steps stays. */
+  /**
+   * Passes on the items of `work`, and at its end frees the memory that `work` has added. Memory that the caller adds
+   * between two items stays charged.
+   */
   *freeing<Item>(work: Generator<Item, void, undefined>): Generator<Item, void, undefined> {
     let bytes = 0;
     const counted = <Result>(step: () => Result): Result => {
@@ -106,7 +119,7 @@ export class CursorRun {
   }
 }
 
-/** An expression is compiled once for all runs. Each run counts its own errors, and has NULL for them. */
+/** An expression is compiled once, and then bound to each run. If it fails, it returns NULL and reports to that run. */
 export type Expression = (run: CursorRun) => Evaluate;
 
 export function expressionOf(scalar: Scalar, layout: readonly Column[]): Expression {

@@ -1,6 +1,13 @@
 /**
- * A cursor computes the rows of one relation when its caller pulls them, in batches. Unlike the operator of a view it
- * never retracts a row, so it has no weights and no store, and it keeps only what its own result needs.
+ * A one-off SELECT usually runs as a tree of cursors. A cursor computes the rows of one node of the plan, such as a
+ * scan, a filter or a join, in batches and only when its caller pulls them. The operators of a view must be able to
+ * retract each row later. A cursor need not, so it has no store and keeps only the rows that its result needs.
+ *
+ * Join keys travel down the tree, and rows travel up. Take `orders o JOIN customers c ON c.id = o.customer`. The join
+ * pulls rows from its outer input, `orders`, and finds the customers 7 and 9 in them. It then calls `read([[7], [9]])`
+ * on its inner input, `customers`, whose scan reads only these two entries.
+ *
+ * docs/internals/views.md#two-executors explains why there are both cursors and operators.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -10,35 +17,48 @@ import { mapKeyOfColumns } from "../../../storage/stores/sort-keys.ts";
 import type { OrderedBatches } from "../select/range-reader.ts";
 import type { CursorRun } from "./cursor-run.ts";
 
+/**
+ * A synchronous generator with three kinds of items. A cursor that needs only the rows passes promises on to its
+ * caller.
+ * - An array is a batch of rows, and may be empty.
+ * - A promise must be awaited before the next item is pulled. The outermost caller awaits it.
+ * - The marker `inOrder` says that all rows so far sort before all later rows, so a LIMIT may stop here.
+ */
 export type Batches = OrderedBatches;
 
 export interface Cursor {
   /**
-   * Yields all rows with the keys of a join, and maybe others. A key without values stands for all keys. No two keys,
-   * also of different calls, are equal in `usedKeys`. `count` is set if the caller may stop after so many rows, which it
-   * does only after `inOrder`.
+   * Yields all rows that match one of the join keys, and possibly other rows. An empty key matches every row. The
+   * caller must not pass two keys with the same values at `usedKeys`, even in different calls.
+   *
+   * `count` is a hint that the caller may stop after `count` rows. The caller stops only at an `inOrder` marker.
    */
   read(keys: readonly Row[], count: number | undefined): Batches;
-  /** Prepares `read` for each of these keys alone, in one request to another server. */
+  /** Announces one `read` for each key, so that a store on another server can send their rows in one response. */
   prefetch(keys: readonly Row[], count: number): Promise<void> | undefined;
 }
 
-/** It has no state, so all runs of a plan share it. */
+/** The compiled form of a cursor. A plan has no state, so all runs of a prepared query share it. */
 export interface CursorPlan {
+  /** The columns of the cursor's rows, by position. */
   readonly layout: readonly Column[];
-  /** The positions of the keys that narrow what it reads. Without any, it is read only once. */
+  /** The positions within a join key whose values narrow the read. If there are none, the cursor is read only once. */
   readonly usedKeys: readonly number[];
   readonly open: (run: CursorRun) => Cursor;
 }
 
+/** The argument of `read` that asks for all rows. */
 export const noKeys: readonly Row[] = [[]];
-/** Like `noKeys`, from a join that has given up its lookups. So may the joins below. */
+/**
+ * Also asks for all rows, but comes from a join that has switched from lookups to one scan. Cursors recognize this
+ * array by its identity, and the joins below may then switch too.
+ */
 export const allKeys: readonly Row[] = [[]];
 
-/** The rows that a cursor makes, or the pairs that it tests, between two checks of the clock. */
+/** A cursor checks whether to pause after it has produced this many rows, or tested this many pairs of rows. */
 export const batchLength = 500;
 
-/** For a `Map`: equal if the values of these columns are. */
+/** Returns a `Map` key that is equal for rows with equal values in these columns. */
 export function idOf(row: Row, columns: readonly number[]): unknown {
   const only = columns.length === 1 ? row[columns[0] as number] : undefined;
   return only === null || typeof only === "string" || typeof only === "number" ? only : mapKeyOfColumns(row, columns);

@@ -1,6 +1,7 @@
 /**
- * The hash table of joins and groups: rows with distinct keys, in the order in which they were added. Unlike a `Map` it
- * needs no string for a key of several columns, and a large one misses the processor's cache less often.
+ * The hash table that cursors use for joins and groups. It holds rows with distinct keys, in the order in which they
+ * were added, and uses open addressing. Unlike a `Map`, it needs no string for a key of several columns, and a large
+ * table misses the processor's cache less often.
  */
 
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
@@ -17,19 +18,22 @@ export class DistinctRows<Item extends Row = Row> {
   readonly rows: Item[] = [];
   readonly #keys: readonly number[];
   readonly #seed: number;
-  /** Each slot has a hash and the row's position plus one, or two zeros. The high bits of a hash choose its slot. */
+  /**
+   * Each slot is two numbers: a hash and the row's position plus one, or two zeros if it is free. The high bits of a
+   * hash choose its slot.
+   */
   #slots: number[] | Int32Array = firstSlots.slice();
   #shift = 32 - firstSlotBits;
-  /** The position that was found last, or -1. The rows of an index or a join repeat their key. */
+  /** The result of the last `find`. It is checked first, because consecutive rows often have the same key. */
   #last = -1;
 
-  /** Nobody who chooses the rows may know `seed`, or they could give all the same hash. */
+  /** `seed` must be unpredictable, or a user could insert rows that all have the same hash. */
   constructor(keys: readonly number[], seed: number) {
     this.#keys = keys;
     this.#seed = seed;
   }
 
-  /** Returns the position of the row whose key is in these columns of the given one, or -1. NULL equals NULL. */
+  /** Returns the position of the stored row whose key equals these columns of `row`, or -1. NULL equals NULL. */
   find(row: Row, columns: readonly number[]): number {
     if (this.#last >= 0 && this.#isIdentical(this.#last, row, columns)) return this.#last;
     const hash = this.#hashOf(row, columns);
@@ -42,7 +46,7 @@ export class DistinctRows<Item extends Row = Row> {
     }
   }
 
-  /** Its key must be new, and must not change. Returns its position. */
+  /** Adds a row whose key is new and will not change. Returns the row's position. */
   add(row: Item): number {
     const count = this.rows.push(row);
     if (2 * count > loadMax * this.#slots.length) this.#grow();

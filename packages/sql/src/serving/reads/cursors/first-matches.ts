@@ -1,7 +1,12 @@
 /**
- * EXISTS, LIMIT, `min` and `max` need only the first matches of each outer row. If an index has their range and their
- * order, each outer row gets a short read of its own, as for `n.at < p.at ORDER BY n.at DESC LIMIT 1`. Such reads can
- * overlap, so they have a limit. Beyond it, all ranges are read whole and once.
+ * Reads only the first matches of each outer row of a join, which is all that EXISTS, LIMIT, `min` and `max` need.
+ *
+ * Take a subquery that finds the note before each post: `WHERE n.at < p.at ORDER BY n.at DESC LIMIT 1`. With an index
+ * on the notes' `at`, each post gets a short read of its own, which starts at `p.at` and stops at the first match.
+ *
+ * Short reads can pass over the same rows again and again, for example if a filter rejects most notes. So their total
+ * work is limited. Beyond the limit, the cursor falls back to a bounded scan, which reads each remaining range whole,
+ * but no row twice.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -29,34 +34,36 @@ import { type Batches, type Cursor, type CursorPlan, holdsAll, idOf } from "./cu
 import { type CursorRun, type Expression, expressionOf } from "./cursor-run.ts";
 import { positionsIn, withPauses } from "./scan-cursor.ts";
 
-/** The first rows of each group. */
+/** The parent of a join needs only the first `count` rows of each group, in this order. */
 export interface WantedMatches {
   readonly count: number;
   readonly order: readonly SortColumn[];
-  /** The columns of the groups. */
+  /** The columns that define the groups. */
   readonly shared: readonly Column[];
-  /** Set if the order only breaks ties. It then does not matter unless one of these columns shows it. */
+  /**
+   * Set to the result's columns if `order` only breaks ties. If they are the same in all matches, any order will do.
+   */
   readonly shown?: readonly Column[] | undefined;
 }
 
-/** The path that it extends reads the whole ranges. */
+/** `first` describes the short reads. The inherited fields describe the bounded scan that is the fallback. */
 export interface FirstMatches extends BoundedPath {
   readonly first: {
     readonly feed: RangeFeed;
     readonly count: number;
     readonly inequalities: readonly Comparison<Column>[];
-    /** The outer column of each value in a key. */
+    /** The outer column from which each value of a join key comes. */
     readonly keyLayout: readonly Column[];
-    /** A match satisfies all. */
+    /** A row counts as a match only if it satisfies all these conditions. */
     readonly conditions: readonly Scalar[];
     readonly workMax: number;
   };
 }
 
-/** In rows. A read costs as much as some rows, and more from another server. */
+/** The limit on the work of short reads, and the fixed cost of starting one read. The unit is the cost of one row. */
 export const shortReadWork = { max: 20_000, localRead: 20, remoteRead: 400 };
 
-/** Returns the inner join below the computed columns of a relation, with what is wanted of it. */
+/** Looks through computed columns for an inner join. Returns the join, and `wanted` in terms of the join's columns. */
 export function wantedBelow(node: Relation, wanted: WantedMatches): [Join, WantedMatches] | undefined {
   if (node.type === "join") return node.kind === "inner" ? [node, wanted] : undefined;
   if (node.type !== "extend") return undefined;
@@ -69,6 +76,7 @@ export function wantedBelow(node: Relation, wanted: WantedMatches): [Join, Wante
   });
 }
 
+/** Returns undefined unless one index covers an inequality of the join and also has the wanted order. */
 export function chooseFirstMatches(
   { own, other, comparisons }: JoinSide,
   feed: Feed,
@@ -78,7 +86,7 @@ export function chooseFirstMatches(
 ): FirstMatches | undefined {
   const usable = comparisons.filter((each) => !isEquality(each) && isIndexable(each.right.type));
   if (feed.type !== "range" || usable.length === 0) return undefined;
-  // These have one value among the matches of an outer row.
+  // The columns that have the same value in all matches of one outer row.
   const fixed = [...own.columns];
   for (let node = other; node !== feed.relation; node = node.input) {
     if (node.type !== "extend") return undefined;
@@ -92,7 +100,7 @@ export function chooseFirstMatches(
   const order = shown && isSubset(shown, fixed) ? [] : given.filter(({ column }) => !fixed.includes(column));
   if (!isSubset(otherKeys, own.columns) || order.some(({ column }) => !scan.columns.includes(column))) return undefined;
   const equalities = comparisons.filter(isEquality);
-  // One outer row reads nothing twice, so it needs no limit.
+  // With a single outer row no reads can overlap, so their work needs no limit.
   const isOneRow = own.keys[0].length === 0;
   const keys = equalities.map(({ right }) => right);
   const needs = { keys, order, isLimited: true, isPerKey: !isOneRow || keys.length > 0 };
@@ -123,7 +131,7 @@ export function chooseFirstMatches(
   };
 }
 
-/** Like `boundedScanPlan`, but it may leave out the later matches of a key. */
+/** The cursor yields each row at most once in a run, and may leave out the matches of a key after the first ones. */
 export function firstMatchesPlan(scan: Scan, matches: FirstMatches, needed: readonly Column[]): CursorPlan {
   const { first } = matches;
   const decoded = [...needed, ...scan.keys[0]];
@@ -144,10 +152,10 @@ class FirstMatchesScan implements Cursor {
   readonly #plan: MatchesPlan;
   readonly #run: CursorRun;
   readonly #tests: readonly Evaluate[];
-  /** The keys of the rows from short reads. */
+  /** The primary keys of the rows that short reads have returned, so that no later read returns them again. */
   readonly #passed = new Set<unknown>();
   #work = 0;
-  /** Set once the short reads have reached their limit. */
+  /** The bounded scan, which is opened once the short reads have reached their limit. */
   #whole: Cursor | undefined;
 
   constructor(plan: MatchesPlan, run: CursorRun) {
@@ -171,7 +179,7 @@ class FirstMatchesScan implements Cursor {
       yield Array.isArray(item) ? item.filter((row) => !this.#passed.has(idOf(row, feed.rowKey))) : item;
   }
 
-  /** Returns false if it has reached the limit. */
+  /** Runs the short read for one join key. Returns false if the limit on work has interrupted the read. */
   *#readFirst(key: Row): Generator<Row[] | Wait, boolean, undefined> {
     const { scan, feed, count, inequalities, keyLayout, columns, workMax } = this.#plan;
     const [run, path] = [this.#run, feed.paths[0] as AccessPath];

@@ -1,6 +1,10 @@
 /**
- * Joins. The outer input gives its keys to the inner one, many at a time, so that another server gets them in one
- * request. No key is looked up twice. Either input can be the one in the hash table.
+ * The hash joins of a SELECT. A join collects keys from the rows of its outer input, and asks its inner input for only
+ * the rows with these keys. It passes many keys at a time, so that a store on another server gets them in one request,
+ * and it looks up no key twice.
+ *
+ * A lookup join keeps the inner rows in its hash table, and its result has the order of the outer input. A reversed
+ * join keeps the outer rows instead, for a query that needs the order of the inner input.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -21,11 +25,11 @@ import { JoinTable, type JoinTablePlan, planJoinTable } from "./join-table.ts";
 export interface JoinInputs {
   readonly outer: CursorPlan;
   readonly inner: CursorPlan;
-  /** Their left operands are columns of the outer input. */
+  /** The left operand of each comparison is a column of the outer input. */
   readonly comparisons: readonly Comparison<Column>[];
-  /** Set if the inner input also takes the values of inequalities. */
+  /** Set if the inner input also narrows its read by the join's inequalities. Keys then include their outer values. */
   readonly bounded: BoundedPath | undefined;
-  /** If the outer input has many rows, one scan of the inner one replaces their lookups. */
+  /** Whether one scan of the inner input may replace the lookups if the outer input turns out to have many rows. */
   readonly mayScan: boolean;
   /** The result has only these columns of the inputs. */
   readonly needed: readonly Column[];
@@ -33,9 +37,9 @@ export interface JoinInputs {
 
 interface LookupPlan extends JoinInputs {
   readonly table: JoinTablePlan;
-  /** The positions of a key's values in an outer row. */
+  /** The positions in an outer row from which a key takes its values. */
   readonly keyColumns: readonly number[];
-  /** Those that the inner input uses: in a key, in an outer row and in an inner one. */
+  /** The parts of a key that narrow the inner read, as positions in a key, in an outer row and in an inner row. */
   readonly usedColumns: Readonly<Record<"key" | "outer" | "inner", readonly number[]>>;
 }
 
@@ -56,14 +60,14 @@ function planLookups(inputs: JoinInputs, table: JoinTablePlan): LookupPlan {
   };
 }
 
-/** Keeps the inner rows. Its result has the order of the outer input. */
+/** Keeps the inner rows in the hash table. The result has the order of the outer input. */
 export function lookupJoinPlan(node: Join, inputs: JoinInputs): CursorPlan {
   const { outer, inner, comparisons } = inputs;
   const plan = planLookups(inputs, planJoinTable(node, comparisons, outer.layout, inner.layout, inputs.needed));
   return { layout: plan.table.layout, usedKeys: outer.usedKeys, open: (run) => new LookupJoin(plan, run) };
 }
 
-/** Keeps the outer rows, and drops those without a match. Its result has the order of the inner input. */
+/** Keeps the outer rows in the hash table, and drops those without a match. The result has the inner input's order. */
 export function reversedJoinPlan(node: Join, inputs: JoinInputs): CursorPlan {
   const { outer, inner, comparisons } = inputs;
   const plan = planLookups(
@@ -85,7 +89,7 @@ class LookupJoin implements Cursor {
   readonly #table: JoinTable;
   /** The keys that were looked up. */
   readonly #known: DistinctRows;
-  /** What the table has of the inner input. */
+  /** How much of the inner input is in the hash table. */
   #state: "nothing" | "some keys" | "all rows" = "nothing";
 
   constructor(plan: LookupPlan, run: CursorRun) {
@@ -152,7 +156,11 @@ class LookupJoin implements Cursor {
     if (keys.length > 0) yield* this.#load(keys, bounded ? undefined : first);
   }
 
-  /** Takes only the rows of the known keys from `first` on, because others can be incomplete, and can come again. */
+  /**
+   * Adds the inner rows for these keys to the hash table. The input may also return rows of other keys, which can be
+   * incomplete or come again later. So if `first` is set, only rows whose key is in `#known` from that position on are
+   * added.
+   */
   *#load(keys: readonly Row[], first: number | undefined): Waits {
     const used = this.#plan.usedColumns.inner;
     for (const item of this.#inner.read(keys, undefined))

@@ -1,4 +1,10 @@
-/** The hash table of a join. It keeps the rows of one input, and finds the matches of the other input's rows. */
+/**
+ * The hash table of a join. It holds the kept rows, which come from one input, and finds the matches of the probing
+ * rows, which come from the other input.
+ *
+ * The join's equalities form the hash key. If the join also has an inequality, the kept rows of each key are sorted by
+ * its column, and a binary search finds the matching range. All other conditions are tested for each pair of rows.
+ */
 
 import { newRow } from "../../../common/values/new-row.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
@@ -17,33 +23,37 @@ import { type CursorRun, type Expression, expressionOf, type Waits } from "./cur
 import { DistinctRows } from "./distinct-rows.ts";
 
 export interface JoinColumns {
-  /** Those of the equalities. */
+  /** The positions of the columns that the join's equalities compare. */
   readonly keys: readonly number[];
-  /** A row with NULL in one of these has no match. */
+  /** A row with NULL at one of these positions has no match. */
   readonly required: readonly number[];
 }
 
 export interface JoinTablePlan {
   readonly kind: Join["kind"];
-  /** That of the result. */
+  /** The columns of the join's result. */
   readonly layout: readonly Column[];
-  /** The columns of the result in a probing row. The others follow: from a kept row, or the mark. */
+  /**
+   * The positions that a result takes from the probing row, and then from the kept row. A mark join, which computes
+   * EXISTS, has a row with just true or false in place of the kept row.
+   */
   readonly picked: Readonly<Record<"probing" | "kept", readonly number[]>>;
   readonly probing: JoinColumns;
   readonly kept: JoinColumns;
+  /** The NULLs that stand for the kept row if a left join finds no match. */
   readonly padding: Row;
-  /** The kept rows of a key are sorted by the column of the first inequality. */
+  /** The position in a kept row by which the rows of a key are sorted: the column of the first inequality. */
   readonly sortedBy: number | undefined;
-  /** The inequalities with that column, by the position of their probing operand. */
+  /** The inequalities on the column `sortedBy`. `index` is the position of the other operand in a probing row. */
   readonly bounds: readonly { readonly index: number; readonly operator: string }[];
-  /** The pairs within the bounds must pass these too. */
+  /** The remaining conditions, which read a probing row followed by a kept row. */
   readonly conditions: readonly Expression[];
 }
 
 const noRows: readonly Row[] = [];
 const marks = { matched: [true], unmatched: [false] } as const;
 
-/** The left operands of the comparisons are probing columns. Only probing rows can be padded or marked. */
+/** The left operands of `comparisons` are probing columns. Only a probing row can appear without a match. */
 export function planJoinTable(
   { kind, mark, conditions }: Join,
   comparisons: readonly Comparison<Column>[],
@@ -85,10 +95,11 @@ export class JoinTable {
   readonly #plan: JoinTablePlan;
   readonly #run: CursorRun;
   readonly #conditions: readonly Evaluate[];
+  /** The first kept row of each key. Most keys have only one row, and then need no list. */
   readonly #firstRows: DistinctRows;
-  /** By the position of a key's first row: all its rows, if it has several. It ends with the last such key. */
+  /** All rows of each key that has several, at the key's position in `#firstRows`. The array can be shorter. */
   readonly #lists: (Row[] | undefined)[] = [];
-  /** The positions of the lists that have new rows, if these must be sorted. */
+  /** The positions of the lists that have gained rows, and must be sorted before the next probe. */
   readonly #unsorted = new Set<number>();
   #pairs = 0;
 
@@ -118,7 +129,7 @@ export class JoinTable {
     }
   }
 
-  /** Yields the results in the order of these rows. */
+  /** Yields the join's results for these probing rows, in their order. */
   *probe(rows: readonly Row[]): Batches {
     if (this.#unsorted.size > 0) yield* this.#sort();
     const { kind, probing, padding, bounds } = this.#plan;
@@ -171,7 +182,10 @@ export class JoinTable {
     this.#unsorted.clear();
   }
 
-  /** Returns the first candidate that the row's values are below, or the end of those that they are above. */
+  /**
+   * Searches the sorted candidates for one end of the row's matches. `"<"` applies the bounds `<` and `<=`, and returns
+   * the first match. `">"` applies the bounds `>` and `>=`, and returns the position after the last match.
+   */
   #boundary(candidates: readonly Row[], row: Row, sign: "<" | ">"): number {
     const column = this.#plan.sortedBy as number;
     let boundary = sign === "<" ? 0 : candidates.length;
@@ -191,7 +205,10 @@ export class JoinTable {
   }
 }
 
-/** The rows of a range come in the order of its index, which can descend. Returns false for any other order. */
+/**
+ * Rows from an index usually arrive in ascending or descending order, and then need no real sort. Makes such rows
+ * ascending, and returns false for any other order.
+ */
 function sortIfMonotonic(rows: Row[], index: number): boolean {
   let descents = 0;
   for (let at = 1; at < rows.length; at++) {

@@ -1,6 +1,19 @@
 /**
- * Turns the plan of a SELECT into cursors. It follows the feeds, so cursors use the indexes, the order of joins and the
- * limits that operators would, and read no more rows.
+ * Compiles a one-off SELECT to cursors, which pull rows in batches and never retract them. If the query needs something
+ * that cursors lack, such as a full join, the result says so, and the operators of a view run the query instead.
+ *
+ * The compiler walks two trees side by side. The tree of relations says what to compute. The tree of feeds says how to
+ * read the input: through which index, which input of a join comes first, and where a limit may stop. Operators follow
+ * the same feeds, so both use the same indexes. For example:
+ *
+ *     relation                      feed                                cursor
+ *     first 20 rows BY o.at         limit: stop after 20 rows           topPlan(limitPlan(…))
+ *       JOIN ON c.id = o.customer     lookup: orders supply the keys      lookupJoinPlan
+ *         scan of orders o              range: an index on (at)             scanPlan
+ *         scan of customers c           range: the primary key              scanPlan
+ *
+ * The outer input of a join is the one that supplies the keys, and the inner input is looked up by those keys. Cursors
+ * can read less than the feeds say, because they also pass a join's inequalities to the index of the inner input.
  */
 
 import { isSameList } from "../../../engine/dataflow/flow.ts";
@@ -48,35 +61,38 @@ import { searchJoinPlan } from "./search-join.ts";
 import { topPlan } from "./top-cursor.ts";
 
 export type Executor =
-  /** `bounded` has what replaces the paths of a feed. */
+  /** `bounded` maps a feed to the narrower index path that the cursors read instead. EXPLAIN prints that path. */
   | {
       readonly type: "cursors";
       readonly root: CursorPlan;
       readonly bounded: ReadonlyMap<Feed, BoundedPath | FirstMatches>;
     }
-  /** `cause` names what the plan has that cursors lack. */
+  /** `cause` completes EXPLAIN's sentence "It runs on operators, because it has …". */
   | { readonly type: "operators"; readonly cause: string };
 
-/** What the cursors above need of a relation. */
+/** What the parent of a relation needs from it. The demand travels down the tree, so scans decode only used columns. */
 interface Demand {
   readonly columns: readonly Column[];
-  /** Set if its caller stops once it has enough rows: the first ones in the order of the feed, or any. */
+  /** Set if the parent stops once it has enough rows: either the first rows in the feed's order, or any rows. */
   readonly limit?: "first rows" | "any rows" | undefined;
-  /** Its rows become the result in the order in which they come. */
+  /** The query has no sort after this relation, so the user sees the order in which its rows are produced. */
   readonly showsOrder?: boolean | undefined;
 }
 
-/** The inputs of a join, as its feed reads them. */
+/**
+ * The inputs of a join with their feeds. `own` is the relation of the outer input, and `other` that of the inner one.
+ */
 interface FedJoin extends JoinSide {
   readonly outer: Feed;
   readonly inner: Feed;
 }
 
+/** Ends the compilation from any depth. `chooseAnew` catches it, so it never reaches a user. */
 class NeedsOperators extends Error {}
 
 const known = new WeakMap<PlannedReads, Executor>();
 
-/** `indexesOf` is the one that the reads were planned with. */
+/** The choice is cached for `reads`, so `indexesOf` must be the function that `reads` was planned with. */
 export function chooseExecutor(reads: PlannedReads, indexesOf: IndexesOf): Executor {
   if (!known.has(reads)) known.set(reads, chooseAnew(reads, indexesOf));
   return known.get(reads) as Executor;
@@ -107,7 +123,7 @@ const byAnyKey = "a lookup by an OR";
 
 class CursorPlanner {
   readonly bounded: Map<Feed, BoundedPath | FirstMatches> = new Map();
-  /** For the joins directly below a LIMIT, `min` or `max`. */
+  /** For each join directly below a LIMIT, `min` or `max`: the few matches of each outer row that its parent needs. */
   readonly #wanted = new Map<Join, WantedMatches>();
   readonly #indexesOf: IndexesOf;
 
@@ -115,7 +131,7 @@ class CursorPlanner {
     this.#indexesOf = indexesOf;
   }
 
-  /** The layout can have more columns than the demand, but their values may be missing. */
+  /** The returned layout may contain columns that were not demanded. Their values may be missing. */
   plan(node: Relation, feed: Feed, given: Demand): CursorPlan {
     const demand = { ...given, columns: node.columns.filter((column) => given.columns.includes(column)) };
     if (followsClock(node)) refuse("a condition that follows the clock");
@@ -154,7 +170,7 @@ class CursorPlanner {
     const bounded = this.bounded.get(feed);
     if (bounded !== undefined && "first" in bounded) return firstMatchesPlan(scan, bounded, columns);
     const plan = bounded ? boundedScanPlan(scan, bounded, columns) : scanPlan(scan, feed, columns);
-    // Several paths return a row only for the first key that finds it.
+    // With several paths, the scan returns a row only for the first key that finds it, so later keys would miss it.
     const isByAnyKey = feed.paths.length > 1 && plan.usedKeys.length > 0 && !searchesForKeys(feed.paths);
     return isByAnyKey ? refuse(byAnyKey) : plan;
   }
@@ -171,7 +187,7 @@ class CursorPlanner {
   #aggregate(node: Aggregate, feed: Feed, demand: Demand): CursorPlan {
     if (node.mergesSessions) refuse("sessions");
     const { input: last } = node;
-    // A correlated subquery is also grouped by a constant, which each group needs only once.
+    // A correlated subquery is also grouped by a constant. Add the constant to each group instead of to each row.
     if (last.type === "extend" && last.definition.inputs.length === 0 && node.groupBy.includes(last.column)) {
       const groupBy = node.groupBy.filter((column) => column !== last.column);
       if (groupBy.some((column) => !node.dependent?.includes(column)))
@@ -187,8 +203,8 @@ class CursorPlanner {
     );
     const [only, second] = calls;
     if (second === undefined && (only === undefined || only.firstBy !== undefined))
-      this.#want(node.input, { count: 1, order: only?.firstBy ? [only.firstBy] : [], shared: groupBy });
-    // `min` and `max` each read their own first row.
+      this.#noteWantedMatches(node.input, { count: 1, order: only?.firstBy ? [only.firstBy] : [], shared: groupBy });
+    // In `SELECT min(a), max(b)`, each call can have its own feed, which reads only the first row of an index.
     const limits = feed.type === "sequence" ? feed.feeds : [];
     const isByLimits =
       limits.length > 0 && limits.every((each) => each.type === "limit" && each.relation === node.input);
@@ -211,13 +227,13 @@ class CursorPlanner {
   #top({ input, partitionBy, order: given, calls, session }: Ordered, feed: Feed, demand: Demand): CursorPlan {
     const [call, second] = calls;
     if (call?.ranking !== "unique" || second !== undefined || session !== undefined) return refuse("a window function");
-    // The operator breaks ties by the key too.
+    // Break ties by the unique key, as the operator does, so that both executors return the same rows.
     const ties = input.keys[0].map((column) => ({ column, ...ascending }));
     const order = [...given, ...ties].filter(({ column }) => !partitionBy.includes(column));
     const columns = [...demand.columns, ...partitionBy, ...order.map(({ column }) => column)];
     const limit = Math.max(0, Math.floor(call.limit ?? Number.POSITIVE_INFINITY));
     if (Number.isFinite(limit))
-      this.#want(input, {
+      this.#noteWantedMatches(input, {
         count: limit,
         order,
         shared: partitionBy,
@@ -231,12 +247,15 @@ class CursorPlanner {
     });
   }
 
-  #want(input: Relation, wanted: WantedMatches): void {
+  #noteWantedMatches(input: Relation, wanted: WantedMatches): void {
     const below = wantedBelow(input, wanted);
     if (below !== undefined) this.#wanted.set(...below);
   }
 
-  /** Returns the sides with which the join needs only the first matches of each outer row, and their path. */
+  /**
+   * Checks whether an index can return just the first matches of each outer row, which is all that EXISTS (a mark join)
+   * or a LIMIT needs. Returns the outer and inner input for that plan, which may be swapped, and the index path.
+   */
   #firstMatchesOf(node: Join, feed: Feed, given: FedJoin, { limit }: Demand): [FedJoin, FirstMatches] | undefined {
     const isMark = node.kind === "mark";
     const wanted = isMark ? { count: 1, order: [], shared: [] } : this.#wanted.get(node);
@@ -245,7 +264,7 @@ class CursorPlanner {
     const maySwap =
       !isMark && feed.type === "sequence" && given.outer.type === "range" && usedKeysOf(given.outer.paths).length === 0;
     for (const fed of maySwap ? [given, { ...opposite, outer: given.inner, inner: given.outer }] : [given]) {
-      // A limit above would lose the order of its rows.
+      // A limit above the join relies on the order of the rows, which this plan keeps only for a single outer row.
       if (!isMark && limit !== undefined && fed.own.keys[0].length > 0) continue;
       const own = { ...fed, other: withoutDistinct(node, fed.other) };
       const found = chooseFirstMatches(own, fed.inner, node.conditions, wanted, this.#indexesOf);
@@ -261,6 +280,7 @@ class CursorPlanner {
     const isInnerOrdered = feed.type === "lookup" && feed.isInnerOrdered;
     const [fed, first] = (isInnerOrdered ? undefined : this.#firstMatchesOf(node, feed, given, demand)) ?? [given];
     const { own, other, comparisons } = fed;
+    // A reversed join keeps the outer rows in its hash table, so its result has the order of the inner input.
     const isReversed = node.kind === "inner" ? isInnerOrdered : own === node.right;
     if (demand.limit !== undefined && isReversed !== isInnerOrdered) refuse(otherFeed);
     if (hasBandOfOneColumn(comparisons.map((each) => ({ ...each, right: isReversed ? each.left : each.right }))))
@@ -280,9 +300,12 @@ class CursorPlanner {
     return (isReversed ? reversedJoinPlan : lookupJoinPlan)(node, inputs);
   }
 
+  /**
+   * Plans a join whose outer rows supply the queries for a search index. `searchedBy` are the columns of the queries.
+   */
   #searchJoin(node: Join, feed: LookupFeed, searchedBy: readonly Column[], demand: Demand): CursorPlan {
     const { own, other, comparisons } = lookupOf(node, feed);
-    // The subquery of EXISTS comes first, so several of its rows can find the same one.
+    // If the subquery of EXISTS is the outer input, several of its rows can find the same row. `markPlan` keeps one.
     const isReversed = node.kind === "mark" && own === node.right;
     const needed = isReversed ? [...demand.columns, ...other.keys[0]] : demand.columns;
     const compared = comparisons.flatMap(({ left, right }) => [left, right]);
@@ -294,7 +317,10 @@ class CursorPlanner {
     return markPlan(searchJoinPlan({ ...node, kind: "inner" }, inputs), other.keys[0], node.mark as Column);
   }
 
-  /** The feed reads both inputs without keys. An inner join can then take the one that an inequality narrows as inner. */
+  /**
+   * Finds the outer and inner input of a join whose feed reads both inputs in turn, without passing keys. An inner join
+   * swaps its inputs if an inequality can then narrow the read of the inner input.
+   */
   #sequenceOf(node: Join, feed: Feed, { limit }: Demand): FedJoin {
     const [inner, outer, third] = feed.type === "sequence" ? feed.feeds : [];
     if (inner === undefined || outer === undefined || third !== undefined) return refuse(otherFeed);
@@ -316,6 +342,7 @@ class CursorPlanner {
   }
 }
 
+/** Finds the outer and inner input of a join whose feed passes keys. Keys that come from an OR need operators. */
 function lookupOf(node: Join, { relation, equalities, outer, inner }: LookupFeed): FedJoin {
   const side = sidesOf(node).find(({ own }) => own === relation) ?? refuse(otherFeed);
   const keys = side.comparisons.filter(isEquality).map(({ right }) => right);
@@ -326,19 +353,25 @@ function lookupOf(node: Join, { relation, equalities, outer, inner }: LookupFeed
   return hasOwnKeys ? { ...side, outer, inner } : refuse(byAnyKey);
 }
 
-/** An input that ignores a key would be read again for each. */
+/**
+ * All inputs must use the same parts of the join key. An input that ignored a part would be read again for each value.
+ */
 function concatenated(inputs: readonly CursorPlan[], layout: readonly Column[]): CursorPlan {
   if (new Set(inputs.map(({ usedKeys }) => usedKeys.join())).size > 1)
     refuse("a union whose parts take different keys");
   return concatPlan(inputs, layout);
 }
 
-/** As in `a.t BETWEEN b.t - 1 AND b.t + 1`. The operator searches for both ends, and a hash table only for one. */
+/**
+ * Detects a range such as `a.t BETWEEN b.t - 1 AND b.t + 1`, where `b` is in the hash table. The table sorts by one
+ * column, so it could search for only one end of the range. The join operator searches for both ends.
+ */
 function hasBandOfOneColumn(comparisons: JoinSide["comparisons"]): boolean {
   const ends = new Set(comparisons.filter((each) => !isEquality(each)).map(({ right }) => right));
   return new Set([...ends].map((column) => column.definition?.shift?.column ?? column)).size < ends.size;
 }
 
+/** Whether the feed reads a table of this relation. */
 function feedsPartOf(feed: Feed, node: Relation): boolean {
   const [first] = rangeFeedsOf(feed);
   const contains = (own: Relation): boolean => own === first?.relation || inputsOf(own).some(contains);
@@ -349,6 +382,7 @@ function readsAll(feed: Feed): boolean {
   return feed.type === "range" && feed.paths.some(({ bounded }) => bounded.length === 0);
 }
 
+/** Adds the columns that these expressions read to the demand. */
 function withInputs(demand: Demand, scalars: readonly Scalar[]): Demand {
   return { ...demand, columns: [...demand.columns, ...scalars.flatMap(({ inputs }) => inputs)] };
 }

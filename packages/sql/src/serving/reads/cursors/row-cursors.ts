@@ -1,4 +1,7 @@
-/** The cursors that keep no rows: filters, computed columns, expansions, unions, limits and marks. */
+/**
+ * The simple cursors of a SELECT, which pass each batch on as it arrives: filters, computed columns, projections,
+ * expansions such as UNNEST, unions and limits. Each function takes the plan of its input, and returns a new plan.
+ */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { indexIn, isSameList } from "../../../engine/dataflow/flow.ts";
@@ -13,7 +16,7 @@ import { DistinctRows } from "./distinct-rows.ts";
 
 const oneColumn: Row = [null];
 
-/** `wrapperOf` returns what a run does with the batches of the input. */
+/** Returns a plan that passes join keys to its input unchanged, and transforms the batches that come back. */
 function wrapped(
   input: CursorPlan,
   layout: readonly Column[],
@@ -58,7 +61,10 @@ export function extendPlan(input: CursorPlan, { column, definition }: Extend): C
   });
 }
 
-/** Turns the pairs of a join into the rows of a mark join that have a match: the first pair for each key. */
+/**
+ * Computes EXISTS from the result of an inner join: keeps the first row for each value of `key`, and adds the column
+ * `mark` with the value true. Rows without a match never appear, so the query must not need them.
+ */
 export function markPlan(input: CursorPlan, key: readonly Column[], mark: Column): CursorPlan {
   const positions = key.map(indexIn(input));
   return wrapped(input, [...input.layout, mark], (run) => {
@@ -81,7 +87,7 @@ export function projectPlan(input: CursorPlan, layout: readonly Column[]): Curso
   return wrapped(input, layout, () => (batches) => mapped(batches, project));
 }
 
-/** Keeps only these columns, as far as the input has them. */
+/** Drops all other columns. Unlike `projectPlan`, it ignores a column that the input lacks. */
 export function narrowPlan(input: CursorPlan, columns: readonly Column[]): CursorPlan {
   return projectPlan(
     input,
@@ -115,7 +121,7 @@ function* expanded(batches: Batches, tuplesOf: Evaluate, run: CursorRun): Batche
   }
 }
 
-/** The rows of all inputs, which have the same layout and use the same keys. */
+/** Returns the rows of one input after another. The inputs must have the same layout and the same `usedKeys`. */
 export function concatPlan(inputs: readonly CursorPlan[], layout: readonly Column[]): CursorPlan {
   return {
     layout,
@@ -131,7 +137,10 @@ function* inTurn(cursors: readonly Cursor[], keys: readonly Row[], count: number
   for (const cursor of cursors) yield* cursor.read(keys, count);
 }
 
-/** Has at least the first rows of each key, in no order. */
+/**
+ * Stops reading the input after `feed.count` rows, or after that many for each join key if `feed.isPerKey` is set. The
+ * result may contain more rows and is not sorted, so the parent still has to sort and cut it.
+ */
 export function limitPlan(input: CursorPlan, feed: LimitFeed): CursorPlan {
   return {
     ...input,

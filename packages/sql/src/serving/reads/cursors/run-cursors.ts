@@ -1,6 +1,12 @@
 /**
- * Runs a SELECT on cursors: sorts their rows, applies OFFSET and LIMIT, and awaits what they wait for. It holds back
- * its first rows, because until one is sent, a trial or the operators can take over.
+ * Drives the cursors of a SELECT: pulls their rows, awaits the promises that they yield, sorts the rows, and applies
+ * OFFSET and LIMIT.
+ *
+ * The first rows are held back, because the query can change its plan only until a row has been sent. There are two
+ * reasons to change. A query that has read many rows runs trials, which are short attempts with other plans, and takes
+ * the result of a trial that finishes. A query that runs out of memory starts again on the operators of a view.
+ *
+ * A plan is called streamed if its rows arrive in their final order. Other plans collect all rows before they send any.
  */
 
 import { conditionOf } from "../../../common/parser/sql-state.ts";
@@ -20,19 +26,20 @@ export interface CursorQuery extends CursorReads {
   readonly plan: PlannedStandardSelect;
   readonly storeOf: CursorRun["storeOf"];
   readonly indexesOf: IndexesOf;
-  /** Operators keep their rows as bytes, so they need less memory. */
+  /** Runs the query on operators instead. They store their rows as bytes, so they need less memory. */
   readonly runOperators: () => RowBatches;
 }
 
 type Results = Generator<Row[] | Wait, void, undefined>;
 
 /**
- * A streamed join could lack memory after any row. So it is held back whole, and operators take over if it has more. A
- * scan with that many results needs no trial.
+ * How many bytes of results a streamed plan holds back. A join can run out of memory after any row, so its whole result
+ * is held back, and operators take over if the result exceeds this limit. A scan starts to send at its limit, because a
+ * scan that finds so many results gains nothing from a trial.
  */
 const heldBytesMax = { join: 16 * 2 ** 20, scan: 512 * 1024 };
 
-/** No batch is empty. */
+/** Yields the query's result. No batch is empty. */
 export async function* runCursors(query: CursorQuery, context: LocalQueryContext): RowBatches {
   const run = new CursorRun(query.storeOf, context);
   const results = resultsOf(query.plan, query, run);
@@ -69,7 +76,10 @@ function unlessOutOfMemory<Result>(work: Promise<Result>): Promise<Result | unde
   return work.catch((error: unknown) => (conditionOf(error) === "out_of_memory" ? undefined : Promise.reject(error)));
 }
 
-/** Returns the first results, or all those of a trial, which ends `results`. Returns undefined if operators must run. */
+/**
+ * Returns the first batches of `results`, from which the caller then pulls the rest. If a trial finishes first, returns
+ * the trial's whole result and closes `results`. Returns undefined if operators must run the query.
+ */
 async function holdBack(
   results: Results,
   query: CursorQuery,
@@ -102,7 +112,7 @@ async function holdBack(
   return held;
 }
 
-/** Returns the results of the first trial that ends within its share of rows. Sets when the next ones are due. */
+/** Returns the result of the first trial that finishes within its share of rows. Also schedules the next trials. */
 async function runTrials(
   query: CursorQuery,
   first: CursorRun,
@@ -145,7 +155,7 @@ async function runTrial(
   }
 }
 
-/** No batch is empty. */
+/** Opens the cursors, and applies the sort, OFFSET and LIMIT to their rows. No batch is empty. */
 function* resultsOf(plan: PlannedStandardSelect, { reads, root }: CursorReads, run: CursorRun): Results {
   const { offset, limit = Number.POSITIVE_INFINITY, fields } = plan;
   const end = offset + limit;
@@ -162,7 +172,7 @@ function* resultsOf(plan: PlannedStandardSelect, { reads, root }: CursorReads, r
   }
 }
 
-/** Yields no row before it has all, so a query that fails or must start again has sent none. */
+/** Collects and sorts all rows before it yields any, so a query that fails or starts again has sent nothing. */
 function* collected(batches: Batches, { order }: PlannedReads, end: number, run: CursorRun): Batches {
   let all: Row[] = [];
   for (const item of batches)

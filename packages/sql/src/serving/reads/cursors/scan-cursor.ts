@@ -1,4 +1,4 @@
-/** Reads the ranges of a store that the planner has chosen. */
+/** The leaf of a tree of cursors: reads a table or view through the index ranges that the planner has chosen. */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { Scan } from "../../../language/postgresql/relations/relation.ts";
@@ -10,10 +10,10 @@ import { RangeReader } from "../select/range-reader.ts";
 import type { Batches, CursorPlan } from "./cursor.ts";
 import type { CursorRun } from "./cursor-run.ts";
 
-/** Its rows have a place for each column of the scan, but only `needed` are decoded. */
+/** The rows have a position for each column of the scan, but only the `needed` columns are decoded. */
 export function scanPlan(scan: Scan, feed: RangeFeed, needed: readonly Column[]): CursorPlan {
   const columns = positionsIn(scan, needed);
-  // A search join opens a cursor for each key.
+  // A search join opens a new cursor for each key and needs all its matches, so rows read earlier are not skipped.
   const isSearched = searchesForKeys(feed.paths);
   return {
     layout: scan.columns,
@@ -33,7 +33,9 @@ export function scanPlan(scan: Scan, feed: RangeFeed, needed: readonly Column[])
 export const positionsIn = (scan: Scan, columns: readonly Column[]): number[] =>
   scan.columns.flatMap((column, at) => (columns.includes(column) ? [at] : []));
 
-/** Also pauses before the first batch, because a range can have none. */
+/**
+ * Counts the rows read, and offers a pause after each batch. It also offers one first, because a range can be empty.
+ */
 export function* withPauses(batches: Batches, run: CursorRun): Batches {
   const before = run.pause();
   if (before !== undefined) yield before;

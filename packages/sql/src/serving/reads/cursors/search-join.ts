@@ -1,6 +1,7 @@
 /**
- * A nested loop for a join whose outer rows have the queries of a search. Each is tested only against the rows that the
- * index finds for it. A hash table would test it against the rows of all queries.
+ * A nested-loop join for outer rows that supply the queries of a search, such as saved searches that are joined with
+ * documents. Each outer row is tested only against the inner rows that the search index finds for its query. A hash
+ * join would test each outer row against the rows that were found for all queries.
  */
 
 import { newRow } from "../../../common/values/new-row.ts";
@@ -17,21 +18,21 @@ import type { JoinInputs } from "./join-cursors.ts";
 import { JoinTable, type JoinTablePlan, planJoinTable } from "./join-table.ts";
 
 interface SearchInputs extends Omit<JoinInputs, "bounded"> {
-  /** As in `LookupFeed`. */
+  /** The outer columns whose values the inner input searches for. They follow the equalities' values in each key. */
   readonly searchedBy: readonly Column[];
 }
 
 interface SearchPlan extends Pick<JoinInputs, "outer" | "inner" | "mayScan"> {
-  /** Its layout is that of the result. It joins the rows after a scan. */
+  /** The hash join that takes over if the inner input is scanned after all. Both ways produce the layout of `table`. */
   readonly table: JoinTablePlan;
-  /** The positions of a key's values in an outer row. */
+  /** The positions in an outer row from which a key takes its values. */
   readonly keyColumns: readonly number[];
-  /** These read a pair: an outer row, and then an inner one. The mark follows it. */
+  /** `conditions` and `picked` refer to an outer row, followed by an inner row and by the result of EXISTS, if any. */
   readonly conditions: readonly Expression[];
   readonly picked: readonly number[];
 }
 
-/** Its result has the order of the outer input. */
+/** The result has the order of the outer input. */
 export function searchJoinPlan(node: Join, inputs: SearchInputs): CursorPlan {
   const { outer, inner, comparisons, needed, searchedBy, mayScan } = inputs;
   const table = planJoinTable(node, comparisons, outer.layout, inner.layout, needed);
@@ -54,7 +55,7 @@ class SearchJoin implements Cursor {
   readonly #outer: Cursor;
   readonly #conditions: readonly Evaluate[];
   #outerRows = 0;
-  /** All inner rows, once there were so many outer ones that the join's equalities cost less. */
+  /** All inner rows. Set once the outer input has so many rows that a hash join on the equalities costs less. */
   #table: JoinTable | undefined;
 
   constructor(plan: SearchPlan, run: CursorRun) {

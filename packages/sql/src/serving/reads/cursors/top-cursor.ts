@@ -1,4 +1,7 @@
-/** Numbers the sorted rows of each partition, for LIMIT and `row_number()`. With a small limit it keeps few rows. */
+/**
+ * Sorts and numbers the rows of each partition, for ORDER BY with LIMIT and for `row_number()`. The cursor drops rows
+ * beyond the limit while it reads, so a small limit needs little memory however large the input is.
+ */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
@@ -14,7 +17,7 @@ import type { CursorRun, Waits } from "./cursor-run.ts";
 
 export interface Top {
   readonly partitionBy: readonly Column[];
-  /** No two rows of a partition tie in it. */
+  /** A total order: no two rows of a partition are equal in it. */
   readonly order: readonly SortColumn[];
   readonly limit: number;
   /** The column with each row's number. */
@@ -30,11 +33,11 @@ interface TopPlan {
 interface Partition {
   rows: Row[];
   bytes: number;
-  /** No later row in the order is needed. */
+  /** The last row within the limit when the partition was last cut. A row that sorts after it is dropped at once. */
   last: Row | undefined;
 }
 
-/** A partition is cut to its limit when it has twice as many rows, and this many more. */
+/** A partition is sorted and cut to the limit when it has `2 * limit + spareRows` rows. */
 const spareRows = 16;
 
 export function topPlan(input: CursorPlan, { partitionBy, order, limit, number }: Top): CursorPlan {

@@ -1,6 +1,10 @@
 /**
- * There are no statistics, so the planner cannot tell `status = 'open'` from `author = 7`. A run that reads many rows
- * therefore tries the plans that begin with its other conditions, each for a limited number of rows.
+ * Finds other plans for a SELECT that turns out to read many rows.
+ *
+ * The planner has no statistics. In `WHERE status = 'open' AND author = 7` it cannot know which condition leaves fewer
+ * rows, and may choose the index on `status`. So the query is planned again with `status` marked as wide, which means
+ * that its condition leaves many rows. The new plan uses the index on `author`. A trial is a run of such a plan that is
+ * abandoned after a limited number of rows.
  */
 
 import type { Column } from "../../../language/postgresql/relations/scalar.ts";
@@ -17,7 +21,7 @@ export interface CursorReads {
   readonly root: CursorPlan;
 }
 
-/** When a run has read so many `rows`, its trials together may read as many. */
+/** Trials start when the first plan has read each number in `rows`. Together they may read the same number of rows. */
 export const trialLimits = { rows: [1000, 16_000], plansMax: 3 };
 
 const known = new WeakMap<PlannedReads, readonly CursorReads[]>();
@@ -28,7 +32,8 @@ export function trialsOf(
   indexesOf: IndexesOf,
 ): readonly CursorReads[] {
   const { offset, limit = Number.POSITIVE_INFINITY, order } = plan;
-  // All pages must break ties in the same way, and a streamed plan breaks them by its index.
+  // All pages of a result must break ties in the same way. A streamed plan, which needs no sort, breaks ties by the
+  // order of its index, so a paged query must not switch from or to a streamed plan.
   const isPaged = offset > 0 || (Number.isFinite(limit) && (limit > 1 || order.length > 0));
   if (isPaged && reads.isStreamed) return [];
   const trials = known.get(reads) ?? planTrials(plan, reads, offset + limit, indexesOf);
@@ -42,7 +47,7 @@ function planTrials(
   count: number,
   indexesOf: IndexesOf,
 ): CursorReads[] {
-  // Each would repeat the search.
+  // Each trial would repeat the lookup in the search index.
   if (pathsOf(first.feed).some(({ search }) => search)) return [];
   const trials: CursorReads[] = [];
   const wide = new Set(guessedColumnsOf(first));
@@ -60,7 +65,7 @@ function planTrials(
   return trials;
 }
 
-/** The columns whose conditions the plan takes for narrow. */
+/** The columns whose conditions narrow an index range, and which the planner has guessed to leave few rows. */
 function guessedColumnsOf(reads: PlannedReads): Column[] {
   return pathsOf(reads.feed)
     .filter((path) => usedKeysOf([path]).length === 0)
@@ -68,7 +73,7 @@ function guessedColumnsOf(reads: PlannedReads): Column[] {
     .flatMap(({ bounded }) => bounded);
 }
 
-/** A plan that has another one of these begins with another table. */
+/** Columns that identify the table with which a plan begins. A plan with a new column here is worth a trial. */
 const leadingColumnsOf = (reads: PlannedReads): Column[] => [...scannedColumnsOf(reads), ...probedColumnsOf(reads)];
 
 /** The inner columns of the joins that read only the first matches of each outer row, as for EXISTS. */
@@ -78,7 +83,7 @@ function probedColumnsOf({ feed }: PlannedReads): Column[] {
   );
 }
 
-/** The columns of the conditions for which it reads whole tables. */
+/** The columns of the filters that the plan applies to a scan of a whole table. */
 function scannedColumnsOf({ feed }: PlannedReads): Column[] {
   return rangeFeedsOf(feed).flatMap((each) =>
     each.relation.type === "filter" && each.paths.every(({ bounded }) => bounded.length === 0)
