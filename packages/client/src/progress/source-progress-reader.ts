@@ -1,4 +1,9 @@
-/** Follows one source's progress topic. After an error it keeps what it knows until it has read the topic again. */
+/**
+ * Follows the progress topic of one source connector.
+ *
+ * It does not use `ReplayedTopic`, because after an error it must keep serving its old state until it has read the
+ * topic again, and because it notifies its listener after each batch of records.
+ */
 import { type Logger, messageOf } from "@samsa/env";
 import type { TopicInfo } from "../cluster/cluster-metadata.ts";
 import { Deadline } from "../cluster/deadline.ts";

@@ -1,4 +1,9 @@
-/** MirrorMaker 2's own topics: compacted, with one partition, and read from the first record to the last. */
+/**
+ * MirrorMaker 2's own topics: compacted, with one partition, and read from the first record to the last.
+ *
+ * `MirrorInternalTopic` does not use `ReplayedTopic`, because it must replay records only during `catchUp`, so that the
+ * state of its caller stays fixed between two calls.
+ */
 
 import { type Kafka, KafkaError } from "@samsa/client";
 import type { ConsumedPartitionState, PartitionReader, RawRecord } from "@samsa/client/internals";

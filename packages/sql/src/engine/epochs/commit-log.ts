@@ -6,6 +6,8 @@
  * For example, a commit has offset 7 of `orders` and offset 3 of `items`, and a sample finds the ends 8 and 3. The
  * commit log shows that `items` is incomplete, so the epoch gets the ends 7 and 3.
  *
+ * `LogTails` follows the commit log instead of `ReplayedTopic`, because only the log's last records matter.
+ *
  * Invariant: a writer records a commit before it ends the transaction, and a server reads the commit log after its
  * sample. So the server knows each commit that is visible in the sample. A server whose ACLs do not cover the commit
  * log samples without this protection.

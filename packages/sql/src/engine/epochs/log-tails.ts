@@ -6,6 +6,8 @@
  *     opening ─▶ searching ─▶ loading ─▶ following        Any of them ─▶ removed
  *        ▲           │           │           │
  *        └───────────┴───────────┴───────────┘  a fetch has failed, or the log was replaced
+ *
+ * A tail is not a `ReplayedTopic`, because that class reads its topic from the start, and with fetches of its own.
  */
 import assert from "node:assert";
 import type { Kafka } from "@samsa/client";

@@ -2,6 +2,9 @@
  * The latest record of each key of the tables that this server writes, and the highest values of their serial columns.
  * The first use reads the topic. Later ones read only what was appended, so they also see other producers.
  * Of a stored table, only the records that its copy lacks are kept.
+ *
+ * The cache does not use `ReplayedTopic`, because it must fetch only when a statement needs a table, and takes this
+ * server's own writes without fetching them.
  */
 
 import { partitionByKey, type ViewProgress } from "@samsa/client/internals";
