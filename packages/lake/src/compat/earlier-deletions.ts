@@ -1,20 +1,20 @@
 /** What tables of 0.4 lack for the search for late records. */
 import { keepsOnlyLatestRows, type TableMetadata } from "../table/table-metadata.ts";
 import type { AppliedDeletions } from "../topics/applied-deletions.ts";
-import type { TopicReader } from "../topics/topic-reader.ts";
+import type { SourceTopicReader } from "../topics/source-topic-reader.ts";
 
 /** That release dated its commits back by this time. */
 const earlierReleaseDatedBackMs = 10_000;
 
 /**
  * An earlier release stores neither deletions nor leader epochs, so any record that it has applied may be a deletion.
- * Returns the deletions that the next commit stores, also one without records. Rejects like `TopicReader.ranges`.
+ * Returns the deletions that the next commit stores, also one without records. Rejects like `SourceTopicReader.ranges`.
  */
 export async function earlierReleaseDeletions(
   metadata: TableMetadata,
   positions: ReadonlyMap<number, { readonly offset: number; readonly leaderEpoch: number }>,
   { latestMs, disorderMs }: AppliedDeletions,
-  reader: Pick<TopicReader, "offsetsAt" | "maxTimestamps">,
+  reader: Pick<SourceTopicReader, "offsetsAt" | "maxTimestamps">,
   nowMs: number,
 ): Promise<AppliedDeletions | undefined> {
   const applied = [...positions].filter(([, each]) => each.leaderEpoch < 0 && each.offset > 0);

@@ -17,9 +17,9 @@ import {
 } from "../table/table-metadata.ts";
 import { computeTableProgress, partitionPositionsOf } from "../topics/positions.ts";
 import { RecordAppender } from "../topics/record-appender.ts";
+import type { TopicReadOptions, TopicReadResult } from "../topics/source-topic-reader.ts";
 import { tableProblemsOf } from "../topics/table-problems.ts";
 import { summarizeColumns } from "../topics/table-state.ts";
-import type { TopicReadOptions, TopicReadResult } from "../topics/topic-reader.ts";
 import { createRegistryValueReader } from "../values/registry-values.ts";
 import { MemoryObjectStore } from "./memory-store.ts";
 

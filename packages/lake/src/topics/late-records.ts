@@ -18,7 +18,7 @@ import {
   findDeletingPartitions,
 } from "./applied-deletions.ts";
 import { type PartitionPosition, partitionPositionsOf, type TableProgress } from "./positions.ts";
-import type { TopicReader, TopicReadOptions } from "./topic-reader.ts";
+import type { SourceTopicReader, TopicReadOptions } from "./source-topic-reader.ts";
 
 /** The latest timestamp of the applied records with unchanged values. */
 const unchangedProperty = "samsa.unchanged.ms";
@@ -27,13 +27,13 @@ const misorderedProperty = "samsa.misordered";
 const lookBackOffsets = 8;
 
 interface TopicAccess extends Pick<TopicReadOptions, "decoder"> {
-  readonly reader: Pick<TopicReader, "read" | "offsetsAt" | "startOffsets">;
+  readonly reader: Pick<SourceTopicReader, "read" | "offsetsAt" | "startOffsets">;
   readonly progress: TableProgress;
 }
 
 /**
  * Returns the records without those whose key was deleted later, and the properties that their commit sets. The metadata
- * must have the `earlierReleaseDeletions`. Rejects like `TopicReader.read`.
+ * must have the `earlierReleaseDeletions`. Rejects like `SourceTopicReader.read`.
  */
 export async function withoutLateRecordsOfDeletedKeys(
   { metadata, index }: LatestRowsTable,

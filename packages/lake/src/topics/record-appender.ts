@@ -43,8 +43,8 @@ import {
   type TableProgress,
 } from "./positions.ts";
 import { recreatedTableProperties } from "./recreated-tables.ts";
+import type { SourceTopicReader, TopicReadResult } from "./source-topic-reader.ts";
 import { tableProblemsOf } from "./table-problems.ts";
-import type { TopicReader, TopicReadResult } from "./topic-reader.ts";
 
 export interface RecordAppenderOptions {
   /** The name of the table. */
@@ -55,7 +55,7 @@ export interface RecordAppenderOptions {
   /** Returns the value of `samsa.table.definition`. */
   readonly definition?: () => string | undefined;
   readonly versions: TableMetadataStore;
-  readonly reader: Omit<TopicReader, "ranges" | "availableStartOffsets" | "epochEnds" | "matchesLog">;
+  readonly reader: Omit<SourceTopicReader, "ranges" | "availableStartOffsets" | "epochEnds" | "matchesLog">;
   readonly values: ValueReader;
   readonly keysMax: () => number;
   readonly clock: Clock;
@@ -98,7 +98,7 @@ export class RecordAppender {
 
   /**
    * Resolves to the new version; to the same one if only columns were changed, and to undefined if the broker returned
-   * nothing to commit. Rejects like `TopicReader.read` and `appendRows`.
+   * nothing to commit. Rejects like `SourceTopicReader.read` and `appendRows`.
    */
   async append(version: TableVersion, progress: TableProgress): Promise<TableVersion | undefined> {
     const { name, versions, reader, values, random, clock, logger, listedColumns } = this.#options;

@@ -34,9 +34,9 @@ import {
 import { randomUuid } from "./random-uuid.ts";
 import { RecordAppender } from "./record-appender.ts";
 import { markedAsRecreated } from "./recreated-tables.ts";
+import { emptyReadError, emptyReads, SourceTopicReader } from "./source-topic-reader.ts";
 import { acknowledgementProperties } from "./table-problems.ts";
 import type { TaskLimiter } from "./task-limiter.ts";
-import { emptyReadError, emptyReads, TopicReader } from "./topic-reader.ts";
 
 export interface TableWriterOptions extends TableSourceTopic {
   /** The name of the table. */
@@ -85,7 +85,7 @@ export class TableWriter {
   readonly initialOffsets: Promise<ReadonlyMap<number, number>> | undefined;
   readonly #options: TableWriterOptions;
   readonly #clock: Clock;
-  readonly #reader: TopicReader;
+  readonly #reader: SourceTopicReader;
   readonly #appender: RecordAppender;
   #running: Promise<void> | undefined;
   /** Starts when the running one has ended, because that may have begun too early to see the newest records. */
@@ -99,7 +99,7 @@ export class TableWriter {
     this.#options = options;
     this.#clock = clock;
     this.versions = options.versions;
-    this.#reader = new TopicReader(options.kafka, options);
+    this.#reader = new SourceTopicReader(options.kafka, options);
     if (!options.isExpected) this.initialOffsets = options.initialOffsets ?? this.#reader.availableStartOffsets();
     this.#appender = new RecordAppender({ ...options, clock, reader: this.#reader });
     this.maintenance = new TableMaintenance({ ...options, clock, exclusively: (work) => this.#exclusively(work) });

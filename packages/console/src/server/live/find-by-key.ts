@@ -5,9 +5,9 @@ import { defineLiveFeed } from "../operation.ts";
 import { isolationSchema } from "../operations/records/read-records.ts";
 import { findNewestRecordByKey } from "../records/newest-with-key.ts";
 import { fetchPartitionIds } from "../records/partitions-of.ts";
+import { RandomAccessReader } from "../records/random-access-reader.ts";
 import { prefetchRecordSchemas } from "../records/record-schemas.ts";
 import { type RecordDto, toRecordDto } from "../records/to-record-dto.ts";
-import { TopicReader } from "../records/topic-reader.ts";
 import { loadKeyWindows } from "../records/windowed-keys.ts";
 
 export interface KeySearchState {
@@ -29,7 +29,7 @@ export const findByKey = defineLiveFeed({
   async run(context, { topic, key, isolation }, push: (state: KeySearchState) => void, signal) {
     let state: KeySearchState = { searched: 0, total: 0, found: null, isDone: false };
     const found = await findNewestRecordByKey({
-      reader: new TopicReader(context, { topic, isolation, signal }),
+      reader: new RandomAccessReader(context, { topic, isolation, signal }),
       key: Buffer.from(key, "base64"),
       partitions: await fetchPartitionIds(context, topic),
       turns: new TimeSlice(context.clock, foregroundSliceMs),

@@ -8,13 +8,13 @@ import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { Type } from "typebox";
 import { defineLiveFeed } from "../operation.ts";
 import { isolationSchema } from "../operations/records/read-records.ts";
+import { RandomAccessReader } from "../records/random-access-reader.ts";
 import {
   type PartitionPosition,
   partitionPositionSchema,
   type RecordDto,
   toRecordDto,
 } from "../records/to-record-dto.ts";
-import { TopicReader } from "../records/topic-reader.ts";
 import { knownKeyWindows } from "../records/windowed-keys.ts";
 import { compileSearchQuery, searchQuerySchema } from "../search/query.ts";
 import { searchNewestFirst } from "../search/search-topic.ts";
@@ -52,7 +52,7 @@ export const search = defineLiveFeed({
     const numberFallback = { isUsed: false };
     const query = { ...compileSearchQuery(input, context), numberFallback };
     const turns = new TimeSlice(context.clock, foregroundSliceMs);
-    const reader = new TopicReader(context, { ...input, signal });
+    const reader = new RandomAccessReader(context, { ...input, signal });
     const windowOf = knownKeyWindows(context, input.topic);
     const keep = (partition: number, record: RawRecord) => toRecordDto(partition, record, context.schemas, windowOf);
     const matches = await searchNewestFirst(reader, input, { query, countMax: foundMax, turns, keep });

@@ -4,8 +4,8 @@
  * gaps; a range that does not fit into one fetch is made smaller.
  */
 import type { RawRecord } from "@samsa/client/internals";
+import type { RecordReader } from "./random-access-reader.ts";
 import type { RecordSource } from "./record-source.ts";
-import type { RecordReader } from "./topic-reader.ts";
 
 export interface BackwardRecordSourceOptions {
   readonly reader: RecordReader;

@@ -11,7 +11,7 @@
 import { type BatchLocation, FetchedRecords, iterateCompleteBatches, nextFetchOffset } from "@samsa/client/internals";
 import { recordBatch } from "@samsa/protocol/records";
 import type { ConsoleContext } from "../context.ts";
-import { type FetchResult, type RecordReader, TopicReader } from "./topic-reader.ts";
+import { type FetchResult, RandomAccessReader, type RecordReader } from "./random-access-reader.ts";
 
 export interface ConsumableRecordCount {
   readonly records: number;
@@ -32,7 +32,7 @@ export async function countConsumableRecords(
   bytesMax = countBytesMax,
 ): Promise<ConsumableRecordCount> {
   if (from >= to) return { records: 0, isExact: true };
-  return countRecordsBetween(new TopicReader(context, { topic }), partition, { from, to, bytesMax });
+  return countRecordsBetween(new RandomAccessReader(context, { topic }), partition, { from, to, bytesMax });
 }
 
 export async function countRecordsBetween(

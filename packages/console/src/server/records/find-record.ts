@@ -3,7 +3,7 @@
  */
 import type { RawRecord } from "@samsa/client/internals";
 import type { ConsoleContext } from "../context.ts";
-import { TopicReader } from "./topic-reader.ts";
+import { RandomAccessReader } from "./random-access-reader.ts";
 
 export interface RecordLocation {
   readonly topic: string;
@@ -16,7 +16,7 @@ export async function findRecord(
   context: ConsoleContext,
   { topic, partition, offset }: RecordLocation,
 ): Promise<RawRecord | undefined> {
-  const reader = new TopicReader(context, { topic, isolation: "read_uncommitted" });
+  const reader = new RandomAccessReader(context, { topic, isolation: "read_uncommitted" });
   const { start = 0, end = 0 } = (await reader.bounds([partition])).get(partition) ?? {};
   if (offset < start || offset >= end) return undefined;
   // The broker returns at least one whole batch, however small the limit.

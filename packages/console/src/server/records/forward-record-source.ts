@@ -1,7 +1,7 @@
 /** The records of a partition from a position up to the end that the log had at the start. */
 import type { RawRecord } from "@samsa/client/internals";
+import type { FetchResult, RecordReader } from "./random-access-reader.ts";
 import type { RecordSource } from "./record-source.ts";
-import type { FetchResult, RecordReader } from "./topic-reader.ts";
 
 export interface ForwardRecordSourceOptions {
   readonly reader: RecordReader;

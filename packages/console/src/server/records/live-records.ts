@@ -6,9 +6,9 @@
 import type { ConsumedPartitionState, RawRecord } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import type { ConsoleContext } from "../context.ts";
+import { RandomAccessReader, type RandomAccessReaderOptions } from "./random-access-reader.ts";
 import { prefetchRecordSchemas } from "./record-schemas.ts";
 import { type PartitionPosition, type RecordDto, toRecordDto } from "./to-record-dto.ts";
-import { TopicReader, type TopicReaderOptions } from "./topic-reader.ts";
 import { loadKeyWindows } from "./windowed-keys.ts";
 
 /** The page gets at most this many records at a time. */
@@ -31,7 +31,7 @@ export function mergeTailedRecords(older: TailedRecords, newer: TailedRecords): 
   return { records: all.slice(left), skipped: older.skipped + newer.skipped + left };
 }
 
-export interface FollowRecordsOptions extends TopicReaderOptions {
+export interface FollowRecordsOptions extends RandomAccessReaderOptions {
   readonly from: readonly PartitionPosition[];
   readonly signal: AbortSignal;
 }
@@ -43,7 +43,7 @@ export async function followRecords(
 ): Promise<void> {
   const { topic, isolation = "read_committed", signal } = options;
   // Rejects immediately if the topic does not exist.
-  const bounds = await new TopicReader(context, options).bounds(from.map(({ partition }) => partition));
+  const bounds = await new RandomAccessReader(context, options).bounds(from.map(({ partition }) => partition));
   let arrived = Promise.withResolvers<void>();
   const failures: unknown[] = [];
   const lost = new Set<ConsumedPartitionState>();
@@ -95,13 +95,13 @@ export async function followRecords(
 /** The records at these positions were deleted, or the topic was created again. */
 async function findAgain(
   context: ConsoleContext,
-  options: TopicReaderOptions,
+  options: RandomAccessReaderOptions,
   lost: Set<ConsumedPartitionState>,
 ): Promise<void> {
   if (lost.size === 0) return;
   const partitions = [...lost];
   lost.clear();
-  const bounds = await new TopicReader(context, options).bounds(partitions.map(({ partition }) => partition));
+  const bounds = await new RandomAccessReader(context, options).bounds(partitions.map(({ partition }) => partition));
   for (const state of partitions) state.seek(bounds.get(state.partition)?.start ?? 0);
 }
 

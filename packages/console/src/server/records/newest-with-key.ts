@@ -9,7 +9,7 @@ import { murmur2PartitionForKey, type RawRecord } from "@samsa/client/internals"
 import type { TimeSlice } from "@samsa/env";
 import { BackwardRecordSource } from "./backward-record-source.ts";
 import { fetchBytesPerPartition } from "./open-record-sources.ts";
-import type { PartitionBounds, RecordReader } from "./topic-reader.ts";
+import type { PartitionBounds, RecordReader } from "./random-access-reader.ts";
 
 export interface FoundRecord {
   readonly partition: number;

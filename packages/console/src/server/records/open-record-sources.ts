@@ -2,10 +2,10 @@
 
 import { BackwardRecordSource } from "./backward-record-source.ts";
 import { ForwardRecordSource } from "./forward-record-source.ts";
+import type { RecordReader } from "./random-access-reader.ts";
 import type { PagingDirection } from "./read-page.ts";
 import type { RecordSource } from "./record-source.ts";
 import type { PartitionPosition } from "./to-record-dto.ts";
-import type { RecordReader } from "./topic-reader.ts";
 
 /** The approximate number of buffered bytes for all partitions together. */
 const readyBytesMax = 8 * 1024 * 1024;

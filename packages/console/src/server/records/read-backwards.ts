@@ -4,7 +4,7 @@
  */
 import { iterateCompleteBatches, nextFetchOffset } from "@samsa/client/internals";
 import { recordBatch, timestampType } from "@samsa/protocol/records";
-import type { FetchResult, RecordReader } from "./topic-reader.ts";
+import type { FetchResult, RecordReader } from "./random-access-reader.ts";
 
 export interface BackwardReadOptions {
   readonly reader: Pick<RecordReader, "read">;

@@ -4,7 +4,7 @@
  */
 import { Deadline, iterateCompleteBatches } from "@samsa/client/internals";
 import type { ConsoleContext } from "../context.ts";
-import { type RecordReader, TopicReader } from "./topic-reader.ts";
+import { RandomAccessReader, type RecordReader } from "./random-access-reader.ts";
 
 export interface OffsetRange {
   readonly topic: string;
@@ -32,7 +32,7 @@ const samplesOfLogins = new WeakMap<ConsoleContext, Map<string, Sample>>();
 export async function estimateRecordShares(
   context: ConsoleContext,
   ranges: readonly OffsetRange[],
-  readerOf = (topic: string): RecordReader => new TopicReader(context, { topic, isolation: "read_uncommitted" }),
+  readerOf = (topic: string): RecordReader => new RandomAccessReader(context, { topic, isolation: "read_uncommitted" }),
 ): Promise<ReadonlyMap<string, number>> {
   const samples = samplesOfLogins.get(context) ?? new Map<string, Sample>();
   samplesOfLogins.set(context, samples);

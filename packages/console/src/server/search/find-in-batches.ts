@@ -20,8 +20,8 @@ import {
   timestampType,
   visitRecords,
 } from "@samsa/protocol/records";
+import type { FetchResult } from "../records/random-access-reader.ts";
 import { decodeRecordToJson, prefetchRecordSchemas, prefetchSearchSchemas } from "../records/record-schemas.ts";
-import type { FetchResult } from "../records/topic-reader.ts";
 import { decompressBatchRecords } from "./inflate-batch.ts";
 import type { SearchQuery, TextSearchQuery } from "./query.ts";
 import type { TextPattern } from "./text-pattern.ts";

@@ -5,8 +5,8 @@
 
 import { nextFetchOffset, type RawRecord } from "@samsa/client/internals";
 import type { TimeSlice } from "@samsa/env";
+import type { FetchResult, RecordReader } from "../records/random-access-reader.ts";
 import type { RecordSource } from "../records/record-source.ts";
-import type { FetchResult, RecordReader } from "../records/topic-reader.ts";
 import { findMatchesInBatches } from "./find-in-batches.ts";
 import type { SearchQuery } from "./query.ts";
 

@@ -1,8 +1,8 @@
 /** Searches a range of a topic, the newest records first. */
 
 import { fetchBytesPerPartition } from "../records/open-record-sources.ts";
+import type { RecordReader } from "../records/random-access-reader.ts";
 import type { PartitionPosition } from "../records/to-record-dto.ts";
-import type { RecordReader } from "../records/topic-reader.ts";
 import {
   BackwardSearchMatchSource,
   type BackwardSearchSourceOptions,

@@ -4,9 +4,9 @@ import { type Static, Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
 import { isolationSchema } from "../operations/records/read-records.ts";
 import { fetchBytesPerPartition, openRecordSources } from "../records/open-record-sources.ts";
+import { RandomAccessReader } from "../records/random-access-reader.ts";
 import type { RecordSource } from "../records/record-source.ts";
 import { partitionPositionSchema } from "../records/to-record-dto.ts";
-import { TopicReader } from "../records/topic-reader.ts";
 import { ForwardSearchMatchSource } from "../search/forward-match-source.ts";
 import { compileSearchQuery, hasSearchCriteria, searchQuerySchema } from "../search/query.ts";
 import { searchNewestFirst } from "../search/search-topic.ts";
@@ -40,7 +40,7 @@ export async function openSelectedRecords(
   { topic, from, until = [], newest, isolation, ...query }: RecordSelection,
   signal: AbortSignal,
 ): Promise<SelectedRecords> {
-  const reader = new TopicReader(context, { topic, isolation, signal });
+  const reader = new RandomAccessReader(context, { topic, isolation, signal });
   const turns = new TimeSlice(context.clock, foregroundSliceMs);
   const requested = compileSearchQuery(query, context);
   const starts = new Map(from.map(({ partition, offset }) => [partition, offset]));

@@ -4,7 +4,7 @@
  */
 import { FetchedRecords } from "@samsa/client/internals";
 import { buildControlBatch, buildRecordBatch, type Compression } from "@samsa/protocol/records";
-import type { FetchResult, PartitionBounds, RecordReader } from "../records/topic-reader.ts";
+import type { FetchResult, PartitionBounds, RecordReader } from "../records/random-access-reader.ts";
 
 /** The events of a partition, in order. */
 export type FakeLogEvent =

@@ -5,10 +5,10 @@ import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
 import { findRecord } from "../../records/find-record.ts";
+import { RandomAccessReader } from "../../records/random-access-reader.ts";
 import { decodeRecordToJson, prefetchRecordSchemas } from "../../records/record-schemas.ts";
 import { type RowChangeDto, toRowChangeDto } from "../../records/row-change.ts";
 import { partitionPositionSchema } from "../../records/to-record-dto.ts";
-import { TopicReader } from "../../records/topic-reader.ts";
 import { searchNewestFirst } from "../../search/search-topic.ts";
 
 /** A click on a record must not read a large topic. */
@@ -25,7 +25,7 @@ export const compareRow = defineApiOperation({
     const key = record?.key;
     if (record === undefined || !key) return null;
     const matches = await searchNewestFirst(
-      new TopicReader(context, { topic, isolation: "read_committed" }),
+      new RandomAccessReader(context, { topic, isolation: "read_committed" }),
       { from: [{ partition, offset: offset - searchedOffsetsMax }], until: [{ partition, offset }] },
       {
         query: { texts: [], context: undefined, matches: (_, other) => other.key?.equals(key) === true },

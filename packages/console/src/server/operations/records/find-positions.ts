@@ -2,8 +2,8 @@
 import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
 import { fetchPartitionIds } from "../../records/partitions-of.ts";
+import { RandomAccessReader } from "../../records/random-access-reader.ts";
 import type { PartitionPosition } from "../../records/to-record-dto.ts";
-import { TopicReader } from "../../records/topic-reader.ts";
 import { isolationSchema } from "./read-records.ts";
 
 export const findPositions = defineApiOperation({
@@ -26,7 +26,7 @@ export const findPositions = defineApiOperation({
   }),
   async handle(context, { topic, partitions: given, at, isolation }): Promise<readonly PartitionPosition[]> {
     const partitions = given ?? (await fetchPartitionIds(context, topic));
-    const reader = new TopicReader(context, { topic, isolation });
+    const reader = new RandomAccessReader(context, { topic, isolation });
     const bounds = await reader.bounds(partitions);
     const found = typeof at === "object" && "time" in at ? await reader.offsets(partitions, at.time) : undefined;
     return Array.from(bounds, ([partition, { start, end }]) => {

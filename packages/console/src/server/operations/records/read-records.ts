@@ -2,6 +2,7 @@
 import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
 import { openRecordSources } from "../../records/open-record-sources.ts";
+import { RandomAccessReader } from "../../records/random-access-reader.ts";
 import { readRecordPage } from "../../records/read-page.ts";
 import { prefetchRecordSchemas } from "../../records/record-schemas.ts";
 import {
@@ -10,7 +11,6 @@ import {
   type RecordDto,
   toRecordDto,
 } from "../../records/to-record-dto.ts";
-import { TopicReader } from "../../records/topic-reader.ts";
 import { loadKeyWindows } from "../../records/windowed-keys.ts";
 
 export interface RecordPage {
@@ -36,7 +36,7 @@ export const readRecords = defineApiOperation({
   }),
   needs: ({ topic }) => ({ topic: ["Read", topic] }),
   async handle(context, { topic, from, direction, limit, isolation }): Promise<RecordPage> {
-    const reader = new TopicReader(context, { topic, isolation });
+    const reader = new RandomAccessReader(context, { topic, isolation });
     const sources = await openRecordSources(reader, { from, direction, count: limit });
     const { records, isAtEnd } = await readRecordPage(sources, direction, limit);
     await prefetchRecordSchemas(

@@ -66,7 +66,7 @@ export function emptyReadError(topic: string, partition: number | undefined, off
   );
 }
 
-export class TopicReader {
+export class SourceTopicReader {
   readonly #kafka: Kafka;
   readonly #topic: TableSourceTopic;
   /** The position of each partition that was last read or checked. `isUnchecked` if the leader returned no records. */

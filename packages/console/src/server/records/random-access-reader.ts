@@ -9,7 +9,7 @@ import type { ConsoleContext } from "../context.ts";
 
 export type IsolationLevel = "read_committed" | "read_uncommitted";
 
-export interface TopicReaderOptions {
+export interface RandomAccessReaderOptions {
   readonly topic: string;
   readonly isolation?: IsolationLevel | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -27,16 +27,16 @@ export interface FetchResult extends Pick<FetchOnceResult, "bytes" | "aborted" |
 }
 
 /** The part that paging needs. */
-export type RecordReader = Pick<TopicReader, "bounds" | "read">;
+export type RecordReader = Pick<RandomAccessReader, "bounds" | "read">;
 
 /** The timeout of a request. */
 const responseMsMax = 30_000;
 
-export class TopicReader {
+export class RandomAccessReader {
   readonly #context: ConsoleContext;
-  readonly #options: TopicReaderOptions;
+  readonly #options: RandomAccessReaderOptions;
 
-  constructor(context: ConsoleContext, options: TopicReaderOptions) {
+  constructor(context: ConsoleContext, options: RandomAccessReaderOptions) {
     this.#context = context;
     this.#options = options;
   }
