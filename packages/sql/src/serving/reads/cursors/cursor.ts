@@ -7,7 +7,7 @@
  * pulls rows from its outer input, `orders`, and finds the customers 7 and 9 in them. It then calls `read([[7], [9]])`
  * on its inner input, `customers`, whose scan reads only these two entries.
  *
- * docs/internals/views.md#two-executors explains why there are both cursors and operators.
+ * docs/internals/selects.md#two-executors explains why there are both cursors and operators.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
