@@ -18,13 +18,13 @@ import { freePorts, samsaCommand } from "../../tests/interop/src/targets.ts";
 import { neededAcls } from "./acls.ts";
 import { Report, required } from "./report.ts";
 
-/** The manual of 0.10 named these for a SQL server, instead of one prefix. */
+/** The manual of 0.10 named these for a SQL server, instead of one prefix. An upgrade step adds the topic of commits. */
 const sqlAclsOf010 = [
   ...["TOPIC", "_samsa-sql-SERVICE-statements"].map((name) => `topic:${name}:ALL`),
   ...["topic", "group", "transactional-id"].flatMap((type) =>
     ["VIEW", "CTAS"].map((kind) => `${type}:_samsa-sql-SERVICEquery_${kind}_*:ALL`),
   ),
-  ...["epochs", "status"].flatMap((name) =>
+  ...["epochs", "status", "commits"].flatMap((name) =>
     ["CREATE", "READ", "WRITE"].map((operation) => `topic:_samsa-sql-SERVICEquery_${name}:${operation}`),
   ),
   "transactional-id:_samsa-sql-SERVICEquery_writes-*:WRITE",

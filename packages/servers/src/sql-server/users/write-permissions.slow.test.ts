@@ -65,10 +65,10 @@ async function allow(name: UserName, resourceName: string, ...operations: ("READ
     assert.equal(error, undefined);
 }
 
-async function run(service: SqlService, text: string): Promise<string> {
+async function run(service: SqlService, text: string, settings: object = {}): Promise<string> {
   const rows: unknown[] = [];
-  for await (const batch of (await service.prepare(text, sessionOf())).run([], new AbortController()))
-    rows.push(...batch);
+  const session = sessionOf({ "samsa.sql.dialect": "postgresql", ...settings });
+  for await (const batch of (await service.prepare(text, session)).run([], new AbortController())) rows.push(...batch);
   return rows.join();
 }
 
@@ -186,7 +186,7 @@ test("a plain view needs READ on its tables, both of its author and of its reade
     await assert.rejects(run(ben, text), /User:ben has no permission to READ the topic salaries/);
 });
 
-test("views continue on a server that may not read the topic of commits, whoever has created it", async (context) => {
+test("a server that may not use the topic of commits neither writes nor shows a commit to several partitions", async (context) => {
   const [serviceId, commits] = ["old_", "_samsa-sql-old_query_commits"];
   const principal = "User:narrow";
   for (const name of ["-statements", "query_VIEW_", "query_epochs", "query_status"])
@@ -202,29 +202,34 @@ test("views continue on a server that may not read the topic of commits, whoever
   const narrow = await open("narrow", "narrow:1", warnings, serviceId);
   await run(narrow, "CREATE TABLE items (id int PRIMARY KEY) WITH (PARTITIONS = 2, STORED = false)");
   await run(narrow, "CREATE MATERIALIZED VIEW items_count AS SELECT count(*) AS n FROM items");
-  let count = 0;
-  async function insertAndRead(writer: SqlService): Promise<void> {
-    await run(writer, `INSERT INTO items SELECT n FROM generate_series(${count + 1}, ${count + 10}) n`);
-    count += 10;
-    const hasRows = async () => assert.equal(await run(narrow, "SELECT n FROM items_count"), `${count}`);
-    await context.waitFor(hasRows, { timeout: 30_000 });
-  }
-  const exists = async () => (await admin.admin().topics.describe([commits]))[0]?.error === undefined;
+  const insert = (writer: SqlService, first: number) =>
+    run(writer, `INSERT INTO items SELECT n FROM generate_series(${first}, ${first + 9}) n`);
+  const count = () => run(narrow, "SELECT n FROM items_count");
+  const eventually = (check: () => unknown) => context.waitFor(check, { timeout: 30_000 });
+  const expectCount = (expected: string) => eventually(async () => assert.equal(await count(), expected));
+  const remedy = new RegExp(`own user needs [A-Za-z, ]+ on the topic ${commits}`);
 
-  await insertAndRead(narrow);
-  assert.equal(await exists(), false);
+  await assert.rejects(insert(narrow, 1), remedy);
+  assert.equal(await run(narrow, "INSERT INTO items VALUES (0) RETURNING id"), "0");
+  await expectCount("1");
+
   const privileged = await open("server", "privileged:1", [], serviceId);
-  await context.waitFor(() => insertAndRead(privileged).then(async () => assert(await exists())), { timeout: 60_000 });
+  await insert(privileged, 1);
   await privileged[Symbol.asyncDispose]();
-  await insertAndRead(narrow);
-  // WRITE includes DESCRIBE, so only a fetch would be refused.
-  await allow("narrow", commits, "WRITE");
-  await insertAndRead(narrow);
-  assert.equal(warnings.filter((warning) => warning.includes(`may not read the topic ${commits}`)).length, 1);
-  assert.doesNotMatch(warnings.join("\n"), /cannot advance|cannot be read/);
+  await run(narrow, "INSERT INTO items VALUES (-1)");
+  await eventually(() => assert.match(warnings.join("\n"), /Views cannot advance/));
+  await assert.rejects(
+    run(narrow, "SELECT n FROM items_count", { "samsa.fresh": "on", "samsa.wait.timeout.ms": "3000" }),
+    remedy,
+  );
 
-  await allow("narrow", commits, "READ");
-  await insertAndRead(narrow);
+  await allow("narrow", commits, "READ", "WRITE");
+  await expectCount("12");
+  await insert(narrow, 11);
+  await expectCount("22");
   await admin.admin().acls.delete([{ principal, resourceName: commits, patternType: "PREFIXED" }]);
-  for (const _ of [1, 2]) await insertAndRead(narrow);
+  await assert.rejects(insert(narrow, 21), remedy);
+  await allow("narrow", commits, "READ", "WRITE");
+  await insert(narrow, 21);
+  await expectCount("32");
 });

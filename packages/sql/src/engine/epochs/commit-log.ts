@@ -9,8 +9,8 @@
  * `LogTails` follows the commit log instead of `ReplayedTopic`, because only the log's last records matter.
  *
  * Invariant: a writer records a commit before it ends the transaction, and a server reads the commit log after its
- * sample. So the server knows each commit that is visible in the sample. A server whose ACLs do not cover the commit
- * log samples without this protection.
+ * sample. So the server knows each commit that is visible in the sample. A commit that cannot be recorded is aborted,
+ * and a sample is discarded if the commit log cannot be read.
  */
 
 import { type Kafka, KafkaError } from "@samsa/client";
@@ -33,24 +33,31 @@ const holdMsMax = 45_000;
 const recentOffsets = 1000;
 const pollMs = 2;
 
+export function commitLogDeniedError(topic: string, operations: readonly string[]): KafkaError {
+  return new KafkaError(
+    "TOPIC_AUTHORIZATION_FAILED",
+    `To keep readers from seeing half of a commit, the server's own user needs ${operations.join(", ")} on the topic ${topic}.`,
+  );
+}
+
 export class CommitLog {
   readonly #kafka: Kafka;
   readonly #tails: LogTails;
   readonly #tail: LogTail;
   /** The oldest comes first. */
   #commits: RecordedCommit[] = [];
-  #access: "unknown" | "granted" | "denied" = "unknown";
+  /** The result of the last check of the ACLs. */
+  #access: "unknown" | "granted" | KafkaError = "unknown";
 
-  constructor(kafka: Kafka, topic: string, tails: LogTails, create: () => Promise<void>, onDenied: () => void) {
+  constructor(kafka: Kafka, topic: string, tails: LogTails, create: () => Promise<void>) {
     this.#kafka = kafka;
     this.#tails = tails;
     this.#tail = tails.follow(topic, {
       // A refused fetch would also restart the tails that share its reader.
       prepare: async () => {
-        const isDenied = (await missingTopicOperations(kafka, [topic], ["READ"])).size > 0;
-        if (isDenied && this.#access !== "denied") onDenied();
-        this.#access = isDenied ? "denied" : "granted";
-        if (isDenied) throw new KafkaError("TOPIC_AUTHORIZATION_FAILED", "The server's own user may not read it.");
+        const missing = (await missingTopicOperations(kafka, [topic], ["READ"])).get(topic);
+        this.#access = missing === undefined ? "granted" : commitLogDeniedError(topic, missing);
+        if (this.#access !== "granted") throw this.#access;
         await create();
       },
       recentOffsets,
@@ -73,7 +80,7 @@ export class CommitLog {
     deadline: Deadline,
   ): Promise<TopicEnds> {
     while (this.#access === "unknown") await this.#poll(deadline);
-    if (this.#access === "denied") return new Map();
+    if (this.#access !== "granted") throw this.#access;
     const written = await this.#readToEnd(topics, deadline);
     this.#forgetExpired();
     this.#commits = this.#commits.filter(({ parts }) => last === undefined || !hasBegun(parts, last));

@@ -32,7 +32,7 @@ import {
 import { Mutex } from "../topics/mutex.ts";
 import { type Epoch, isPartOf, type OutdatedColumns, rankOf } from "../views/task/barriers.ts";
 import { smallSegments } from "../views/task/shared-store.ts";
-import { CommitLog, type CommitParts } from "./commit-log.ts";
+import { CommitLog, type CommitParts, commitLogDeniedError } from "./commit-log.ts";
 import { EpochBreaks } from "./epoch-breaks.ts";
 import type { ClockSample } from "./epoch-clock.ts";
 import { partialEpochsMax } from "./epoch-pacing.ts";
@@ -83,8 +83,6 @@ export class EpochLog {
   onEpoch: (epoch: Epoch) => void = () => {};
   /** Called with the views that have live queries on a server without their tasks. */
   onNotice: (topics: readonly string[]) => void = () => {};
-  /** Called when this server finds that it may not read the commit log. */
-  onCommitsDenied: () => void = () => {};
   /** Called with the metadata of each sample. The sample waits for the returned promise. */
   onMetadata: (topics: readonly TopicInfo[]) => Promise<unknown> | undefined = () => undefined;
   /** Whether no other server is known to run. */
@@ -298,8 +296,9 @@ export class EpochLog {
       const lowered = await this.#commits?.holdBack(ends, undefined, topics, deadline);
       for (const [topic, lower] of lowered ?? []) ends.set(topic, lower);
     } catch (error) {
-      // The statement continues without the commit log, as a commit does in `ServiceEpochs.recordCommit`.
-      ignoreKafkaError(error);
+      if (!KafkaError.is(error) || isDenial(error)) throw error;
+      // Without the commit log, any of these ends can have half of a commit.
+      return new Map();
     }
     // The commit log forgets the commits that an epoch contains, so no end may be below the newest epoch.
     const newest = this.recent.at(-1)?.ends;
@@ -321,7 +320,11 @@ export class EpochLog {
       throw error;
     });
     await this.#marking;
-    await this.#commitsProducer.send(this.#commitsTopic, { partition: 0, value: JSON.stringify({ parts }) });
+    try {
+      await this.#commitsProducer.send(this.#commitsTopic, { partition: 0, value: JSON.stringify({ parts }) });
+    } catch (error) {
+      throw isDenial(error) ? commitLogDeniedError(this.#commitsTopic, ["WRITE"]) : error;
+    }
   }
 
   /** An unsent epoch does not matter. */
@@ -366,7 +369,7 @@ export class EpochLog {
     const topic = this.#commitsTopic;
     // The mark would send all servers to a topic that they may not use.
     const missing = (await missingTopicOperations(this.#kafka, [topic], ["READ", "WRITE"])).get(topic);
-    if (missing !== undefined) throw new Error(`The server's own user lacks ${missing.join(", ")} on it.`);
+    if (missing !== undefined) throw commitLogDeniedError(topic, missing);
     await ensureInternalTopic(this.#kafka, topic, configs);
     // The mark also invalidates the samples that are under way.
     await this.#producer.send(this.tail.topic, { partition: 0, value: JSON.stringify(commitLogMark) });
@@ -403,7 +406,7 @@ export class EpochLog {
     if (Array.isArray(json.live)) this.onNotice(json.live);
     if (this.#commits === undefined && json.hasCommitLog === true) {
       const create = (): Promise<void> => ensureInternalTopic(this.#kafka, this.#commitsTopic, configs);
-      this.#commits = new CommitLog(this.#kafka, this.#commitsTopic, this.#tails, create, this.onCommitsDenied);
+      this.#commits = new CommitLog(this.#kafka, this.#commitsTopic, this.#tails, create);
     }
     const epoch = decodeEpoch(json, offset);
     if (epoch === undefined) return;
@@ -462,6 +465,8 @@ function decodeEnds(json: {
     outdatedColumns: new Map(partial.map(([topic, { outdatedColumns }]) => [topic, outdatedColumns])),
   };
 }
+
+const isDenial = (error: unknown): boolean => KafkaError.is(error) && error.code === "TOPIC_AUTHORIZATION_FAILED";
 
 function ignoreKafkaError(error: unknown): undefined {
   if (!KafkaError.is(error)) throw error;

@@ -18,7 +18,7 @@ import {
   type TopicEnds,
   type ViewProgress,
 } from "@samsa/client/internals";
-import { type Clock, type Logger, messageOf } from "@samsa/env";
+import type { Clock, Logger } from "@samsa/env";
 import { type DataSource, kindInWords } from "../../language/sources/source.ts";
 import { Mutex } from "../topics/mutex.ts";
 import { type Epoch, type EpochEnds, fitsEpoch, stepsAt } from "../views/task/barriers.ts";
@@ -70,8 +70,6 @@ export class ServiceEpochs {
   readonly #closing = new AbortController();
   readonly #waiters = new Set<() => void>();
   #opened: { readonly log: EpochLog; readonly writer: EpochWriter } | undefined;
-  /** How the last attempt to record a commit has ended. */
-  #commitLogState: "working" | "failing" = "working";
 
   /** `prefix` begins the names of the service's topics. */
   constructor(kafka: Kafka, prefix: string, logger: Logger, nowMs: () => number) {
@@ -159,7 +157,7 @@ export class ServiceEpochs {
       throw deadline.endError(`reading the topic ${this.topic}`);
   }
 
-  /** Records a commit in the commit log, so that no epoch splits it. Never rejects, because the write matters more. */
+  /** Records a commit in the commit log, so that no epoch splits it. After an error, the commit must be aborted. */
   async recordCommit(all: CommitParts, recordCount: number): Promise<void> {
     // In a shared table, another transaction can begin between the records of one partition.
     const partsMin = all.reduce((sum, [, , first, end]) => sum + end - first, 0) > recordCount ? 1 : 2;
@@ -167,24 +165,8 @@ export class ServiceEpochs {
     const topics = this.#sourceTopics;
     const parts = all.filter(([topic]) => topics.has(topic));
     if (parts.length < partsMin) return;
-    const recording = this.log.recordCommit(parts).then(() => {
-      this.#commitLogState = "working";
-    });
-    try {
-      // While the topic fails, only the first commit waits for it.
-      const deadline = new Deadline(
-        this.#clock,
-        this.#commitLogState === "failing" ? 0 : recordTimeoutMs,
-        this.#closing.signal,
-      );
-      await deadline.within(recording, "no broker responded");
-    } catch (error) {
-      if (this.#commitLogState === "working" && !this.#closing.signal.aborted)
-        this.#logger.warn(
-          `A view can take a commit in two steps while the topic ${this.#commitsTopic} is not written: ${messageOf(error)}`,
-        );
-      this.#commitLogState = "failing";
-    }
+    const deadline = new Deadline(this.#clock, recordTimeoutMs, this.#closing.signal);
+    await deadline.within(this.log.recordCommit(parts), `the topic ${this.#commitsTopic} was not written`);
   }
 
   /** Returns the steps of the newest epoch that all views have published. `others` adds epochs that the log lacks. */
@@ -285,10 +267,6 @@ export class ServiceEpochs {
     log.isAlone = () => [...this.versions].some(({ running }) => running.tableSet?.isAlone);
     log.onNotice = pacing.noticed;
     log.onMetadata = this.sourceIds.check;
-    log.onCommitsDenied = () =>
-      this.#logger.warn(
-        `A view can take a commit in two steps while the server's own user may not read the topic ${this.#commitsTopic}.`,
-      );
     log.isNeeded = (epoch) => this.hasLaggingView((last) => last.epoch <= epoch.number && fitsEpoch(last, epoch));
     const writer = new EpochWriter({
       ...{ log, pacing, boundaries, world: kafka.cluster.world, logger: this.#logger, signal: this.#closing.signal },
