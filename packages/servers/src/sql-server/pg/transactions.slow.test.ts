@@ -107,11 +107,19 @@ test("a transaction gives the name of an index that it has dropped to a new one"
   assert.equal(await run("INSERT INTO slots VALUES (3, 1, 2)"), "E:23505");
 });
 
-test("a table with rows is not dropped and filled again in one transaction, and both remedies work", async () => {
+test("a table whose rows the transaction has read is not dropped and filled again, and both remedies work", async () => {
   await run("CREATE TABLE colours (name text); INSERT INTO colours VALUES ('red')");
-  const again = "DROP TABLE colours; CREATE TABLE colours (name text)";
-  for (const begin of ["", "BEGIN;"]) {
-    assert.equal(await run(`${begin} ${again}; INSERT INTO colours VALUES ('blue')`), "E:0A000");
+  await run("CREATE MATERIALIZED VIEW shades AS SELECT upper(name) FROM colours");
+  const again = "DROP TABLE colours CASCADE; CREATE TABLE colours (name text)";
+  for (const read of [
+    "SELECT * FROM colours",
+    "SELECT * FROM shades",
+    "COPY colours TO STDOUT",
+    "DELETE FROM colours RETURNING name",
+    "CREATE TABLE kept (name text); INSERT INTO kept SELECT * FROM colours",
+  ]) {
+    await run(`BEGIN; ${read}`);
+    assert.equal(await run(`${again}; INSERT INTO colours VALUES ('red')`), "E:0A000", read);
     assert.match(String(client.reports), /Use TRUNCATE/);
     await run("ROLLBACK");
     assert.equal(await run("SELECT * FROM colours", other), "red");
@@ -124,15 +132,14 @@ test("a table with rows is not dropped and filled again in one transaction, and 
   assert.equal(await run(seeding), "pink");
 });
 
-test("a transaction fills the tables whose CREATE waits for its COMMIT", async () => {
-  const schema = (name: string): string => `
+test("a seed script runs again, and others read the former rows until its COMMIT", async () => {
+  const seed = (name: string): string => `
     DROP TABLE IF EXISTS books, authors;
     DROP TYPE IF EXISTS genre;
     CREATE TYPE genre AS ENUM ('novel', '${name}');
     CREATE TABLE authors (id serial PRIMARY KEY, name text UNIQUE);
     CREATE TABLE books (author int REFERENCES authors ON DELETE CASCADE, genre genre);
-    CREATE INDEX ON books (author)`;
-  const seed = (name: string): string => `${schema(name)};
+    CREATE INDEX ON books (author);
     INSERT INTO authors (name) VALUES ('${name}'), ('gone');
     INSERT INTO authors VALUES (3, 'third');
     INSERT INTO authors (name) VALUES ('last');
@@ -141,9 +148,9 @@ test("a transaction fills the tables whose CREATE waits for its COMMIT", async (
     UPDATE authors SET name = 'next' WHERE id = 4;
     SELECT setval('authors_id_seq', 20)`;
   const read = "SELECT concat(id, name, genre) FROM authors JOIN books ON author = id ORDER BY id";
-  assert.equal(await run(schema("a")), "");
+  assert.equal(await run(seed("a")), "20");
   assert.equal(await run(`BEGIN; ${seed("b")}; ${read}`), "20 1bb 3thirdb 4nextb");
-  assert.equal(await run(read, other), "");
+  assert.equal(await run(read, other), "1aa 3thirda 4nexta");
   const refused = {
     "INSERT INTO authors VALUES (1)": "E:23505",
     "INSERT INTO authors (name) VALUES ('next')": "E:23505",
@@ -158,11 +165,19 @@ test("a transaction fills the tables whose CREATE waits for its COMMIT", async (
   assert.equal(await run(read, other), "1bb 3thirdb 4nextb");
   assert.equal(await run("INSERT INTO authors (name) VALUES ('new') RETURNING id", other), "21");
   const further = "CREATE TABLE prizes (author int REFERENCES authors DEFERRABLE INITIALLY DEFERRED)";
-  assert.equal(await run(schema("b")), "");
   assert.equal(await run(`${seed("c")}; ${further}; INSERT INTO prizes VALUES (2)`), "20 E:23503");
-  assert.equal(await run(read), "");
+  assert.equal(await run(read), "1bb 3thirdb 4nextb");
   assert.equal(await run(`${seed("c")}; ${further}; INSERT INTO prizes VALUES (1)`), "20");
   assert.equal(await run(`${read}; SELECT * FROM prizes`, other), "1cc 3thirdc 4nextc 1");
+});
+
+test("rows do not move into a table that COMMIT has yet to create", async () => {
+  await run("CREATE TABLE staged (n int); CREATE TABLE loaded (n int); INSERT INTO staged VALUES (1)");
+  const load = "DROP TABLE loaded; CREATE TABLE loaded (n int); INSERT INTO loaded SELECT * FROM staged";
+  for (const emptying of ["TRUNCATE staged", "DELETE FROM staged WHERE n = 1"])
+    assert.equal(await run(`${load}; ${emptying}`), "E:0A000");
+  assert.equal(await run(`${load}; COMMIT; TRUNCATE staged; SELECT * FROM loaded`), "1");
+  assert.equal(await run(`DELETE FROM staged; INSERT INTO staged VALUES (2); ${load}; SELECT * FROM loaded`), "2");
 });
 
 test("a table is rebuilt through a second one, with a parent that stays", async () => {

@@ -30,7 +30,12 @@ import { needsCommit, withPlannedCatalogue } from "../sessions/planned-catalogue
 import { admitRepeatableRead } from "../sessions/repeatable-read.ts";
 import { createRowErrorLog } from "../sessions/row-error-log.ts";
 import { changeDriverSetting } from "../sessions/session-settings.ts";
-import { requireUsableSession, type SessionTransaction, stateOfSession } from "../sessions/session-state.ts";
+import {
+  noteReadSources,
+  requireUsableSession,
+  type SessionTransaction,
+  stateOfSession,
+} from "../sessions/session-state.ts";
 import { lockWaitOf, type WriteContext } from "../sessions/write-owner.ts";
 import { restartSequence } from "../statements/restart-sequence.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
@@ -175,6 +180,7 @@ export class PreparedSelect implements PreparedStatement {
         await requirePermissions(user, { reads: select.sources.map(({ topic }) => topic) });
         plan.checkedMs = clock.monotonicMs();
       }
+      noteReadSources(this.#context.session, select.sources);
       let faults: SourceFault[] | undefined;
       if (transaction?.isolation === "repeatable read" && select.sources.length > 0)
         faults = await admitRepeatableRead(transaction, select, this.#context, options);

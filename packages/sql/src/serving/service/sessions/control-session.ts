@@ -68,6 +68,7 @@ export function beginTransaction({ session, memory, state }: WriteContext, isola
     undos: [],
     deferred: undefined,
     created: new Set(),
+    readTopics: new Set(),
   };
   stateOfSession(session).transaction = transaction;
   addSavepoint(undefined, transaction, session);

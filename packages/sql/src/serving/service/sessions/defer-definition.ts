@@ -26,8 +26,14 @@ import { uncommittedTopicOf } from "../../../language/sources/uncommitted-tables
 import { isDestructive } from "../../../language/statements/postgresql/session-control.ts";
 import { lockAndCheck, planAddition, restsOnOwnRows } from "../constraints/add-constraints.ts";
 import type { CatalogueAndQueries } from "../visible-state.ts";
+import { upstreamTopics } from "./own-writes.ts";
 import { applyDeferred, changedNames, waitingSourcesOf } from "./planned-catalogue.ts";
-import { type DeferredDefinition, stateOfSession, type UncommittedTable } from "./session-state.ts";
+import {
+  type DeferredDefinition,
+  type SessionTransaction,
+  stateOfSession,
+  type UncommittedTable,
+} from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
 /** These keep the topic of each table that they change. */
@@ -57,7 +63,7 @@ export async function deferDefinition(
   const { session, kafka } = context;
   const { transaction } = stateOfSession(session);
   if (transaction === undefined) return undefined;
-  const { deferred = [], pending, created } = transaction;
+  const { deferred = [], pending, created, readTopics } = transaction;
   const properties = new Map(session.properties);
   const outcomeOf = (catalogue: Catalogue, hasRecords: boolean): StatementOutcome => {
     const options = state.applyOptions(properties);
@@ -103,7 +109,7 @@ export async function deferDefinition(
   // At COMMIT, a violation would come after the rows and the earlier definitions.
   if (addition !== undefined) await lockAndCheck(addition);
   const addsConstraints = addition !== undefined;
-  const newTable = await newTableOf(statement, outcome, deferred.length, { committed, kafka });
+  const newTable = await newTableOf(statement, outcome, deferred.length, { committed, kafka, readTopics });
   transaction.deferred = [...deferred, { apply, run, addsConstraints, newTable, unusable: isUsable ? [] : redefined }];
   return outcome.message;
 }
@@ -113,13 +119,25 @@ async function newTableOf(
   statement: CatalogueStatement,
   { catalogue, newTopic }: StatementOutcome,
   number: number,
-  { committed, kafka }: Pick<WriteContext, "kafka"> & { readonly committed: Catalogue },
+  {
+    committed,
+    kafka,
+    readTopics,
+  }: Pick<WriteContext, "kafka"> & Pick<SessionTransaction, "readTopics"> & { readonly committed: Catalogue },
 ): Promise<UncommittedTable | undefined> {
   const table = statement.type === "create source" ? catalogue.sources.get(statement.name.name) : undefined;
   if (table?.kind !== "TABLE" || newTopic?.isAdopted !== false || !hasJsonFields(table)) return undefined;
   const former = committed.sources.get(table.name);
-  const replacesRows = former !== undefined && (await hasRecords(kafka, former.topic));
-  return { name: table.name, topic: uncommittedTopicOf(table.topic, number), highest: new Map(), replacesRows };
+  const read = [
+    ...readTopics,
+    ...upstreamTopics(
+      Array.from(readTopics, (topic) => ({ topic })),
+      committed,
+    ),
+  ];
+  const replacesReadRows =
+    former !== undefined && read.includes(former.topic) && (await hasRecords(kafka, former.topic));
+  return { name: table.name, topic: uncommittedTopicOf(table.topic, number), highest: new Map(), replacesReadRows };
 }
 
 /** For a DROP of several names, the outcome is that of the last. */

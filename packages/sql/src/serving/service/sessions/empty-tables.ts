@@ -24,7 +24,12 @@ import { lockTables } from "../constraints/whole-tables.ts";
 import { type TableAccess, withCurrentRows, withLockedTable } from "../copy/whole-table.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
 import { executeWrite, type WriteOptions, type WriteResult } from "./execute-write.ts";
-import { needsCommitError, plannedCatalogueOf, requireUsableSources } from "./planned-catalogue.ts";
+import {
+  needsCommitError,
+  plannedCatalogueOf,
+  requireNoMoveToUncommitted,
+  requireUsableSources,
+} from "./planned-catalogue.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
 import { withTransaction } from "./whole-transactions.ts";
 import { leaseWaitOf, type WriteContext, withOwner } from "./write-owner.ts";
@@ -40,9 +45,12 @@ export async function executeWriteStatement(
   options: WriteOptions,
 ): Promise<WriteResult> {
   const { action, returning } = statement;
-  requireUsableSources([plan, ...(plan.others ?? [])].map(({ source }) => source));
-  if ((action.command !== "DELETE" && action.command !== "TRUNCATE") || (action.where ?? action.from ?? returning))
+  const targets = [plan, ...(plan.others ?? [])].map(({ source }) => source);
+  requireUsableSources(targets);
+  if (action.command !== "DELETE" && action.command !== "TRUNCATE")
     return executeWrite(statement, plan, context, options);
+  requireNoMoveToUncommitted(targets, context.session);
+  if (action.where ?? action.from ?? returning) return executeWrite(statement, plan, context, options);
   // Each row needs the actions of its foreign keys.
   if (action.command === "DELETE" && isReferenced(plan.source)) return executeWrite(statement, plan, context, options);
   const { session, user } = context;

@@ -51,7 +51,7 @@ import { commitLoads } from "./commit-loads.ts";
 import { awaitOwnWrites, ownRowsOptions } from "./own-writes.ts";
 import { committedSourceOf, refilledTableError, uncommittedTableOf } from "./planned-catalogue.ts";
 import { createRowErrorLog } from "./row-error-log.ts";
-import { requireWritableSession, stateOfSession } from "./session-state.ts";
+import { noteReadSources, requireWritableSession, stateOfSession } from "./session-state.ts";
 import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withOwner } from "./write-owner.ts";
 
 export interface WriteOptions {
@@ -98,6 +98,7 @@ export async function executeWrite(
   const { command } = statement.action;
   let plan = given;
   requireWritableSession(session);
+  if (plan.columns !== undefined && command !== "INSERT") noteReadSources(session, [plan.source]);
   const state = stateOfSession(session);
   const pending = state.transaction?.pending ?? new PendingWrites(memory.openAccount());
   const isImplicit = state.transaction === undefined;
@@ -215,7 +216,7 @@ async function addRecords(
   );
   const rows = (await runInSlices(sorting, world.clock)).map(({ key }) => key);
   const uncommitted = uncommittedTableOf(source, session);
-  if (uncommitted?.replacesRows && written.length > 0) throw refilledTableError(uncommitted);
+  if (uncommitted?.replacesReadRows && written.length > 0) throw refilledTableError(uncommitted);
   if (!uncommitted && !(await lease.lock(rows, lockWaitOf(session, options.signal)))) throw new ReadOutdated();
   // A row that it has waited for can have a field that the plan would not write back.
   const committed = committedSourceOf(source);
@@ -409,6 +410,10 @@ async function* rowsFor(
       yield* rows;
   else {
     const { select } = request;
+    noteReadSources(
+      session,
+      sources.filter((source) => source !== target),
+    );
     const current = options.ownTables?.among(sources);
     const others = sources.filter((source) => source !== target && !current?.includes(source));
     await awaitOwnWrites(others, context, options);

@@ -124,7 +124,7 @@ function keysOf(lookups: readonly LookupKey[] | undefined): Row[] | undefined {
 }
 
 /** The topics from which queries compute the sources, directly or not. */
-function upstreamTopics(given: readonly Pick<DataSource, "topic">[], { sources, queries }: Catalogue): string[] {
+export function upstreamTopics(given: readonly Pick<DataSource, "topic">[], { sources, queries }: Catalogue): string[] {
   const own = new Set(given.map(({ topic }) => topic));
   const all = new Set(own);
   for (const topic of all)

@@ -10,6 +10,7 @@ import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
+import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import type { Session } from "../engine.ts";
 import type { CatalogueAndQueries } from "../visible-state.ts";
 import { type DeferredDefinition, stateOfSession, type UncommittedTable } from "./session-state.ts";
@@ -63,11 +64,23 @@ export function uncommittedTableOf({ topic }: DataSource, session: Session): Unc
   return deferred?.find(({ newTable }) => newTable?.topic === topic)?.newTable;
 }
 
-/** COMMIT would drop the former rows before it writes the new ones. Readers would find none in between, also after a crash. */
+/** COMMIT would drop the former rows before it writes the new ones. A failure in between would lose those that are carried over. */
 export function refilledTableError({ name }: UncommittedTable): Error {
   return conditionError(
     "feature_not_supported",
-    `${defaultSpelling(name)} cannot be dropped, created again and filled in one transaction. Use TRUNCATE and ALTER TABLE to replace its rows atomically, or put a COMMIT before this statement.`,
+    `${defaultSpelling(name)} cannot be read, dropped, created again and filled in one transaction, because a failed COMMIT could lose its rows. Use TRUNCATE and ALTER TABLE to replace its rows atomically, or put a COMMIT before this statement.`,
+  );
+}
+
+/** COMMIT deletes rows before it creates and fills a table, so a failure in between would lose the rows that move there. */
+export function requireNoMoveToUncommitted(emptied: readonly DataSource[], session: Session): void {
+  const { transaction } = stateOfSession(session);
+  const origin = emptied.find((source) => !isUncommitted(source) && transaction?.readTopics.has(source.topic));
+  const target = origin && transaction?.pending.sources.values().find(isUncommitted);
+  if (origin === undefined || target === undefined) return;
+  throw conditionError(
+    "feature_not_supported",
+    `Rows cannot move from ${defaultSpelling(origin.name)} to ${defaultSpelling(target.name)} in this transaction, because the new table is created at COMMIT, and a failure could lose them. Put a COMMIT before this statement.`,
   );
 }
 

@@ -30,8 +30,8 @@ export interface UncommittedTable {
   readonly topic: string;
   /** By the names of its serial columns, the highest numbers that it has given out. */
   readonly highest: Map<string, bigint>;
-  /** The transaction has dropped a table of that name with rows. */
-  readonly replacesRows: boolean;
+  /** The transaction has read rows of a table with that name, and has then dropped the table. */
+  readonly replacesReadRows: boolean;
 }
 
 /** Takes back something that a definition has added at once. */
@@ -71,6 +71,8 @@ export interface SessionTransaction {
   deferred: readonly DeferredDefinition[] | undefined;
   /** The names of what it has created since its last savepoint. */
   readonly created: Set<string>;
+  /** The topics whose rows it has returned or copied, also before a rollback to a savepoint. */
+  readonly readTopics: Set<string>;
 }
 
 interface SessionState {
@@ -98,6 +100,11 @@ export function stateOfSession(session: Session): SessionState {
     states.set(session, state);
   }
   return state;
+}
+
+export function noteReadSources(session: Session, sources: readonly { readonly topic: string }[]): void {
+  const transaction = states.get(session)?.transaction;
+  if (transaction !== undefined) for (const { topic } of sources) transaction.readTopics.add(topic);
 }
 
 /** As in PostgreSQL's ReadyForQuery: idle, in a transaction, or in a failed one. */
