@@ -30,6 +30,27 @@ test("a plain view keeps its columns, and a materialized view keeps its query un
   assert.equal(await run("REFRESH MATERIALIZED VIEW kept; SELECT n FROM kept"), "12");
 });
 
+test("a time in a plain view has the zone of its author, also in the bounds of an index", async () => {
+  await run(`CREATE TABLE visits (id int PRIMARY KEY, at timestamptz, note text); CREATE INDEX ON visits (at);
+    INSERT INTO visits VALUES (1, '2025-12-31 22:30Z', ''), (2, '2025-12-31 23:30Z', '2026-01-01'), (3, '2026-01-01 00:30Z', '')`);
+  const cases = [
+    ["UTC", "at >= '2026-01-01'", "3"],
+    ["Europe/Oslo", "at >= '2026-01-01'", "2 3"],
+    ["Europe/Oslo", "at BETWEEN '2026-01-01' AND '2026-01-01 01:00'", "2"],
+    ["Europe/Oslo", "at = '2026-01-01 00:30'", "2"],
+    ["Europe/Oslo", "at IN ('2026-01-01 00:30', '2025-12-31 22:30Z')", "1 2"],
+    ["Europe/Oslo", "NOT at > timestamptz '2026-01-01 00:00:00.000001'", "1"],
+    ["Europe/Oslo", "note = '2026-01-01' AND at::timestamp < '2027-01-01'", "2"],
+  ];
+  for (const [number, [zone, condition, ids]] of cases.entries()) {
+    await run(`SET TIME ZONE '${zone}'; CREATE VIEW visits_${number} AS SELECT id FROM visits WHERE ${condition}`);
+    for (const reader of ["Europe/Oslo", "Asia/Tokyo", "UTC"])
+      assert.equal(await run(`SET TIME ZONE '${reader}'; SELECT * FROM visits_${number} ORDER BY 1`), ids, condition);
+  }
+  await run("CREATE MATERIALIZED VIEW this_year AS SELECT count(*) FROM visits_1");
+  assert.equal(await run("SELECT * FROM this_year"), "2");
+});
+
 test("a plain view refuses writes, and whatever would break it", async () => {
   await run("CREATE TABLE u (a int, b int); CREATE VIEW v AS SELECT a FROM u; CREATE VIEW w AS SELECT * FROM v");
   await run("CREATE MATERIALIZED VIEW m AS SELECT count(*) FROM w");

@@ -166,7 +166,7 @@ function applyByType(
         ? replaceView(statement, catalogue, options, contextOfStatement)
         : createView(statement, catalogue, context, options);
     case "create plain view":
-      return createPlainView(statement, catalogue, (each) => contextOfPlainViews(each, options));
+      return createPlainView(statement, catalogue, contextOfPlainViews(catalogue, options), options);
     case "refresh view":
       return replaceView(statement, catalogue, options, contextOfStatement);
     case "alter source":

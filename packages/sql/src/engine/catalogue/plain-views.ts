@@ -7,11 +7,14 @@ import { StatementError } from "../../common/statement-error.ts";
 import type { CreatePlainView, KnownColumn, PlainView } from "../../language/planning/plain-view.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { matchingName } from "../../language/postgresql/binding/scope.ts";
+import { withLiteralOffsets } from "../../language/postgresql/literal-offsets.ts";
 import { planStandardQuery } from "../../language/postgresql/plan-query.ts";
+import { versionOf } from "../../language/settings/statement-version.ts";
+import { timeZoneOf } from "../../language/settings/time-zone.ts";
 import type { DropSource } from "../../language/statements/change-source.ts";
 import type { TableChange } from "../../language/statements/postgresql/alter-table.ts";
 import { type Catalogue, findSource, tryFindSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
-import type { CatalogueStatement, StatementOutcome } from "./catalogue-statement.ts";
+import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from "./catalogue-statement.ts";
 import { dropSource } from "./change-source.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
 
@@ -35,14 +38,23 @@ function materializedReadersOf(name: string, { queries }: Catalogue): string[] {
   return [...new Set(readers.map(({ into }) => into))];
 }
 
-export function createPlainView(create: CreatePlainView, catalogue: Catalogue, contextOf: ContextOf): StatementOutcome {
+export function createPlainView(
+  create: CreatePlainView,
+  catalogue: Catalogue,
+  context: PlanContext,
+  options: ApplyStatementOptions,
+): StatementOutcome {
   const { name } = create;
   const { plainViews = new Map<string, PlainView>() } = catalogue;
   const old = plainViews.get(name.name);
   if (tryFindSource(name, catalogue) !== undefined || (old !== undefined && !create.isReplacing))
     throw new StatementError(name, `${name.written} already exists.`, "duplicate_table");
   const draft: PlainView = { create, reads: new Map(), columns: [], principal: old?.principal };
-  const view = { ...draft, columns: columnsOf(draft, contextOf(catalogue)) };
+  const columns = columnsOf(draft, context);
+  const { properties } = options;
+  const ofAuthor = { ...context, timeZone: timeZoneOf(properties), hasOwnZone: properties.has("timezone") };
+  const query = versionOf(options).addsLiteralOffsets ? withLiteralOffsets(create, ofAuthor) : create.query;
+  const view = { ...draft, create: query === create.query ? create : { ...create, query }, columns };
   const textOf = ({ create: { queryText }, columns, reads }: PlainView): string =>
     JSON.stringify([queryText, columns, [...reads.values()].flat().filter((each) => each.name !== each.inView.name)]);
   if (old !== undefined && textOf(old) === textOf(view))

@@ -55,6 +55,8 @@ const version1 = {
   storesTables: false,
   /** A new view, and a new table or stream in JSON, keep the trailing zeros of each `numeric`. */
   keepsScales: false,
+  /** Otherwise a `timestamptz` literal of a plain view has the zone of each reader. */
+  addsLiteralOffsets: false,
   /** The settings whose default for a persistent query is not that of `sessionSettings`. */
   queryDefaults: { "processing.guarantee": "at_least_once", "samsa.watermarks": "false" } as Record<string, string>,
   /** Otherwise its constraints have no effect, apart from the PRIMARY KEY and NOT NULL. */
@@ -106,6 +108,7 @@ const version6: StatementVersion = {
   ...version4,
   storesTables: true,
   keepsScales: true,
+  addsLiteralOffsets: true,
   queryDefaults: { "auto.offset.reset": "earliest" },
   hasStandardStreamQueries: true,
   groupsEqualValues: true,

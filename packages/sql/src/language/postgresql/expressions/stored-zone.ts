@@ -15,9 +15,9 @@ import { constantOf, strict } from "./evaluation.ts";
 import { findZone, instantOf, localTimeOf } from "./times.ts";
 import { isLocal, types } from "./types.ts";
 
-const isInstant = (type: SqlType | null): boolean =>
+export const isInstant = (type: SqlType | null): boolean =>
   type?.kind === "ARRAY" ? isInstant(type.items) : type?.kind === "TIMESTAMP" && type.variant !== "local";
-const lacksZone = (text: SqlValue | undefined): boolean =>
+export const lacksZone = (text: SqlValue | undefined): boolean =>
   typeof text === "string" && /^ *\d{4}[-/\d]+(?:[T ]+[\d:.]+(?: ?[ap]m)?)? *$/i.test(text);
 
 /** Moves a value between an instant and the zone's local time, if a cast to that type needs it. */
