@@ -76,7 +76,7 @@ export function refilledTableError({ name }: UncommittedTable): Error {
 export function requireNoMoveToUncommitted(emptied: readonly DataSource[], session: Session): void {
   const { transaction } = stateOfSession(session);
   const origin = emptied.find((source) => !isUncommitted(source) && transaction?.readTopics.has(source.topic));
-  const target = origin && transaction?.pending.sources.values().find(isUncommitted);
+  const target = origin && [...(transaction?.pending.sources.values() ?? [])].find(isUncommitted);
   if (origin === undefined || target === undefined) return;
   throw conditionError(
     "feature_not_supported",
