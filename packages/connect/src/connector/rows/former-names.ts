@@ -17,6 +17,6 @@ export function formerNamesOfField({ parameters }: SchemaField): string[] {
 export interface ReadersByName {
   /** Returns those of the topics that a sink or an Iceberg table copies. */
   findCopied(topics: readonly string[]): Promise<string[]>;
-  /** It costs a request for each group of the cluster. */
-  hasConsumerGroup(topic: string): Promise<boolean>;
+  /** Returns those of the topics in which a consumer group has offsets. It costs a request for each group of the cluster. */
+  findConsumed(topics: readonly string[]): Promise<string[]>;
 }

@@ -13,12 +13,13 @@ export function createReadersByName(setup: WorkerContext): ReadersByName {
       const copies = await listCopyNames(setup, topics);
       return topics.filter((_, at) => copies[at]?.length);
     },
-    async hasConsumerGroup(topic) {
+    async findConsumed(topics) {
+      const consumed = new Set<string>();
       for (const { groupId } of await kafka.admin().groups.list()) {
         if (groupId.startsWith(sqlGroupPrefix)) continue;
-        if ((await fetchGroupOffsets(kafka, groupId)).some((each) => each.topic === topic)) return true;
+        for (const { topic } of await fetchGroupOffsets(kafka, groupId)) consumed.add(topic);
       }
-      return false;
+      return topics.filter((topic) => consumed.has(topic));
     },
   };
 }

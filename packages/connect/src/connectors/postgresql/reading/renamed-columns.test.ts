@@ -9,7 +9,7 @@ function openTable(first: string) {
   const readers = { isCopied: false, hasGroup: async () => false };
   const renames = new RenamedColumns({
     findCopied: async (topics) => (readers.isCopied ? [...topics] : []),
-    hasConsumerGroup: () => readers.hasGroup(),
+    findConsumed: async (topics) => ((await readers.hasGroup()) ? [...topics] : []),
   });
   const marksOf = (names: string, earlier: TableFingerprint["columns"] = []): TableFingerprint["columns"] =>
     names.split(" ").flatMap((name, at) => {
@@ -86,4 +86,19 @@ test("groups that cannot be listed, and records that have the new name without t
   first.readers.hasGroup = () => Promise.reject(new Error("no coordinator"));
   second.renames.formerNamesOf("t", "b");
   for (const { alter } of [first, second]) assert.equal(await alter("id b"), "id a>b, snapshot of b");
+});
+
+test("a consumer group that begins later gets one snapshot, and a search that fails or hangs delays no survey", async () => {
+  const { alter, readers } = openTable("id a");
+  await alter("id b");
+  const countSnapshots = async (hasGroup: typeof readers.hasGroup): Promise<number> => {
+    readers.hasGroup = hasGroup;
+    let count = 0;
+    for (let survey = 0; survey < 30; survey++) if (/snapshot/.test(await alter("id b"))) count++;
+    return count;
+  };
+  assert.equal(await countSnapshots(async () => false), 0);
+  assert.equal(await countSnapshots(() => Promise.reject(new Error("no coordinator"))), 0);
+  assert.equal(await countSnapshots(() => new Promise(() => {})), 0);
+  assert.equal(await countSnapshots(async () => true), 1);
 });

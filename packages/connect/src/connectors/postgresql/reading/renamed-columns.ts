@@ -14,6 +14,8 @@ import type { FormerNames, SnapshotCause, TableFingerprint } from "./table-finge
 
 /** Each record of a table has all former names of its columns. */
 const formerNamesMax = 8;
+/** About a minute, because a search costs a request for each group of the cluster. */
+const surveysPerGroupSearch = 12;
 
 type NamedColumn = Pick<CatalogColumn, "name" | "position" | "isPrimaryKey" | "isInIdentityIndex">;
 
@@ -101,7 +103,11 @@ export class FormerColumnNames {
 
 export class RenamedColumns extends FormerColumnNames {
   readonly #readers: ReadersByName | undefined;
-  #copied: readonly string[] = [];
+  /** The topics whose rows have former names, and which have got a reader that goes by the name. */
+  #readByName: readonly string[] = [];
+  /** The result of the last search for groups, until a survey takes it. */
+  #consumed: string[] = [];
+  #surveyCount = 0;
   /** By table, the names that have got into records since its last survey. */
   readonly #mapped = new Map<string, Set<string>>();
 
@@ -116,9 +122,18 @@ export class RenamedColumns extends FormerColumnNames {
     return super.formerNamesOf(table, column);
   }
 
-  /** Takes the topics whose rows have former names. A sink can be added at any time. */
+  /** Takes the topics whose rows have former names. A sink or a consumer group can be added at any time. */
   async beginSurvey(topics: readonly string[]): Promise<void> {
-    this.#copied = (topics.length > 0 && (await this.#readers?.findCopied(topics))) || [];
+    const consumed = this.#consumed.splice(0).filter((topic) => topics.includes(topic));
+    const copied = (topics.length > 0 && (await this.#readers?.findCopied(topics))) || [];
+    this.#readByName = [...copied, ...consumed];
+    // Changes wait during a survey, so it must not wait for a coordinator that is down.
+    if (topics.length > 0 && ++this.#surveyCount % surveysPerGroupSearch === 0) void this.#searchGroups(topics);
+  }
+
+  /** The next search makes up for one that fails. */
+  async #searchGroups(topics: readonly string[]): Promise<void> {
+    this.#consumed = (await this.#readers?.findConsumed(topics).catch(() => [])) ?? [];
   }
 
   async survey(table: RenamedTable, topic: string, known: Earlier | undefined): Promise<SurveyedRenames> {
@@ -141,7 +156,7 @@ export class RenamedColumns extends FormerColumnNames {
     };
     if (lost.length > 0) return because("a former name of a column no longer applies", [...lost, ...now.keys()]);
     if (wasMappedEarly) return because("rows were read before a rename was known", [...now.keys()]);
-    if (isRenamed ? await this.#isReadByName(topic) : this.#copied.includes(topic))
+    if (isRenamed ? await this.#isReadByName(topic) : this.#readByName.includes(topic))
       return because("a column was renamed, and the topic has readers besides SQL", [...now.keys()]);
     return { formerNames, hasRowsWithFormerNames, cause: undefined };
   }
@@ -149,6 +164,6 @@ export class RenamedColumns extends FormerColumnNames {
   async #isReadByName(topic: string): Promise<boolean> {
     if ((await this.#readers?.findCopied([topic]))?.length !== 0) return true;
     // A snapshot is right for all readers, so a group whose coordinator is down need not stop the source.
-    return this.#readers?.hasConsumerGroup(topic).catch(() => true) ?? true;
+    return (await this.#readers?.findConsumed([topic]).catch(() => [topic]))?.length !== 0;
   }
 }
