@@ -215,10 +215,19 @@ function textsOf(property: WithClauseProperty): Readonly<Record<string, string>>
   throw new StatementError(property.value, `${property.name.name} must be a JSON object whose values are texts.`);
 }
 
-/** The text maps each former name to the current one, as in `{"total":"amount"}`. */
+/**
+ * The text maps each former name to the current one, the oldest first, as in `{"total":"amount"}`. A table can declare a
+ * column under a former name, and then needs the names before that one.
+ */
 function formerNamesOf(property: WithClauseProperty): ReadonlyMap<string, readonly string[]> {
   const byColumn = Map.groupBy(Object.entries(textsOf(property)), ([, column]) => column.toUpperCase());
-  return new Map(Array.from(byColumn, ([column, entries]) => [column, entries.map(([former]) => former)]));
+  const namesBefore = new Map<string, readonly string[]>();
+  for (const [column, entries] of byColumn) {
+    const formers = entries.map(([former]) => former);
+    for (const [at, name] of [...formers, column].entries())
+      if (at > 0) namesBefore.set(name.toUpperCase(), formers.slice(0, at));
+  }
+  return namesBefore;
 }
 
 /** Labels follow the name, as in `utf8mb4_bin ["low","high"]`. */

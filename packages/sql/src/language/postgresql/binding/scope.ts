@@ -119,15 +119,16 @@ export function findField(levels: readonly (readonly Field[])[], node: ColumnRef
   const underFormerNames = (field: Field): Field[] =>
     (field.formerNames ?? []).map((written) => ({ ...field, name: written.toUpperCase(), written }));
   return (
-    findNamedField(levels, node) ??
-    findNamedField(
+    findCurrentField(levels, node) ??
+    findCurrentField(
       levels.map((fields) => [...fields, ...fields.flatMap(underFormerNames)]),
       node,
     )
   );
 }
 
-function findNamedField(levels: readonly (readonly Field[])[], node: ColumnReference): Field | undefined {
+/** Ignores former names. Use it where a name can also mean something else, which a former name must not hide. */
+export function findCurrentField(levels: readonly (readonly Field[])[], node: ColumnReference): Field | undefined {
   for (const fields of levels) {
     const candidates = fieldsOfTable(fields, node.source);
     const [field, ...others] = matchingName(candidates, node.name);

@@ -34,7 +34,7 @@ import {
   correlationKeys,
   type Field,
   fieldsOfTable,
-  findField,
+  findCurrentField,
   matchingName,
   spelling,
   unknownTableError,
@@ -80,7 +80,7 @@ export function bindSelect(
   if (aggregates.length > 0 || groupBy.length > 0 || groupingSets !== undefined || having !== undefined) {
     // In GROUP BY, a name is that of an input column before that of a result.
     const values = groupBy.map((value) =>
-      value.type === "column" && findField([from.fields], value) ? value : itemOrValueOf(value),
+      value.type === "column" && findCurrentField([from.fields], value) ? value : itemOrValueOf(value),
     );
     const columns = values.map((value) => {
       const column = columnOf(value);

@@ -11,7 +11,7 @@ import { allNodes, isRow, negatedIf, rowItems, wholeRowName } from "../parser/no
 import { extend } from "../relations/build.ts";
 import { columnScalar, computedScalar } from "../relations/scalar.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
-import type { BindContext, BoundTable, Field } from "./scope.ts";
+import { type BindContext, type BoundTable, type Field, findCurrentField } from "./scope.ts";
 
 /** The names that may stand for a row anywhere in the query, in upper case. Other tables get no such column. */
 export function possibleRowNames(query: Query): Set<string> {
@@ -71,7 +71,8 @@ export function resolveRow(node: Expression, binder: ExpressionBinder): Expressi
 /** A column of that name comes before a table. */
 function rowReference(node: Expression, binder: ExpressionBinder): ColumnReference | undefined {
   if (node.type !== "column") return undefined;
-  if (node.source === undefined ? binder.fieldOf(node) !== undefined : node.name.name !== wholeRowName)
+  const levels = [binder.fields, ...binder.context.outer];
+  if (node.source === undefined ? findCurrentField(levels, node) !== undefined : node.name.name !== wholeRowName)
     return undefined;
   const row = { ...node, source: node.source ?? node.name, name: { name: wholeRowName, at: node.at } };
   return binder.fieldOf(row) && row;

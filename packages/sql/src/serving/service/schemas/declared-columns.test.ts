@@ -315,3 +315,38 @@ test("a renamed column keeps its place, its index and its copy, and a new column
   assert.equal(await columnsOf("orders"), "id integer, amount integer, buyer integer, grossTotal integer");
   assert.notEqual(table()?.id, first?.id);
 });
+
+/** The table `orders`, whose last column has had these names. */
+function openRenamed(...names: string[]) {
+  const opened = open();
+  const columnOf = (name: string) => ({ name, type: "int32", sqlType: "integer" });
+  const renamed = { ...columnOf(names.at(-1) ?? ""), formerNames: names.slice(0, -1) };
+  opened.define("public.orders", {});
+  opened.alter("public.orders", { columns: [columnOf("id"), renamed] });
+  return opened;
+}
+
+test("GROUP BY takes the name of a result before a former name", async () => {
+  const { run, insert, select } = openRenamed("price", "cents");
+  await run(importAll);
+  insert("public.orders", { id: 1, cents: 110 }, { id: 2, cents: 120 });
+  assert.equal(await select("SELECT cents / 100 AS price, count(*) FROM orders GROUP BY price"), "[1,2]");
+  assert.equal(await select("SELECT count(*) FROM orders GROUP BY price"), "[1] [1]");
+});
+
+test("a former name does not hide the row of a table with that name", async () => {
+  const { run, define, insert, select } = openRenamed("buyer", "buyer_id");
+  define("public.buyer", { id: "integer", name: "text" });
+  await run(importAll);
+  insert("public.orders", { id: 1, buyer_id: 7 });
+  insert("public.buyer", { id: 7, name: "Ann" });
+  assert.match(await select("SELECT to_json(buyer) FROM orders JOIN buyer ON buyer.id = buyer_id"), /Ann/);
+});
+
+test("a column that is declared under its second of three names knows the first one", async () => {
+  const { service, run } = openRenamed("total", "amount", "price");
+  await run(
+    "CREATE TABLE own (id int PRIMARY KEY, amount int) WITH (KAFKA_TOPIC = 'shop.public.orders', ENVELOPE = 'DEBEZIUM', FORMAT = 'JSON')",
+  );
+  assert.deepEqual(service.catalogue.sources.get("OWN")?.columns[1]?.formerNames, ["total"]);
+});
