@@ -136,7 +136,7 @@ test("no page fails through migration, deploy and restart, and a rename writes n
 
   await migrate("ALTER TABLE orders ADD coupon text; UPDATE orders SET coupon = 'x', amount = 24 WHERE id = 2");
   await restarted.shows(rowsWith("amount", "24"));
-  await deploy();
+  assert.deepEqual(await deploy(), ["replace table orders"]);
   await migrate("UPDATE orders SET amount = 25 WHERE id = 2");
   await old.shows(rowsWith("total", "25"));
   await restarted.shows(rowsWith("amount", "25"));
@@ -167,6 +167,10 @@ test("a restart, a rebuild and a table that lists its columns read the records o
   node = await start();
   await eventually(() => assertAsInDatabase(allOrders));
   assert.equal(await copyOf("orders"), lastCopy);
+  await assertAsInDatabase(
+    "SELECT count(*)::text FROM orders GROUP BY buyer ORDER BY buyer",
+    "SELECT orders::text FROM per_buyer ORDER BY buyer",
+  );
   await execute("REFRESH TABLE orders; REFRESH MATERIALIZED VIEW revenue;");
   await assertAsInDatabase(allOrders);
   await assertAsInDatabase("SELECT sum(price)::float8::text FROM orders", "SELECT revenue FROM revenue");

@@ -112,7 +112,7 @@ export function readersOfColumn(source: DataSource, column: string, catalogue: C
 }
 
 /** A query in ksqlDB's dialect counts as reading all columns. */
-function columnsReadBy({ plan }: PersistentQuery, name: string): readonly ReadColumn[] {
+export function columnsReadBy({ plan }: PersistentQuery, name: string): readonly ReadColumn[] {
   if (!("relation" in plan)) return sourcesReadByPlan(plan).find((source) => source.name === name)?.columns ?? [];
   return allNodes(buildViewDataflow(plan, 1).root).flatMap((node) => {
     if (node.type !== "scan" || node.source.name !== name) return [];

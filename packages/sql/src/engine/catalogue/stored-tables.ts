@@ -15,6 +15,7 @@ import {
   declaredKeyOf,
   isStoredTable,
   type StoredTable,
+  scaledColumnsOf,
   type TableCopy,
 } from "../../language/sources/source.ts";
 import { isNamed, readSourceProperties, withProperties } from "../../language/sources/source-properties.ts";
@@ -209,9 +210,19 @@ function copyAfter(
   if (!isRefresh && decodingOf(old) === decodingOf(source)) return old.stored;
   if (!isRefresh && decodingOf(old) === decodingOf(withNamesBeforeRenames(source, old)))
     return { ...old.stored, original: old.stored.original ?? old };
-  const { formers, isConverted } = old.stored;
+  const { formers, isConverted, number, widenedFrom = number } = old.stored;
   const former = { ...old, stored: { ...old.stored, formers: [] } };
-  return { ...copy, formers: [former, ...formers].slice(0, formersMax), isConverted };
+  const next = { ...copy, formers: [former, ...formers].slice(0, formersMax), isConverted };
+  return !isRefresh && hasOnlyGainedColumns(source, old) ? { ...next, widenedFrom } : next;
+}
+
+/** Whether it is a database's table that begins with the columns of `old`, and reads them in the same way. */
+function hasOnlyGainedColumns(source: DataSource, old: DataSource): boolean {
+  const columns = withNamesBeforeRenames(source, old).columns.slice(0, old.columns.length);
+  if (source.envelope === undefined || columns.length === source.columns.length) return false;
+  // An import adds KEEP_SCALES with the first `numeric` column.
+  const { keepsScales } = scaledColumnsOf({ ...old, keepsScales: true }).length > 0 ? source : old;
+  return decodingOf(old) === decodingOf({ ...source, columns }, keepsScales === true);
 }
 
 /** The records after a rename list the former names, so the copy of `old` has read them all. */
@@ -239,8 +250,8 @@ function identityOf(source: DataSource): string {
   ]);
 }
 
-function decodingOf(source: DataSource): string {
-  const { columns, declaration, keyFormat, valueFormat, formerColumns = new Map(), keepsScales } = source;
+function decodingOf(source: DataSource, keepsScales = source.keepsScales === true): string {
+  const { columns, declaration, keyFormat, valueFormat, formerColumns = new Map() } = source;
   return JSON.stringify([
     columns.map(({ name, formerNames, type, role, field }, index) => [
       name,

@@ -100,6 +100,8 @@ export interface TableCopy {
    * records from there on are the table's rows.
    */
   readonly extendedFormers?: ReadonlyMap<string, readonly number[]>;
+  /** The number of the first copy since which its database has only added and renamed columns, if that is another one. */
+  readonly widenedFrom?: number;
   /** Set once its database has renamed a column: the table as the copy was defined with it. The copy keeps these names. */
   readonly original?: StoredTable;
   /** The table was in use without a copy in this set, so its topic is read until it has one. */

@@ -14,7 +14,6 @@ import { type Catalogue, findSource } from "../../../engine/catalogue/catalogue.
 import type { ApplyStatementOptions, CatalogueStatement } from "../../../engine/catalogue/catalogue-statement.ts";
 import { dropAnyIndex } from "../../../engine/catalogue/constraints/unique-indexes.ts";
 import { plainViewsTextOf } from "../../../engine/catalogue/plain-views.ts";
-import { formerCopiesOf } from "../../../engine/catalogue/view-sharing.ts";
 import { withDefaultTasks } from "../../../engine/catalogue/view-tasks.ts";
 import { versionsOfView, withCompletedReplacements } from "../../../engine/catalogue/view-versions.ts";
 import { dialectNameOf, dialectSetting } from "../../../language/settings/settings.ts";
@@ -28,6 +27,7 @@ import { createdIndexesOf, haveSameConstraints, withoutForeignKeys } from "./dec
 import { typeAlterationOf } from "./declared-migrations.ts";
 import { alterationsOfType, isSourceUnchanged } from "./declared-sources.ts";
 import { hasDefinition, haveSameColumns, narrowedQuery, widenedQuery } from "./declared-views.ts";
+import { mustLeaveFormerCopy } from "./former-copies.ts";
 import { isSameSyntax } from "./same-syntax.ts";
 import {
   blocksSource,
@@ -111,7 +111,8 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
     // A column is dropped after its views have changed, and that gives its table yet another copy.
     if (declared !== undefined)
       for (const each of views)
-        if (keepsFormerCopy(each.statement.name.name, plan.catalogue)) declare(each, plan, declared);
+        if (mustLeaveFormerCopy(each.statement.name.name, plan.catalogue, declared.target))
+          declare(each, plan, declared);
     return plan;
   };
   const { catalogue: target } = reachGoals(
@@ -250,7 +251,7 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
           plainViewsTextOf(versionsOfView(name.name, declared.target).current) &&
         readsOf(name.name, each) === readsOf(name.name, declared.target) &&
         readsFinalTypes(name.name, each, declared) &&
-        !keepsFormerCopy(name.name, each) &&
+        !mustLeaveFormerCopy(name.name, each, declared.target) &&
         !blocksSource(name.name, each, declared) &&
         !stopsAtMigration(name.name, each, declared));
     if (hasDefinition({ statement, properties }, catalogue) && isFinal(catalogue)) return;
@@ -259,12 +260,6 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
     if (!isFinal(after) || (declared && readsStoppedView(name.name, after, declared))) throw tooEarlyError(statement);
     plan.add(step, after);
   }
-}
-
-/** Each would cost as much as its table, so they must not pile up from deploy to deploy. A paused view stays. */
-function keepsFormerCopy(name: string, catalogue: Catalogue): boolean {
-  const { current } = versionsOfView(name, catalogue);
-  return current?.isPaused === false && formerCopiesOf(current, catalogue).length > 0;
 }
 
 /** The same query reads other tables once its table has other descendants. */

@@ -316,6 +316,19 @@ test("a renamed column keeps its place, its index and its copy, and a new column
   assert.notEqual(table()?.id, first?.id);
 });
 
+test("a file replaces no view for a table's first numeric column, but for a column that is left out", async () => {
+  const { service, define, alter, run, planFile } = open();
+  service.properties.set("samsa.sql.dialect", "postgresql");
+  const file = `${importAll}; CREATE MATERIALIZED VIEW v WITH (TASKS = 1) AS SELECT id, n FROM orders`;
+  const countViews = async (text: string) => (await planFile(text)).filter((each) => /VIEW/.test(each)).length;
+  define("public.orders", { id: "integer", n: "integer", pin: "integer" });
+  await run(file);
+  const columns = ["id", "n", "pin"].map((name) => ({ name, type: "int32", sqlType: "integer" }));
+  alter("public.orders", { columns: [...columns, { name: "total", type: "numeric", sqlType: "numeric" }] });
+  assert.equal(await countViews(file), 0);
+  assert.equal(await countViews(file.replace(";", " OPTIONS (omit_columns 'orders.pin');")), 1);
+});
+
 /** The table `orders`, whose last column has had these names. */
 function openRenamed(...names: string[]) {
   const opened = open();
