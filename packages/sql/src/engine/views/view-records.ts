@@ -4,6 +4,7 @@ import { nullKeyHeaderName, printTypesHeader, toBufferView, typesHeaderName } fr
 import type { StructField } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { withTrailingZeros } from "../../common/values/trailing-zeros.ts";
+import { type SqlSemanticsVersion, versionOf } from "../../language/settings/statement-version.ts";
 import { columnsAsWritten } from "../../language/sources/field-names.ts";
 import { type DataSource, generatedKeyName, scaledColumnsOf, scalePositionsOf } from "../../language/sources/source.ts";
 import { ByteWriter } from "../../storage/formats/byte-writer.ts";
@@ -37,7 +38,12 @@ const out = new ByteWriter();
 const [quote, colon] = [0x22, 0x3a];
 
 /** `key` has the positions of the unique key in the rows. */
-export function viewRecordFormat(view: DataSource, key: readonly number[], hasTypesHeader: boolean): ViewRecordFormat {
+export function viewRecordFormat(
+  view: DataSource,
+  key: readonly number[],
+  hasTypesHeader: boolean,
+  version: SqlSemanticsVersion,
+): ViewRecordFormat {
   const all = columnsAsWritten(
     { ...view, columns: view.columns.map((column) => ({ ...column, role: "value" })) },
     "value",
@@ -59,7 +65,7 @@ export function viewRecordFormat(view: DataSource, key: readonly number[], hasTy
   });
   const headers = hasTypesHeader ? [{ key: typesHeaderName, value: Buffer.from(types) }] : [];
   const nullKeyHeaders = [...headers, { key: nullKeyHeaderName, value: Buffer.from("true") }];
-  const nullDocumentsOf = nullDocumentsWriter(values);
+  const nullDocumentsOf = nullDocumentsWriter(versionOf({ version }).marksNullDocuments ? values : []);
   const headersFor: ViewRecordFormat["headersFor"] = (hasNullKey, nullDocuments) => {
     const usual = hasNullKey ? nullKeyHeaders : headers;
     if (nullDocuments === undefined) return usual;

@@ -57,6 +57,8 @@ const version1 = {
   keepsScales: false,
   /** Otherwise a `timestamptz` literal of a plain view has the zone of each reader. */
   addsLiteralOffsets: false,
+  /** A header of a view's records tells JSON's null from NULL. */
+  marksNullDocuments: false,
   /** The settings whose default for a persistent query is not that of `sessionSettings`. */
   queryDefaults: { "processing.guarantee": "at_least_once", "samsa.watermarks": "false" } as Record<string, string>,
   /** Otherwise its constraints have no effect, apart from the PRIMARY KEY and NOT NULL. */
@@ -109,6 +111,7 @@ const version6: StatementVersion = {
   storesTables: true,
   keepsScales: true,
   addsLiteralOffsets: true,
+  marksNullDocuments: true,
   queryDefaults: { "auto.offset.reset": "earliest" },
   hasStandardStreamQueries: true,
   groupsEqualValues: true,

@@ -33,7 +33,7 @@ import { viewStoreDefinition } from "./view-store.ts";
 const batchType = { ...bytes, encode: (batch: ChangeBatch) => batch.bytes } as ValueType<unknown>;
 
 export function buildViewTopology(
-  { properties }: PersistentQuery,
+  { properties, version }: PersistentQuery,
   plan: PlannedView,
   target: DataSource,
   log: ProcessingLog,
@@ -42,7 +42,7 @@ export function buildViewTopology(
 ): QueryTopology {
   const { root, key, storedBy } = buildViewDataflow({ ...plan, isOneTask: false }, viewTasksOf(properties));
   const stages = stagesOf(root);
-  const format = viewRecordFormat(target, key, isTypesHeaderEnabled(properties));
+  const format = viewRecordFormat(target, key, isTypesHeaderEnabled(properties), version);
   const parts: ViewParts = { ...host, stages, storeNames: storeNames(root), format, log, guard };
   const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
   const isTimed = stages.flatMap(scansOf).some((scan) => scan.isTimed);

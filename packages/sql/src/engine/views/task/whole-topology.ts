@@ -34,7 +34,7 @@ export function buildWholeTopology(
   const { properties } = query;
   const plan = query.plan as PlannedView;
   const dataflow = buildViewDataflow(plan, 1);
-  const format = viewRecordFormat(target, dataflow.key, isTypesHeaderEnabled(properties));
+  const format = viewRecordFormat(target, dataflow.key, isTypesHeaderEnabled(properties), query.version);
   const scans = allNodes(dataflow.root).filter((node) => node.type === "scan");
   const lateRecordsTopic = scans.some(({ isTimed }) => isTimed) && lateRowsTopicOf(properties, target.topic);
   const builder = new Builder({ watermarks: false, ...(lateRecordsTopic && { lateRecordsTopic }) });
