@@ -130,7 +130,7 @@ export class Registry {
       return withStandardSchema(type, schema, converted?.writes ?? "input");
     } catch (error) {
       if (!RegistryError.is(error)) throw error;
-      // Up to 0.6 the library's object was registered as it is. The subject may accept no real schema after it.
+      // The subject may hold the library's unconverted object, and then may accept no real schema.
       const earlier = await this.#value<T>(subject, "JSON", schema, { ...options, register: false }).catch(() =>
         Promise.reject(error),
       );

@@ -16,10 +16,10 @@ export interface DeadLetter {
   readonly writer: (typeof formats)[number]["writer"];
   /** Where the record was read. A source connector's record has no offset, because it never reached its topic. */
   readonly origin: { readonly topic: string; readonly partition: number | null; readonly offset: number | null };
-  /** Null for a consumer without a group, and for Kafka Streams and streams before 0.10. */
+  /** Null for a consumer without a group, and if the writer has not recorded its group, as with Kafka Streams. */
   readonly group: string | null;
   readonly error: string;
-  /** That of the record that failed. Null for share groups, other products, and releases before 0.10. */
+  /** The timestamp of the failed record. Null if the letter lacks it, as with share groups and other products. */
   readonly timestamp: number | null;
   /** What a stream has already done with the record, as a `RecordEffect`. */
   readonly effect: string | undefined;

@@ -66,7 +66,10 @@ export interface SourceProgress {
   readonly newestChangeMs?: number | undefined;
   /** Since the boundary, the connector has committed records without their position in the database. */
   readonly isAheadOfPosition?: boolean;
-  /** Faults, partial boundaries, dropped columns and new keys are valid only with it, because a worker of 0.10 leaves those of a newer one in the topic. */
+  /**
+   * Faults, partial boundaries, dropped columns and new keys are valid only if this flag is set. A worker that does not
+   * report them leaves the outdated entries of another worker in the topic.
+   */
   readonly reportsFaults?: boolean;
 }
 

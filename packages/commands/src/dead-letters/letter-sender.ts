@@ -138,7 +138,7 @@ export class LetterSender {
   async #keepsTime(topic: string, timestamp: number, letter: DeadLetter): Promise<boolean> {
     const { clock } = this.#kafka.cluster.world;
     if (this.#options.currentTime) return false;
-    // Kafka Streams and releases before 0.10 do not take the event time from the header.
+    // An application whose letters lack the timestamp, such as Kafka Streams, ignores the header with the event time.
     if (letter.writer === "streams" && letter.timestamp === null) return true;
     const limits = this.#timestampLimits.get(topic) ?? (await readTimestampLimits(this.#kafka, topic));
     this.#timestampLimits.set(topic, limits);

@@ -192,7 +192,7 @@ fault(
     await cluster.stop(2);
     await cluster.start([3]);
     const findings = await cluster.findings("node-down", "node-down", "min-insync-replicas-1", "election-waiting");
-    // Scripts of 0.10 know only the code of the node.
+    // A script that ignores only the node's code must still succeed.
     await succeed(cluster, "health --ignore node-down");
     const waiting = findings.find(({ code }) => code === "election-waiting") ?? assert.fail();
     assert.deepEqual([waiting.nodes, waiting.topics], [[2], ["paid"]]);

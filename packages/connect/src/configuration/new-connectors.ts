@@ -116,7 +116,10 @@ export function checkDeadLetterTopicLoop(framework: FrameworkSettings): SettingE
   return [{ setting: regex === "" ? "topics" : "topics.regex", message }];
 }
 
-/** Without a predicate, the transform applies to all records, so a `Filter` drops them. Kafka refuses it; 0.4 did not. */
+/**
+ * Refuses `negate` without a predicate, as Kafka does: the transform would apply to all records, so a `Filter` would
+ * drop them. A stored configuration that already has this mistake stays valid.
+ */
 export function checkNegatedTransforms(
   { framework, written }: ConnectorConfiguration,
   stored: StringMap | undefined,

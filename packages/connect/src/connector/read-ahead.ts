@@ -5,7 +5,7 @@ import type { IdentifiedTopic } from "./topics/deleted-topics.ts";
 
 /** A part of the context of sinks that is not public. */
 export interface ReadAheadContext {
-  /** Release 0.4 or Kafka Connect has created the connector. */
+  /** The connector's stored configuration lacks `samsa.version`, as when Kafka Connect has created the connector. */
   readonly isUpgraded?: boolean | undefined;
   /** `tasks.max` is 1. */
   readonly isOnlyTask?: boolean;

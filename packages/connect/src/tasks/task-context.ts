@@ -47,7 +47,7 @@ export interface TaskContext {
   readonly kafka: Kafka;
   readonly configuration: ConnectorConfiguration;
   readonly connectorName: string;
-  /** Samsa 0.4 or Kafka Connect has created the connector. */
+  /** The connector's stored configuration lacks `samsa.version`, as when Kafka Connect has created the connector. */
   readonly isUpgraded?: boolean | undefined;
   readonly task: number;
   /** The settings of the task: those of the connector, and what the connector has added for this task. */

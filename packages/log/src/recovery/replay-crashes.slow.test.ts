@@ -27,7 +27,7 @@ interface Life {
   /** It ends after this many events of the simulation. */
   readonly events: number;
   readonly end: "crash" | "kill" | "stop" | "kill during the stop";
-  /** Without replay points the store behaves like release 0.7. */
+  /** False for a store that writes no replay points. */
   readonly hasPoints: boolean;
 }
 

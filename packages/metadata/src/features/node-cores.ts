@@ -1,4 +1,4 @@
-/** Whether the controllers know which brokers are one node. Those of Apache Kafka and of 0.12 do not. */
+/** Whether the controllers know which brokers are one node. A controller without `samsa.cores` does not know that. */
 import type { ClusterImage, FeatureRange } from "../image/cluster-image.ts";
 
 /** Nobody finalizes this feature, so every controller accepts a registration with it. */

@@ -79,8 +79,8 @@ function logDirectoryIn(volumes: ContainerVolumes, given: Settings, named: reado
 }
 
 /**
- * Releases up to 0.6 ignored `advertised.host.name` and its ports, and the clients of such a node use the address that it
- * has. So these keys only apply to a log directory that was formatted with them, which a file marks.
+ * `advertised.host.name` and its ports only apply to a log directory that was formatted with them, which a file marks.
+ * A node without that file has ignored these keys, and its clients use the address that the node already has.
  */
 function oldAddressUse(
   given: Settings,
@@ -101,7 +101,7 @@ function oldAddressUse(
 function clusterIdOptions(environment: Environment, given: Settings, warn: Warn): ContainerStart["prepare"] {
   const { CLUSTER_ID: id, KAFKA_KRAFT_CLUSTER_ID: bitnamiId } = environment;
   if (id !== imageClusterId || isDiskless(given)) return { clusterId: id || bitnamiId || undefined };
-  // A cluster from 0.6 has the image's id, and a node with a new volume must be able to join it.
+  // An existing cluster can have the image's id, and a node with a new volume must be able to join that cluster.
   const isIgnored = Boolean(bitnamiId) && namesSeveralControllers(given);
   if (isIgnored) warn("KAFKA_KRAFT_CLUSTER_ID is ignored with several controllers. CLUSTER_ID sets a new cluster's id");
   return { clusterId: isIgnored ? id : bitnamiId || id, keepsStoredClusterId: true };

@@ -65,7 +65,7 @@ export class ContainerVolumes {
     if (this.#list(defaultDirectory).length > 0) return undefined;
     const mounted = [...directoryByMountPoint].filter(([point]) => this.#mounts.some(({ path }) => path === point));
     const directories = mounted.flatMap(([point, directory]) => {
-      // Releases up to 0.6 start in spite of Kafka's data there, which would mostly be refused.
+      // Kafka's data would mostly be refused, so the node keeps its own data in a directory beside Kafka's.
       const beside = `${directory}-samsa`;
       if (!this.#isOfKafka(directory) && !this.#isFormatted(beside)) return [directory];
       return isWithin(beside, point) ? [beside] : [];

@@ -44,7 +44,7 @@ const withoutExpiry = {
   "offsets.retention.minutes": "50000000",
 };
 
-/** Starts a node on a copy of an archive such as `defaults/0.12`, with the archive's folders `store` and `files`. */
+/** Starts a node on a copy of an archive such as `defaults/RELEASE`, with its folders `store` and `files`. */
 export async function openStoredNode(archive: string, options: StartNodeOptions = {}): Promise<StoredNode> {
   const folder = unpack(join(testdata, `${archive}.json.gz`));
   for (const name of ["store", "files"]) mkdirSync(join(folder, name), { recursive: true });

@@ -27,8 +27,8 @@ export interface NamedText {
 export type QueryText = SqlText | NamedText;
 
 /**
- * How the JSON of a value, or of each item of an array, becomes a JavaScript value. A `row` is a whole exact row. Only a
- * handler of 0.12 sends the forms before `exact`.
+ * How the JSON of a value, or of each item of an array, becomes a JavaScript value. A `row` is a whole exact row. The
+ * forms before `exact` only come from a handler that lacks exact values.
  */
 export type ValueForm = "plain" | "float" | "instant" | "local" | "bytes" | "exact" | "row";
 

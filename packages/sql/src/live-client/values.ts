@@ -2,7 +2,7 @@
 import { bytesOfBase64, hasExactTags, isDateObject, parseExact, stringifyExact } from "./exact-json.ts";
 import type { NamedText, ResultColumn, ValueForm } from "./protocol.ts";
 
-/** A page can reach a handler of 0.12 while its application is updated. */
+/** While its application is updated, a page can reach a handler that lacks exact values and sends these forms. */
 const decoders: Partial<Record<ValueForm, (value: never) => unknown>> = {
   float: Number,
   instant: (ms: number) => new Date(ms),
@@ -23,7 +23,7 @@ export function decodeRow<Row>(text: string, columns: readonly ResultColumn[]): 
   return Object.fromEntries(columns.map(([name, form], index) => [name, decodeValue(values[index], form)])) as Row;
 }
 
-/** A handler takes `exact` if that is a text. One of 0.12 may take `input` instead. */
+/** A handler takes `exact` if that is a text. A handler that lacks exact values may take `input` instead. */
 export function namedText(name: string, given: unknown): NamedText {
   const exact = stringifyExact(given);
   if (!hasExactTags(exact)) return { name, input: given, exact: true };

@@ -17,7 +17,7 @@ export interface ApplicationGroup {
   /** The inputs whose tasks have stores, each with the changelogs of those. */
   readonly storedInputs: ReadonlyMap<string, readonly string[]>;
   readonly repartitionTopics: readonly string[];
-  /** Undefined for Kafka Streams and releases before 0.9, and on Apache Kafka while no instance runs. */
+  /** Undefined if the application publishes none, like Kafka Streams, and on Apache Kafka while no instance runs. */
   readonly description: ApplicationDescription | undefined;
 }
 

@@ -61,7 +61,7 @@ export class DiskTaskState implements TaskState {
   readonly #positions: Map<string, number>;
   /** State of format version 1 has none. */
   readonly #changelogIds: Map<string, string>;
-  /** State of 0.11 has none. */
+  /** By store, when its restore began. Empty for state that lacks the entry `restore starts`. */
   readonly #restoreStarts: Map<string, number>;
   #nextMergeMs: number;
   #temporaryFileCount = 0;

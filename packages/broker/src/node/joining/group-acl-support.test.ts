@@ -11,7 +11,7 @@ import { controllerRegistrationResponse } from "@samsa/protocol/messages/control
 import { simulatedControllerPort } from "../../simulated/index.ts";
 import { brokerAndControllerRoles, TestCluster } from "../test-cluster.ts";
 
-/** As a node of Apache Kafka or of 0.7 registers. */
+/** The registration of a node that does not announce support for group ACLs, such as a node of Apache Kafka. */
 const old = { incarnationId: "incarnationofbroker09A", features: [...supportedFeatures] };
 
 async function registerOld(cluster: TestCluster, role: "broker" | "controller"): Promise<number> {

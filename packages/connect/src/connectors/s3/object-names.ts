@@ -38,7 +38,7 @@ export class S3ObjectKeys {
     this.#opened = opened;
   }
 
-  /** `isUpgraded`: release 0.4 may have created the connector. */
+  /** `isUpgraded`: the stored configuration lacks `samsa.version`, so objects may exist under the routed topic. */
   async folderOf({ topic: routed, originalTopic: topic }: SinkRecord, isUpgraded = false): Promise<string> {
     const chosen = this.#context.config["folder.topic"]?.toLowerCase();
     if (chosen !== undefined || !isUpgraded) return chosen === "original" ? topic : routed;

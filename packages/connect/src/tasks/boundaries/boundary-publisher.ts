@@ -276,7 +276,8 @@ export class BoundaryPublisher {
       this.#progress = { topics: this.#published, boundary: undefined, completeMs, completeOffset, isAheadOfPosition };
       this.#wasInterrupted = isAheadOfPosition;
     }
-    // The first run of 0.11 adds the tables that 0.10 has withdrawn. Not all routes of earlier runs are known.
+    // Progress without `reportsFaults` lacks the tables that were withdrawn, so this run adds them. Not all routes of
+    // earlier runs are known.
     const former = source?.reportsFaults ? [] : (this.#options.source.formerTopics?.() ?? []);
     for (const topic of this.#routes.targetsOf(former)) this.#everRead.add(topic);
     for (const [topic, { fault }] of this.#progress.topics)

@@ -38,7 +38,7 @@ interface PostgresqlDetails {
   readonly variant?: Variant | undefined;
   /** The length of a text, or the decimal places of a second. */
   readonly modifier?: number | undefined;
-  /** It has the rules of the dialect `postgresql`, such as microseconds. The standard dialect keeps those of 0.9. */
+  /** The type has the rules of the dialect `postgresql`, such as microseconds. The standard dialect never sets this. */
   readonly isExact?: true;
   /** Set for a text inside a query that has COLLATE, or reads a table with collations. */
   readonly collation?: Collation | undefined;

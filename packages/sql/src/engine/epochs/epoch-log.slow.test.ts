@@ -53,7 +53,7 @@ test("an epoch lists outdated columns apart from its ends, and another one follo
       [[5], undefined],
     ],
   );
-  // A server of 0.10 reads only these.
+  // A server that knows no other field of an epoch reads only `ends`.
   const ends: unknown[] = [];
   await using consumer = kafka.consumer({ topics: "epochs", from: "earliest", until: "end" });
   for await (const { value } of consumer) ends.push(JSON.parse(String(value)).ends);

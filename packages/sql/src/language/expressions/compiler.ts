@@ -35,9 +35,12 @@ export interface CompilerContext {
   readonly database?: DatabaseSettings | undefined;
   /** The query that numbers the texts of a collation without sort keys. One that stores its keys cannot. */
   readonly numbering?: object | "refused";
-  /** Set for a stored statement that has the functions of 0.10. A view retracts a row by computing it again. */
+  /**
+   * Set for a stored statement that was logged without `hasCorrections`. Its functions keep their uncorrected results,
+   * because a view retracts a row by computing that row again.
+   */
   readonly keepsFunctions?: boolean | undefined;
-  /** Called for an expression whose result can differ from that of 0.10. */
+  /** Called for an expression whose result would differ with `keepsFunctions`. */
   readonly onCorrection?: () => void;
   readonly observer?: PlanObserver;
   readonly version?: SqlSemanticsVersion;

@@ -67,7 +67,6 @@ const version1 = {
 
 export type StatementVersion = Readonly<typeof version1>;
 
-/** That of 0.4. */
 const version2: StatementVersion = {
   ...version1,
   joinsKeepWindowBounds: true,
@@ -84,7 +83,7 @@ const version3: StatementVersion = {
   logsOverloads: true,
 };
 
-/** That of 0.10. */
+/** The first version of the dialect `postgresql`. */
 const version4: StatementVersion = {
   ...version3,
   dialect: "postgresql",
@@ -98,14 +97,14 @@ const version4: StatementVersion = {
   sharesTasks: true,
 };
 
-/** That of 0.13 for ksqlDB's dialect. */
+/** The newest version of ksqlDB's dialect. */
 const version5: StatementVersion = {
   ...version3,
   queryDefaults: {},
   enforcesConstraints: true,
 };
 
-/** That of 0.13 for PostgreSQL's dialect. */
+/** The newest version of PostgreSQL's dialect. */
 const version6: StatementVersion = {
   ...version4,
   storesTables: true,

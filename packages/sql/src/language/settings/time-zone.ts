@@ -14,13 +14,13 @@ export function normalizeTimeZone(value: string): string {
   return sign === "-" && total > 0 ? `<-${offset}>+${offset}` : `<+${offset}>-${offset}`;
 }
 
-/** The zone of a session, in a form that 0.10 reads alike. Undefined for UTC. */
+/** The zone of a session, normalized so that `storedTimeZoneOf` reads it as the same zone. Undefined for UTC. */
 export function timeZoneOf(properties: ReadonlyMap<string, string>): string | undefined {
   const given = properties.get("timezone");
   return given === undefined || given === "UTC" ? undefined : unlessUtc(normalizeTimeZone(given), properties);
 }
 
-/** The zone of a stored statement. Those of 0.10 can have a number, which is west of Greenwich. */
+/** The zone of a stored statement. A zone that was stored as a plain number is west of Greenwich. */
 export function storedTimeZoneOf(properties: ReadonlyMap<string, string>): string | undefined {
   return unlessUtc(properties.get("timezone") ?? "", properties);
 }

@@ -108,7 +108,7 @@ export interface TableCopy {
   readonly isConverted: boolean;
   /** By partition, where the topic began when this copy did. It is empty if all began at 0. */
   readonly startOffsets: readonly number[];
-  /** The topic when this copy began. A statement of 0.11 has no id of it. */
+  /** The topic when this copy began. A logged statement can lack these ids. */
   readonly origin: { readonly clusterId?: string | undefined; readonly topicId?: string | undefined };
 }
 

@@ -96,7 +96,7 @@ function readQuery(reader: TokenReader, kind: SourceKind): SelectStatement {
   return reader.firstOf(standardStreamQuery, { read: readWhole });
 }
 
-/** Only such a declaration keeps the order of its PRIMARY KEY. The others have the text of 0.10. */
+/** Only a declaration with STORED keeps the order of its PRIMARY KEY. The logged text of the others must not change. */
 export const hasStoredProperty = (properties: readonly WithClauseProperty[]): boolean =>
   properties.some((each) => isNamed(each, "STORED"));
 

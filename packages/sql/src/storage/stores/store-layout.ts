@@ -1,6 +1,6 @@
 /**
- * Encodes the keys of an operator's store that need no order, with UUIDs packed or not. Views in stages keep those of
- * 0.9, and the order of their records.
+ * Encodes the keys of an operator's store that need no order, with UUIDs packed or not. Views in stages keep the plain
+ * layout, because their stored keys and the order of their records must not change.
  */
 
 import type { SqlValue } from "../../common/values/sql-value.ts";

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { parseReleasedStatements, resultOf } from "./released-statements.ts";
 
 const ofVersions = ["1/ksql", "2/ksql", "3/ksql", "4/ksql", "2/stages", "3/stages", "4/stages"];
-/** The file of 0.12 has only the statements that are new in that release, or whose tables have its new indexes. */
+/** A later file has only the statements that are new in its release, or whose tables have new kinds of indexes. */
 const releases = [
   {
     release: "0.11",

@@ -16,7 +16,7 @@ runStatements(
   `CREATE STREAM timed (a int, ms bigint) WITH (KAFKA_TOPIC = 'timed', FORMAT = 'JSON', TIMESTAMP = 'ms');`,
 );
 
-/** Fingerprints of 0.10 with texts that the planner makes up, and that no other quick test has. */
+/** Released fingerprints with texts that the planner makes up, and that no other quick test has. */
 const rarePlans = [
   ["91a6a0526a923742", "SELECT t.id, u.b FROM t JOIN u ON t.a = u.a OR t.b = u.b"],
   ["7da6fa50f7b77400", "SELECT t.id, u.b FROM t JOIN u USING (a) WHERE t.a IN (1, 2, 3, 4, 5, 6)"],

@@ -1,5 +1,5 @@
 /**
- * Each line of `testdata/plans-RELEASE.tsv` has a dialect (since 0.10), a number of tasks or `consistent`, the fingerprint
+ * Each line of `testdata/plans-RELEASE.tsv` has an optional dialect, a number of tasks or `consistent`, the fingerprint
  * of that release's plan, a digest of what the plan stored for the input below, and the query.
  */
 import { hash } from "node:crypto";

@@ -55,7 +55,7 @@ export class ExpandOperator implements ChangeOperator {
 
   *#expand(job: Row): Generator<void, undefined, undefined> {
     const { emit, origin } = this.#context;
-    // The backlogs of 0.10 have no timestamp.
+    // A stored job can lack the timestamp.
     const [weight, row, timestamp = -1] = job as WaitingRow;
     const tuples = this.#tuplesOf(row, weight);
     for (const tuple of tuples) {

@@ -111,7 +111,7 @@ export class TableReader {
     const isLoading = (): boolean => this.#passage?.from === null;
     this.#joins = new LookupJoins({ open: this.#open, report: circuit.report, isLoading });
     for (const [node, emit] of circuit.inlets) if (node.type === "lookup") this.#addTree(node, emit);
-    // 0.12 could store a note before the passage.
+    // A stored row can have a note before the passage, so the passage is its last value.
     const stored = positions.get(passageKey)?.at(-1);
     this.#passage = stored === undefined ? undefined : JSON.parse(stored as string);
   }

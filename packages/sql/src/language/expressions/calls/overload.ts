@@ -20,7 +20,7 @@ export interface Overload {
   readonly compileFor?: (database: DatabaseSettings) => Overload["compile"];
   /** Set if only a dialect with `hasExtendedFunctions` has it. */
   readonly isExtended?: true;
-  /** Set if 0.10 lacked it. */
+  /** Set by `added`. A user's function of the same name comes first, because stored views can call that function. */
   readonly isAdded?: true;
   readonly takesInfinity?: true;
 }

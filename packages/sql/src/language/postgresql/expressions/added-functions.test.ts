@@ -1,4 +1,4 @@
-/** What 0.11 has added or corrected must not change the views of 0.10. */
+/** An added or corrected function must not change a view that was stored without it. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

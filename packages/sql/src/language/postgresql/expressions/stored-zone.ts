@@ -1,6 +1,6 @@
 /**
  * Handles time zones in the views and computed columns that a session outside UTC creates. They compute in UTC. Only
- * their casts use the zone, as in 0.10, so whatever else depends on it is refused.
+ * their casts use the zone, so anything else that depends on the zone is refused.
  */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
@@ -48,7 +48,7 @@ export function requireZoneIndependence(
   );
 }
 
-/** It must not find more than 0.10 did, because stored statements are planned again. */
+/** Must never find more cases than today: stored statements are planned again, and would then be refused. */
 function dependsOnZone(node: Expression, operands: readonly CompiledExpression[], result: SqlType | null): boolean {
   const name = nameOfNode(node);
   const hasInstant = operands.some(({ type }) => isInstant(type));

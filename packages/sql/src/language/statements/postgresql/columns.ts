@@ -92,7 +92,10 @@ function readComputed(reader: TokenReader, hasType: boolean): Partial<ColumnDefi
   return { role: "COMPUTED", computed };
 }
 
-/** A unique constraint with this name is enforced by the table's database. Release 0.10 ignores it like any other. */
+/**
+ * A unique constraint with this name is enforced by the table's database. A server that does not know the name still
+ * parses the constraint.
+ */
 const databaseConstraint = "in_database";
 
 export function tryReadDatabaseUnique(reader: TokenReader): { readonly unique: Identifier[] } | undefined {

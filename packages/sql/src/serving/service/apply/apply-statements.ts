@@ -194,7 +194,7 @@ async function* runStep({ change, statement, properties }: Step, context: ApplyC
   for (const { message } of warnings) if (!reported.includes(message)) yield { warning: message };
 }
 
-/** A table that 0.10 has imported is unchanged, so the plan has no step for it. */
+/** Logs the connector of each table that was imported without it. Such a table is unchanged, and has no step. */
 async function rememberConnectors(completed: readonly InSession[], { state }: ApplyContext): Promise<void> {
   for (const { statement, properties } of withType("create source", completed)) {
     const old = state.catalogue.sources.get(statement.name.name)?.declaration;

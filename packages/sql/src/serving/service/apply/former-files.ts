@@ -1,6 +1,7 @@
 /**
- * Releases up to 0.12 have not logged the constraints of a file. So a file that differs from their tables in nothing
- * else is taken for the one that created them. It must change nothing, and its constraints may not fit the rows.
+ * Handles a file whose tables were logged without their constraints (`hasLostConstraints`). If the file differs from
+ * these tables in nothing else, it is taken for the file that created them. Applying that file must change nothing,
+ * because its constraints may not fit the rows.
  */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
@@ -54,7 +55,7 @@ export function lostConstraintWarnings(all: readonly InSession[], { sources }: C
 
 const isLost = (constraint: Constraint): boolean => constraint.kind !== "primary key" && isEnforced(constraint);
 
-/** The file as 0.12 has read it. Undefined if it has no constraint, or if one of its tables is newer or has got one. */
+/** The file without constraints. Undefined if it has none, or if one of its tables was logged with constraints. */
 export function withoutLostConstraints(all: readonly InSession[], { sources }: Catalogue): InSession[] | undefined {
   const tables = withType("create source", all).map(({ statement }) => sources.get(statement.name.name));
   if (!tables.some((table) => table?.declaration) || !tables.every(isFormer)) return undefined;

@@ -41,7 +41,7 @@ export interface StatementToLog {
   readonly overloads?: readonly string[];
   /** For a new view: that of its plan. */
   readonly fingerprint?: string | undefined;
-  /** For a new view that calls a function whose result has been corrected since 0.10. */
+  /** For a new view that calls a corrected function. A view without this flag keeps the uncorrected results. */
   readonly hasCorrections?: true;
   /** For ALTER TABLE: the table's topic had records. */
   readonly hasRecords?: true;
@@ -49,7 +49,7 @@ export interface StatementToLog {
   readonly missingFields?: Readonly<Record<string, string>>;
   /** For new columns of a stored table: by partition, the offsets before which no record has their fields. */
   readonly endOffsets?: readonly number[] | undefined;
-  /** Only 0.12 has written it, for a table whose foreign keys changed. */
+  /** Only read: the foreign keys of a table, in a statement whose version does not enforce constraints. */
   readonly foreignKeys?: readonly LoggedForeignKey[];
   /** For a new view, or its next version. */
   readonly historyStart?: HistoryStart | undefined;

@@ -33,7 +33,7 @@ export function rowSecurityPropertiesOf(
   return [{ name: { name: "IGNORE_ROW_SECURITY", at }, value: { type: "boolean", value, at }, at }];
 }
 
-/** `properties`: those that the table would get. A table from before 0.13 counts as accepted. */
+/** `properties` are what the table would get. A table that was logged without its constraints counts as accepted. */
 export function lacksRowSecurityDecision(
   table: DefinedTable,
   properties: readonly WithClauseProperty[],

@@ -16,7 +16,7 @@ import { blockCache, type CachedBlocks } from "./block-cache.ts";
 export const rowKinds = { journal: 1, run: 2, block: 3, garbage: 4 } as const;
 type RowKind = (typeof rowKinds)[keyof typeof rowKinds];
 
-/** Release 0.10 skipped the records that the changelog refused. */
+/** A changelog can have gaps, if its writer has skipped the records that the brokers refused. */
 export class LostStateError extends Error {
   constructor() {
     super("The view's changelog has lost a part of its state. REFRESH the view.");
