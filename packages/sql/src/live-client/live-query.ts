@@ -35,7 +35,7 @@ export interface LiveQuery<Row> {
   readonly encoded: {
     readonly client: SharedQueries;
     readonly key: string;
-    /** That of a handler's query. */
+    /** The name of a handler's query. */
     readonly name: string | undefined;
     /** It follows the `key` of the object that it is called on. */
     follow(listener: (update: Update) => void, lingerMs?: number): () => void;

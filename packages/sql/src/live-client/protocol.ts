@@ -75,7 +75,7 @@ export interface LiveSource {
 export interface AddedQuery {
   readonly id: number;
   readonly query: QueryText;
-  /** That of the query. It travels beside the query, because queries that differ only in their labels share a run. */
+  /** The label travels beside the query, because queries that differ only in their labels share a run. */
   readonly label?: string | undefined;
   /** The `digestOf` the rows that the client has. They are not sent again. */
   readonly digest?: string | undefined;

@@ -1,8 +1,10 @@
 /**
- * One limit for the rows that a server keeps only for slow clients. The newest result of a live query is shared and
- * counted with the query, but each client can be left with another earlier one, or with that of a one-off read.
+ * Limits the memory that slow clients cost a server. All clients of a live query share its newest result, which is
+ * counted with the query. A slow client also *retains* rows: an outdated result that it was last sent, or the result of
+ * a one-off read. All retained rows share one limit. A row is an encoded text, so lengths are in characters.
  */
 
+/** The stream of one client. */
 export interface RowRetainer {
   readonly retainedLength: number;
   /** Ends its stream at once. The client then connects again, and gets the newest rows. */
@@ -14,11 +16,10 @@ const defaultLengthMax = 128 * 1024 * 1024;
 export class RetainedRows {
   readonly #lengthMax: number;
   readonly #retainers = new Set<RowRetainer>();
-  /** By the rows of a result, the length of those that it has replaced. All subscribers of a query share both. */
+  /** Caches `replacedLength` by `after`, because all subscribers of a query ask for the same pair of results. */
   readonly #replacedLengths = new WeakMap<readonly string[], number>();
   #length = 0;
 
-  /** `lengthMax` is in characters. */
   constructor(lengthMax: number = defaultLengthMax) {
     this.#lengthMax = lengthMax;
   }
@@ -33,6 +34,7 @@ export class RetainedRows {
       [...this.#retainers].reduce((most, each) => (each.retainedLength > most.retainedLength ? each : most)).abandon();
   }
 
+  /** Returns the total length of the rows that are in `before`, but not in `after`. */
   replacedLength(before: readonly string[], after: readonly string[]): number {
     let length = before === after ? 0 : this.#replacedLengths.get(after);
     if (length === undefined) {

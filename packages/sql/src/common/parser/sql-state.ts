@@ -94,7 +94,7 @@ export function conditionError(condition: SqlCondition, message: string, options
   return withCondition(condition, new Error(message, options));
 }
 
-/** That of the error, or else of its cause. */
+/** The condition of the error, or else of its cause. */
 export function conditionOf(error: unknown): SqlCondition | undefined {
   if (!Error.isError(error)) return undefined;
   const own = conditions.get(error);

@@ -26,7 +26,7 @@ export function violationError(condition: SqlCondition, violation: Violation & {
   return withViolation(violation, withCondition(condition, new Error(detail ? `${message}: ${detail}` : message)));
 }
 
-/** That of the error, or else of its cause. */
+/** The violation of the error, or else of its cause. */
 export function violationOf(error: unknown): Violation | undefined {
   return Error.isError(error) ? (violations.get(error) ?? violationOf(error.cause)) : undefined;
 }

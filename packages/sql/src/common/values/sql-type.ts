@@ -45,9 +45,9 @@ interface PostgresqlDetails {
   readonly collationOrigin?: CollationOrigin | undefined;
   /** Set for an instant inside a query whose session is not in UTC. Its casts, texts and functions use it. */
   readonly zone?: Zone | undefined;
-  /** That of an enum or an opaque type. */
+  /** The name of an enum or an opaque type. */
   readonly name?: string;
-  /** Those of an enum, in their order. */
+  /** The labels of an enum, in their order. */
   readonly labels?: readonly string[];
   /** Set for the types of `pg_catalog` that only drivers tell from an integer or a text. */
   readonly systemName?: "oid" | "char";

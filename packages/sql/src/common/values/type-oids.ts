@@ -53,7 +53,7 @@ const byKey = new Map(driverTypes.toReversed().map((each) => [keyOf(each.type), 
 export const isDriverArray = (type: SqlType): type is SqlType & { kind: "ARRAY" } =>
   type.kind === "ARRAY" && type.items.kind !== "ARRAY";
 
-/** That of the items, for an array. */
+/** For an array, returns the type of its items. */
 export function driverTypeOf(type: SqlType): DriverType {
   const item = exactType(isDriverArray(type) ? type.items : type);
   return (byKey.get(keyOf(item)) ?? byKey.get(item.kind) ?? byKey.get("json")) as DriverType;

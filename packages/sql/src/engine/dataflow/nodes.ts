@@ -75,7 +75,7 @@ export interface OperatorContext extends ChangeContext {
   /** Whether the watermark of the current row is above this time. */
   readonly isFinal: (finalAfterMs: number) => boolean;
   readonly reportLate: (finalAfterMs: number) => void;
-  /** That of all sources together. Only the task of a consistent view knows it. */
+  /** Counts the partitions of all sources. Only the task of a consistent view knows that number. */
   readonly partitionCount?: (() => number) | undefined;
 }
 

@@ -6,7 +6,7 @@ import type { Twins } from "../../language/postgresql/relations/twins.ts";
 import { type Demand, type Flow, narrow } from "./flow.ts";
 
 interface SharedFlow {
-  /** Those of the needed columns in each twin. */
+  /** The positions of the needed columns in each twin. */
   readonly positions: Set<number>;
   built?: { readonly flow: Flow; readonly relation: Relation } | undefined;
 }

@@ -32,7 +32,7 @@ export function observeScales(source: DataSource): RecordScales {
   return { source: { ...source, columns }, scales, begin: () => void scales.fill(null) };
 }
 
-/** Those of a record without the fields, which has the defaults with which their columns were added. */
+/** The scales for a record that lacks the fields. They come from the defaults with which the columns were added. */
 export function missingScalesOf(source: DataSource): SqlValue[] {
   return scaledColumnsOf(source).map((column) => scaleOfText(source.missingFields?.get(fieldNameOf(column))));
 }

@@ -61,7 +61,7 @@ export interface RecordPosition {
 export interface RowReader {
   /** Without a value only the key columns are set. Throws an Error if the bytes are invalid. */
   read(key: SerializedKey | null, value: Uint8Array | undefined, headers?: readonly RecordHeader[]): SqlValue[];
-  /** Those of the record that was read last. */
+  /** The metadata of the record that was read last. */
   readonly notes: ChangeEventMetadata;
   /** Sets the columns for the timestamp, headers, partition and offset. */
   complete(row: SqlValue[], position: RecordPosition): void;

@@ -278,7 +278,7 @@ export class RunningQuery implements TrackedQuery {
     return this.#query;
   }
 
-  /** That of a member of a table set, on whichever server it runs. */
+  /** The long work of a member of a table set, on whichever server it runs. */
   get longWork(): LongWork | undefined {
     return this.tableSet?.progress.longWorkOf(this.#query.id);
   }

@@ -33,7 +33,7 @@ import {
 } from "./running-query.ts";
 
 export interface TableSetOptions extends TableSetProgressListener, Pick<SharedTaskOptions, "isObsolete"> {
-  /** Those of the copies that are read or built. */
+  /** The ids of the copies that are read or built. */
   readonly copyIds: () => Iterable<string>;
   readonly copyOf: (id: string) => RunningQuery | undefined;
   readonly versions: ViewVersionLog;

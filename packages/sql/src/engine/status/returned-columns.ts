@@ -9,7 +9,7 @@ import type { RecordPlace } from "../views/source-decoder.ts";
 
 interface Absence {
   readonly names: ReadonlySet<string>;
-  /** Those of the first boundary with all these columns; undefined until then. */
+  /** The end offsets of the first boundary with all these columns; undefined until then. */
   readonly ends: readonly number[] | undefined;
 }
 

@@ -140,7 +140,7 @@ export class SourceWatch {
     return undefined;
   }
 
-  /** Those of a stored table. They are not among `problems`, which also the readers of other columns get. */
+  /** The problems of a stored table's columns. `problems` lacks them, because readers of other columns get that list. */
   get columnProblems(): Problem[] {
     const { target: source, view } = this.#running;
     // A copy that only views read has the columns of an earlier declaration.

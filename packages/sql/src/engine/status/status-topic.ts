@@ -1,6 +1,10 @@
 /**
- * Reads and writes the topic in which the servers of a service share the status of views. Its own writes count at once.
- * `sql-status.ts` of health has the format.
+ * Reads and writes the compacted topic in which the servers of a service share their status. An entry has a name and an
+ * `owner`, which is here the entry's subject, such as a query or a lease. `sql-status.ts` in the package `health` lists
+ * all entries. There are two ways to write:
+ *
+ * - `set` is for plain values, which `entriesOf` returns. This server sees the value at once, and sends it later.
+ * - `append` is for read leases and write notices, whose order in the topic matters. They go only to the `follower`.
  */
 import type { Kafka, Producer } from "@samsa/client";
 import {
@@ -26,7 +30,7 @@ export interface StatusEntry {
   readonly value: unknown;
 }
 
-/** Gets the entries that depend on their order in the log. `entriesOf` lacks them. */
+/** Gets the read leases and write notices, in the order of the topic. */
 interface StatusFollower {
   replay(entry: StatusEntry): void;
   /** The topic is replayed again, and can have lost records. */
@@ -37,13 +41,13 @@ const followedNames: ReadonlySet<string> = new Set([sqlStatusNames.readLease, sq
 
 export class StatusTopic {
   follower: StatusFollower | undefined;
-  /** Gets the requests that are written after the topic was loaded. */
+  /** Gets each new request to acknowledge a view's problems. Requests from before the load are skipped. */
   onAcknowledge: ((request: AcknowledgeRequest) => void) | undefined;
   readonly #kafka: Kafka;
   readonly #logger: Logger;
   readonly #replayed: ReplayedTopic;
   readonly #entries = new Map<string, Map<string, unknown>>();
-  /** By key. Each write has its own object. */
+  /** By record key. Each write has its own object, so `#send` can tell whether a newer write has replaced it. */
   readonly #unsent = new Map<string, { readonly value: string | null }>();
   #producer: Producer<string, string | null> | undefined;
   #loading: Promise<void> | undefined;
@@ -109,7 +113,7 @@ export class StatusTopic {
     });
   }
 
-  /** Writes an entry for the follower, and resolves when that has got it. Undefined deletes it. A failure is not retried. */
+  /** Resolves when the follower has got the entry. Undefined deletes the entry. A failure is not retried. */
   async append(owner: string, name: string, value: unknown): Promise<void> {
     const { offset } = await this.#produce(sqlStatusKey(owner, name), JSON.stringify(value) ?? null);
     await this.#replayed.reached(offset + 1);
@@ -126,6 +130,7 @@ export class StatusTopic {
     for (const name of [...this.entriesOf(owner).keys()]) this.set(owner, name, undefined);
   }
 
+  /** Resolves when the brokers have all values of `set`. */
   async stored(): Promise<void> {
     while (this.#unsent.size > 0) {
       this.#sending ??= this.#send().finally(() => {

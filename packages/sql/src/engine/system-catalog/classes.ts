@@ -39,7 +39,7 @@ export interface Attribute {
   readonly isNotNull?: boolean;
   readonly isIdentity?: boolean;
   readonly isComputed?: boolean;
-  /** That of DEFAULT, of a computed column, or of an index. */
+  /** The expression of DEFAULT, of a computed column, or of an index. */
   readonly expression?: string | undefined;
   /** In an index, such as ` DESC`. */
   readonly order?: string;

@@ -43,7 +43,7 @@ export function createViewChangelog(kafka: Kafka, name: string, options: CallOpt
   return createChangelog(kafka, name, [initial], options);
 }
 
-/** That of a set of stored tables, which are often small and change often. */
+/** Creates the changelog of a set of stored tables, which are often small and change often. */
 export function createTableSetChangelog(kafka: Kafka, name: string, options: CallOptions): Promise<void> {
   return createChangelog(kafka, name, [{ ...initial, ...smallestSegments }, initial], options);
 }

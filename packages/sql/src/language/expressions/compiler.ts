@@ -31,7 +31,7 @@ export interface CompilerContext {
   readonly hasOwnZone?: boolean;
   /** The zone of the database is not known here, or its databases have several. */
   readonly lacksZone?: boolean;
-  /** Those of the tables that the query reads. */
+  /** The database settings of the tables that the query reads. */
   readonly database?: DatabaseSettings | undefined;
   /** The query that numbers the texts of a collation without sort keys. One that stores its keys cannot. */
   readonly numbering?: object | "refused";

@@ -108,7 +108,7 @@ export interface AggregateCall {
   readonly type: SqlType;
   readonly arguments: readonly PlannedExpression[];
   readonly aggregator: Aggregator<SqlValue, SqlValue[]>;
-  /** That of the function. */
+  /** The name of the function. */
   readonly name: string;
 }
 

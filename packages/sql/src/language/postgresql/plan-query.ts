@@ -77,7 +77,7 @@ export interface StandardPlan extends SyntaxNode {
   readonly twins: Twins;
   readonly sources: readonly DataSource[];
   readonly database: DatabaseSettings | undefined;
-  /** That of its session or its database, unless it is UTC. */
+  /** The zone of the query's session or database. Undefined for UTC. */
   readonly timeZone: string | undefined;
   /** Those that it reads, also through each other. */
   readonly plainViews: readonly PlainView[];

@@ -126,11 +126,11 @@ const versions: Record<SqlSemanticsVersion, StatementVersion> = {
   6: version6,
 };
 
-/** Those of new statements. */
+/** The versions of new statements. */
 export const defaultSqlSemanticsVersion: SqlSemanticsVersion = 5;
 export const postgresqlVersion: SqlSemanticsVersion = 6;
 
-/** That of the statements which a server writes by itself. Servers that are not updated yet can read them. */
+/** The version of the statements that a server writes by itself. Servers that are not updated yet can read them. */
 export const transitionVersion: SqlSemanticsVersion = 4;
 
 /** A statement, its context or its query. */

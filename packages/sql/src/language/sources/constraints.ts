@@ -9,7 +9,7 @@ interface CommonParts extends SyntaxNode {
   readonly state: "valid" | "not valid" | "not enforced";
   /** A `deferred` one is checked at COMMIT. */
   readonly timing: "immediate" | "deferrable" | "deferred";
-  /** That of the session which has declared it, unless it was UTC. */
+  /** The zone of the declaring session. Undefined for UTC. */
   readonly timeZone?: string | undefined;
 }
 

@@ -14,7 +14,7 @@ import type { KeyWindow } from "./source.ts";
 
 interface ColumnCollation {
   readonly name: string;
-  /** Those of an ENUM of MySQL. */
+  /** The labels of an ENUM of MySQL. */
   readonly labels?: readonly string[];
 }
 

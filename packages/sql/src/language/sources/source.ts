@@ -34,7 +34,7 @@ export interface DataSource {
   readonly envelope?: ChangeEnvelopeKind | undefined;
   /** The columns that its database has renamed or dropped. */
   readonly formerColumns?: FormerColumns | undefined;
-  /** Those of OMIT_COLUMNS, in upper case. */
+  /** The names in OMIT_COLUMNS, in upper case. */
   readonly omittedColumns?: readonly string[];
   /** The topics of the tables that inherit from it in its database, at any depth. A standard query has their rows too. */
   readonly inheritedBy?: readonly string[];
@@ -88,7 +88,7 @@ export interface DataSource {
 export interface TableCopy {
   /** For example `TABLE_ORDERS_5`. */
   readonly id: string;
-  /** That of the statement that has defined it. */
+  /** The number of the statement that has defined the copy. */
   readonly number: number;
   /** Its id, such as `TABLES_DEFAULT_3`, names the group and the topics. */
   readonly set: { readonly name: string; readonly id: string };
@@ -241,7 +241,7 @@ export interface ViewIndex {
    * without documents, in which a row has at most one term.
    */
   readonly term?: {
-    /** That of the `RowKey`. */
+    /** The id of the `RowKey`. */
     readonly keyId: string;
     /** Takes the values of `columns`. */
     readonly of: (values: Row) => string | undefined;
@@ -257,7 +257,7 @@ export interface SearchDocument<Column = number> {
   /** By default their positions in the index. */
   readonly columns: readonly Column[];
   readonly constants: readonly string[];
-  /** Those of its table when the index was created. A query with others computes other terms. */
+  /** The table's settings when the index was created. A query with other settings computes other terms. */
   readonly settings?: DatabaseSettings | undefined;
 }
 
@@ -265,7 +265,7 @@ export interface IndexColumn {
   readonly name: string;
   readonly isDescending: boolean;
   readonly areNullsFirst: boolean;
-  /** That of the column when the index was created. It has a version. */
+  /** The column's collation when the index was created, with the version of that collation. */
   readonly collation?: Collation | undefined;
 }
 

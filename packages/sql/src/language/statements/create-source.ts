@@ -36,7 +36,7 @@ export function readSourceKind(reader: TokenReader): SourceKind {
   return "TABLE";
 }
 
-/** Those of PostgreSQL's tables, which a dump has. */
+/** The storage parameters of PostgreSQL's tables, which a dump has. */
 const storageParameter = /^(?:fillfactor|autovacuum_\w+|toast_tuple_target|parallel_workers)$/i;
 
 /** Parses what follows CREATE. */

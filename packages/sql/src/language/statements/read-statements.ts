@@ -63,7 +63,7 @@ const readers: ReadonlyMap<string, StatementReader> = new Map<string, StatementR
 const firstWords = ["SELECT", ...readers.keys()];
 
 export interface ParseOptions {
-  /** Those of the text, if it is a template. */
+  /** The tokens of the text, if the text is a template. */
   readonly tokens?: readonly Token[] | undefined;
   /** The value of `samsa.sql.dialect` where the text begins. */
   readonly dialect?: string | undefined;

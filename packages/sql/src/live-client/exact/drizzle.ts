@@ -22,7 +22,7 @@ interface DrizzleQuery {
 interface SelectedField {
   readonly path: readonly string[];
   readonly decoder: Decoder;
-  /** That of a column. */
+  /** The table, if the field is a column. */
   readonly table: string | undefined;
 }
 

@@ -25,7 +25,7 @@ export interface DuplicateKey {
 
 export interface KeySearch {
   readonly duplicate: DuplicateKey | undefined;
-  /** Those of deleted rows with the keys of the records. */
+  /** The partitions of deleted rows with the keys of the records. */
   readonly keptPartitions: KeptPartitions;
 }
 

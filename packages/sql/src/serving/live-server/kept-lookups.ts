@@ -32,7 +32,7 @@ export const isLookup = ({ ranges, count, isBackward }: RangeRequest): boolean =
 export const bytesOfLookup = ({ first, end, batches }: Lookup): number =>
   entryBytes + first.length + end.length + batches.length;
 
-/** Those of one run in one source. */
+/** The lookups of one run in one source. */
 export class KeptLookups {
   readonly #earlier: readonly Lookup[];
   readonly #earlierFirsts: readonly string[];

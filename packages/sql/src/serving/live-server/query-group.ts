@@ -1,11 +1,15 @@
 /**
- * The live queries of a server that read the same views and tables, and run again or are updated when these change. The
- * group follows their common epochs, and finds the queries whose ranges a step has touched.
+ * Tells live queries when their results can have changed. A group has all live queries of a server that read the same
+ * views and tables, and follows the common epochs of these views.
+ *
+ * A *run* is one execution of a member's SELECT. After each run, the member passes the key ranges that it has read to
+ * `watch`. At each new epoch, the group fetches the changed keys, and *touches* the members whose ranges contain one.
+ *
+ * A *read point* has the steps of all views at one epoch. Read points form a linked list. A run keeps the read point at
+ * which it began, so at its end `watch` can find the changes that arrived meanwhile:
  *
  *     read point ── changes ─▶ read point ── changes ─▶ read point
- *      ▲ a run began here                            ▲ the group's
- *
- * A run keeps the read point at which it began, and so finds the changes that it has missed when it ends.
+ *      ▲ a run began here                                ▲ the group is here
  */
 import assert from "node:assert";
 import { hash } from "node:crypto";
@@ -25,19 +29,19 @@ import { RunQueues } from "./run-queues.ts";
 import { type ChangeTimes, changeTimesOf } from "./statistics/change-times.ts";
 import { completeMsOf, progressIntervalMs, requireCurrent } from "./view-progress.ts";
 
-/** All lists are by view. */
+/** Each list has one item for each view, in the order of `QueryGroup.views`. */
 export interface ReadPoint {
   readonly steps: readonly ViewProgress[];
   next?: { readonly changes: readonly ViewChanges[]; readonly readPoint: ReadPoint };
 }
 
-/** None of its methods throws. */
+/** A live query, as its group sees it. No method may throw. */
 export interface GroupMember {
-  /** It has a login that may read all views of the group. */
+  /** Sends a request to a view's owner, with a login that may read all views of the group. */
   readonly forwardQuery: QueryForwarder | undefined;
   /** A step after its last run has changed one of its ranges. */
   touch(): void;
-  /** The group has a new read point, and its frontier moves next. The first one has no changes. */
+  /** Called at each new read point, before the frontier moves. The first read point has no changes. */
   advance?(changes: readonly ViewChanges[]): void;
   /** Called every second, with the group's steps and their progress. */
   reportProgress(steps: readonly ViewProgress[], progress: ResultProgress): void;
@@ -48,7 +52,7 @@ export interface GroupMember {
 interface Reads {
   readonly steps: readonly ViewProgress[];
   readonly nodes: readonly (readonly RangeNode<GroupMember>[])[];
-  /** Those of a view are removed when a step touches any of its ranges. */
+  /** By view, the looked-up rows that the next run can reuse. Removed when a step touches a range of that view. */
   readonly lookups: ReadSet["lookups"][];
 }
 
@@ -59,16 +63,17 @@ const groups = new WeakMap<TrackedView, Set<QueryGroup>>();
 
 export class QueryGroup {
   readonly views: readonly TrackedView[];
+  /** The epochs at which the results of all untouched members still hold. */
   readonly frontier: Frontier = new Frontier();
   readonly queues: RunQueues<ReadPoint>;
   readonly #epochs: ServiceEpochs;
   readonly #clock: Clock;
   readonly #ending = new AbortController();
   readonly #members = new Map<GroupMember, Reads | undefined>();
-  /** By view. `indexes` has the ids of those that members have read. */
+  /** By view, the ranges that members have read, and the ids of the indexes that these ranges are in. */
   readonly #read: readonly { readonly ranges: RangeIndex<GroupMember>; readonly indexes: Set<number> }[];
   #state: State = { name: "starting" };
-  /** Those of the last step that has changed rows. */
+  /** The timing of the last step that has changed rows, for the statistics. */
   lastChange: ChangeTimes | undefined;
 
   static queryCountOf(view: TrackedView): number {
@@ -105,6 +110,7 @@ export class QueryGroup {
     return this.views.every(({ task }) => task !== undefined);
   }
 
+  /** Reports the time that members have worked. Heavy work delays the next early epoch. */
   charge(workMs: number): void {
     this.#epochs.pacing.charge(workMs);
   }
@@ -119,7 +125,7 @@ export class QueryGroup {
     this.#members.delete(member);
   }
 
-  /** Watches what a run has read at these steps. Returns whether a later step has touched that already. */
+  /** Watches the ranges that a run has read at these steps. Returns true if a later step has already touched them. */
   watch(member: GroupMember, sets: readonly ReadSet[], steps: readonly ViewProgress[], start: ReadPoint): boolean {
     const before = this.#members.get(member)?.nodes;
     const nodes = this.#read.map(({ ranges, indexes }, at) => {

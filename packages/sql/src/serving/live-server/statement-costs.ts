@@ -73,7 +73,7 @@ export class StatementCost {
     this.#clock = clock;
   }
 
-  /** That of the first run of a further query. */
+  /** The expected cost of the first run of a further query. */
   get expectedCostMs(): number {
     return Math.min(...this.#lastCostsMs);
   }

@@ -46,7 +46,7 @@ const followers = new WeakMap<TrackedView, ViewFollower>();
 export class ViewFollower {
   readonly router: RowRouter<FollowingSubscriber> = new RowRouter();
   readonly frontier: Frontier = new Frontier();
-  /** Those of the step that is being read, or else of the last one. */
+  /** The timing of the step that is being read, or else of the last one. */
   lastChange: ChangeTimes | undefined;
   readonly #view: TrackedView;
   readonly #epochs: ServiceEpochs;

@@ -63,7 +63,7 @@ export interface SqlEngine extends AsyncDisposable {
   apply?(text: string, session: Session, request: ApplyRequest): AsyncIterable<ApplyEvent>;
   /** Ends a query that `query` has started. Returns false if there is none with that id. */
   closeQuery(queryId: string): boolean;
-  /** Those of the persistent queries on this server. */
+  /** The problems of the persistent queries on this server. */
   readonly problems?: ProblemSource;
   /** For inserting many rows into a stream or table. Rejects if it does not exist or is read-only. */
   inserter(target: string): Promise<RowInserter>;
@@ -73,7 +73,7 @@ export interface SqlEngine extends AsyncDisposable {
 
 export interface PreparedStatement {
   readonly parameterTypes: readonly SqlType[];
-  /** That of the database whose tables it reads, for the parameters of a session without its own. */
+  /** The zone of the database whose tables are read. It applies to the parameters of a session without a zone. */
   readonly databaseZone?: string | undefined;
   /** Undefined if it returns no rows. Names can repeat. */
   readonly columns: readonly QueryResultColumn[] | undefined;

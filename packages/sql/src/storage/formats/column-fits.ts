@@ -31,7 +31,7 @@ interface FitOptions {
   /** The database's names of its types, without which an interval is a text. */
   readonly sqlTypes: RecordTypes["sqlTypes"];
   readonly dialect: Dialect;
-  /** Those of the row that was read last. */
+  /** The losses of the row that was read last. */
   readonly losses: Set<string>;
   /** The loss of each column that could not be read, by its name. */
   readonly failures: ReadonlyMap<string, string>;

@@ -29,7 +29,7 @@ export function withOlderLetters(text: string): string {
   });
 }
 
-/** Those of À to ÿ. */
+/** The weights of À to ÿ. */
 const swedishWeights = "AAAA\\[\\CEEEEIIIIDNOOOO]×ØUUUYYÞßAAAA\\[\\CEEEEIIIIDNOOOO]÷ØUUUYYÞÿ";
 
 export const asciiWeightsOf = (text: string): string => text.replace(/[a-z]+/g, (letters) => letters.toUpperCase());

@@ -1,12 +1,18 @@
 /**
- * Sort keys by the Unicode Collation Algorithm, with ICU's weights. `Intl.Collator` only compares two texts, and changes
- * with Node. A key has the weights of all letters, then those of the accents, then those of the case. It is stored, so
- * its format only changes with `weightsVersion`.
+ * Builds sort keys by the Unicode Collation Algorithm, with ICU's weights. `Intl.Collator` cannot serve an index,
+ * because it only compares two texts, and its order changes with Node.
+ *
+ * A text is split into *units*: single characters, or *contractions* such as the Czech "ch". A unit has weights at
+ * three levels: primary for the letter, secondary for the accent, and tertiary for the case. A key has all primary
+ * weights, then all secondary ones, then all tertiary ones. A *tailoring* overrides the root weights for one language.
+ *
+ * Keys are stored, so their format may only change together with `weightsVersion`.
  */
 
 import { inflateSync } from "node:zlib";
 import { languageWeights, rootWeights } from "./weights.ts";
 
+/** The first code and the first weight of an entry are differences from the entry before. */
 type PackedEntries = readonly (readonly [codes: number[], weights: number[]])[];
 
 interface Tailoring {
@@ -25,7 +31,7 @@ interface Unit {
   readonly symbol?: string;
 }
 
-/** It has three weights for each element. */
+/** By the text of a unit, its weights as a flat list of triples: primary, secondary, tertiary. */
 type Entries = ReadonlyMap<string, readonly number[]>;
 
 /** 1 tells only letters apart, 2 also accents, and 3 also their case. */
@@ -64,13 +70,13 @@ export function findLanguage(locale: string): string | undefined {
 export class UnicodeKeys {
   readonly #tailoring: Tailoring | undefined;
   readonly #entries: readonly Entries[];
-  /** By each character that others can follow in a unit, the greatest length of such a unit. */
+  /** By the code of a first character, the length of the longest contraction that begins with that character. */
   readonly #contractions = new Map<number, number>();
-  /** The characters that are in such a unit, but not its last. */
+  /** The characters that another character follows in some contraction. */
   readonly #continued = new Set<string>();
-  /** By UTF-16 code, 1 if it can follow another in such a unit, or is a surrogate. */
+  /** By UTF-16 code, 1 if the code can continue a contraction, or is a surrogate. */
   readonly #joins = new Uint8Array(0x1_0000).fill(1, 0xd800, 0xe000);
-  /** Those of the codes that have occurred. */
+  /** A cache of the units of single characters, by UTF-16 code. */
   readonly #units: (Unit | undefined)[] = new Array(0x1_0000);
 
   /** A unit whose first primary weight is lower is a symbol. */
@@ -110,7 +116,7 @@ export class UnicodeKeys {
     );
   }
 
-  /** Most texts differ in a letter, which is found without their keys. Returns 0 if these are needed. */
+  /** Compares without building keys, since most texts differ in a letter. Returns 0 if only the keys can decide. */
   compareLetters(one: string, other: string): number {
     for (let at = 0; at < one.length && at < other.length; at++) {
       if (!this.#isUnit(one, at) || !this.#isUnit(other, at)) return 0;
@@ -121,7 +127,7 @@ export class UnicodeKeys {
     return 0;
   }
 
-  /** Whether the code at this position is a unit by itself. It can also be one if this is false. */
+  /** A quick test: true if the code at this position is surely a unit by itself, and false if that is unknown. */
   #isUnit(text: string, at: number): boolean {
     if (at + 1 === text.length || this.#joins[text.charCodeAt(at + 1)] === 0) return true;
     const code = text.codePointAt(at) as number;
@@ -179,7 +185,10 @@ export class UnicodeKeys {
   }
 }
 
-/** Most weights are the common one, so a run of them is one character. That also tells how the next weight compares. */
+/**
+ * Encodes one level. Most weights are `commonWeight`, so one character stands for a run of them. That character counts
+ * up from 0x21 before a lower weight or the end, and down from 0x7e before a higher weight, which keeps the order.
+ */
 function levelOf(units: readonly Unit[], level: "secondary" | "tertiary"): string {
   let [key, run] = ["", 0];
   for (const unit of units)

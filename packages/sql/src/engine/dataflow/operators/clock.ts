@@ -36,7 +36,7 @@ export class ClockOperator implements ChangeOperator {
   readonly #context: ChangeContext;
   readonly #changes = new ChangeSet();
   readonly #backlog: Backlog | undefined;
-  /** That of the last evaluation. It never goes back, because expired rows are gone. */
+  /** The time of the last evaluation. It never goes back, because expired rows are gone. */
   #timeMs: number;
   /** The time of the first stored row. */
   #dueMs = 0;

@@ -1,6 +1,10 @@
 /**
- * Keeps the rows of a view by their key, for lookups and for its topic. It emits each key's new row, or retracts the old
- * one if there is none.
+ * The operator that stores a view's result by key, for lookups and for the view's topic. Its input is rows with
+ * weights: 1 inserts a row, and -1 retracts it. The operator buffers these changes, and a flush applies them key by
+ * key. For each changed key it emits the new row, or retracts the old row if the key has none left.
+ *
+ * An update is a retraction and an insertion, which can take different paths through the plan. So the insertion can
+ * arrive first, and a key then has several rows for a while.
  */
 
 import type { ValueAndTimestamp } from "@samsa/streams";
@@ -26,8 +30,7 @@ export function resultStoreKey(row: Row, { partitionBy, others }: ResultKey): st
 }
 
 /**
- * An entry has a timestamp, and then each weight with its row. It has several rows while an update's insertion has
- * overtaken its retraction, and the last one counts.
+ * A stored entry is `[timestamp, weight, row, weight, row, …]`. The last row is the newest, and readers get that row.
  */
 export function currentResult(entry: Row): ValueAndTimestamp<Row> {
   return { value: entry.at(-1) as Row, timestamp: entry[0] as number };
@@ -61,6 +64,7 @@ export function resultRowsOperator(
   const { store, emit, origin } = context;
   const buffered = new ChangeSet();
   const buffer = bufferedInput(buffered, context);
+  // `origin` has the timestamp of a row's source record only during the call, so a buffered row must remember it.
   const timestamps = new Map<Row | undefined, number>();
   const add = (row: Row, weight: number): void => {
     if (origin.timestamp >= 0) timestamps.set(row, origin.timestamp);

@@ -157,7 +157,7 @@ export class StageOperator implements Operator {
     this.#failures?.save();
   }
 
-  /** That of the newest input. Brokers refuse one that is far ahead of their clock. */
+  /** The timestamp of the newest input. Brokers refuse a timestamp that is far ahead of their clock. */
   get #timestamp(): number {
     const { streamTimeMs } = this.#context;
     if (streamTimeMs < 0 || streamTimeMs > this.#nowMs) this.#nowMs = this.#context.nowMs;

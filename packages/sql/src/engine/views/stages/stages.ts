@@ -3,7 +3,7 @@ import { allNodes, type DataflowNode, type RepartitionNode, type ScanNode } from
 
 export interface Stage {
   readonly name: string;
-  /** That of a source, or the stage's own repartition topic. */
+  /** The topic of a source, or the stage's own repartition topic. */
   readonly topic: string;
   /** Its trees of nodes, each with the repartition that gets its rows. Only a source's stage has several. */
   readonly outlets: { readonly node: DataflowNode; readonly to: RepartitionNode }[];

@@ -26,7 +26,7 @@ export interface TableStep {
   readonly step: number;
   readonly ends: readonly number[];
   readonly badValues: BadValues | undefined;
-  /** That of its newest record. */
+  /** The timestamp of the step's newest record. */
   readonly timeMs: number;
 }
 
@@ -40,7 +40,7 @@ export interface Part<Item> {
 export interface KeyPath {
   /** The same in all views. */
   readonly name: string;
-  /** That of the rows, or of an index. */
+  /** The key prefix of the rows, or of an index. */
   readonly prefix: string;
   readonly order: readonly SortIndex[];
   readonly isUnique: boolean;
@@ -74,7 +74,7 @@ export class TableHistory {
   #readers: readonly string[] = [];
   /** Those that can still be read. The oldest comes first. */
   #steps: (TableStep & { readonly bytesBefore: number })[] = [];
-  /** Those of all old entries so far, also of the swept ones. */
+  /** The bytes of all old entries so far, also of the swept ones. */
   #addedBytes = 0;
   /** No later step has changed anything. */
   #changedStep: number;

@@ -48,7 +48,7 @@ export interface SharedTables {
 }
 
 export interface SharingView extends SharedTables {
-  /** That of its query. */
+  /** The id of the view's query. */
   readonly id: string;
   /** The table as the catalogue has it now. */
   readonly currentOf: (table: DataSource) => DataSource | undefined;
@@ -116,7 +116,7 @@ export class TableReader {
     this.#passage = stored === undefined ? undefined : JSON.parse(stored as string);
   }
 
-  /** That of the newest record of its tables; -1 if there is none. */
+  /** The timestamp of the newest record of the view's tables; -1 if there is none. */
   get timeMs(): number {
     return this.#passage?.timeMs ?? -1;
   }

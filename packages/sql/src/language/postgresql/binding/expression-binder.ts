@@ -77,7 +77,7 @@ export class ExpressionBinder {
   relation: Relation;
   readonly fields: readonly Field[];
   readonly context: BindContext;
-  /** That of the table, until its rows are grouped. */
+  /** The order of the table, until its rows are grouped. */
   order: readonly SortColumn[];
   /** After GROUP BY, for each grouped `citext` the column with one of its spellings. */
   readonly spellings: Map<Column, Column> = new Map();

@@ -1,4 +1,8 @@
-/** The names that a part of a query can use, and what it is bound to. */
+/**
+ * Resolves the names in a query. *Binding* turns syntax into a relation, whose columns have identities but no names. A
+ * `Field` gives such a column the name by which a part of the query can use it. This file has the types that all
+ * binders share, the lookup of a name among fields, and the errors for unknown and ambiguous names.
+ */
 import type { ColumnReference } from "../../../common/parser/expression-tree.ts";
 import { findClosestName } from "../../../common/parser/nearest-name.ts";
 import type { CommonTable, Query, TableAlias } from "../../../common/parser/query-tree.ts";
@@ -21,13 +25,13 @@ export interface Field {
   readonly unqualifiedTable?: string | undefined;
   /** A pseudocolumn is not part of `*`. A column in USING is only reached through its table. */
   readonly visibility?: "pseudo" | "qualified";
-  /** Set for a result that is just NULL or a text, whose type is still open. */
+  /** Set for a result column that is just NULL or a text literal, so its use still decides its type. */
   readonly literal?: Scalar | undefined;
   /** The primary key of the field's table. */
   readonly tableKey?: readonly Column[] | undefined;
-  /** Set if the field is no column of the table, but the kept scale of this one. */
+  /** Set for a hidden field that holds the scale (the number of decimals) of the given `numeric` column. */
   readonly scaleOf?: Column | undefined;
-  /** Those of a database's column. */
+  /** The earlier names of a column that was renamed in its database. */
   readonly formerNames?: readonly string[] | undefined;
   /** The spelling of the fields inside a STRUCT, such as `address.city`. */
   readonly nestedNames?: readonly string[] | undefined;
@@ -66,9 +70,9 @@ export type QueryKind = "view" | "push" | "pull" | "live";
 export interface BindContext {
   readonly plan: PlanContext;
   readonly kind: QueryKind;
-  /** Returns the beginning of a part of the query. Fingerprints hash it, so it never changes. */
+  /** Returns the beginning of a node's text. Plan fingerprints hash that text, so its form must never change. */
   readonly textOf: (node: SyntaxNode) => string;
-  /** Returns that part as EXPLAIN shows it. */
+  /** Returns a node's text as EXPLAIN shows it. */
   readonly labelOf: (node: SyntaxNode) => string;
   /** Is called for each table in FROM, with its source if it is one. */
   readonly countTable: (node: SyntaxNode, source?: DataSource) => void;
@@ -77,12 +81,13 @@ export interface BindContext {
   /** The innermost view that is being bound. */
   readonly view?: PlainView | undefined;
   readonly bindQuery: (query: Query, context: BindContext) => BoundQuery;
+  /** Tracks the relations that have the same rows, so that a view keeps their state once. */
   readonly twins: Twins;
-  /** The column with the scale of a `numeric`, by that with its value. See `kept-scales.ts`. */
+  /** By the column with a `numeric` value, the hidden column with the scale of that value. */
   readonly scales: Map<Column, Column>;
-  /** See `possibleRowNames`. */
+  /** The upper-case names that may stand for a whole row, as in `to_json(t)`. Only those tables get a row column. */
   readonly rowNames: ReadonlySet<string>;
-  /** The innermost is first. */
+  /** The WITH queries that are visible here, the innermost first. */
   readonly commonTables: readonly (CommonTable & { readonly name: string; readonly context: BindContext })[];
   /** The results of the calls that enclosing queries have aggregated, by their positions. */
   readonly outerAggregates: ReadonlyMap<SyntaxNode["at"], Column>;

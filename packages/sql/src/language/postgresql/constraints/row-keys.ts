@@ -130,7 +130,7 @@ export function compileLink(constraint: ForeignKey, childTable: DataSource, pare
   };
 }
 
-/** That of the values in an index with a `term`. */
+/** The term for the values in an index with a `term`. */
 export const termOfText = (text: string): string => sortKey(text);
 
 /** The function takes the values of these columns, which must be all that the key reads. */

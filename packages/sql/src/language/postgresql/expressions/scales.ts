@@ -150,7 +150,7 @@ export class ScaleCompiler {
   }
 }
 
-/** Those of a CASE are its results. */
+/** The operands of a CASE are its results. */
 function operandsOf(node: Expression): readonly Expression[] {
   switch (node.type) {
     case "call":

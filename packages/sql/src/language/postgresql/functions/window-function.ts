@@ -1,4 +1,12 @@
-/** Functions over the sorted rows of a partition. Each row has a state, which can build on that of the row before it. */
+/**
+ * The window functions, such as `rank`, `lag` and `sum(…) OVER (…)`. The operator in
+ * `engine/dataflow/operators/ordered.ts` walks the sorted rows of a partition, and keeps a state for each row, which
+ * can build on the previous row's state.
+ *
+ * After a change, the operator recomputes as few rows as possible. It goes back while `seesLater` says that a row can
+ * depend on the changed row. It then goes forward until a state stays the same and `seesEarlier` is false. Either test
+ * may say true too often, but a wrong false leaves a wrong result. Numbers such as `value` are column positions.
+ */
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import type { Fold } from "./accumulator.ts";
 
@@ -12,12 +20,13 @@ export interface WindowFunction<State extends SqlValue = SqlValue> {
   /** `previous` is undefined for the first row. */
   stateOf(rowAt: RowAt, previous: State | undefined): State;
   result(state: State): SqlValue;
-  /** Whether a row can depend on a later one, given that the row `next` to it does. Undefined if none does. */
+  /** Whether `row` can depend on `later`, given that the following row, `next`, does. Unset if no row looks ahead. */
   readonly seesLater?: (row: Row, later: Row, distance: number, next: Row) => boolean;
   /** Whether a row can depend on an earlier one other than through the previous row and its state. */
   readonly seesEarlier?: RowRelation | undefined;
 }
 
+/** Each relation tells whether another row is within that bound of the current row's frame. */
 export interface Frame {
   /** Undefined if the frame begins with the partition. */
   readonly isFromStart: RowRelation | undefined;
@@ -63,7 +72,7 @@ export function shiftedValue(offset: number, value: number, fallback: number | u
 /** A frame is folded in order, so its parts are never merged. */
 export type FrameFold<State extends SqlValue = SqlValue> = Pick<Fold<State>, "initial" | "add" | "result">;
 
-/** Each value is in a tuple, because NULL counts too. */
+/** Finds the value at a position of the frame. Values come in tuples, because `frameAggregate` would skip a NULL. */
 export function nthValue(position: number): FrameFold<readonly [count: number, last: SqlValue]> {
   return {
     initial: [0, null],

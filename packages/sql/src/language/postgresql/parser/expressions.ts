@@ -111,7 +111,7 @@ function nextOperator(reader: TokenReader, left: Expression): string {
   return isField && left.type !== "text" && left.type !== "number" ? "." : operator;
 }
 
-/** That of a name in PostgreSQL. */
+/** The longest length of a name in PostgreSQL. */
 const operatorLengthMax = 63;
 
 /** The tokens of the next operator in the dialect `postgresql`. The lexer cannot join them, since `>>` also ends two types. */

@@ -11,7 +11,7 @@ export interface Bound {
   readonly column: Column;
   readonly operator: "=" | "like" | "<" | "<=" | ">" | ">=" | "begins with" | "is not null";
   readonly value: SqlValue;
-  /** That of the comparison, if it matters. */
+  /** The collation of the comparison, if it matters. */
   readonly collation?: Collation | undefined;
 }
 
@@ -43,7 +43,7 @@ const combinationsMax = 10_000;
 const branchesMax = 16;
 
 export const unbounded: Bounds = { kinds: new Map(), alternatives: () => [[]] };
-/** Those of a condition that is false for all rows. */
+/** The bounds of a condition that is false for all rows. */
 export const noRows: Bounds = { kinds: new Map(), alternatives: () => [] };
 
 /** It has no kind, because it rarely narrows much. */

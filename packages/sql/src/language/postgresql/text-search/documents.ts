@@ -24,7 +24,7 @@ export interface DocumentScope<Column> {
   readonly columnOf: (node: Expression) => Column | undefined;
   /** Returns undefined unless the value is the same for all rows. */
   readonly constantOf: (node: Expression) => CompiledExpression | undefined;
-  /** That of a `to_tsvector` that names none. */
+  /** The configuration of a `to_tsvector` that names none. */
   readonly configuration: string;
 }
 

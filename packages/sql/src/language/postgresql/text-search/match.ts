@@ -2,7 +2,7 @@
 import type { SearchQuery, SearchTerm } from "./tsquery.ts";
 import type { Occurrence, SearchVector } from "./tsvector.ts";
 
-/** Those of the vector that the term names. */
+/** Returns the lexemes of the vector that the term names. */
 export function lexemesOf({ lexeme, flags }: SearchTerm, vector: SearchVector): string[] {
   if (flags.startsWith("*")) return [...vector.keys()].filter((each) => each.startsWith(lexeme));
   return vector.has(lexeme) ? [lexeme] : [];

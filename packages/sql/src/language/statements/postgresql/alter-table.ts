@@ -33,7 +33,7 @@ export interface AlterTable extends SyntaxNode {
   readonly constraints?: readonly ConstraintChange[] | undefined;
   /** It is in a DO block, and has no effect if one of its constraints exists. */
   readonly skipsDuplicates?: true;
-  /** Those of SET or REFRESH. */
+  /** The properties of SET or REFRESH. */
   readonly properties?: readonly WithClauseProperty[];
   readonly isRefresh?: true;
   readonly notices: readonly string[];

@@ -27,7 +27,7 @@ export interface StatementWithoutEffect extends SyntaxNode {
   readonly unprepared?: string | undefined;
   /** Of an import: why it has left tables out. `samsa sql apply` fails with it at its end. */
   readonly missingTables?: string | undefined;
-  /** That of ALTER SEQUENCE. It fails unless a serial column has the sequence. */
+  /** The RESTART of ALTER SEQUENCE. It fails unless a serial column has the sequence. */
   readonly restart?: SequenceRestart;
 }
 

@@ -29,7 +29,7 @@ export interface MeasuredStatement extends Omit<LiveStatement, "kind"> {
   readonly kind: LiveStatement["kind"] | "unplanned";
   /** Its names in handlers. */
   readonly names: readonly string[];
-  /** That of the subscriber that is worst off. A `closed` one has none. */
+  /** The state of the subscriber that is worst off. `closed` means that there is no subscriber. */
   readonly state: "failed" | "loading" | "live" | "closed";
   /** For how long it has had this state. */
   readonly stateMs: number;
@@ -38,7 +38,7 @@ export interface MeasuredStatement extends Omit<LiveStatement, "kind"> {
   /** How many different queries run for its subscribers. */
   readonly inputs: number;
   readonly lastFailure: { readonly message: string; readonly agoMs: number } | null;
-  /** That of a run with many rows. It is empty before the first run. */
+  /** The plan of a run with many rows. It is empty before the first run. */
   readonly plan: readonly PlanStep[];
   readonly sources: readonly MeasuredSource[];
   /** The load of a query without runs counts as a run here. */

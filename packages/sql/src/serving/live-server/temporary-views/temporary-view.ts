@@ -75,14 +75,14 @@ export class TemporaryView implements GroupMember {
   readonly #group: QueryGroup;
   readonly #results: GroupResults;
   readonly #ending = new AbortController();
-  /** Those of its present subscribers. It reads from other servers with the login of the first. */
+  /** The options of the present subscribers. The view reads from other servers with the login of the first. */
   readonly #options = new Map<Subscription, ViewRequest["options"]>();
   readonly #memory: ReturnType<ViewMemory["openAccount"]>;
   #circuit: ViewCircuit;
   #state: State = "due";
   /** Undefined until it is loaded. */
   #loadMs: number | undefined;
-  /** That of the current update. */
+  /** The working time of the current update. */
   #workMs = 0;
   #restarts = 0;
   /** The ids of the indexes at its last update. */

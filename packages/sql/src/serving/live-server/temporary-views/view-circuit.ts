@@ -29,7 +29,7 @@ export class ViewCircuit {
   readonly sources: Map<string, SourceRows> = new Map();
   readonly #local: LocalCircuit;
   readonly #context: LocalQueryContext;
-  /** Those of the present rows, by their `doing`. */
+  /** The errors of the present rows, by their `doing`. */
   readonly #errors = new Map<string, RowErrors>();
   readonly #results = new Map<string, Result>();
   /** Undefined if the results have changed since they were encoded. */

@@ -41,7 +41,7 @@ export function withoutForeignKeys(create: CreateSource): CreateSource | undefin
 type CreatedIndex = Pick<ViewIndex, "name"> &
   Partial<Pick<ViewIndex, "columns" | "search">> & { readonly unique?: string };
 
-/** Those of CREATE INDEX, in a form that can be compared. */
+/** The indexes from CREATE INDEX, in a form that can be compared. */
 export function createdIndexesOf(source: DataSource | undefined): CreatedIndex[] {
   if (source === undefined) return [];
   const all = new Map<string, CreatedIndex>();

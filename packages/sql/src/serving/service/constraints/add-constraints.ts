@@ -38,7 +38,7 @@ type Context = WriteContext & { readonly signal: AbortSignal };
 export interface Addition extends Omit<Enforcement, "lease"> {
   readonly before: Catalogue;
   readonly after: Catalogue;
-  /** Those of the tables that can have rows. */
+  /** The rules of the tables that can have rows. */
   readonly rules: readonly TableRules[];
   /** As other sessions see them. */
   readonly locked: readonly DataSource[];

@@ -36,7 +36,7 @@ export interface DetectedKeyOrValueType {
   readonly type: AnnotatedType;
   /** The type of the rows, if the values are Debezium's envelopes. */
   readonly row: Type | undefined;
-  /** That of the newest record, if there is one. */
+  /** The value of the newest record, if there is one. */
   readonly plain: unknown;
   /** The rows that the type is taken from, if nothing declares it. */
   readonly samples?: readonly PlainObject[] | undefined;
@@ -52,7 +52,7 @@ type SchemaDocument = DecodedDocument & Pick<DetectedKeyOrValueType, "format" | 
 export type DeclaredFormat = Pick<FormatSettings, "schemaId" | "fullName"> & { readonly name?: FormatName | undefined };
 
 export class TopicTypeDetector {
-  /** That of the newest record. */
+  /** The types in the header of the newest record. */
   readonly header: RecordTypes | undefined;
   readonly newest: SampleRecord | undefined;
   readonly #topic: string;

@@ -78,7 +78,7 @@ const properties: ReadonlyMap<string, string> = new Map([[dialectSetting, "postg
 const rerunProperties: ReadonlyMap<string, string> = new Map(properties).set("samsa.wait.timeout.ms", "100");
 /** A missing table, or a missing type such as an enum. */
 const missingObjectStates: ReadonlySet<string> = new Set(["42P01", "42704"]);
-/** Those of all users of a server. */
+/** The costs of the statements of all users of a server. */
 const statementCosts = new WeakMap<SqlServiceDependencies["state"], StatementCosts>();
 const temporaryViews = new WeakMap<SqlServiceDependencies["state"], TemporaryViews>();
 

@@ -76,7 +76,7 @@ interface Plan {
 const permissionsValidMs = 1000;
 /** A statement with optional filters has a plan for each combination that its values take. */
 const idlePlansMax = 8;
-/** That of a timer. */
+/** The longest delay of a timer. */
 const delayMsMax = 2 ** 31 - 1;
 
 export class PreparedSelect implements PreparedStatement {

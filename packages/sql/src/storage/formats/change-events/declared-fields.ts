@@ -28,7 +28,7 @@ interface DeclaredField {
 
 const quote = 0x22;
 const closeBrace = 0x7d;
-/** That of a value in the row of an envelope. */
+/** The nesting depth of a value in the row of an envelope. */
 const valueDepth = 2;
 const scanner = new JsonScanner();
 const isPlaceholder = placeholderPredicate();

@@ -57,7 +57,7 @@ export class EntrySorter {
     this.#earlierSlices = earlierSlices;
   }
 
-  /** Those of all items so far. */
+  /** The bytes of all items so far. */
   get bytes(): number {
     return this.#totalBytes + this.bufferedBytes;
   }

@@ -21,7 +21,7 @@ export interface Tree {
 
 export interface TakenEntries<Item = StoreEntry> {
   readonly entries: Item[];
-  /** That of the last entry, unless the range has ended. */
+  /** The key of the last entry, unless the range has ended. */
   readonly lastKey: string | undefined;
 }
 
