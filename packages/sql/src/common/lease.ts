@@ -7,7 +7,7 @@
  */
 import type { Clock } from "@samsa/env";
 
-/** Less than any session timeout, which must pass before a group gives a task to another server. */
+/** Must be less than the session timeout, which passes before a group gives a task to another server. */
 export const leaseMs = 2000;
 
 export class Lease {

@@ -38,7 +38,7 @@ export class S3ObjectKeys {
     this.#opened = opened;
   }
 
-  /** `isUpgraded`: the stored configuration lacks `samsa.version`, so objects may exist under the routed topic. */
+  /** `isUpgraded`: the stored configuration lacks `samsa.version`, so existing objects decide the folder. */
   async folderOf({ topic: routed, originalTopic: topic }: SinkRecord, isUpgraded = false): Promise<string> {
     const chosen = this.#context.config["folder.topic"]?.toLowerCase();
     if (chosen !== undefined || !isUpgraded) return chosen === "original" ? topic : routed;

@@ -96,3 +96,5 @@ export function printColumnDefinition({
   if (role === undefined) return column;
   return typeof role === "string" ? `${column} ${role}` : `${column} HEADER(${printTextLiteral(role.header)})`;
 }
+
+export const isKeyColumn = ({ role }: ColumnDefinition): boolean => role === "KEY" || role === "PRIMARY KEY";

@@ -140,7 +140,7 @@ export class SourceWatch {
     return undefined;
   }
 
-  /** The problems of a stored table's columns. `problems` lacks them, because readers of other columns get that list. */
+  /** The problems of a stored table's columns. They are not in `problems`, which all readers of the table get. */
   get columnProblems(): Problem[] {
     const { target: source, view } = this.#running;
     // A copy that only views read has the columns of an earlier declaration.

@@ -7,9 +7,9 @@ import { KafkaError } from "@samsa/client";
 import { coversEnds, Deadline, fetchAvailableEnds, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
-import { waitsForCommits, waitTimeoutOf } from "../../../language/settings/settings.ts";
+import { waitsForCommits } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
-import { type EpochReadOptions, firstReadTimeoutMs } from "../views/common-epoch.ts";
+import { type EpochReadOptions, firstReadTimeoutMs, waitDeadlineOf } from "../views/common-epoch.ts";
 import { awaitStable, explainWait } from "../views/fresh-reads.ts";
 import type { ViewRead } from "../views/view-read.ts";
 import type { AcknowledgedCommits } from "./acknowledged-commits.ts";
@@ -54,8 +54,7 @@ async function wait(
 ): Promise<TopicEnds> {
   const { kafka } = epochs;
   const { clock } = kafka.cluster.world;
-  const deadlineOf = (usualMs?: number): Deadline => new Deadline(clock, waitTimeoutOf(properties, usualMs), signal);
-  let deadline = deadlineOf();
+  let deadline = waitDeadlineOf({ kafka, properties, signal });
   // A read after a pause must also renew the leases of its views, so both requests are sent at once.
   for (const { task, lease } of views) if (task !== undefined) lease.check();
   const neededEnds = async (): Promise<TopicEnds> => {
@@ -71,7 +70,8 @@ async function wait(
   const areRead = (): true | undefined =>
     haveEnds(views, needed, epochs) || haveEnds(advancing(), needed, epochs) || undefined;
   if (areRead()) return needed;
-  if (advancing().some((view) => isLoading(view, needed))) deadline = deadlineOf(firstReadTimeoutMs);
+  if (advancing().some((view) => isLoading(view, needed)))
+    deadline = waitDeadlineOf({ kafka, properties, signal }, firstReadTimeoutMs);
   const release = epochs.pacing.hurry(views);
   try {
     epochs.request(0);

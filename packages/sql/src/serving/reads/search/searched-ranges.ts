@@ -26,12 +26,11 @@ import { afterAllKeys } from "../../../storage/stores/sort-keys.ts";
 import type { AccessPath } from "../access/access-path.ts";
 import type { StoreReader } from "../access/store-reader.ts";
 import type { MemoryAccount } from "../query-memory.ts";
-import { isWait, type Wait, withWaits } from "../select/waits.ts";
+import { isWait, type Wait, type WaitingBatches, withWaits } from "../select/waits.ts";
 import { entryPrefixOf } from "./path-postings.ts";
 import { type FoundKeys, PostingLists, type Postings, rangeOfKey, requestFor } from "./posting-lists.ts";
 
-type RowBatches = Generator<Row[] | Wait, void, undefined>;
-type ReadRanges = (request: RangeRequest) => RowBatches;
+export type ReadRanges = (request: RangeRequest) => WaitingBatches;
 
 /** The state of the search. `rest` is still unsearched, and `lead` is how many keys the search may read in its turn. */
 type Race =
@@ -93,7 +92,7 @@ class SearchedRanges {
     this.#memory = memory;
   }
 
-  *readKey(request: RangeRequest): RowBatches {
+  *readKey(request: RangeRequest): WaitingBatches {
     const { ranges, isBackward } = request;
     let wanted = Math.min(request.count ?? batchLengths.max, batchLengths.max);
     let count = Math.max(
@@ -121,7 +120,7 @@ class SearchedRanges {
   }
 
   /** `keyOf` returns the key of a row's index entry, without the row's key at its end. */
-  *readIndex(request: RangeRequest, keyOf: (row: Row) => string): RowBatches {
+  *readIndex(request: RangeRequest, keyOf: (row: Row) => string): WaitingBatches {
     let { ranges } = request;
     if ((yield* this.#advance(0)) === "lost") return yield* this.#read(request);
     if (this.#race.state === "running") {
@@ -158,7 +157,7 @@ class SearchedRanges {
     return this.#race.state;
   }
 
-  *#readFound({ index, ranges, isBackward, count }: RangeRequest, keyOf: (row: Row) => string): RowBatches {
+  *#readFound({ index, ranges, isBackward, count }: RangeRequest, keyOf: (row: Row) => string): WaitingBatches {
     const { keys, rowKeys } = this.#entries.get(index) ?? (yield* this.#sortFound(keyOf));
     this.#entries.set(index, { keys, rowKeys });
     const within = ranges.flatMap(([first, end]) => keys.slice(lowerBound(keys, first, 0), lowerBound(keys, end, 0)));

@@ -18,9 +18,7 @@ import { compareRows, mapKeyOfColumns } from "../../../storage/stores/sort-keys.
 import type { FilterPaths } from "../access/access-path.ts";
 import type { RangeFeed } from "../access/feeds.ts";
 import type { MemoryAccount } from "../query-memory.ts";
-import { isWait, type Wait } from "./waits.ts";
-
-type RowBatches = Generator<Row[] | Wait, void, undefined>;
+import { isWait, type WaitingBatches } from "./waits.ts";
 
 /** Beyond this size, only the first half of the filter's rows is kept. The favourite is read again for the rest. */
 const keptBytesMax = 768 * 1024;
@@ -55,7 +53,7 @@ export class RangeRace {
    * Yields each row once, in the feed's order. The reader will probably stop after `count` rows. `again` is a second
    * read of the same rows as `filtered`.
    */
-  *read(ordered: RowBatches, filtered: RowBatches, again: RowBatches, count: number): RowBatches {
+  *read(ordered: WaitingBatches, filtered: WaitingBatches, again: WaitingBatches, count: number): WaitingBatches {
     try {
       const { isProbablyNarrow } = this.#filter;
       for (let [lead, total] = [isProbablyNarrow ? filterLeadRows : 0, 0]; ;) {

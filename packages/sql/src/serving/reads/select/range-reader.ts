@@ -15,21 +15,19 @@ import { orderedRangesOf, rangesOf } from "../access/path-ranges.ts";
 import type { StoreReader } from "../access/store-reader.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import { searchesForKeys } from "../search/plan-search.ts";
-import { withSearch } from "../search/searched-ranges.ts";
+import { type ReadRanges, withSearch } from "../search/searched-ranges.ts";
 import { filterLeadRows, RangeRace } from "./raced-ranges.ts";
-import { isWait, type Wait, withWaits } from "./waits.ts";
+import { isWait, type Wait, type WaitingBatches, withWaits } from "./waits.ts";
 
-type RowBatches = Generator<Row[] | Wait, void, undefined>;
+export type { ReadRanges };
 
 /** Yielded between batches when the rows so far precede all unread rows in the needed order. */
 export const inOrder = "in order";
 export type OrderedBatches = Generator<Row[] | Wait | typeof inOrder, void, undefined>;
 
-export type ReadRanges = (request: RangeRequest) => RowBatches;
-
 /** A range of a merge, and its next row. */
 interface Cursor {
-  readonly batches: RowBatches;
+  readonly batches: WaitingBatches;
   rows: Row[];
   next: number;
 }
@@ -100,7 +98,7 @@ export class RangeReader {
   }
 
   /** For paths that get their queries from a join. Without `skipsRead`, a row can come again for another key. */
-  *search(keys: readonly Row[], skipsRead: boolean): RowBatches {
+  *search(keys: readonly Row[], skipsRead: boolean): WaitingBatches {
     const { paths, relation } = this.#feed;
     for (const key of this.#unreadKeys(keys)) {
       const read = withSearch(this.#readAll, paths, relation.columns, this.#store, this.#memory, key);
@@ -110,7 +108,7 @@ export class RangeReader {
   }
 
   /** Adds the `inOrder` marks. Each mark costs the caller some work, so their distance doubles. */
-  *#withStops(batches: RowBatches, count: number): OrderedBatches {
+  *#withStops(batches: WaitingBatches, count: number): OrderedBatches {
     const { order, orderedBy } = this.#feed;
     let [passed, due] = [0, count];
     let lastRow: Row | undefined;
@@ -135,7 +133,7 @@ export class RangeReader {
   #batchesOf(
     given: readonly Row[],
     count: number | undefined,
-  ): { readonly batches: RowBatches; readonly isOrdered: boolean } {
+  ): { readonly batches: WaitingBatches; readonly isOrdered: boolean } {
     const { paths, order } = this.#feed;
     const keys = this.#unreadKeys(given);
     // Rows with equal first columns are passed together, so the row after them must be read too.
@@ -154,7 +152,7 @@ export class RangeReader {
     return { batches: merge ? batches : this.#raced(batches, keys, wanted), isOrdered: !isMerged };
   }
 
-  #raced(ordered: RowBatches, keys: Row[], count = batchLengthMax): RowBatches {
+  #raced(ordered: WaitingBatches, keys: Row[], count = batchLengthMax): WaitingBatches {
     const filter = this.#feed.paths[0]?.filter;
     if (filter === undefined) return ordered;
     const filtered = this.#filtered(filter, keys, filter.isProbablyNarrow ? filterLeadRows : count, false);
@@ -163,7 +161,7 @@ export class RangeReader {
     return this.#race.read(ordered, filtered, this.#filtered(again, keys, undefined, filter.paths.length > 1), count);
   }
 
-  *#filtered({ paths }: FilterPaths, keys: Row[], count: number | undefined, skipsRead: boolean): RowBatches {
+  *#filtered({ paths }: FilterPaths, keys: Row[], count: number | undefined, skipsRead: boolean): WaitingBatches {
     const requests = paths.map((path) => requestOf(path, this.#rangesOf(rangesOf, path, keys), count));
     yield* this.#inTurn(requests, skipsRead);
   }
@@ -191,7 +189,7 @@ export class RangeReader {
     return of(path, alternatives, keys);
   }
 
-  *#inTurn(requests: readonly RangeRequest[], skipsRead: boolean, read = this.#readRanges): RowBatches {
+  *#inTurn(requests: readonly RangeRequest[], skipsRead: boolean, read = this.#readRanges): WaitingBatches {
     for (const request of requests)
       if (request.ranges.length > 0)
         for (const rows of read(request))
@@ -207,7 +205,7 @@ export class RangeReader {
     return true;
   }
 
-  *#merged(ranges: readonly (readonly KeyRange[])[], count: number): RowBatches {
+  *#merged(ranges: readonly (readonly KeyRange[])[], count: number): WaitingBatches {
     /** Sorted so that the cursor with the first row comes last. */
     const cursors: Cursor[] = [];
     const total = ranges.flat().length;
@@ -258,7 +256,7 @@ export function rangeReaderOf(store: StoreReader, columns: readonly number[]): R
   return (request) => rowsOf(store, request, readRows?.(request));
 }
 
-function* rowsOf(store: StoreReader, request: RangeRequest, decoded: Iterable<RowBatch> | undefined): RowBatches {
+function* rowsOf(store: StoreReader, request: RangeRequest, decoded: Iterable<RowBatch> | undefined): WaitingBatches {
   if (decoded !== undefined) for (const { rows } of decoded) yield rows;
   else for (const entries of withWaits(store.read(request))) yield isWait(entries) ? entries : entries.map(store.rowOf);
 }

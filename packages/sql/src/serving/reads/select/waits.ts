@@ -4,7 +4,10 @@
  * outermost caller awaits it.
  */
 
+import type { Row } from "../../../common/values/sql-value.ts";
+
 export type Wait = Promise<unknown>;
+export type WaitingBatches = Generator<Row[] | Wait, void, undefined>;
 
 export const isWait = (item: unknown): item is Wait => item instanceof Promise;
 

@@ -21,7 +21,7 @@ import type { LookupKey } from "../pull/key-lookup.ts";
 import { restorePollIntervalMs, restoreWaitMsMax } from "../pull/restoring-table.ts";
 import type { SourceRowsOptions } from "../pull/source-rows.ts";
 import { explainWait } from "./fresh-reads.ts";
-import { briefMs, learnLastSteps } from "./last-steps.ts";
+import { briefMs, learnLastSteps, within } from "./last-steps.ts";
 import type { TransactionSnapshot } from "./transaction-snapshot.ts";
 import type { ViewNeeds, ViewRead } from "./view-read.ts";
 
@@ -129,20 +129,19 @@ async function awaitCommonEpoch(
   views: readonly TrackedView[],
   options: EpochReadOptions,
 ): Promise<void> {
-  const { epochs, properties, signal, isForwarded } = options;
-  const within = (timeoutMs: number): Deadline => new Deadline(epochs.kafka.cluster.world.clock, timeoutMs, signal);
-  const choose = await chooserOf(views, await learnLastSteps(views, options), options, within);
+  const { epochs, isForwarded } = options;
+  const choose = await chooserOf(views, await learnLastSteps(views, options), options);
   const fitting = (): Steps | undefined => {
     const steps = choose();
     return steps?.every((step, index) => reads[index]?.fits(step)) ? steps : undefined;
   };
   const pin = (steps: Steps | undefined): Steps | undefined =>
     steps && reads.map((read, index) => read.pin(steps[index])).every(Boolean) ? steps : undefined;
-  for (const restoring = within(isForwarded ? 0 : restoreWaitMsMax); ;) {
+  for (const restoring = within(isForwarded ? 0 : restoreWaitMsMax, options); ;) {
     // If a store no longer has the step, waiting for the next common epoch is quicker than reading the topic.
-    let steps = await epochs.until(() => pin(fitting()), within(briefMs));
+    let steps = await epochs.until(() => pin(fitting()), within(briefMs, options));
     if (steps === undefined) {
-      const deadline = within(waitTimeoutOf(properties));
+      const deadline = waitDeadlineOf(options);
       steps = await epochs.until(fitting, deadline, views);
       if (steps === undefined) throw timeoutError(deadline, explainLag(views, epochs));
       pin(steps);
@@ -169,20 +168,20 @@ async function tryPin(reads: readonly ViewRead[], steps: Steps): Promise<boolean
 async function chooserOf(
   views: readonly TrackedView[],
   otherEpochs: readonly EpochEnds[],
-  { epochs, properties, log, checkResult }: EpochReadOptions,
-  within: (timeoutMs: number) => Deadline,
+  options: EpochReadOptions,
 ): Promise<() => Steps | undefined> {
+  const { epochs, properties, log, checkResult } = options;
   const common = (): Steps | undefined => epochs.commonSteps(views, otherEpochs);
   const arePublished = (): boolean => views.every(({ steps }) => steps.length > 0);
   if (sessionDialectOf(properties).hasStrictReads || views.some(({ running }) => running.target.stored)) {
-    const deadline = within(waitTimeoutOf(properties, firstReadTimeoutMs));
+    const deadline = waitDeadlineOf(options, firstReadTimeoutMs);
     await epochs.until(() => arePublished() || views.some(({ isStopped }) => isStopped) || undefined, deadline, views);
     if (deadline.hasEnded && !arePublished()) throw timeoutError(deadline, explainLag(views, epochs));
     // A stopped view would never reach the epoch of the others.
     if (views.some(({ stoppedViews }) => stoppedViews.length > 0)) await checkResult?.();
     return common;
   }
-  if (arePublished() && (await epochs.until(common, within(briefMs)))) return common;
+  if (arePublished() && (await epochs.until(common, within(briefMs, options)))) return common;
   const effect = arePublished()
     ? "The views are read at different epochs."
     : "A view has no rows before its first step.";

@@ -65,7 +65,7 @@ function warn({ running }: TrackedView, cause: string, { log }: EpochReadOptions
   log({ doing: `finding the last step of ${defaultSpelling(running.target.name)}`, reason });
 }
 
-function within(timeoutMs: number, { kafka, signal }: EpochReadOptions): Deadline {
+export function within(timeoutMs: number, { kafka, signal }: EpochReadOptions): Deadline {
   return new Deadline(kafka.cluster.world.clock, timeoutMs, signal);
 }
 

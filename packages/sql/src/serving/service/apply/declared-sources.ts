@@ -1,6 +1,6 @@
 /** For `samsa sql apply`: compares a declared stream, table or type with the existing one. */
 
-import type { ColumnDefinition } from "../../../common/parser/columns.ts";
+import { type ColumnDefinition, isKeyColumn } from "../../../common/parser/columns.ts";
 import { defaultSpelling, printAsWritten, printTextLiteral } from "../../../common/parser/names.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { printPostgresqlType } from "../../../common/values/postgresql-types.ts";
@@ -25,7 +25,6 @@ const statementOf = (query: PersistentQuery): Statement | undefined =>
 
 /** The stored declaration can have these from inference. */
 const inferredProperty = /^(?:(?:KEY|VALUE)_(?:FORMAT|SCHEMA_FULL_NAME|FIELD_NAMES)|ENVELOPE|WRAP_SINGLE_VALUE)$/;
-const isKey = ({ role }: ColumnDefinition): boolean => role === "KEY" || role === "PRIMARY KEY";
 
 export const listsValues = ({ columns }: CreateSource): boolean => columns.some(({ role }) => role === undefined);
 
@@ -43,7 +42,7 @@ export function withEarlierParts(
     const next = added.get(column.name.name);
     added.delete(column.name.name);
     if (next !== undefined || column.role === "COMPUTED") return next ?? [];
-    if (isKey(column) || dropped.includes(column.name.name) || !(ownsTopic || listsValues(create))) return column;
+    if (isKeyColumn(column) || dropped.includes(column.name.name) || !(ownsTopic || listsValues(create))) return column;
     const [table, name] = [create, column].map((each) => defaultSpelling(each.name.name));
     notices.push(`${table}.${name} is no longer declared. It stays until ALTER drops it.`);
     return { ...column, isNotNull: false };
@@ -85,7 +84,7 @@ export function isSourceUnchanged(create: CreateSource, old: DataSource, catalog
     old.columns.some(
       ({ name, type, role }) =>
         name === column.name.name &&
-        (role === "key") === isKey(column) &&
+        (role === "key") === isKeyColumn(column) &&
         isSameType(type, resolveType(column.dataType, catalogue.types)),
     );
   return (

@@ -4,7 +4,7 @@
  */
 
 import { type Field, isPlainObject, type Type } from "@samsa/values";
-import type { ColumnDefinition, ColumnRole } from "../../../common/parser/columns.ts";
+import { type ColumnDefinition, type ColumnRole, isKeyColumn } from "../../../common/parser/columns.ts";
 import type { DataType } from "../../../common/parser/data-types.ts";
 import type { TextRange, WithClauseProperty } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
@@ -61,8 +61,6 @@ export async function inferSourceColumns(statement: Statement, context: SchemaIn
   }
 }
 
-const isKey = ({ role }: ColumnDefinition): boolean => role === "KEY" || role === "PRIMARY KEY";
-
 async function completed(
   create: CreateSource,
   given: SourceProperties,
@@ -70,7 +68,10 @@ async function completed(
 ): Promise<CreateSource> {
   const { formats, recordsOf } = context;
   const { topic, valueFormat = formats.value, valueSchemaId, valueFullName } = given;
-  const [hasKeys, hasValues] = [create.columns.some(isKey), create.columns.some(({ role }) => role === undefined)];
+  const [hasKeys, hasValues] = [
+    create.columns.some(isKeyColumn),
+    create.columns.some(({ role }) => role === undefined),
+  ];
   // ksqlDB refuses these statements. All others have its defaults.
   const isOpen =
     valueFormat === undefined ||
@@ -111,7 +112,9 @@ async function completed(
         )
       : undefined;
   const all = sampled?.columns ?? detected;
-  const keyKinds = create.columns.filter(isKey).map((key) => resolveType(key.dataType, context.catalogue.types).kind);
+  const keyKinds = create.columns
+    .filter(isKeyColumn)
+    .map((key) => resolveType(key.dataType, context.catalogue.types).kind);
   const inferKey = () =>
     keyOf(
       { ...create, keyKinds, version: context.version },
