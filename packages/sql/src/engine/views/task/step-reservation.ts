@@ -5,7 +5,7 @@
  * For example, a checkpoint at step 40 stores 1040. The owner publishes 41 and 42 from memory, and crashes. The next
  * owner continues with 1041, and knows that readers can have seen later rows than the checkpoint contains.
  *
- *     none ── a second step within `idleMs` ─▶ reserved ── `idleMs` without a step, or a clean stop ─▶ none
+ *     none ── any step but the first ─▶ reserved ── `idleMs` without a step, or a clean stop ─▶ none
  *
  * Invariant: no step number is used twice.
  */

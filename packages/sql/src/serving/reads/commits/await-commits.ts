@@ -4,13 +4,14 @@
  */
 
 import { KafkaError } from "@samsa/client";
-import { coversEnds, Deadline, fetchAvailableEnds, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
+import { coversEnds, fetchAvailableEnds, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
 import { waitsForCommits } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { type EpochReadOptions, firstReadTimeoutMs, waitDeadlineOf } from "../views/common-epoch.ts";
 import { awaitStable, explainWait } from "../views/fresh-reads.ts";
+import { within } from "../views/last-steps.ts";
 import type { ViewRead } from "../views/view-read.ts";
 import type { AcknowledgedCommits } from "./acknowledged-commits.ts";
 
@@ -50,11 +51,11 @@ async function wait(
   tables: readonly DataSource[],
   views: readonly TrackedView[],
   commits: AcknowledgedCommits,
-  { epochs, properties, signal, log }: EpochReadOptions,
+  options: EpochReadOptions,
 ): Promise<TopicEnds> {
+  const { epochs, log } = options;
   const { kafka } = epochs;
-  const { clock } = kafka.cluster.world;
-  let deadline = waitDeadlineOf({ kafka, properties, signal });
+  let deadline = waitDeadlineOf(options);
   // A read after a pause must also renew the leases of its views, so both requests are sent at once.
   for (const { task, lease } of views) if (task !== undefined) lease.check();
   const neededEnds = async (): Promise<TopicEnds> => {
@@ -70,13 +71,11 @@ async function wait(
   const areRead = (): true | undefined =>
     haveEnds(views, needed, epochs) || haveEnds(advancing(), needed, epochs) || undefined;
   if (areRead()) return needed;
-  if (advancing().some((view) => isLoading(view, needed)))
-    deadline = waitDeadlineOf({ kafka, properties, signal }, firstReadTimeoutMs);
+  if (advancing().some((view) => isLoading(view, needed))) deadline = waitDeadlineOf(options, firstReadTimeoutMs);
   const release = epochs.pacing.hurry(views);
   try {
     epochs.request(0);
-    if (await epochs.until(areRead, new Deadline(clock, Math.min(usualWaitMs, deadline.leftMs), signal), views))
-      return needed;
+    if (await epochs.until(areRead, within(Math.min(usualWaitMs, deadline.leftMs), options), views)) return needed;
     const listing = { isReadCommitted: false, deadline };
     const written = await fetchAvailableEnds(kafka.cluster, [...needed.keys()], listing).catch(() => new Map());
     const shorter = [...needed].filter(([topic, ends]) => !coversEnds(written.get(topic) ?? ends, ends));

@@ -68,10 +68,8 @@ async function completed(
 ): Promise<CreateSource> {
   const { formats, recordsOf } = context;
   const { topic, valueFormat = formats.value, valueSchemaId, valueFullName } = given;
-  const [hasKeys, hasValues] = [
-    create.columns.some(isKeyColumn),
-    create.columns.some(({ role }) => role === undefined),
-  ];
+  const hasKeys = create.columns.some(isKeyColumn);
+  const hasValues = create.columns.some(({ role }) => role === undefined);
   // ksqlDB refuses these statements. All others have its defaults.
   const isOpen =
     valueFormat === undefined ||
