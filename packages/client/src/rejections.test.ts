@@ -23,6 +23,7 @@ const throwing: ReadonlySet<string> = new Set([
   "groupMember",
   "statistics",
   "batches",
+  "scanDeadJobs",
   "pause",
   "resume",
   "subscribe",
