@@ -46,7 +46,7 @@ export interface ApplyStatementOptions {
   readonly topicIds?: ReadonlyMap<string, string> | undefined;
   readonly historyStart?: HistoryStart | undefined;
   readonly version?: SqlSemanticsVersion;
-  /** A view has the functions of 0.10. Computed columns always do, because views read them. */
+  /** A view keeps the uncorrected results of functions. Computed columns always do, because views read them. */
   readonly keepsFunctions?: boolean | undefined;
   /** The topic of an altered table has records, which must keep their meaning. */
   readonly hasRecords?: boolean | undefined;
@@ -54,7 +54,7 @@ export interface ApplyStatementOptions {
   readonly isReplayed?: true;
   /** Set for a statement from the log: by field, the defaults of its new columns in JSON. */
   readonly missingFields?: Readonly<Record<string, string>> | undefined;
-  /** Set for a statement of 0.12 that has changed the foreign keys of its table: all that it then had. */
+  /** All foreign keys of the table, if a statement whose version does not enforce constraints has changed them. */
   readonly foreignKeys?: readonly LoggedForeignKey[] | undefined;
   /** Set if the statement only adds columns to a stored table: no record before these offsets has their fields. */
   readonly endOffsets?: readonly number[] | undefined;

@@ -76,7 +76,7 @@ export function createIndex(
   };
 }
 
-/** Release 0.11 skips search indexes, so it can give the name of one to an ordered index. That one then counts. */
+/** A server without search indexes can give the name of one to an ordered index. The ordered index then counts. */
 function withoutSearchIndexNamed({ name, at }: CreateIndex, catalogue: Catalogue): Catalogue {
   const source = name && viewOfIndex(name.name, catalogue);
   if (!name || !source || !indexesOf(source).some((index) => index.name === name.name && index.search))

@@ -11,7 +11,7 @@ export type StartOffsets = ReadonlyMap<string, readonly number[]>;
 export interface PlannedView extends StandardPlan {
   /** The time of a row of each source whose watermark is for a column. */
   readonly eventTimes: ReadonlyMap<DataSource, PlannedExpression>;
-  /** It calls a function whose result has been corrected since 0.10. */
+  /** The query calls a function whose result would differ with `keepsFunctions`. */
   readonly hasCorrections?: boolean;
 }
 
@@ -67,7 +67,7 @@ export interface PersistentQuery {
   readonly offsetReset: "earliest" | "latest";
   /** The ids of the source topics when the query was created, by name. Earlier releases did not store them. */
   readonly topicIds?: ReadonlyMap<string, string> | undefined;
-  /** Views of 0.9 have none. */
+  /** A logged statement can lack this. */
   readonly historyStart?: HistoryStart | undefined;
   /** Set until this version of a view has replaced the current one. */
   readonly replacement?: ViewReplacement | undefined;

@@ -15,11 +15,11 @@ export function viewFingerprintOf(
   const query = catalogue.queries.get(queryId);
   if (query === undefined || !("relation" in query.plan)) return undefined;
   const ofNodes = fingerprintOf(buildViewDataflow(query.plan, tasks ?? viewTasksOf(query.properties)));
-  // 0.10 could not retract the rows of corrected functions, so it must stop such a view.
+  // A server without the corrections could not retract these rows, so the suffix makes that server stop the view.
   return hasCorrections(query) ? `${ofNodes}+0.11` : ofNodes;
 }
 
-/** Stops the view if its plan differs. Statements of 0.9 have no fingerprint, and stored-plans.test.ts guards theirs. */
+/** Stops the view if its plan differs. `stored-plans.test.ts` guards the statements that have no fingerprint. */
 export function checkStoredPlan(outcome: StatementOutcome, fingerprint: string | undefined): StatementOutcome {
   const { catalogue, queryId = "" } = outcome;
   const query = catalogue.queries.get(queryId);

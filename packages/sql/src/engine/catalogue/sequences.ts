@@ -21,7 +21,7 @@ export function sequenceOf({ name }: Pick<DataSource, "name">, column: ColumnDef
   return column.sequence ?? `${defaultSpelling(name)}_${defaultSpelling(column.name.name)}_seq`;
 }
 
-/** Returns a statement for each column of the sequence. 0.10 can replay it, but would refuse RESTART WITH. */
+/** Returns a statement for each column of the sequence. A server without RESTART WITH can replay that form. */
 export function restartStatementsOf(
   { sequence, restartNumber }: SequenceRestart,
   { sources }: Catalogue,

@@ -9,7 +9,7 @@ import { type Catalogue, upstreamNamesOf } from "./catalogue.ts";
 /** Each stage has a topic with that many partitions. */
 const tasksMax = 1000;
 
-/** A logged statement without TASKS is that of a view in stages, which a release before 0.13 has created. */
+/** Returns undefined for a logged statement without TASKS, whose view runs in stages. */
 export function declaredTasksOf({ properties }: CreateView): number | undefined {
   const property = findOnlyProperty(properties, "TASKS");
   if (property === undefined) return undefined;

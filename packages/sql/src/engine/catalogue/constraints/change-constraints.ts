@@ -1,8 +1,8 @@
 /**
  * Follows a statement in the constraints that tables declare. `enforced-constraints.ts` then derives what writes need.
  *
- * Releases up to 0.12 have accepted constraints without enforcing them, so their statements add none here: rows may
- * break them. They have only logged foreign keys, for TRUNCATE … CASCADE. These count as NOT ENFORCED.
+ * A statement whose version lacks `enforcesConstraints` adds none here, because rows may break them. Such a statement
+ * has only logged its foreign keys, for TRUNCATE … CASCADE. These count as NOT ENFORCED.
  */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";

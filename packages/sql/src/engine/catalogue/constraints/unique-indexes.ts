@@ -54,7 +54,7 @@ export function createUniqueIndex(
     : uniqueIndexesOf(table).find((each) => printConstraintDefinition(each) === definition);
   const name = indexNameOf(same ?? unique);
   const columns = create.columns?.map((each) => each.name.name) ?? [];
-  // Releases up to 0.12 have created it without its constraint.
+  // A statement whose version lacks `enforcesConstraints` has created the index without its constraint.
   const isCompleted =
     (create.ifNotExists || create.name === undefined) &&
     indexesOf(table).some(

@@ -43,7 +43,7 @@ export async function controlSession(
   const prefix = command === "SET SESSION CHARACTERISTICS" ? "default_" : "";
   if (isReadOnly !== undefined)
     changeSetting(`${prefix}transaction_read_only`, isReadOnly ? "on" : "off", { session, notify });
-  // Outside a transaction, 0.10 took READ COMMITTED without a notice.
+  // Outside a transaction, READ COMMITTED is accepted without a notice.
   if (isolation !== undefined && (prefix !== "" || state.transaction !== undefined || isolation === "repeatable read"))
     changeSetting(`${prefix}transaction_isolation`, isolation, { session, notify });
   if (command === "DISCARD ALL" && state.transaction !== undefined)
