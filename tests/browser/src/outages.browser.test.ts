@@ -19,7 +19,7 @@ import { allowFailedRequests, createSubjects, everyPage } from "./every-page.ts"
 const open = new AsyncDisposableStack();
 after(() => open.disposeAsync());
 const ids = [1, 2, 3];
-const [consolePort, ...ports] = await freePorts(7);
+const [consolePort, ...ports] = await freePorts(8);
 const [brokerAt, controllerAt] = [
   (id: number) => `127.0.0.1:${ports[id - 1]}`,
   (id: number) => `127.0.0.1:${ports[id + 2]}`,
@@ -41,8 +41,13 @@ const nodes = await Promise.all(
     return node;
   }),
 );
+/** Nothing listens there. */
+const deadServer = `http://127.0.0.1:${ports[6]}`;
 const server = startDaemon(
-  ...samsaCommand(["console", "--port", String(consolePort), "--bootstrap-server", brokerAt(1)]),
+  ...samsaCommand([
+    ...["console", "--port", String(consolePort), "--bootstrap-server", brokerAt(1)],
+    ...["--registry", deadServer, "--sql", deadServer],
+  ]),
 );
 open.defer(async () => void (await server.end("SIGKILL")));
 await server.printed(/The console is at/);
@@ -50,7 +55,10 @@ const address = `http://127.0.0.1:${consolePort}`;
 await fetch(address);
 const kafka = open.use(new Kafka({ brokers: brokerAt(1) }));
 await createSubjects(kafka, [[1], [3]]);
-await kafka.admin().topics.create([{ name: "returns", assignments: [[2]] }]);
+await kafka.admin().topics.create([
+  { name: "returns", assignments: [[2]] },
+  { name: "drafts", assignments: [[1], [3]] },
+]);
 const browser = await launchBrowser();
 const errors: string[] = [];
 open.defer(() => assert.deepEqual(errors, []));
@@ -69,18 +77,33 @@ async function expectOnPages(texts: Readonly<Record<string, readonly RegExp[]>>)
 
 const shows = (pattern: RegExp) => page.locator("main", { hasText: pattern }).waitFor();
 
+test("while the servers beside the brokers are dead, no page shows their lists as empty", async () => {
+  for (const path of ["/schemas", "/live-queries"]) {
+    await page.goto(address + path);
+    await page.getByRole("alert").getByText(deadServer).waitFor();
+    assert.doesNotMatch(await page.locator("main").innerText(), /\b0 (live queries|subjects)|No live|no schema yet/);
+  }
+  await page.goto(`${address}/topics/returns/settings`);
+  await page.getByRole("button", { name: "Delete", exact: true }).click();
+  await shows(/More may depend on it\. The queries are missing/);
+  await page.goto(`${address}/cluster`);
+});
+
 test("while a node is dead, no page shows its partition as empty or as read", async () => {
   await shows(/All 3 brokers are online/);
   await nodes[2]?.kill();
   await shows(/Broker 3 is offline/);
   await expectOnPages({
-    "/": [/Broker 3 is offline\. Partition orders 1 has no leader/],
+    "/": [
+      /Broker 3 is offline\. Partition (orders|drafts) 1 and 1 more have no leader/,
+      /billing has no members: at least 1 record waits/,
+    ],
     "/flow": [/Offline Topic orders/],
     "/topics": [/orders.*unknown.*1 without leader/],
     "/topics/orders": [/Partition 1 has no leader/, /at least 1 record in 2 partitions/, /order 0/],
     "/topics/orders/settings": [/cleanup\.policy/],
     "/groups": [/billing.*at least 1/],
-    "/groups/billing": [/Lag\s*at least 1 record/],
+    "/groups/billing": [/Lag\s*at least 1 record/, /1, lag unknown/],
     "/queues": [/There is no queue yet/],
     "/cluster": [/3\s*Offline/, /is the active controller/],
     "/cluster/1": [/Serving/],
@@ -94,6 +117,19 @@ test("while a node is dead, no page shows its partition as empty or as read", as
   await page.getByRole("button", { name: "Delete", exact: true }).click();
   await page.getByRole("dialog").getByText("Partition 1 has no leader.").waitFor();
   await page.getByRole("dialog").getByText("at least 1 record").first().waitFor();
+  await shows(/billing has no members now, at least 1 behind/);
+  await page.goto(`${address}/topics/orders/settings?find=retention.ms`);
+  await page.getByRole("button", { name: "retention.ms", exact: true }).click();
+  await page.getByLabel("Value").fill("1 minute");
+  await shows(/Now that deletes an unknown number of records\.Partition 1 cannot be read/);
+});
+
+test("a topic that can only be emptied in part says that the other partitions are empty now", async () => {
+  await page.goto(`${address}/topics/drafts/settings`);
+  await page.getByRole("button", { name: "Empty", exact: true }).click();
+  await page.getByLabel("Type the topic's name").fill("drafts");
+  await page.getByRole("button", { name: "Delete all its records" }).click();
+  await shows(/The records of 1 of 2 partitions were deleted/);
 });
 
 test("while the quorum is lost, the dead nodes are named, and none of them serves or leads", async () => {
@@ -103,7 +139,7 @@ test("while the quorum is lost, the dead nodes are named, and none of them serve
   const sentence = /Brokers 2 and 3 are offline\. There is no active controller/;
   await shows(sentence);
   await expectOnPages({
-    "/": [sentence, /No active controller responds/],
+    "/": [sentence, /No active controller responds/, /Could not check (all|the) groups/],
     "/flow": [/Offline Topic returns/],
     "/topics": [/returns.*1 without leader/],
     "/topics/orders": [/Partition 1 has no leader/],
@@ -122,4 +158,8 @@ test("while the quorum is lost, the dead nodes are named, and none of them serve
   await page.goto(`${address}/topics/returns`);
   await shows(/Partition 0 (cannot be read|has no leader).*an unknown number of records/);
   assert.doesNotMatch(await page.locator("main").innerText(), /No records yet/);
+  await shows(/groups unknown/);
+  await page.goto(`${address}/topics/returns/settings`);
+  await page.getByRole("button", { name: "Delete", exact: true }).click();
+  await shows(/It is unknown whether a group reads it/);
 });

@@ -6,7 +6,8 @@ import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
 import { delayedTopicOf, listQueueNames } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
 import type { ConsoleContext } from "../context.ts";
-import { errorMessageOf } from "../failure.ts";
+import { errorMessageOf, httpStatusForError } from "../failure.ts";
+import { isShareGroupNotFoundError } from "./describe-any-group.ts";
 import { findFinishedGroups } from "./finished-groups.ts";
 import { type GroupLag, sumPartitionLags } from "./group-lag.ts";
 import { fetchShareGroupPositions } from "./group-positions.ts";
@@ -24,6 +25,8 @@ const lateMax = 20;
 export interface LaggingGroup {
   readonly name: string;
   readonly lag: number;
+  /** Why the lag is incomplete. */
+  readonly trouble: string | null;
   readonly worst: NonNullable<GroupLag["worst"]>;
   readonly hasMembers: boolean;
   /** Whether it is the share group of the queue with this name. */
@@ -42,7 +45,7 @@ export interface LaggingGroups {
   /** The number of groups that were measured at least once, of `total`. */
   readonly known: number;
   readonly total: number;
-  /** Why groups may be missing. */
+  /** Why groups may be missing: they could not be listed, or their lag could not be measured. */
   readonly missing: readonly string[];
 }
 
@@ -55,6 +58,8 @@ interface Watched {
   /** Its partitions with a lag. */
   readonly behind: readonly Position[];
   readonly trend: OffsetTrend;
+  /** Why the group or one of its partitions could not be measured. */
+  readonly error: KafkaError | undefined;
   readonly atMs: number;
 }
 
@@ -93,8 +98,8 @@ export class LaggingGroupMonitor {
   }
 
   async #look(): Promise<LaggingGroups> {
-    const missing: string[] = [];
-    const onMissing = (error: KafkaError): void => void missing.push(errorMessageOf(error));
+    const missing = new Set<string>();
+    const onMissing = (error: KafkaError): void => void missing.add(errorMessageOf(error));
     const groups = await this.#admin.groups.list({ onMissing });
     const names = new Set(groups.map(({ groupId }) => groupId));
     for (const name of this.#watched.keys()) if (!names.has(name)) this.#watched.delete(name);
@@ -107,28 +112,37 @@ export class LaggingGroupMonitor {
     ]);
     const members = new Map(groups.map(({ groupId, state }) => [groupId, state !== "Empty" && state !== "Dead"]));
     const shared = new Set(groups.filter(isShared).map(({ groupId }) => groupId));
-    return { ...(await this.#late(members, shared)), known: this.#watched.size, total: groups.length, missing };
+    // What users may not see is not missing for them.
+    for (const { error } of this.#watched.values())
+      if (error !== undefined && httpStatusForError(error) !== 403) onMissing(error);
+    const late = await this.#late(members, shared);
+    return { ...late, known: this.#watched.size, total: groups.length, missing: [...missing] };
   }
 
   async #measure(names: readonly string[]): Promise<void> {
     if (names.length === 0) return;
-    for (const { groupId, offsets = [] } of await this.#admin.groups.offsetsOf(names)) this.#note(groupId, offsets);
+    for (const { groupId, offsets = [], error } of await this.#admin.groups.offsetsOf(names))
+      this.#note(groupId, offsets, error);
   }
 
   async #measureShared(names: readonly string[]): Promise<void> {
     await Promise.all(
       names.map(async (name) => {
-        const positions = await fetchShareGroupPositions(this.#admin, name, []).catch((error: unknown) => {
+        try {
+          this.#note(name, await fetchShareGroupPositions(this.#admin, name, []));
+        } catch (error) {
           if (!KafkaError.is(error)) throw error;
-          return [];
-        });
-        this.#note(name, positions);
+          this.#note(name, [], isShareGroupNotFoundError(error) ? undefined : error);
+        }
       }),
     );
   }
 
-  #note(name: string, positions: readonly Position[]): void {
-    const trend = this.#watched.get(name)?.trend ?? new OffsetTrend();
+  #note(name: string, positions: readonly Position[], groupError?: KafkaError): void {
+    const error = groupError ?? positions.find((each) => each.error !== undefined)?.error;
+    const before = this.#watched.get(name);
+    // The sums jump when a partition returns, which would look like records that were read.
+    const trend = before !== undefined && before.error === undefined ? before.trend : new OffsetTrend();
     const atMs = this.#clock.monotonicMs();
     const sum = { atMs, offset: 0, endOffset: 0 };
     for (const { endOffset, lag } of positions) {
@@ -148,6 +162,7 @@ export class LaggingGroupMonitor {
       next,
       behind: positions.filter((each) => (each.lag ?? 0) > 0),
       trend,
+      error,
       atMs,
     });
   }
@@ -170,7 +185,7 @@ export class LaggingGroupMonitor {
       .toSorted((a, b) => (b.lag.lag ?? 0) - (a.lag.lag ?? 0));
     const requested = behind.slice(0, lateMax * 2);
     const waiting = await this.#waitingMs(requested);
-    const late = requested.flatMap(({ lag: { name, lag, worst }, trend, hasSteps }, index): LaggingGroup[] => {
+    const late = requested.flatMap(({ lag: { name, lag, worst, trouble }, trend, hasSteps }, index): LaggingGroup[] => {
       const waitingMs = waiting[index] ?? null;
       const { rates } = trend;
       const isRead = hasMembers.get(name) === true || (rates?.readPerSecond ?? 0) > 0;
@@ -178,7 +193,7 @@ export class LaggingGroupMonitor {
       const isLate = !isRead || (outlook?.kind !== "keeps-up" && (waitingMs ?? 0) >= lateMs);
       if (worst === null || !isLate || (hasSteps && (outlook === null || outlook.kind === "stands-still"))) return [];
       const isQueue = shared.has(name) && queues.includes(name);
-      return [{ name, lag: lag ?? 0, worst, hasMembers: isRead, isQueue, waitingMs, outlook }];
+      return [{ name, lag: lag ?? 0, trouble, worst, hasMembers: isRead, isQueue, waitingMs, outlook }];
     });
     const others = behind.slice(requested.length).filter(({ lag: { name } }) => hasMembers.get(name) === false);
     return { late: late.slice(0, lateMax), more: Math.max(0, late.length - lateMax) + others.length };

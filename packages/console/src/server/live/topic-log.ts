@@ -30,10 +30,11 @@ export interface TopicLog {
 
 export const topicLog = defineLiveFeed({
   input: Type.Object({ topic: Type.String() }),
-  async run({ admin, kafka, clock, inside }, { topic }, push: (state: TopicLog) => void, signal) {
+  async run(context, { topic }, push: (state: TopicLog) => void, signal) {
+    const { admin, kafka, clock, inside } = context;
     const { cluster } = kafka;
     let topicId: string | undefined;
-    let cursors = new TopicGroupOffsets(cluster, topic);
+    let cursors = new TopicGroupOffsets(context, topic);
     let ends: readonly PartitionOffsetBounds[] = [];
     let segments: ReadonlyMap<number, readonly SegmentInfo[]> | undefined;
     let stored: ReadonlyMap<number, TieredOffsets & Partial<RemoteStorageInfo>> = new Map();
@@ -48,7 +49,7 @@ export const topicLog = defineLiveFeed({
     await pollEverySecond(clock, signal, async () => {
       const [described] = await admin.topics.describe([topic], { timeoutMs: stepMsMax });
       if (described?.partitions === undefined) throw described?.error;
-      if (described.id !== (topicId ?? described.id)) cursors = new TopicGroupOffsets(cluster, topic);
+      if (described.id !== (topicId ?? described.id)) cursors = new TopicGroupOffsets(context, topic);
       topicId = described.id;
       const numbers = described.partitions.map(({ partition }) => partition);
       // The log is sent before the groups, which take longer if there are many.

@@ -3,10 +3,12 @@
  * groups. So the survey checks some groups in each step, and all feeds of the console share it. It is idle while no
  * page is open.
  */
-import { KafkaError } from "@samsa/client";
+import { type Admin, KafkaError } from "@samsa/client";
 import { type Cluster, Deadline } from "@samsa/client/internals";
 import { listGroupsRequest } from "@samsa/protocol/messages/list-groups-request";
 import { listGroupsResponse } from "@samsa/protocol/messages/list-groups-response";
+import type { ConsoleContext } from "../context.ts";
+import { errorMessageOf } from "../failure.ts";
 import {
   fetchCommittedOffsets,
   fetchShareGroupOffsets,
@@ -38,13 +40,21 @@ export interface IndexedGroup {
 
 export class GroupTopicIndex {
   readonly #cluster: Cluster;
+  readonly #admin: Admin;
+  #missing: string | undefined;
   #groups = new Map<string, IndexedGroup>();
   #listedMs = Number.NEGATIVE_INFINITY;
   #steppedMs = Number.NEGATIVE_INFINITY;
   #step: Promise<void> | undefined;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, admin: Admin) {
     this.#cluster = cluster;
+    this.#admin = admin;
+  }
+
+  /** Why some groups of the cluster may not be in the survey. */
+  get missing(): string | undefined {
+    return this.#missing;
   }
 
   /** Whether each group was checked at least once. */
@@ -82,11 +92,21 @@ export class GroupTopicIndex {
   async #goOn(): Promise<void> {
     const deadline = new Deadline(this.#cluster.world.clock, stepMsMax);
     if (this.#nowMs - this.#listedMs >= listIntervalMs) {
-      await this.#list(deadline);
+      [this.#missing] = await Promise.all([this.#findMissing(), this.#list(deadline)]);
       this.#listedMs = this.#nowMs;
     }
     const byBroker = Map.groupBy(this.#groups.values(), ({ broker }) => broker);
     await Promise.all(Array.from(byBroker, ([broker, groups]) => this.#fetch(broker, groups, deadline)));
+  }
+
+  /** The admin's list lacks the coordinators, but it knows when a coordinator is down, even one that is fenced. */
+  async #findMissing(): Promise<string | undefined> {
+    const errors: KafkaError[] = [];
+    const onMissing = (error: KafkaError): void => void errors.push(error);
+    await this.#admin.groups
+      .list({ timeoutMs: stepMsMax, onMissing })
+      .catch((error: unknown) => (KafkaError.is(error) ? onMissing(error) : Promise.reject(error)));
+    return errors[0] && errorMessageOf(errors[0]);
   }
 
   /** The groups of a broker that does not respond stay in the survey. */
@@ -157,8 +177,8 @@ const noOffsets: ReadonlyMap<string, GroupOffsets> = new Map();
 const surveys = new WeakMap<Cluster, GroupTopicIndex>();
 
 /** The survey of a cluster, which all its users share. */
-export function getGroupTopicIndex(cluster: Cluster): GroupTopicIndex {
-  const survey = surveys.get(cluster) ?? new GroupTopicIndex(cluster);
+export function getGroupTopicIndex({ kafka: { cluster }, admin }: ConsoleContext): GroupTopicIndex {
+  const survey = surveys.get(cluster) ?? new GroupTopicIndex(cluster, admin);
   surveys.set(cluster, survey);
   return survey;
 }

@@ -4,8 +4,14 @@
  */
 import { KafkaError } from "@samsa/client";
 import { type Cluster, Deadline } from "@samsa/client/internals";
+import type { ConsoleContext } from "../context.ts";
 import type { GroupOffset } from "./committed-offsets.ts";
-import { fetchOffsetsOfGroups, getGroupTopicIndex, type IndexedGroup } from "./group-topic-index.ts";
+import {
+  fetchOffsetsOfGroups,
+  type GroupTopicIndex,
+  getGroupTopicIndex,
+  type IndexedGroup,
+} from "./group-topic-index.ts";
 import type { PartitionOffsetBounds } from "./partition-ends.ts";
 
 /** Groups that one step updates. */
@@ -28,6 +34,8 @@ export interface TopicConsumerGroups {
   readonly readers: number;
   /** Whether all groups of the cluster were checked. Until then there may be more readers. */
   readonly isWhole: boolean;
+  /** Why there may be more readers, although all listed groups were checked. */
+  readonly missing: string | undefined;
   readonly known: number;
   readonly total: number;
 }
@@ -39,18 +47,20 @@ interface GroupEntry {
 
 export class TopicGroupOffsets {
   readonly #cluster: Cluster;
+  readonly #survey: GroupTopicIndex;
   readonly #topic: string;
   readonly #entries = new Map<string, GroupEntry>();
 
-  constructor(cluster: Cluster, topic: string) {
-    this.#cluster = cluster;
+  constructor(context: ConsoleContext, topic: string) {
+    this.#cluster = context.kafka.cluster;
+    this.#survey = getGroupTopicIndex(context);
     this.#topic = topic;
   }
 
   async step(partitions: readonly number[]): Promise<void> {
-    await getGroupTopicIndex(this.#cluster).step();
+    await this.#survey.step();
     const deadline = new Deadline(this.#cluster.world.clock, stepMsMax);
-    const readers = getGroupTopicIndex(this.#cluster).readersOf(this.#topic);
+    const readers = this.#survey.readersOf(this.#topic);
     const ids = new Set(readers.map(({ groupId }) => groupId));
     for (const id of this.#entries.keys()) if (!ids.has(id)) this.#entries.delete(id);
     const requestedMs = ({ groupId }: IndexedGroup): number => this.#entries.get(groupId)?.requestedMs ?? 0;
@@ -79,7 +89,7 @@ export class TopicGroupOffsets {
 
   groupsAt(ends: readonly PartitionOffsetBounds[]): TopicConsumerGroups {
     const endOf = new Map(ends.map(({ partition, highWatermark }) => [partition, highWatermark]));
-    const survey = getGroupTopicIndex(this.#cluster);
+    const survey = this.#survey;
     const readers = survey.readersOf(this.#topic);
     const groups = readers.flatMap(({ groupId, state }): TopicConsumerGroup[] => {
       const entry = this.#entries.get(groupId);
@@ -97,6 +107,7 @@ export class TopicGroupOffsets {
       groups: shown,
       readers: readers.length,
       isWhole: survey.isWhole,
+      missing: survey.missing,
       known: survey.known,
       total: survey.total,
     };

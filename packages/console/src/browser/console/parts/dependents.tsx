@@ -9,7 +9,8 @@ export function Dependents(input: ApiInput<"listDependents">) {
   const { data, error } = useApi("listDependents", input);
   if (error !== null) return <p className="notice warning">It is unknown what depends on it: {error.message}</p>;
   if (data === undefined) return <p className="quiet">Finding what depends on it …</p>;
-  if (data.total === 0) return null;
+  const missing = data.missing.length > 0 && <p className="notice warning">More may depend on it. {data.missing[0]}</p>;
+  if (data.total === 0) return missing;
   return (
     <div>
       <p>These get no more data from the {input.kind}:</p>
@@ -21,6 +22,7 @@ export function Dependents(input: ApiInput<"listDependents">) {
           </Link>
         ))}
       />
+      {missing}
     </div>
   );
 }

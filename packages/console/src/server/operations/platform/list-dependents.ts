@@ -11,7 +11,7 @@ export const listDependents = defineApiOperation({
   access: "read",
   input: Type.Object({ kind: Type.Enum(["connector", "topic"]), name: Type.String() }),
   async handle(context, { kind, name }) {
-    const { nodes, edges, topicNodeIds } = await readClusterDataFlow(context);
+    const { nodes, edges, topicNodeIds, missing } = await readClusterDataFlow(context);
     const start = kind === "topic" ? topicNodeIds.get(name) : flowNodeId(kind, name);
     const edgesFrom = Map.groupBy(edges, ({ from }) => from);
     const reached = new Set(start === undefined ? [] : [start]);
@@ -22,6 +22,6 @@ export const listDependents = defineApiOperation({
       reached.has(id) && id !== flowNodeId(kind, name) && (kind !== "topic" || other !== "group");
     // The topics between the others say the least.
     const all = nodes.filter(isShown).toSorted((a, b) => Number(a.kind === "topic") - Number(b.kind === "topic"));
-    return { nodes: all.slice(0, dependentsMax), total: all.length };
+    return { nodes: all.slice(0, dependentsMax), total: all.length, missing };
   },
 });

@@ -19,6 +19,12 @@ export const emptyTopic = defineApiOperation({
     const partitions = (described?.partitions ?? []).map(({ partition }) => ({ topic, partition, offset: allThereIs }));
     const errors = collectItemErrors(await admin.records.delete(partitions));
     const refused = errors.find(({ code }) => code === "POLICY_VIOLATION");
-    return refused === undefined ? errors : [{ ...refused, message: onlyCompacted }];
+    if (refused !== undefined) return [{ ...refused, message: onlyCompacted }];
+    const [first] = errors;
+    const emptied = partitions.length - errors.length;
+    if (first === undefined || emptied === 0) return errors;
+    // The errors alone would read as if nothing had been deleted.
+    const message = `The records of ${emptied} of ${partitions.length} partitions were deleted. The others failed: ${first.message}`;
+    return [{ ...first, message }];
   },
 });

@@ -9,6 +9,7 @@ import type { GroupProgress } from "./format-group.tsx";
 import { RemoveMemberDialog } from "./group-changes.tsx";
 
 type Group = GroupProgress["group"];
+type Progress = GroupProgress["partitions"][number];
 type Member = Group["members"][number];
 
 /** More boxes or rows than this are unreadable. The table below has all of them. */
@@ -27,7 +28,7 @@ export function GroupAssignmentView({ name, state }: { readonly name: string; re
   const mayChange = useCanModifyCluster();
   const members = state.group?.members ?? [];
   const isClassic = state.group?.type === "classic";
-  const lags = new Map(state.partitions.map((each) => [nameOf(each), each.lag]));
+  const lags = new Map(state.partitions.map((each) => [nameOf(each), each]));
   const read = new Set(members.flatMap(({ partitions }) => partitions.map(nameOf)));
   const idle = state.partitions.filter((each) => !read.has(nameOf(each)));
   const most = Math.max(1, ...state.partitions.map(({ lag }) => lag ?? 0));
@@ -81,7 +82,7 @@ function Copies({ member: { tasks } }: { readonly member: Member }) {
 
 interface BoxesProps {
   readonly positions: readonly LogPosition[];
-  readonly lags: ReadonlyMap<string, number | null>;
+  readonly lags: ReadonlyMap<string, Progress>;
   readonly most: number;
 }
 
@@ -99,7 +100,7 @@ function Boxes({ positions, lags, most }: BoxesProps) {
                 <Box
                   key={position.partition}
                   partition={position.partition}
-                  lag={lags.get(nameOf(position)) ?? null}
+                  progress={lags.get(nameOf(position))}
                   most={most}
                 />
               ))}
@@ -113,14 +114,16 @@ function Boxes({ positions, lags, most }: BoxesProps) {
 
 function Box({
   partition,
-  lag,
+  progress,
   most,
 }: {
   readonly partition: number;
-  readonly lag: number | null;
+  readonly progress: Progress | undefined;
   readonly most: number;
 }) {
-  const words = lag === null ? "nothing committed" : `${formatRecordCount(lag)} behind`;
+  const { offset = null, lag = null } = progress ?? {};
+  const withoutLag = offset === null ? "nothing committed" : "lag unknown";
+  const words = lag === null ? withoutLag : `${formatRecordCount(lag)} behind`;
   return (
     <li className="box" title={`Partition ${partition}: ${words}`}>
       <span className="fill" style={{ blockSize: `${((lag ?? 0) / most) * 100}%` }} />

@@ -1,8 +1,9 @@
 /** The groups that are behind, or that nobody reads for, each in a sentence. */
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import { formatCount, formatDuration, formatRecordCount } from "../../../look/format.ts";
+import { formatCount, formatDuration } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
+import { countOfKnownParts, RecordCount } from "../../parts/count.tsx";
 import { nameToPathSegment } from "../../parts/name-path.ts";
 import { markersNote } from "../../parts/offsets-note.tsx";
 import { formatLagForecast, groupPagePath } from "../groups/format-group.tsx";
@@ -45,9 +46,14 @@ export function LaggingGroupsSection({ groups, warnedQueues }: LaggingGroupsProp
   );
 }
 
-function reasonOf({ lag, hasMembers, waitingMs, outlook }: Late): ReactNode {
+function reasonOf({ lag, trouble, hasMembers, waitingMs, outlook }: Late): ReactNode {
   const late = waitingMs === null ? "" : `, the oldest for ${formatDuration(waitingMs)}`;
-  if (!hasMembers) return `has no members: ${formatRecordCount(lag)} ${lag === 1 ? "waits" : "wait"}${late}.`;
-  const forecast = outlook === null ? "" : ` It ${formatLagForecast(outlook)}.`;
-  return `is behind: ${formatRecordCount(lag)} ${lag === 1 ? "waits" : "wait"}${late}.${forecast}`;
+  const forecast = outlook === null || !hasMembers ? "" : ` It ${formatLagForecast(outlook)}.`;
+  return (
+    <>
+      {hasMembers ? "is behind" : "has no members"}:{" "}
+      <RecordCount count={countOfKnownParts(lag, trouble ?? undefined)} /> {lag === 1 ? "waits" : "wait"}
+      {late}.{forecast}
+    </>
+  );
 }

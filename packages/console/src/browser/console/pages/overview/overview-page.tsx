@@ -104,6 +104,11 @@ function Health({ health: { state, sentence }, groups, connectors, platform, fai
           {message}
         </p>
       ))}
+      {groups?.missing[0] !== undefined && (
+        <p className="health warn" role="status">
+          Could not check all groups: {groups.missing[0]}
+        </p>
+      )}
       {connectors !== undefined && <FailedConnectors connectors={connectors} />}
       {groups !== undefined && <LaggingGroupsSection groups={groups} warnedQueues={warnedQueues} />}
       {findings !== undefined && <HealthFindings findings={findings} />}

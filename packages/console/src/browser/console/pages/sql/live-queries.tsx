@@ -4,7 +4,7 @@ import { formatCount } from "../../../look/format.ts";
 import { FilterInput } from "../../parts/find.tsx";
 import { PageHeading } from "../../parts/heading.tsx";
 import { useListFilterAndSort } from "../../parts/list-view.ts";
-import { EmptyState, LoadingNotice, ReadingNotice } from "../../parts/notices.tsx";
+import { EmptyState, ReadingNotice } from "../../parts/notices.tsx";
 import { useApi } from "../../reading.ts";
 import { LiveQuery } from "./live-query.tsx";
 import { RequireSqlServer } from "./with-sql-server.tsx";
@@ -30,8 +30,8 @@ function LiveQueries() {
   const view = useListFilterAndSort({ by: "name", isDown: false }, []);
   const reading = useApi("listLiveQueries", { find: view.find }, { refreshMs, keepsPrevious: true });
   const { data } = reading;
-  if (reading.state === "loading") return <LoadingNotice what="the live queries" />;
-  const { statements = [], found = 0, total = 0, missingServers = [] } = data ?? {};
+  if (data === undefined) return <ReadingNotice of={reading} what="the live queries" />;
+  const { statements, found, total, missingServers } = data;
   const hasServers = new Set(statements.map(({ server }) => server)).size > 1;
   return (
     <div className="stack">
@@ -42,7 +42,7 @@ function LiveQueries() {
           The queries of {server} are missing. {reason}
         </p>
       ))}
-      {data?.total === 0 && (
+      {total === 0 && (
         <EmptyState title="No live queries">
           <p>Open a page of your application. Its queries appear here, and stay for ten minutes after it is closed.</p>
         </EmptyState>

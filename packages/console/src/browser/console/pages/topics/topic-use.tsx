@@ -2,13 +2,13 @@
 
 import { Link } from "wouter";
 import type { TopicLog } from "../../../../server/live/topic-log.ts";
-import type { TopicConsumerGroups } from "../../../../server/topic-log/topic-group-offsets.ts";
-import { formatBytes, formatCount, formatRecordCount } from "../../../look/format.ts";
+import { formatBytes, formatCount } from "../../../look/format.ts";
 import { useFeed } from "../../live.ts";
 import { CountReason, RecordCount } from "../../parts/count.tsx";
 import { ShortList } from "../../parts/short-list.tsx";
 import { useApi } from "../../reading.ts";
 import { groupPagePath } from "../groups/format-group.tsx";
+import { ReaderLag } from "../topic/log/reader-lag.tsx";
 import { useRecordCount } from "../topic/records/use-record-count.ts";
 
 export function TopicUsage({ topic }: { readonly topic: string }) {
@@ -23,7 +23,7 @@ export function TopicUsage({ topic }: { readonly topic: string }) {
   return (
     <>
       <DeletedRecords topic={topic} log={state} bytes={bytes} />
-      <Readers groups={state.groups} />
+      <Readers log={state} />
       {written > 0 && (
         <p className="notice warning">
           It has active producers: {measured?.[0]?.mayIncludeMarkers && "up to "}
@@ -56,7 +56,10 @@ function DeletedRecords({ topic, log, bytes }: DeletedRecordsProps) {
   );
 }
 
-function Readers({ groups: { groups, readers, isWhole, known, total } }: { readonly groups: TopicConsumerGroups }) {
+function Readers({ log }: { readonly log: TopicLog }) {
+  const { groups, readers, isWhole, missing, known, total } = log.groups;
+  if (readers === 0 && missing !== undefined)
+    return <p className="notice warning">It is unknown whether a group reads it: {missing}</p>;
   if (readers === 0)
     return isWhole ? (
       <p>No group reads it.</p>
@@ -68,15 +71,15 @@ function Readers({ groups: { groups, readers, isWhole, known, total } }: { reado
   return (
     <div className="notice warning">
       <p>
-        {readers === 1 ? "A group reads" : `${formatCount(readers)} groups read`} it{isWhole ? ":" : ", or more:"}
+        {readers === 1 ? "A group reads" : `${formatCount(readers)} groups read`} it
+        {isWhole && missing === undefined ? ":" : ", or more:"}
       </p>
       <ShortList
         total={readers}
         items={groups.map(({ groupId, state, lag }) => (
           <>
             <Link href={groupPagePath(groupId)}>{groupId}</Link>{" "}
-            {state === "Empty" || state === "Dead" ? "has no members now" : "active"}
-            {lag > 0 && `, ${formatRecordCount(lag)} behind`}
+            {state === "Empty" || state === "Dead" ? "has no members now" : "active"}, <ReaderLag log={log} lag={lag} />
           </>
         ))}
       />

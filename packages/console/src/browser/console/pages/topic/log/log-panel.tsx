@@ -5,6 +5,7 @@ import { LogView } from "../../../../log-view/log-view.ts";
 import type { PartitionLogViewModel } from "../../../../log-view/shown-log.ts";
 import { formatBytes, formatCount, formatDuration } from "../../../../look/format.ts";
 import { OffsetsNote } from "../../../parts/offsets-note.tsx";
+import { ReaderLag } from "./reader-lag.tsx";
 import { TieredStorageSummary } from "./tiered-storage-summary.tsx";
 import { type OffsetsAtTimestamp, TimeAxis } from "./time-axis.tsx";
 import { assignGroupColors, toLogViewModels, visibleRecordCount } from "./to-log-view-input.ts";
@@ -48,7 +49,10 @@ export function TopicLogPanel({ topic, log, readFrom }: LogPanelProps) {
                 onClick={() => setHidden(toggled(hidden, groupId))}
               >
                 <i className="log-dot" style={{ background: `var(--kind-${kind})` }} />
-                {groupId} <span className="quiet">{lag === 0 ? "caught up" : `${formatCount(lag)} behind`}</span>
+                {groupId}{" "}
+                <span className="quiet">
+                  <ReaderLag log={log} lag={lag} />
+                </span>
               </button>
             </li>
           ))}
@@ -127,7 +131,8 @@ function toggled(all: ReadonlySet<string>, one: string): ReadonlySet<string> {
   return new Set(all.has(one) ? [...all].filter((each) => each !== one) : [...all, one]);
 }
 
-function formatSurvey({ groups: { isWhole, known, total } }: TopicLog): string {
+function formatSurvey({ groups: { isWhole, missing, known, total } }: TopicLog): string {
+  if (missing !== undefined) return `It is unknown whether a group reads it: ${missing}`;
   if (!isWhole) return `Looking for groups that read it: ${formatCount(known)} of ${formatCount(total)} seen …`;
   return "No group has read from this topic yet.";
 }
