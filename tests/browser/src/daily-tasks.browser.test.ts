@@ -244,20 +244,22 @@ daily(
   "let a user read a topic",
   "/users",
   [
-    6,
+    8,
     async (steps, page) => {
       await steps.click(page.getByLabel("User name"));
       await steps.type("anna");
       await steps.click(page.getByLabel("Resource name"));
       await steps.type("orders");
       await steps.click(page.getByRole("button", { name: "Allow it" }));
+      await steps.click(page.getByRole("dialog").getByRole("textbox", { name: "Group" }));
+      await steps.type("billing");
       await steps.click(page.getByRole("button", { name: "Add 3 ACLs" }));
       await page.getByText("anna may read topic orders. This ACL decides:").waitFor();
       await mayRead("anna");
     },
   ],
   [
-    12,
+    16,
     async (steps, page) => {
       await page.getByLabel("User name").waitFor();
       await skipHeader(steps);
@@ -266,7 +268,8 @@ daily(
       await page.getByRole("button", { name: "Allow it" }).waitFor();
       await enter(steps, "Allow it");
       await page.getByRole("dialog").waitFor();
-      // All fields have defaults, so Enter is enough.
+      // The group has no default, which would grant every group.
+      await fill(steps, "Group", "billing");
       await steps.press("Enter");
       await page.getByText("ben may read topic orders. This ACL decides:").waitFor();
       await mayRead("ben");
