@@ -20,6 +20,7 @@ export const outboxStatements: readonly string[] = [
   -- The connector writes the other columns.
   position bigint,
   delivered_at timestamptz,
+  removed boolean NOT NULL DEFAULT false,
   refusals jsonb
 );`,
   `CREATE INDEX IF NOT EXISTS messages_order ON ${outboxTable} (position, number);`,

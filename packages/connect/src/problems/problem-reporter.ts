@@ -21,6 +21,8 @@ export type TableRepair = "values" | "keys";
 export interface ProblemReporter {
   /** Stores the problem until it ends. A source's position does not move before that. */
   readonly raise: RaiseProblem;
+  /** Resolves when the raised problems are stored. */
+  flush(): Promise<void>;
   /** What would end the table's repairable problems, if it has some that are not acknowledged. */
   repairOf(table: string): TableRepair | undefined;
   end(code: ProblemCode, subject: string): void;

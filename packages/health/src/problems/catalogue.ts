@@ -64,6 +64,12 @@ export const problemKinds = {
     text: "Some events or jobs of an outbox cannot be delivered. They stay in the database, and the others continue.",
     remedy: "Fix the cause and restart the connector, or delete those rows.",
   },
+  "outbox-rows-lost": {
+    severity: "warning",
+    ends: "user",
+    text: "Events or jobs were removed from an outbox before a source had read them, as after the restore of an old backup.",
+    remedy: "Add those that are still needed again, from your own tables. Jobs may have run before the restore.",
+  },
   "topic-missing": {
     severity: "notice",
     ends: "cause",

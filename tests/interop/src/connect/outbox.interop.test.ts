@@ -177,7 +177,7 @@ cases.set("delivered rows are removed after a week, and refused ones stay", asyn
   await shop.request("PUT", "/resume");
   await untilValues(kafka, topic, [1, 2, 4]);
   await eventually(async () => {
-    const rows = await shop.sql.unsafe("SELECT id FROM samsa_outbox.messages ORDER BY number");
+    const rows = await shop.sql.unsafe("SELECT id FROM samsa_outbox.messages WHERE value IS NOT NULL ORDER BY number");
     assert.deepEqual([rows.length, rows[0]?.id, rows[1]?.id], [3, young, refused]);
   });
 });
@@ -246,6 +246,86 @@ cases.set(
     await untilValues(kafka, topic, [1, 2]);
   },
 );
+
+const makeOld = "UPDATE samsa_outbox.messages SET delivered_at = now() - interval '8 days'";
+const valuesIn = async (shop: CopiedDatabase): Promise<string[]> =>
+  (await shop.sql.unsafe("SELECT value FROM samsa_outbox.messages ORDER BY number")).map(({ value }) => String(value));
+
+cases.set(
+  "a connector reports rows that were removed before it read them, and no others",
+  async (create, { kafka, worker }) => {
+    const shop = await create(schema);
+    const [own, other] = [`${shop.name}.paid`, `${shop.name}-copy.paid`];
+    const addBoth = (value: number) => add(shop, { topic: other, value }, { topic: own, value });
+    await copy(shop);
+    await addBoth(1);
+    await untilValues(kafka, own, [1]);
+    // The stopped connector is behind the table, like one from an old backup.
+    await shop.stop();
+    await addBoth(2);
+    const path = `/connectors/${shop.name}-copy`;
+    const settings = { "connector.class": "postgresql", url: shop.url, "outbox.topics": "*" };
+    await worker.call("PUT", `${path}/config`, settings);
+    await untilValues(kafka, own, [1, 2]);
+    await shop.sql.unsafe(makeOld);
+    await worker.call("PUT", `${path}/config`, { ...settings, "max.batch.size": "100" });
+    await eventually(async () => assert.deepEqual(await valuesIn(shop), ["null"]));
+    await add(shop, { topic: own, value: 3 });
+    await untilValues(kafka, own, [1, 2, 3]);
+    assert.doesNotMatch(JSON.stringify(await worker.call("GET", `${path}/status`)), /were removed/);
+    await worker.call("PUT", `${path}/stop`);
+    await shop.request("PUT", "/resume");
+    await shop.untilStatus(/Events or jobs until \d{4}-.* were removed from samsa_outbox.messages/);
+    await untilValues(kafka, own, [1, 2, 3, 3]);
+  },
+);
+
+cases.set("a source with a temporary slot removes no row that production lacks", async (create, { kafka }) => {
+  const shop = await create(schema);
+  const topic = `${shop.name}.paid`;
+  await add(shop, { topic, value: 1 });
+  await shop.sql.unsafe(`${makeOld}, position = 5`);
+  await add(shop, { topic, value: 2 });
+  await copy(shop, { "slot.temporary": "true" });
+  await untilValues(kafka, topic, [2]);
+  await add(shop, { topic, value: 3 });
+  await untilValues(kafka, topic, [2, 3]);
+  assert.deepEqual(await valuesIn(shop), ["1", "2", "3"]);
+});
+
+cases.set("a new connector begins with the rows of the last week", async (create, { kafka }) => {
+  const shop = await create(schema);
+  const topic = `${shop.name}.paid`;
+  await add(shop, { topic, value: 1 });
+  await shop.sql.unsafe(`${makeOld}, position = 5`);
+  await add(shop, { topic, value: 2 });
+  await copy(shop);
+  await untilValues(kafka, topic, [2]);
+  await untilHealthy(shop);
+});
+
+cases.set("a source with a temporary slot leaves the rows to production", async (create, { kafka, worker }) => {
+  const shop = await create(schema);
+  const topic = `${shop.name}.paid`;
+  await copy(shop);
+  await add(shop, { topic, value: 1 });
+  await untilValues(kafka, topic, [1]);
+  const path = `/connectors/${shop.name}-copy`;
+  const settings = { "connector.class": "postgresql", url: shop.url, "slot.temporary": "true", "outbox.topics": "*" };
+  await worker.call("PUT", `${path}/config`, settings);
+  await eventually(async () =>
+    assert.match(
+      JSON.stringify(await worker.call("GET", `${path}/status`)),
+      /Another connector.* delivers this outbox/,
+    ),
+  );
+  await add(shop, { topic, value: 2 });
+  await untilValues(kafka, topic, [1, 2]);
+  await shop.request("PUT", "/stop");
+  await shop.untilStatus(/STOPPED.*"tasks":\[\]/);
+  await add(shop, { topic, value: 3 });
+  await untilValues(kafka, topic, [1, 2, 3]);
+});
 
 const ownOutbox = "CREATE TABLE outbox (id serial PRIMARY KEY, aggregatetype text, aggregateid text, payload jsonb)";
 

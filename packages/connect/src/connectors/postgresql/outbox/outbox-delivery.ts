@@ -4,6 +4,9 @@
  *
  * Invariants: a refused row is marked before the position passes it; only delivered rows are deleted; no error of the
  * outbox table stops the copy.
+ *
+ * A source with a temporary slot, as that of `samsa dev`, can share its database with production. So it neither removes
+ * nor repeats a row, and delivers nothing while a permanent connector runs.
  */
 import { outboxGrants, outboxTable } from "@samsa/client/internals";
 import { createProblem, type Problem } from "@samsa/health/problems";
@@ -53,6 +56,8 @@ export class OutboxDelivery implements AsyncDisposable {
   #wake = (): void => {};
   /** Undefined while no row is refused. */
   #recountAtMs: number | undefined;
+  /** Whether this source has a temporary slot, and last saw a permanent connector. */
+  #isShared = false;
 
   /** Returns undefined if the connector delivers no outbox. */
   static start(context: Context, options: OutboxDeliveryOptions): OutboxDelivery | undefined {
@@ -105,23 +110,26 @@ export class OutboxDelivery implements AsyncDisposable {
   }
 
   async #follow(): Promise<void> {
-    const { name, clock, config } = this.#context;
+    const { name, clock } = this.#context;
     await using session = await PostgresSession.open(this.#options.address, name, { clock, settings: sessionSettings });
     this.#session = session;
     if (this.#isStopped) return;
     const rows = new OutboxRows(session, name);
     if (this.#writer.position === undefined) await this.#commit(rows, [], await this.#firstPosition(rows));
-    for (const refused of await rows.listRefused())
-      if (this.#writer.permits(refused, this.#scope)) await rows.retry(refused);
+    if (this.#isPermanent) {
+      await rows.announcePermanentConnector();
+      for (const refused of await rows.listRefused())
+        if (this.#writer.permits(refused, this.#scope)) await rows.retry(refused);
+    }
     await this.#reportRefused(rows);
-    let [pauseMs, removeAtMs] = [pauseMsMin, 0];
+    let [pauseMs, removeAtMs] = [pauseMsMin, this.#isPermanent ? 0 : Number.POSITIVE_INFINITY];
     while (!this.#isStopped) {
       const lsn = this.#lsn;
-      const hasDelivered = await this.#deliverBatch(rows);
+      const isLeftToOther = !this.#isPermanent && (await this.#leaveToPermanentConnector(rows));
+      const hasDelivered = !isLeftToOther && (await this.#deliverBatch(rows));
       if (clock.monotonicMs() >= (this.#recountAtMs ?? Number.POSITIVE_INFINITY)) await this.#reportRefused(rows);
       if (clock.monotonicMs() >= removeAtMs) {
-        // A node for development has not delivered the rows from before its start.
-        const hasMore = await rows.removeDelivered(this.#position, { keepsAllRefused: config["slot.temporary"] });
+        const hasMore = await rows.removeDelivered(this.#position);
         removeAtMs = hasMore ? 0 : clock.monotonicMs() + removalIntervalMs;
       }
       if (hasDelivered || removeAtMs === 0) continue;
@@ -132,19 +140,35 @@ export class OutboxDelivery implements AsyncDisposable {
     }
   }
 
+  get #isPermanent(): boolean {
+    return !this.#context.config["slot.temporary"];
+  }
+
   get #position(): string {
     return this.#writer.position?.position ?? "0";
   }
 
   /**
-   * A new connector continues where the others of its cluster are, and otherwise delivers all rows. A node for
-   * development is new at each start, and must not run the jobs of a week again.
+   * A new connector continues where the others of its cluster are, and otherwise delivers the rows of the last
+   * week. A node for development is new at each start, and must not run the jobs of a week again.
    */
   async #firstPosition(rows: OutboxRows): Promise<OutboxPosition> {
-    const start = this.#context.config["slot.temporary"]
-      ? (await rows.probe()).last
-      : await rows.takeOver(this.#writer.otherPositions);
+    const start = this.#isPermanent
+      ? ((await rows.takeOver(this.#writer.otherPositions)) ?? (await rows.findLastOld()))
+      : (await rows.probe()).last;
     return start ?? { position: "0", id: "" };
+  }
+
+  /** Passes the rows that a permanent connector has taken, and returns whether such a connector runs. */
+  async #leaveToPermanentConnector(rows: OutboxRows): Promise<boolean> {
+    const isShared = await rows.hasPermanentConnector();
+    // The last rows of a connector that has just ended are its own too.
+    if (!isShared && !this.#isShared) return false;
+    const { last } = await rows.probe();
+    if (last !== null && BigInt(last.position) > BigInt(this.#position)) await this.#commit(rows, [], last);
+    if (isShared !== this.#isShared) this.#recountAtMs = 0;
+    this.#isShared = isShared;
+    return isShared;
   }
 
   async #deliverBatch(rows: OutboxRows): Promise<boolean> {
@@ -153,8 +177,14 @@ export class OutboxDelivery implements AsyncDisposable {
     if (!isBehind && !hasNew) return false;
     if (!isBehind) await rows.assignPositions(this.#position);
     const batch = await rows.read(this.#position);
-    if (batch !== undefined) await this.#commit(rows, batch.messages, batch.end);
-    return batch !== undefined;
+    if (batch === undefined) return false;
+    if (batch.removedUntil !== undefined) {
+      const problems = problemReporterOf(this.#context);
+      problems.raise(lostProblem(batch.removedUntil));
+      await problems.flush();
+    }
+    await this.#commit(rows, batch.messages, batch.end);
+    return true;
   }
 
   async #commit(rows: OutboxRows, messages: readonly OutboxMessage[], end: OutboxPosition): Promise<void> {
@@ -180,7 +210,7 @@ export class OutboxDelivery implements AsyncDisposable {
 
   async #reportRefused(rows: OutboxRows): Promise<void> {
     const refused = await rows.listRefused();
-    this.#report(refused.map(refusedProblem));
+    this.#report([...(this.#isShared ? [sharedProblem] : []), ...refused.map(refusedProblem)]);
     this.#recountAtMs = refused.length === 0 ? undefined : this.#context.clock.monotonicMs() + recountIntervalMs;
   }
 
@@ -209,6 +239,19 @@ const deniedProblem = (role: string): Problem =>
 
 const unusableProblem = (reason: string): Problem =>
   createProblem("outbox-not-read", outboxTable, `The outbox cannot be used: ${reason}`);
+
+const sharedProblem: Problem = createProblem(
+  "outbox-not-read",
+  outboxTable,
+  "Another connector, such as that of production, delivers this outbox. Its jobs and events do not arrive here, because they would run twice. To receive them, use a database of your own.",
+);
+
+const lostProblem = (until: string): Problem =>
+  createProblem(
+    "outbox-rows-lost",
+    outboxTable,
+    `Events or jobs until ${until} were removed from ${outboxTable} before this connector had read them, because rows stay only for a week. Their topics and queues lack them.`,
+  );
 
 const refusedProblem = ({ kind, topic, count, id, reason }: RefusedRows): Problem =>
   createProblem(

@@ -3,6 +3,8 @@
  *
  * Invariant: positions become visible in their order, because rows get them after their commit and under a lock. So one
  * position says which rows a connector has passed, whatever becomes of the slot, and a dump of the database keeps it.
+ *
+ * Invariant: the last removed row stays, without its content. So a connector that meets it has missed rows.
  */
 import { outboxSchema, outboxTable } from "@samsa/client/internals";
 import type {
@@ -24,6 +26,16 @@ const keptFor = "7 days";
 const destinationColumns = "kind, left(topic, 250) AS topic";
 /** `$1` is the connector's name. */
 const isRefused = "(refusals IS NOT NULL AND refusals ? $1)";
+const isOld = `delivered_at < now() - interval '${keptFor}'`;
+/** The first key of the advisory lock that the sessions of all permanent connectors share. The second key is 1. */
+const permanentLock = `hashtext('${outboxTable}')`;
+
+export interface OutboxBatch {
+  readonly messages: readonly OutboxMessage[];
+  readonly end: OutboxPosition;
+  /** If rows before the end are removed: when the last of them was written, in ISO 8601. */
+  readonly removedUntil: string | undefined;
+}
 
 export interface RefusedRows extends OutboxDestination {
   readonly count: number;
@@ -35,6 +47,7 @@ export interface RefusedRows extends OutboxDestination {
 interface StoredRow extends Omit<OutboxMessage, "refusal"> {
   readonly bytes: number;
   readonly isRefused: boolean;
+  readonly removedUntil: string | null;
 }
 
 export type OutboxAccess = "missing" | "denied" | "granted";
@@ -56,6 +69,29 @@ export class OutboxRows {
   constructor(database: PostgresSession, connector: string) {
     this.#database = database;
     this.#connector = connector;
+  }
+
+  /** Lasts until the session ends. */
+  async announcePermanentConnector(): Promise<void> {
+    await this.#database.query(`SELECT FROM pg_advisory_lock_shared(${permanentLock}, 1)`);
+  }
+
+  async hasPermanentConnector(): Promise<boolean> {
+    const locks = await this.#database.query(
+      `SELECT 1 FROM pg_locks WHERE locktype = 'advisory' AND (classid, objid, objsubid) = (${permanentLock}::oid, 1, 2)
+          AND database = (SELECT oid FROM pg_database WHERE datname = current_database())`,
+    );
+    return locks.length > 0;
+  }
+
+  /** The last row that was delivered more than a week ago, and that has no refused row before it. */
+  async findLastOld(): Promise<OutboxPosition | undefined> {
+    const [last] = await this.#database.query<OutboxPosition>(
+      `SELECT position::text, id FROM ${outboxTable} message WHERE ${isOld} AND position < (
+         SELECT coalesce(min(position), ${2n ** 63n - 1n}) FROM ${outboxTable} WHERE refusals IS NOT NULL)
+        ORDER BY message.position DESC LIMIT 1`,
+    );
+    return last;
   }
 
   /** Writes nothing, because each write moves the log, which wakes the connector again. */
@@ -89,10 +125,11 @@ export class OutboxRows {
   }
 
   /** Returns the next batch. It omits the rows that are refused already, which `retry` moves to the end. */
-  async read(after: string): Promise<{ messages: OutboxMessage[]; end: OutboxPosition } | undefined> {
+  async read(after: string): Promise<OutboxBatch | undefined> {
     const ifSmall = (column: string): string => `CASE WHEN bytes <= ${rowBytesMax} THEN ${column} END`;
     const rows = await this.#database.query<StoredRow>(
       `SELECT id, position::text, ${destinationColumns}, bytes::float8, ${isRefused} AS "isRefused",
+              CASE WHEN removed THEN to_json(date_trunc('second', created_at)) #>> '{}' END AS "removedUntil",
               ${ifSmall("key")} AS key, ${ifSmall("value")} AS value, ${ifSmall("headers::text")} AS headers,
               least(greatest(ceil(extract(epoch FROM due_at)::float8 * 1000), 0), ${Number.MAX_SAFE_INTEGER}) AS "dueAtMs"
          FROM (SELECT *, sum(bytes) OVER (ORDER BY position) - bytes AS bytes_before FROM (
@@ -105,8 +142,11 @@ export class OutboxRows {
     const end = rows.at(-1);
     const refusalOf = ({ bytes }: StoredRow): string | undefined =>
       bytes > rowBytesMax ? `It has ${bytes} bytes, and a row may have ${rowBytesMax}.` : undefined;
-    const messages = rows.filter((row) => !row.isRefused).map((row) => ({ ...row, refusal: refusalOf(row) }));
-    return end && { messages, end };
+    const messages = rows
+      .filter((row) => !row.isRefused && row.removedUntil === null)
+      .map((row) => ({ ...row, refusal: refusalOf(row) }));
+    const removedUntil = rows.findLast((row) => row.removedUntil !== null)?.removedUntil ?? undefined;
+    return end && { messages, end, removedUntil };
   }
 
   async refuse(refusals: OutboxRefusals): Promise<void> {
@@ -156,14 +196,20 @@ export class OutboxRows {
     return last;
   }
 
-  /** Deletes a batch of the old rows up to the position, and returns whether more may follow. */
-  async removeDelivered(upTo: string, { keepsAllRefused }: { readonly keepsAllRefused: boolean }): Promise<boolean> {
-    const removed = await this.#database.query(
-      `DELETE FROM ${outboxTable} WHERE delivered_at < now() - interval '${keptFor}' AND id = ANY(ARRAY(
-         SELECT id FROM ${outboxTable} WHERE position <= $2::int8 AND NOT ${isRefused} ${keepsAllRefused ? "AND refusals IS NULL" : ""}
-          ORDER BY position LIMIT ${batchRowsMax})) RETURNING 1`,
+  /** Removes a batch of the old rows up to the position, and returns whether more may follow. */
+  async removeDelivered(upTo: string): Promise<boolean> {
+    const deleted = await this.#database.query(
+      `WITH batch AS (
+         SELECT id, position FROM (
+           SELECT id, position, delivered_at FROM ${outboxTable} WHERE position <= $2::int8 AND NOT ${isRefused}
+            ORDER BY position LIMIT ${batchRowsMax}) first WHERE ${isOld}),
+       last AS (SELECT id FROM batch ORDER BY position DESC LIMIT 1),
+       emptied AS (
+         UPDATE ${outboxTable} SET removed = true, key = NULL, value = NULL, headers = NULL, refusals = NULL
+          WHERE id = (SELECT id FROM last) AND NOT removed)
+       DELETE FROM ${outboxTable} WHERE id = ANY(ARRAY(SELECT id FROM batch EXCEPT SELECT id FROM last)) RETURNING 1`,
       [this.#connector, upTo],
     );
-    return removed.length === batchRowsMax;
+    return deleted.length === batchRowsMax - 1;
   }
 }
