@@ -107,12 +107,19 @@ if (isSecured) {
         { "samsa.sql": shop.replace("topics = 'shop.totals'", "topics = 'bank.rich'") },
         /may not set topics to bank.rich/,
       ],
-      [{ "samsa.sql": `${shop} CREATE MATERIALIZED VIEW rich AS SELECT id FROM orders;` }, /rich/i],
+      [
+        { "samsa.sql": `${shop} CREATE MATERIALIZED VIEW rich AS SELECT id FROM orders;` },
+        /name rich .* belongs to another application/,
+      ],
       [{ "samsa.sql": `${shop} CREATE MATERIALIZED VIEW seen AS SELECT id FROM accounts;` }, /accounts/i],
       [{ "samsa.sql": shop, "samsa.yaml": "topics:\n  bank.rich: absent\n" }, /samsa.yaml:2: .*bank.rich/],
     ];
     for (const [files, reason] of refused)
       assert.match(await deploy("shop", files, "--drop"), new RegExp(`^1 .*${reason.source}`, "si"));
+    await inDatabase("bank", "CREATE TABLE loans (id int PRIMARY KEY); CREATE TABLE orders (id int PRIMARY KEY)");
+    const sameName = await deploy("bank", bank);
+    assert.match(sameName, /^1 .*name orders .* belongs to another application.*INTO a schema/s);
+    assert.doesNotMatch(sameName, /Now: create table/);
     const [ofShop, ofBank] = ["shop", "bank"].map((name) =>
       applicationOptions(variablesOf(name, "app.env").SAMSA_APP_URL),
     );

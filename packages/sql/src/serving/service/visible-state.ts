@@ -13,6 +13,8 @@ export type CatalogueAndQueries = Pick<SqlServiceState, "catalogue" | "queries" 
   readonly replacements?: SqlServiceState["replacements"];
   readonly tables?: SqlServiceState["tables"];
   readonly mayReadInputOf?: (queryId: string) => boolean;
+  /** Whether a stream, table or view that the user cannot see has this name. */
+  readonly isNameHidden?: (name: string) => boolean;
   /** Set if the catalogue is that of a session. This one lacks the definitions that wait for its COMMIT. */
   readonly committed?: CatalogueAndQueries;
 };
@@ -34,6 +36,10 @@ export async function stateVisibleToUser(
       const { queries, sources } = state.catalogue;
       const query = queries.get(queryId) ?? state.tables.copies.get(queryId)?.query;
       return query?.reads.every((name) => readable.has(sources.get(name)?.topic ?? "")) === true;
+    },
+    isNameHidden(name) {
+      const source = state.catalogue.sources.get(name);
+      return source !== undefined && !visibleCatalogue(state.catalogue, visible, user.principal).sources.has(name);
     },
     get catalogue() {
       return visibleCatalogue(state.catalogue, visible, user.principal);

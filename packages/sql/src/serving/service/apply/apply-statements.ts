@@ -78,6 +78,7 @@ async function* applyAll(statements: readonly Statement[], context: ApplyContext
         yield { change: changeOf("create", statement) };
     steps = [];
   }
+  requireFreeNames(steps, context);
   // A view is only dropped when those that take its place have their rows and their sinks.
   const drops = steps.splice(lastDropsAt(steps));
   const planAgain = async (): Promise<Step[]> => planSteps(await completeAll(all, context), context);
@@ -97,6 +98,19 @@ async function* applyAll(statements: readonly Statement[], context: ApplyContext
 function requirePreparedDatabases(completed: readonly InSession[]): void {
   for (const { statement } of withType("without effect", completed))
     if (statement.unprepared !== undefined) throw new StatementError(statement, statement.unprepared);
+}
+
+/** The plan cannot see the tables of others, so it would otherwise fail after a part of its steps. */
+function requireFreeNames(steps: readonly Step[], { state }: ApplyContext): void {
+  for (const { statement, change } of steps)
+    if (
+      (statement.type === "create source" || statement.type === "create view") &&
+      state.isNameHidden?.(statement.name.name)
+    )
+      throw new StatementError(
+        statement.name,
+        `The name ${change.name} already exists, and belongs to another application or user. Choose another name, or import the tables INTO a schema of their own. No table was changed.`,
+      );
 }
 
 const lastDropsAt = (steps: readonly Step[]): number =>
