@@ -112,6 +112,7 @@ export interface SetupOptions {
    */
   readonly quorum?: "static" | "standalone" | "joining";
   readonly formatBy?: BrokerKind;
+  readonly clusterId?: string;
   /** The version of Apache Kafka; default `kafkaVersion`. */
   readonly kafkaVersion?: string;
   /** The `--release-version` for formatting. */
@@ -158,7 +159,7 @@ export async function setUpNode(options: SetupOptions = {}): Promise<NodeSetup> 
     .join("");
   // Both kinds of brokers are formatted alike, so without the automatic minimum, and by default without the balancer.
   writeFileSync(configFile, `samsa.balancer.enable=false\nmin.insync.replicas=1\n${text}`);
-  const clusterId = "5L6g3nShT-eMCtK--X86sw";
+  const { clusterId = "5L6g3nShT-eMCtK--X86sw" } = options;
   const formatArgs = [
     "format",
     "-t",

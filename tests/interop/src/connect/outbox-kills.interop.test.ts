@@ -29,7 +29,7 @@ const description = `
   IMPORT FOREIGN SCHEMA ALL FROM SERVER shop OPTIONS (keep_schemas 'true');`;
 
 test("each order has exactly one job id after kills, a migration, a lost slot and a restore", async (context) => {
-  const setups: [NodeSetup, NodeSetup] = [await setUpNode(), await setUpNode()];
+  const setups: [NodeSetup, NodeSetup] = [await setUpNode(), await setUpNode({ clusterId: "q1Sh-9_ISia_zwGINzRvyQ" })];
   let [setup] = setups;
   let [database, broker] = await Promise.all([PostgresServer.start(), startBroker("samsa", setup, fewPartitions)]);
   const [url, sql] = [database.url("postgres"), database.connect("postgres")];
