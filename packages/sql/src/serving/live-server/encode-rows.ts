@@ -1,4 +1,10 @@
-/** Rows in JSON, from which a client makes the exact values of a template or of a builder's driver. */
+/**
+ * Encodes the rows of a live query as JSON arrays. The client rebuilds the values that its *reader* would have
+ * returned: Samsa's SQL template, or the driver of a query builder such as Drizzle.
+ *
+ * A value that JSON lacks becomes a text of `exactTag`, a letter and the value: `f` for a float such as NaN, `D` for a
+ * date or timestamp, and `b` for bytes in base64. A real text that starts with the tag gets the tag twice.
+ */
 
 import { isInfinite } from "../../common/values/infinite-times.ts";
 import { partsOf } from "../../common/values/intervals.ts";
@@ -36,9 +42,9 @@ const escaped = (value: unknown): unknown =>
 const exactFloat = (value: number): unknown =>
   Number.isFinite(value) && !Object.is(value, -0) ? value : `${exactTag}f${value === 0 ? "-0" : value}`;
 
-/** Without `Z`, its reader takes it as a local time. */
+/** Without the zone `Z`, the client reads the text as a local time. */
 function exactDate(ms: number, zone: "Z" | ""): unknown {
-  // As with `pg`, it is the number.
+  // An infinite date becomes the number Infinity or -Infinity, as with `pg`.
   if (isInfinite(ms)) return exactFloat(ms);
   // JavaScript reads a year with a sign only with six digits.
   const text = isoTimestampText(ms).replace(/(?<=^[+-])\d+/, (year) => year.padStart(6, "0"));

@@ -1,4 +1,10 @@
-/** What the subscribers of one query in a `QueryGroup` get: its last rows, and how current these are. */
+/**
+ * Keeps the last result of one live query, and sends each new result to the query's subscribers. The query belongs to a
+ * `QueryGroup`, which follows the steps of the views that the query reads.
+ *
+ * A result is *current* until a step may have changed its rows, and is then *due* to be computed again. Only a current
+ * result carries the group's *frontier*: the advancing range of epochs at which the rows still hold.
+ */
 
 import type { ViewProgress } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
@@ -13,7 +19,7 @@ export interface LastResult {
   readonly group: QueryGroup;
   readonly steps: readonly ViewProgress[];
   readonly result: LiveResult;
-  /** By the monotonic clock. It has no meaning while the result is current. */
+  /** When the result became due, by the monotonic clock. It has no meaning while the result is current. */
   readonly dueSinceMs: number;
 }
 
@@ -57,7 +63,7 @@ export class GroupResults {
     return this.#subscriptions.add(listener, this.#last?.result);
   }
 
-  /** Rows are `current` if no step of the group has changed them. They then follow its frontier. */
+  /** Sends newly computed rows. They are `due` at once if the group has meanwhile taken a step that changes them. */
   publish({ rows, steps, nowMs }: ComputedRows, state: "current" | "due"): void {
     const [group, before] = [this.#group, this.#last?.result.rows];
     const progress = group.progressAt(steps);
@@ -74,20 +80,20 @@ export class GroupResults {
     this.#send({ group, steps, result, dueSinceMs: this.#clock.monotonicMs() });
   }
 
-  /** Continues from the outdated result of an equal query, unless that is no newer. Returns whether it does. */
+  /** Adopts the outdated result of an equal query, unless this query's own is as new. Returns whether it did. */
   takeOver(other: LastResult): boolean {
     if (other.group !== this.#group || (this.#last && isAtOrAfter(this.#last.steps, other.steps))) return false;
     this.#send(other);
     return true;
   }
 
-  /** The current rows may have changed. */
+  /** Marks the result as due, because its rows may have changed. */
   outdate(): void {
     const last = this.#last;
     if (last) this.#send({ ...last, result: withoutFrontier(last.result), dueSinceMs: this.#clock.monotonicMs() });
   }
 
-  /** For rows that are due. */
+  /** Sends a due result again, with a warning if it has waited too long. */
   reportWait(): void {
     const last = this.#last;
     if (last === undefined) return;
@@ -95,7 +101,7 @@ export class GroupResults {
     this.#send({ ...last, result: { ...last.result, warning: isStale ? "view-stale" : undefined } });
   }
 
-  /** For rows that are current. */
+  /** Sends a current result again, with newer progress. */
   reportProgress(steps: readonly ViewProgress[], progress: ResultProgress): void {
     const last = this.#last;
     if (last && isAtOrAfter(steps, last.steps)) this.#send({ ...last, result: { ...last.result, ...progress } });

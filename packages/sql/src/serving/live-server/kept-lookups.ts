@@ -1,6 +1,7 @@
 /**
- * Caches a live query's join lookups from one run to the next. Most steps change one source, and the next run looks up
- * nearly the same keys in the others. Each would cost a block of the store.
+ * Caches a live query's join lookups from one run (one execution of its SELECT) to the next. Most steps change one
+ * source, and the next run looks up nearly the same keys in the other sources. Each lookup would otherwise read a block
+ * of the store.
  */
 
 import { entryBytes } from "../../common/values/value-bytes.ts";
@@ -12,11 +13,11 @@ import { lowerBound } from "../../storage/stores/lsm/layer.ts";
 import type { StoreEntry } from "../../storage/stores/operator-store.ts";
 import { compareKeys, rowText } from "../../storage/stores/sort-keys.ts";
 
-/** A run takes it over unchanged from the one before. */
+/** The entries that a run found in the key range from `first` to `end`. The next run can reuse them. */
 export interface Lookup {
   readonly first: string;
   readonly end: string;
-  /** The `rowText` of each batch of its entries. Objects would take five times the memory. */
+  /** The batches of entries, serialized with `rowText` and concatenated. Objects would take five times the memory. */
   readonly batches: string;
 }
 
@@ -40,7 +41,7 @@ export class KeptLookups {
   #bytes = 0;
   #lastFoundAt = 0;
 
-  /** `earlier` is from `sorted`. No key of its ranges may have changed since. */
+  /** `earlier` is what `sorted` returned for the previous run. No key in its ranges may have changed since. */
   constructor(earlier: readonly Lookup[] = []) {
     this.#earlier = earlier;
     this.#earlierFirsts = earlier.map(({ first }) => first);
@@ -65,11 +66,11 @@ export class KeptLookups {
       }
       this.#bytes += bytesOfLookup(lookup);
       if (this.#bytes <= keptBytesMax) found.push(lookup);
-      // Empty ranges take time too.
+      // Ranges without entries take time too, so the caller regains control even if the batch is empty.
       if ((at + 1) % batchLength === 0) yield batch.splice(0);
     }
     yield batch;
-    // The read set has all of a request only if the run has read it to its end.
+    // The group watches all ranges of a request only if the run has read to its end, so only then are they kept.
     this.#kept.push(...found);
   }
 

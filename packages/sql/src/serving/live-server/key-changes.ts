@@ -1,4 +1,7 @@
-/** Fetches the keys that steps of a view have changed, by which `QueryGroup` finds the live queries to run again. */
+/**
+ * Fetches the keys that changed between two steps of a view, from the local task or from the view's owner. A live query
+ * must execute its SELECT again if such a key lies in a range that the query has read: the change *touches* the query.
+ */
 import { areSameEnds, Deadline } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
 import type { TrackedView } from "../../engine/epochs/tracked-view.ts";
@@ -36,7 +39,7 @@ export async function fetchViewChanges(
     const take = (fetched: KeyChanges | undefined): void => {
       changes = fetched;
     };
-    // The runs that follow a failure report it, if it lasts.
+    // After a failure the changes are unknown, so the queries run again. They report the failure if it lasts.
     if (fetching !== undefined) await deadline.wait(fetching.then(take, () => {}));
     if (deadline.isOver) ending.abort();
   }

@@ -1,4 +1,8 @@
-/** Plans a live query of one view twice: as a function of one row for the view's changes, and as a SELECT for its first rows. */
+/**
+ * Plans a live query that only filters, projects and sorts one view, and so never needs to run again. The query is
+ * planned twice: as a SELECT that loads its first rows, and as a function of one row, which is applied to each changed
+ * row of the view.
+ */
 
 import { StatementError } from "../../common/statement-error.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
@@ -14,7 +18,7 @@ import type { StandardSelect } from "../../language/statements/views.ts";
 import { type SortIndex, sortKey } from "../../storage/stores/sort-keys.ts";
 import { type PlannedStandardSelect, planStandardSelect, type SelectContext } from "../reads/select/plan-select.ts";
 
-/** Its results have the fields, the values of ORDER BY, and the view's key. */
+/** A result row has the selected fields, then the values of ORDER BY, then the view's key. */
 export interface LivePlan extends Pick<StandardPlan, "plainViews"> {
   readonly source: DataSource;
   readonly fields: readonly Pick<ResultField, "written" | "type">[];
@@ -34,7 +38,7 @@ export interface Equalities {
   readonly keys: readonly string[];
 }
 
-/** Several lists after IN multiply. Beyond this, further ones are only checked for each row. */
+/** The keys of several IN lists multiply. A list that would exceed this limit is only checked row by row. */
 const equalityKeysMax = 1000;
 
 /** Whether the plan takes one consistent view row by row. */
@@ -65,7 +69,7 @@ export function planLiveQuery(statement: StandardSelect, context: SelectContext,
   };
 }
 
-/** Returns the nodes at the end that take one row at a time, after their input. */
+/** Returns the filters and computed columns at the top of the plan, lowest first, preceded by their input. */
 function rowNodesOf(relation: Relation): [Relation, ...(Filter | Extend)[]] {
   return relation.type === "filter" || relation.type === "extend"
     ? [...rowNodesOf(relation.input), relation]
@@ -124,7 +128,7 @@ function reporterOf(log: ProcessingLog): ChangeContext["report"] {
   return (doing, reason, _, cause) => log({ doing, reason, cause });
 }
 
-/** An expression without an index is a condition. A closure would keep the whole plan of each subscriber. */
+/** An expression without an index is a condition. This is no closure, which would keep each subscriber's whole plan. */
 function evaluateRow(
   expressions: readonly { readonly evaluate: (row: Row, weight: number) => SqlValue; readonly index?: number }[],
   results: readonly number[],

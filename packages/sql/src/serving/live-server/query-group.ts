@@ -29,7 +29,7 @@ import { RunQueues } from "./run-queues.ts";
 import { type ChangeTimes, changeTimesOf } from "./statistics/change-times.ts";
 import { completeMsOf, progressIntervalMs, requireCurrent } from "./view-progress.ts";
 
-/** Each list has one item for each view, in the order of `QueryGroup.views`. */
+/** `steps` and `changes` have one item for each view, in the order of `QueryGroup.views`. */
 export interface ReadPoint {
   readonly steps: readonly ViewProgress[];
   next?: { readonly changes: readonly ViewChanges[]; readonly readPoint: ReadPoint };
@@ -39,7 +39,7 @@ export interface ReadPoint {
 export interface GroupMember {
   /** Sends a request to a view's owner, with a login that may read all views of the group. */
   readonly forwardQuery: QueryForwarder | undefined;
-  /** A step after its last run has changed one of its ranges. */
+  /** Called when a step after the member's last run has changed a key in one of its ranges. */
   touch(): void;
   /** Called at each new read point, before the frontier moves. The first read point has no changes. */
   advance?(changes: readonly ViewChanges[]): void;
@@ -63,7 +63,7 @@ const groups = new WeakMap<TrackedView, Set<QueryGroup>>();
 
 export class QueryGroup {
   readonly views: readonly TrackedView[];
-  /** The epochs at which the results of all untouched members still hold. */
+  /** The advancing range of epochs at which the results of all untouched members still hold. */
   readonly frontier: Frontier = new Frontier();
   readonly queues: RunQueues<ReadPoint>;
   readonly #epochs: ServiceEpochs;

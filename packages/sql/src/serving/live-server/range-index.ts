@@ -10,7 +10,7 @@ export interface RangeNode<Reader> {
   readonly first: string;
   readonly end: string;
   readonly reader: Reader;
-  /** A parent has a higher one. No two nodes have the same. */
+  /** A parent has a higher priority than its children. No two nodes have the same priority. */
   readonly priority: number;
   endMax: string;
   left: RangeNode<Reader> | undefined;
@@ -23,7 +23,7 @@ export class RangeIndex<Reader> {
   #root: Tree<Reader>;
   #count = 0;
 
-  /** Gives a reader other ranges, and returns its nodes. Both lists ascend. Most ranges stay, and keep their nodes. */
+  /** Replaces a reader's `nodes` with nodes for `ranges`. Both lists ascend, and unchanged ranges keep their nodes. */
   replace(reader: Reader, nodes: readonly RangeNode<Reader>[], ranges: readonly KeyRange[]): RangeNode<Reader>[] {
     let at = 0;
     const kept = ranges.map(([first, end]) => {
@@ -72,7 +72,7 @@ function sideOf<Reader>(node: RangeNode<Reader>, parent: RangeNode<Reader>): "le
     : "right";
 }
 
-/** By their priorities themselves, the many nodes of a popular range would form a list. */
+/** Breaks ties between equal first keys. Ordered by priority itself, the nodes of a popular range would form a list. */
 const orderOf = ({ priority }: RangeNode<unknown>): number => scramble(priority);
 
 function updated<Reader>(node: RangeNode<Reader>): RangeNode<Reader> {

@@ -1,6 +1,7 @@
 /**
- * Records the ranges that a run of a live query reads. Its result can only change if a key in one of them does. That
- * includes ranges without rows, and of a range that a LIMIT has ended only the part that was read.
+ * Records the *read set* of a live query: the key ranges that one run (one execution of its SELECT) reads. The result
+ * can only change if a key in one of these ranges changes. Ranges without rows count too. Of a range that a LIMIT has
+ * ended, only the part that was read counts. `ReadRecorder` wraps the run's reader, and also enforces `runLimits`.
  */
 
 import type { RangeRequest, RowBatch } from "../../engine/views/task/result-snapshot.ts";
@@ -15,11 +16,11 @@ import type { RunMeter } from "./run-meter.ts";
 
 /** What a run has read of one view or table. */
 export interface ReadSet {
-  /** They ascend, and do not overlap. */
+  /** The ranges ascend, and do not overlap. */
   readonly ranges: readonly KeyRange[];
-  /** The ids of the indexes among them. */
+  /** The ids of the indexes in which the run has read ranges. */
   readonly indexes: readonly number[];
-  /** The entries of some of the ranges. */
+  /** The cached entries of some of the ranges, which the next run can reuse. */
   readonly lookups?: readonly Lookup[] | undefined;
 }
 
@@ -27,13 +28,13 @@ type Batches = ReturnType<StoreReader["read"]>;
 
 interface RecordedRead {
   readonly request: RangeRequest;
-  /** The key up to which it was read; undefined if all of it counts. */
+  /** The last key that was read so far; undefined if the request's whole ranges count. */
   lastKey: string | undefined;
 }
 
 export interface SourceReads {
   readonly source: DataSource;
-  /** Undefined if its rows came from its topic. */
+  /** Undefined if the source's rows came from its topic. */
   readonly store: StoreReader | undefined;
   readonly reads: RecordedRead[];
   lookups?: KeptLookups;
@@ -49,7 +50,7 @@ export const readLimitText = (): string => `A live query can read ${runLimits.re
 
 export class ReadLimitExceeded extends Error {
   readonly sources: ReadonlyMap<string, SourceReads>;
-  /** The source of which it has read most. */
+  /** The source from which the run has read most. */
   readonly largest: SourceReads;
 
   constructor(sources: ReadonlyMap<string, SourceReads>) {
@@ -69,14 +70,14 @@ const everything: RangeRequest = {
 export class ReadRecorder {
   /** Rows and ranges. */
   count = 0;
-  /** By their names. */
+  /** The reads of each source, by the source's name. */
   readonly sources: Map<string, SourceReads> = new Map();
   readonly reader: ScanReader;
   #neededCount = 0;
   readonly #meter: RunMeter;
   readonly #earlierLookupsOf: (source: DataSource) => ReadSet["lookups"];
 
-  /** `earlierLookupsOf` returns those of the last run, if they are still valid at the steps of this one. */
+  /** `earlierLookupsOf` returns the lookups of the last run, if they are still valid at the steps of this run. */
   constructor(read: ScanReader, meter: RunMeter, earlierLookupsOf: (source: DataSource) => ReadSet["lookups"]) {
     this.#meter = meter;
     this.#earlierLookupsOf = earlierLookupsOf;
@@ -129,7 +130,7 @@ export class ReadRecorder {
     return { lookups: withLookups ? lookups?.sorted() : undefined, ranges: mergeRanges(ranges), indexes };
   }
 
-  /** Another server gets all ranges in one request, and only a store on this one is synchronous. */
+  /** Only lookups in a local store are cached. A remote store is asynchronous, and gets all ranges in one request. */
   #read(own: SourceReads, store: StoreReader, request: RangeRequest): Batches {
     if (store.prefetch !== undefined || !isLookup(request)) return store.read(request);
     own.lookups ??= new KeptLookups(this.#earlierLookupsOf(own.source));

@@ -1,4 +1,7 @@
-/** Why a query cannot be live, and what would help. */
+/**
+ * The errors that say why a query cannot be live, and what would help. A *run* is one execution of a live query's
+ * SELECT. A query that reads too much in a run gets a *temporary view* instead, which keeps its state in memory.
+ */
 
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { quoteName } from "../../language/postgresql/parser/words.ts";
@@ -41,7 +44,7 @@ export function rowLimitRefusal(): LiveError {
 
 /** A run has read too much, so its subscribers continue with a temporary view. */
 export class ReadLimitRefusal extends Error {
-  /** What they have got so far. */
+  /** The last result that the subscribers have received. */
   readonly last: LastResult | undefined;
   readonly lacksIndexes: boolean;
   readonly #remedy: string;

@@ -1,6 +1,7 @@
 /**
- * The plans of a user's live queries that run again. A plan is much larger than a result, so queries that differ only in
- * their values share theirs, and only the recently used ones are kept.
+ * Caches the plans of a user's live queries that execute their SELECT again after each relevant change. A plan is much
+ * larger than a result, so queries that differ only in their values share a *template*: `WHERE id = 7` and `WHERE id =
+ * 8` both use the plans of `WHERE id = $1::int`. Only the recently used templates are kept.
  */
 
 import assert from "node:assert";
@@ -35,9 +36,9 @@ export interface RerunPlan extends Description {
 }
 
 interface Description {
-  /** All that the query names. */
+  /** All sources that the query names. */
   readonly sources: readonly DataSource[];
-  /** Those that it reads, in the order of their names. */
+  /** The sources that the plan scans, in the order of their names. */
   readonly scanned: readonly DataSource[];
   readonly plainViews: readonly PlainView[];
   readonly usesClock: boolean;
@@ -55,7 +56,7 @@ interface Template {
   readonly key: string;
   readonly query: SqlText;
   readonly types: readonly SqlType[];
-  /** That in which its values are read. */
+  /** The time zone in which the texts of parameters are parsed. */
   readonly zone: Zone | undefined;
   readonly description: Description;
   readonly context: PlanningContext;
@@ -66,11 +67,11 @@ export type PlanningContext = Omit<SelectContext, "text">;
 const templatesMax = 200;
 /** A template has a plan for each concurrent run, and for each combination of its optional filters. */
 const idlePlansMax = 32;
-/** Elsewhere a literal can mean something else than a parameter, as in `ORDER BY 1`. */
+/** Only a value after a comparison becomes a parameter. Elsewhere a literal can mean more, as in `ORDER BY 1`. */
 const endsInComparison = /(?:^|[\w\s)"])(?:=|<>|!=|<=?|>=?) *$/;
 
 export class RerunPlans {
-  /** By their keys. The least recently used one comes first. */
+  /** The templates by their keys, least recently used first, each with its plans that are not in use. */
   readonly #recent = new Map<string, { readonly template: Template; readonly idle: BoundPlan[] }>();
 
   /** Returns undefined unless a query like this one was planned recently. `version` names the catalogue. */
@@ -202,7 +203,10 @@ function tryShare(
   }
 }
 
-/** Returns undefined if a text is not valid for its type. The same literal gives the error then. */
+/**
+ * Returns undefined if a text is not valid for its type. The query is then planned with literals, which gives the
+ * error.
+ */
 function tryParseValues(
   given: readonly (string | number)[],
   types: readonly SqlType[],

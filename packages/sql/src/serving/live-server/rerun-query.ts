@@ -1,5 +1,7 @@
 /**
- * A live query that runs its SELECT again whenever a step touches what it has read. Equal queries of a user share one.
+ * A live query that runs its SELECT again whenever a step *touches* it, which means that the step changes a key in a
+ * range that the last run has read. Equal queries of a user share one instance. Its `QueryGroup` watches the ranges and
+ * schedules the runs, and gives each run a *read point*: the steps of all its views at one epoch.
  *
  *     due ─▶ running ─▶ current ─▶ ended
  *      ▲────────┴──────────┘ a step has touched it, or now() has advanced
@@ -48,7 +50,7 @@ interface Run {
   recorder?: ReadRecorder;
   /** The value of `now()`, or a time just before it. */
   nowMs: number;
-  /** The first change that it is for. */
+  /** The timing of the first change that made this run necessary, for the statistics. */
   readonly change: ChangeTimes | undefined;
 }
 
@@ -65,10 +67,10 @@ export class RerunQuery implements GroupMember, PacedRun<ReadPoint> {
   readonly #results: GroupResults;
   #state: State = "due";
   #running: AbortController | undefined;
-  /** For its rows and ranges. */
+  /** Accounts for the rows and ranges that the query keeps between runs. */
   #memory: MemoryAccount | undefined;
   #lastCostMs: number | undefined;
-  /** The first one that has touched it since its last run began. */
+  /** The timing of the first change that has touched the query since its last run began. */
   #change: ChangeTimes | undefined;
 
   /** Throws if a view is not running on this server yet. */
@@ -99,7 +101,7 @@ export class RerunQuery implements GroupMember, PacedRun<ReadPoint> {
 
   touch(): void {
     this.#change ??= this.#group.lastChange;
-    // A run finds the changes that it has missed by itself.
+    // A running query needs no notice, because `#finish` finds the changes that the run has missed.
     if (this.#state === "current" || this.#state === "due") this.#becomeDue("touched");
   }
 
@@ -149,7 +151,7 @@ export class RerunQuery implements GroupMember, PacedRun<ReadPoint> {
   ): Promise<void> {
     const [clock, { views }, { last }] = [this.#clock, this.#group, this.#results];
     const running = new AbortController();
-    // The first rows are the newest, like those of a SELECT. So are those of a second try.
+    // The first run reads the newest steps, like a plain SELECT, and so does a retry. Other runs read the read point.
     let preferred = last && isAtOrAfter(readPoint.steps, last.steps) ? readPoint.steps : undefined;
     let timer: { cancel(): void } | undefined;
     const options = {

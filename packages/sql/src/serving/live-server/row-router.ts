@@ -1,6 +1,7 @@
 /**
- * Finds the subscribers of a changed row: by their equalities those that it may enter, and by its key those that have
- * it. A record does not have the row's old values.
+ * Finds the live queries (subscribers) that a changed row of a view concerns. The row may enter the result of a
+ * subscriber whose equalities, such as `team = 7`, match its new values. It may leave the result of a subscriber that
+ * holds its key. Holders are tracked by key because a record does not have the row's old values.
  */
 
 import type { Row } from "../../common/values/sql-value.ts";
@@ -34,11 +35,11 @@ class MultiMap<Item> {
 }
 
 export class RowRouter<Subscriber> {
-  /** By the keys of the rows that they have. */
+  /** The subscribers, by the keys of the rows that they hold. */
   readonly holders: MultiMap<Subscriber> = new MultiMap();
-  /** They get all changes, because their rows are not known yet. */
+  /** The subscribers that are loading. They get all changes, because their rows are not known yet. */
   readonly loading: Set<Subscriber> = new Set();
-  /** One for each set of columns that subscribers compare. */
+  /** One index for each set of columns that subscribers compare. */
   readonly #indexes = new Map<string, { columns: readonly number[]; byKey: MultiMap<Subscriber> }>();
 
   add(subscriber: Subscriber, { columns, keys }: Equalities): void {

@@ -25,7 +25,7 @@ export class RowWindow<Item> {
   readonly #needed: number;
   readonly #onChange: (row: WindowRow<Item>, weight: 1 | -1) => void;
   readonly #rows = new Map<string, WindowRow<Item>>();
-  /** It also has replaced rows until it is sorted. Most of it stays in order, which makes that linear. */
+  /** The rows in nearly sorted order, which makes a sort linear. Replaced rows stay in the list until the next sort. */
   #list: WindowRow<Item>[] = [];
   /** Undefined if the window has all rows of the query. */
   #boundary: string | undefined;

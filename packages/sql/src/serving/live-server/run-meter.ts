@@ -1,6 +1,7 @@
 /**
- * Measures one run of a live query for `RunQueues`, by the rows and ranges that it reads and the work of its operators.
- * Time counts only a tenth, or every query of a busy machine would look costly, and be delayed further.
+ * Estimates the cost of one run (one execution of a live query's SELECT), so that `RunQueues` can delay costly queries.
+ * The cost is computed from the rows and ranges read and the work of the operators. Elapsed time counts only a tenth,
+ * or every query on a busy machine would look costly, and be delayed further.
  */
 import type { Clock } from "@samsa/env";
 

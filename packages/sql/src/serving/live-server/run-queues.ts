@@ -1,13 +1,14 @@
 /**
- * Schedules the live queries that must run again. Each class of cost has its own queue, so a query waits only behind
- * those of its own kind:
+ * Schedules the live queries that must run their SELECT again. Each class of cost has its own queue, so a query waits
+ * only behind queries of its own class. A query is *touched* when a step has changed rows that it has read.
  *
  *     first      cheap, and without rows yet     no pause
  *     touched    cheap                           no pause
  *     clock      cheap, and due only to now()    ┐ after a round, a pause of four times its measured time,
  *     1, 2, …    each four times as costly       ┘ for this queue in all groups of the server
  *
- * A queue works in rounds. The runs of a round read the same read point, so that the queries of a page have states at one epoch.
+ * A queue works in rounds. All runs of a round read the same *read point* (the steps of the group's views at one
+ * epoch), so that the queries of a web page have results at one epoch.
  */
 import { type Clock, foregroundSliceMs, sleep, TimeSlice } from "@samsa/env";
 import { RunMeter } from "./run-meter.ts";
@@ -17,7 +18,7 @@ export interface PacedRun<Point> {
   readonly costMs: number;
   /** Never rejects. */
   run(readPoint: Point, meter: RunMeter): Promise<void>;
-  /** Its run is not over, but has this cost at least. */
+  /** Called when the query's run is not over yet, but is known to cost at least this much. */
   noteCost(costMs: number): void;
 }
 
@@ -93,7 +94,7 @@ export class RunQueues<Point> {
     queue.isWorking = true;
     while (queue.runs.size > 0 && !signal.aborted) {
       const pauseMs = (this.#pauseEnds.get(name) ?? 0) - this.#clock.monotonicMs();
-      // Even without a pause it waits, because the step may touch further queries.
+      // The loop yields even without a pause, because the same step may touch further queries.
       await (pauseMs > 0 ? sleep(this.#clock, Math.ceil(pauseMs), { signal }) : undefined);
       await this.#runRound(name, queue);
     }
@@ -136,7 +137,8 @@ export class RunQueues<Point> {
       const workMs = isPaced ? durationMs : Math.min(costMs, durationMs);
       if (paused !== undefined) {
         const [nowMs, endMs] = [clock.monotonicMs(), this.#pauseEnds.get(paused) ?? 0];
-        // Only the queue's own runs wait for its pause, so those of others would add up without a limit.
+        // Only the queue's own runs add to its pause. Runs of other queues do not wait for it, and could add without
+        // limit.
         const startMs = paused === name ? Math.max(endMs, nowMs) : nowMs;
         this.#pauseEnds.set(paused, Math.max(endMs, startMs + pauseFactor * workMs));
       }

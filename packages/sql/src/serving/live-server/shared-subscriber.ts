@@ -1,10 +1,13 @@
-/** Lets a user's equal live queries over one view share one `Subscriber`, and so its rows. */
+/**
+ * Lets a user's equal live queries share one `Subscriber`, which keeps the rows of a query that only filters and sorts
+ * one view. A subscription that joins later gets the current result at once.
+ */
 import assert from "node:assert";
 import type { LiveResult } from "../../live-client/protocol.ts";
 import type { ResultListener, Subscription } from "./subscription.ts";
 import { Subscriptions } from "./subscription.ts";
 
-/** It is `loading` again when too few of its rows are left. */
+/** The query is `loading` again when deletions have left too few rows to fill its LIMIT. */
 type State = { readonly name: "loading" | "ended" } | { readonly name: "current"; readonly result: LiveResult };
 
 export class SharedSubscriber {

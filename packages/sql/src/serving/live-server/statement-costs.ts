@@ -1,4 +1,8 @@
-/** What the live queries of a server cost, by their texts without values. */
+/**
+ * Collects what the live queries of a server cost, for reports and for scheduling. A *statement* here stands for all
+ * queries that differ only in their values. A *run* is one execution of a query's SELECT. A query that only filters and
+ * sorts one view needs no runs after its load, and a query that reads too much becomes a temporary view in memory.
+ */
 import type { Clock } from "@samsa/env";
 import type { DataSource } from "../../language/sources/source.ts";
 import { adviseIndexes } from "../reads/access/index-advice.ts";
@@ -14,7 +18,7 @@ import type { StatementUse } from "./statistics/statement-use.ts";
 export interface StatementIdentity extends Pick<MeasuredStatement, "text" | "kind"> {
   /** A user sees the statement only with the permission to read all of these. */
   readonly sources: readonly DataSource[];
-  /** Set for an unplanned one. Its user sees it also if it names no source. */
+  /** The user of a statement that could not be planned. That user sees the statement even if it names no source. */
   readonly principal?: string | undefined;
 }
 
@@ -23,9 +27,9 @@ export interface MeasuredRun {
   readonly runMs: number;
   /** By the names of the sources. */
   readonly rowsRead: ReadonlyMap<string, number>;
-  /** Undefined if it has failed. */
+  /** Undefined if the run has failed. */
   readonly rowsReturned: number | undefined;
-  /** A temporary view has none. */
+  /** The update of a temporary view has no plan here. */
   readonly plan?: { readonly select: PlannedStandardSelect; readonly indexesOf: IndexesOf };
 }
 
@@ -37,17 +41,17 @@ interface ExplainedRun {
   readonly advice: readonly string[];
 }
 
-/** Statements without subscribers are forgotten beyond this. */
+/** Beyond this number of statements, those without subscribers are forgotten. */
 const statementsMax = 1000;
 const namesMax = 10;
 const loadWindowMs = 60_000;
-/** A statement is reported for so long after its last subscriber. */
+/** How long a statement is still reported after its last subscriber has left. */
 const closedMsMax = 600_000;
-/** Only so many costly runs in a row make a statement costly, so one user with many rows does not. */
+/** The number of consecutive costly runs that make a statement costly. One user with many rows should not. */
 const expectedRuns = 3;
 
 export class StatementCost {
-  /** Those that have a plan, and do not wait for a retry. */
+  /** The number of subscribers that have a plan and do not wait for a retry. */
   subscribers = 0;
   /** The different queries that run, apart from temporary views. */
   queries = 0;
@@ -57,7 +61,7 @@ export class StatementCost {
   readonly identity: StatementIdentity;
   readonly #clock: Clock;
   readonly #uses = new Set<StatementUse>();
-  /** The least recently used one comes first. */
+  /** The names under which the statement was subscribed to, least recently used first. */
   readonly #names = new Set<string>();
   readonly #samples = new Map<Measurement, Samples>();
   readonly #rowsBySource = new Map<string, Samples>();
@@ -189,7 +193,7 @@ export class StatementCost {
     };
   }
 
-  /** Values can change the plan, so it is taken again from a run that reads much more. Few runs do. */
+  /** Records the plan. Values can change it, so it is recorded again after the rare run that reads much more. */
   #explain(select: PlannedStandardSelect, indexesOf: IndexesOf, rowsRead: number): void {
     const last = this.#explained;
     const idsOf = (source: DataSource): number[] => (indexesOf(source) ?? []).map(({ id }) => id);
@@ -237,7 +241,7 @@ export class StatementCosts {
     return cost;
   }
 
-  /** It looks at two for each new one, so the unused ones are removed quicker than they are added. */
+  /** Checks two old statements for each new statement, so unused statements are removed faster than they are added. */
   #forgetOldest(): void {
     const [first, second] = this.#statements;
     for (const [key, cost] of [first, second].filter((entry) => entry !== undefined)) {

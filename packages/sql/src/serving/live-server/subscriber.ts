@@ -1,11 +1,14 @@
 /**
- * Keeps the rows of a live query that only filters and sorts one view. `ViewFollower` passes it the changed rows.
+ * Keeps the rows of a live query that only filters and sorts one view. The subscriber loads its first rows with a
+ * SELECT. After that, the view's `ViewFollower` passes it the changed rows of each step.
  *
  *     queued ─▶ loading ─▶ following ─▶ ended
  *        ▲─────────────────────┘ too few rows are left
  *
- * A load reads a step at or after the follower's, and the follower's changes since its start are applied afterwards. A change
- * has the whole row, so one that the load has seen already does no harm once the follower has reached that step.
+ * A load reads the follower's step or a later one. Changes that arrive during the load are applied afterwards. A change
+ * has the whole row, so applying one that the load has already seen does no harm once the follower reaches that step.
+ *
+ * A result carries the follower's *frontier*: the advancing range of epochs at which the rows still hold.
  */
 
 import assert from "node:assert";
@@ -32,15 +35,15 @@ import { type FollowingSubscriber, ViewFollower } from "./view-follower.ts";
 import { viewOf } from "./view-progress.ts";
 
 export interface RowsListener<Item> {
-  /** It is asked for each load and step. */
+  /** Returns the most rows that the result may have. Called for each load and step. */
   readonly rowsMax: () => number;
   /** The fields are the first values of the row. */
   readonly encode: (row: Row) => Item;
   /** `items` stays the same array while no row changes. */
   readonly publish: (items: readonly Item[], progress: ResultProgress & ResultEpochs) => void;
-  /** The last rows can be outdated after the next step. */
+  /** Called when the last published rows stop following the frontier, so the next step can outdate them. */
   readonly leaveFrontier?: () => void;
-  /** It gets the measurements. EMIT CHANGES has none. */
+  /** Collects the query's statistics. Undefined for EMIT CHANGES. */
   readonly statement?: StatementCost;
 }
 
@@ -87,9 +90,9 @@ class Subscriber<Item extends SqlValue> implements FollowingSubscriber {
   readonly #needed: number;
   readonly #window: RowWindow<Item>;
   #state: State<Item> = { name: "queued" };
-  /** Undefined after a change of the window. */
+  /** The rows of the result; undefined after a change of the window. */
   #items: readonly Item[] | undefined;
-  /** The first one that is not published yet. */
+  /** The timing of the first change that is not published yet. */
   #change: ChangeTimes | undefined;
 
   constructor(plan: LivePlan, listener: RowsListener<Item>, follower: ViewFollower, options: FollowOptions) {

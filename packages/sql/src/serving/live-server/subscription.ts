@@ -13,7 +13,7 @@ export interface FollowOptions extends Omit<EpochReadOptions, "memory"> {
 
 export interface Subscription {
   readonly failure: { readonly promise: Promise<never> };
-  /** Ends it, and rejects `failure`. */
+  /** Ends the subscription, and rejects `failure`. */
   fail(error: unknown): void;
 }
 
@@ -67,7 +67,7 @@ export async function runSubscription(
     authorizeAll().catch((error: unknown) => subscription.fail(error));
   };
   let timer = authorize && clock.setTimer(authorizationIntervalMs, check);
-  // A listener that gets its first rows at once can have ended it already.
+  // A listener that gets its first rows at once may already have aborted the signal.
   if (signal.aborted) stop();
   signal.addEventListener("abort", stop);
   try {

@@ -1,4 +1,7 @@
-/** Serves SELECT … EMIT CHANGES of one view as the differences of a live query. A slow reader skips steps. */
+/**
+ * Serves SELECT … EMIT CHANGES of one view by running it as a live query, and sending the difference between each
+ * result and the last result sent. An added row has the weight 1, and a removed row -1. A slow reader skips steps.
+ */
 import assert from "node:assert";
 import { sleep } from "@samsa/env";
 import { isSameType } from "../../common/values/sql-type.ts";
@@ -10,13 +13,13 @@ import type { LivePlan } from "./live-plan.ts";
 import { followView } from "./subscriber.ts";
 import { type FollowOptions, liveRowsMax } from "./subscription.ts";
 
-/** It is `refused` if it fails before its first rows. */
+/** The query is `refused` if it fails before its first rows. */
 type State =
   | { readonly name: "loading" | "refused" }
   | { readonly name: "following"; readonly rows: readonly Row[] }
   | { readonly name: "failed"; readonly error: unknown };
 
-/** The query fails after so many attempts without a result. */
+/** The number of attempts without a result after which the query fails. */
 const triesMax = 5;
 const retryMs = 200;
 
@@ -90,7 +93,7 @@ function positionsOfFields(first: LivePlan, { fields, source }: LivePlan): numbe
   });
 }
 
-/** An unchanged row is mostly the same object. */
+/** An unchanged row is usually the same object, so most rows need not be serialized to be compared. */
 function differenceOf(before: readonly Row[], after: readonly Row[]): Change[] {
   const changes = new Map<string, Change>();
   const add = (row: Row, weight: number): void => {

@@ -1,4 +1,11 @@
-/** Reads each step from a view's topic once, passes its rows to the live queries, and limits their first loads. */
+/**
+ * Serves the live queries (subscribers) that only filter and sort one view. A server has one follower for each such
+ * view. The follower reads each step from the view's topic once, passes each changed row to the subscribers that it
+ * concerns, and lets them publish when the step is complete. It also limits how many subscribers load their rows at a
+ * time.
+ *
+ * The follower's *frontier* is the advancing range of epochs at which the published results still hold.
+ */
 
 import { coversEnds, Deadline, type ViewProgress } from "@samsa/client/internals";
 import { type Clock, foregroundSliceMs, sleep, TimeSlice } from "@samsa/env";
@@ -21,12 +28,12 @@ import { updateMs } from "./run-queues.ts";
 import { type ChangeTimes, changeTimesOf } from "./statistics/change-times.ts";
 import { completeMsOf, progressIntervalMs, requireCurrent } from "./view-progress.ts";
 
-/** None of its methods throws. */
+/** A live query, as its follower sees it. No method may throw. */
 export interface FollowingSubscriber {
   load(): Promise<void>;
   /** `row` is null for a deletion. */
   take(key: string, row: Row | null): void;
-  /** It has taken all changes up to this step, and no later one. */
+  /** Called when the subscriber has taken all changes up to this step, and no later change. */
   publish(step: ViewProgress, completeMs: number): void;
   fail(error: unknown): void;
 }
@@ -215,7 +222,7 @@ export class ViewFollower {
             }
             if (slice.isOver) await slice.pause();
           }
-        // After compaction only a later step is whole.
+        // If compaction has removed records, the read can pass the step's end. Only a later step is then complete.
         if (signal.aborted || !coversEnds(step.ends, records.takenBefore)) continue;
         this.requireCurrent();
         this.#become({ name: "idle", step });

@@ -1,4 +1,7 @@
-/** What both kinds of live queries need to know of a view or a stored table on this server. */
+/**
+ * Finds the running view or stored table that a live query reads, checks that it still runs, and says how current it
+ * is.
+ */
 import type { ViewProgress } from "@samsa/client/internals";
 import type { ServiceEpochs } from "../../engine/epochs/service-epochs.ts";
 import type { TrackedView } from "../../engine/epochs/tracked-view.ts";
@@ -24,6 +27,6 @@ export function requireCurrent(view: TrackedView, epochs: ServiceEpochs): void {
 
 export function completeMsOf(view: TrackedView, { step, completeMs }: ViewProgress): number {
   const ofStep = Math.max(completeMs, (view.steps.at(-1)?.step === step && view.completeMs) || 0);
-  // A query in stages on the way can be further behind.
+  // A view in stages that feeds this view can be further behind.
   return Math.min(ofStep, view.running.completeness.lastCompleteMs);
 }

@@ -9,8 +9,8 @@ export interface ChangeTimes {
 }
 
 /**
- * Takes the first epoch that has a change between the two steps. A step's own `completeMs` would be that of its idlest
- * source, and would hide the epochs that a slow view has skipped.
+ * Dates a change by the first epoch between the two steps that has new records. A step's own `completeMs` would be the
+ * time of its idlest source, and would hide the epochs that a slow view has skipped.
  */
 export function changeTimesOf(from: ViewProgress, to: ViewProgress, epochs: ServiceEpochs): ChangeTimes {
   const { log, kafka, boundaries } = epochs;
@@ -29,8 +29,9 @@ export function changeTimesOf(from: ViewProgress, to: ViewProgress, epochs: Serv
 }
 
 /**
- * A connector's `completeMs` is that of its last heartbeat, which can be seconds before the change. So the database's
- * time counts, within what is possible: it can be that of a later change, of an earlier one in a snapshot, or skewed.
+ * Estimates when the database committed a change. A connector's `completeMs` is the time of its last heartbeat, which
+ * can be seconds earlier, so the database's own time is used. That time is clamped, because it can belong to a later
+ * change or to an earlier change in a snapshot, or come from a skewed clock.
  */
 function commitMsOf({ newestChangeMs }: SourceProgress, earliestMs: number, latestMs: number): number {
   if (newestChangeMs === undefined) return latestMs;

@@ -1,4 +1,7 @@
-/** Counts the rows that the load of a live query without runs reads. `ReadRecorder` does that for runs. */
+/**
+ * Wraps a reader to count the rows that it returns, for the statistics of a live query that loads its rows and then
+ * follows one view's changes. `ReadRecorder` counts for the queries that execute their SELECT again.
+ */
 import type { ScanReader } from "../../reads/select/pull.ts";
 
 export function countingReader(read: ScanReader, add: (rows: number) => void): ScanReader {

@@ -1,8 +1,11 @@
-/** Says why a live query is slow, from its measurements. A quick one has no findings. */
+/**
+ * Explains from its measurements why a live query is slow. A quick query has no findings. A *run* is one execution of
+ * the query's SELECT, and its *inputs* are the different sets of values with which subscribers use it.
+ */
 import { readableDuration } from "@samsa/env";
 import type { Finding, MeasuredSource, MeasuredStatement } from "./report.ts";
 
-/** From these on, a figure is worth a finding. An idle connector reports every 10 seconds. */
+/** The thresholds at which a figure is worth a finding. An idle connector reports every 10 seconds. */
 const notable = {
   rowsRead: 1000,
   readPerReturned: 10,

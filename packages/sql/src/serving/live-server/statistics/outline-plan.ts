@@ -1,6 +1,7 @@
 /**
- * The plan of a live query for other users. EXPLAIN quotes expressions with their values, so this prints no text of the
- * query: only the kinds of the nodes, and the names of sources, columns and indexes.
+ * Outlines the plan of a live query for a report that other users can read. EXPLAIN quotes expressions with their
+ * values, so this prints no text of the query: only the kinds of the nodes, and the names of sources, columns and
+ * indexes. For example, `WHERE lower(name) = 'ann'` becomes `FILTER f(name) = ?`.
  */
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { relationOfSource } from "../../../language/planning/read-source.ts";

@@ -1,4 +1,4 @@
-/** The last values of a measurement. Adding one allocates nothing once it is full. */
+/** Keeps the latest values of a measurement in a ring buffer, and returns their median and maximum. */
 import type { Spread } from "./report.ts";
 
 const samplesMax = 100;
@@ -8,7 +8,7 @@ export class Samples {
   #count = 0;
 
   add(value: number): void {
-    // The clocks of two machines can differ.
+    // A delay can be negative, because the clocks of two machines can differ.
     this.#values[this.#count++ % samplesMax] = Math.max(0, value);
   }
 

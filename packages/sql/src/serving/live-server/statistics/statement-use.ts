@@ -1,4 +1,8 @@
-/** One subscriber of a live query, from its request on. It moves to another statement when its query gets another plan. */
+/**
+ * The state of one subscriber of a live query, for the statistics. The subscriber counts for a *statement*, which
+ * stands for all queries that differ only in their values. It moves to another statement when its query gets another
+ * plan.
+ */
 import type { Clock } from "@samsa/env";
 import type { Failure } from "../../../live-client/protocol.ts";
 import type { StatementCost } from "../statement-costs.ts";
@@ -18,7 +22,7 @@ export class StatementUse {
     this.sinceMs = clock.monotonicMs();
   }
 
-  /** Without a statement, it has ended. */
+  /** Pass undefined when the subscription has ended. */
   moveTo(statement: StatementCost | undefined): void {
     this.#statement?.leave(this);
     this.#statement = statement;
@@ -30,7 +34,7 @@ export class StatementUse {
     this.#become("live");
   }
 
-  /** `message` has no values. */
+  /** `message` must not quote the query's values, because other users can read it. */
   noteFailure(error: Failure["error"], message: string): void {
     this.#become(error === "unavailable" ? "loading" : "failed");
     this.#statement?.noteFailure(message);

@@ -33,14 +33,14 @@ export function tryTokenize({ sql = [] }: Partial<SqlText>): { text: string; tok
   }
 }
 
-/** The subscriber has got the whole message. Others get it only if it has no word of a value. */
+/** Returns the failure's message for other users. It is replaced if it shares a word with one of the query's values. */
 export function failureWithoutValues(thrown: unknown, { error, message }: Failure, query: SqlText): string {
   if (error === "denied") return "Its user may not read one of its sources.";
-  // Their messages are about limits, and quote only names.
+  // The messages of a LiveError are about limits, and quote only names.
   if (thrown instanceof LiveError) return message;
   const reason = thrown instanceof SqlError ? thrown.reason : message;
   const words = tryWordsOfValues(query);
-  // The errors of these classes quote computed values.
+  // Errors of the SQLSTATE classes 21, 22 and 23 quote computed values.
   const isOfValue = /^2[123]/.test(sqlStateOf(thrown));
   if (words !== undefined && !isOfValue && !wordsOf(reason).some((word) => words.has(word)))
     return shortened(reason, textLengthMax);

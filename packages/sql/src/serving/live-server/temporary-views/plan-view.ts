@@ -1,4 +1,11 @@
-/** Plans a live query as a temporary view: the operators of a view, whose scans get the changed rows of their sources. */
+/**
+ * Plans a live query as a temporary view: the operators of a materialized view, kept in this server's memory, whose
+ * scans get the changed rows of their sources.
+ *
+ * An expression may fail for a row that the result does not need. A plan can therefore *carry* the errors of chosen
+ * expressions as values, in extra columns called *taints*. An expression is identified by the `doing` text of its
+ * errors.
+ */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { buildQueryDataflow } from "../../../engine/dataflow/build-dataflow.ts";
@@ -20,10 +27,10 @@ import type { PlanningContext } from "../rerun-plans.ts";
 export interface ViewPlan {
   /** The SELECT, with the view's nodes as its `root`. Their rows have the fields, the taints, and the values of `order`. */
   readonly select: PlannedStandardSelect;
-  /** The errors that it carries as values, by their `doing`. */
+  /** The expressions whose errors the plan carries as values. */
   readonly carried: ReadonlySet<string>;
   readonly taintCount: number;
-  /** It ends with a unique key, so all servers break ties in the same way. */
+  /** The order of the result. It ends with a unique key, so all servers break ties in the same way. */
   readonly order: readonly SortIndex[];
   /** Returns a test that fails for the rows of the source that no scan passes on. */
   readonly filterOf: (source: DataSource) => (row: Row) => boolean;
@@ -64,7 +71,7 @@ function filteredScansOf(node: Relation): FilteredScan[] {
   return [[node.input, node.conditions.filter((condition) => !readsClock(condition))]];
 }
 
-/** A condition with an error refutes no row, so that the operators report it. */
+/** A row for which a condition throws an error passes the test, so that the operators report the error. */
 function compileConditions([{ columns }, conditions]: FilteredScan): (row: Row) => boolean {
   let reports = 0;
   const tests = conditions.map((each) => evaluator(each, { layout: columns }, { report: () => void reports++ }));

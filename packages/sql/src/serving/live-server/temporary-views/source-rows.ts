@@ -1,9 +1,10 @@
 /**
- * The rows that a temporary view has taken from one source, with only the columns that it reads. A step names its changed
- * keys, the store has their new rows, and the old ones are here. So the view needs no earlier step of the store, which
- * can be on another server.
+ * Keeps the rows that a temporary view (a live query's operators in memory) has taken from one source, with only the
+ * columns that it reads. A step names its changed keys, the store has their new rows, and the old rows are here. So a
+ * refresh can retract each old row (weight -1) and add the new row (weight 1) without an earlier step of the store,
+ * which can be on another server.
  *
- * Invariant: the operators have got exactly these rows. So a refresh that fails can continue at a later step.
+ * Invariant: the operators have received exactly these rows. So a refresh that fails can continue at a later step.
  */
 
 import { InMemoryStoreRows } from "@samsa/streams/internals";
@@ -22,7 +23,7 @@ import type { StoreReader } from "../../reads/access/store-reader.ts";
 import { isWait, type Wait, withWaits } from "../../reads/select/waits.ts";
 import type { ViewChanges } from "../key-changes.ts";
 
-/** Like `Work`, but it can also yield a `Wait`. */
+/** A generator that yields wherever it may be paused. It yields a `Wait` when it needs rows from another server. */
 export type WorkWithWaits<Result = void> = Generator<unknown, Result, undefined>;
 
 /** With more changed keys, all rows are compared. */
@@ -63,7 +64,7 @@ export class SourceRows {
     if (changes === "unknown" || noted.size > changedKeysMax) this.#noted = "all";
   }
 
-  /** Gives the noted keys to the next refresh. They stay noted if that reads an earlier step than the last noted one. */
+  /** Gives the noted keys to the next refresh. They must stay noted if it reads a step before the last noted step. */
   takeNoted({ staysNoted }: { readonly staysNoted: boolean }): void {
     if (this.#noted !== "all") for (const key of this.#noted) this.#due.add(key);
     else {
@@ -73,7 +74,7 @@ export class SourceRows {
     if (!staysNoted) this.#noted = new Set();
   }
 
-  /** For a view that loads again at a step before the noted ones. */
+  /** Keeps the noted keys when a view loads again, because it may load at a step before those that were noted. */
   takeOverNoted(former: SourceRows | undefined): void {
     this.#noted = former === undefined ? "all" : former.#noted;
   }

@@ -1,6 +1,8 @@
 /**
- * A live query that reads too much to run again, and follows the changed rows of its sources instead. It is only in this
- * server's memory, and ends with its last subscriber. The first update is its load.
+ * A live query that reads too much to run its SELECT again after each change. Instead, it passes the changed rows of
+ * its sources through the operators of a view. The view exists only in this server's memory, and ends with its last
+ * subscriber. Its first update loads all rows. Its `QueryGroup` follows the sources' steps, and reports the changed
+ * keys.
  *
  *     due ─▶ updating ─▶ current ─▶ ended
  *      ▲────────┴───────────┘ its group has taken a step, or now() has advanced
@@ -58,13 +60,13 @@ export interface ViewRequest {
 
 export interface ViewHost {
   readonly memory: ViewMemory;
-  /** All views of a server take turns. */
+  /** The time slice that all temporary views of a server share, so that they take turns. */
   readonly slice: TimeSlice;
-  /** `workMs` is the time of its last update, or of its load if that was longer. */
+  /** `workMs` is the time of the view's last update, or of its load if that was longer. */
   readonly onEnd: (error: unknown, workMs: number) => void;
 }
 
-/** Yields between two checks of the clock and the memory. */
+/** How often the work yields between two checks of the clock and the memory. */
 const yieldsPerCheck = 16;
 
 export class TemporaryView implements GroupMember {
@@ -80,14 +82,14 @@ export class TemporaryView implements GroupMember {
   readonly #memory: ReturnType<ViewMemory["openAccount"]>;
   #circuit: ViewCircuit;
   #state: State = "due";
-  /** Undefined until it is loaded. */
+  /** The working time of the load; undefined until the view is loaded. */
   #loadMs: number | undefined;
   /** The working time of the current update. */
   #workMs = 0;
   #restarts = 0;
   /** The ids of the indexes at its last update. */
   #indexes: readonly number[] | undefined;
-  /** The first one since its last update began. */
+  /** The timing of the first change since the last update began. */
   #change: ChangeTimes | undefined;
   #wake: (() => void) | undefined;
 
@@ -118,7 +120,7 @@ export class TemporaryView implements GroupMember {
     return this.#options.values().next().value ?? this.#request.options;
   }
 
-  /** `last` is what the subscriber has got from runs. No older rows follow it. */
+  /** `last` is the result that the subscriber got before its query became a view. It must get no older rows. */
   subscribe(listener: ResultListener, options: ViewRequest["options"], last: LastResult | undefined): Subscription {
     assert(this.#state !== "ended", "a view that has ended is no longer shared");
     if (last !== undefined && this.#results.takeOver(last) && this.#state === "current") this.#become("due");
@@ -190,7 +192,7 @@ export class TemporaryView implements GroupMember {
     }
   }
 
-  /** Returns the group's steps if they are not before these. */
+  /** Returns the group's steps, unless they are before `least`. */
   #stepsFrom(least: readonly ViewProgress[] | undefined): readonly ViewProgress[] | undefined {
     const steps = this.#group.readPoint?.steps;
     return steps && isAtOrAfter(steps, least ?? steps) ? steps : undefined;
@@ -218,7 +220,7 @@ export class TemporaryView implements GroupMember {
     }
   }
 
-  /** It reads the group's steps, like the runs of other queries. If a store has lost these, it reads the newest ones. */
+  /** Reads at the group's steps, like the group's other queries, or at the newest steps if a store has lost those. */
   async #update(): Promise<ComputedRows> {
     const { views, readPoint } = this.#group;
     assert(readPoint !== undefined, "no view is updated before its group has a common epoch");

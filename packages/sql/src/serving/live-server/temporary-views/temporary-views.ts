@@ -1,4 +1,7 @@
-/** The temporary views of one server. Equal queries share one, also those of different users. */
+/**
+ * The temporary views of one server. A temporary view keeps a live query's operators in memory, and replaces a query
+ * that reads too much in one run of its SELECT. Equal queries share a view, even those of different users.
+ */
 
 import { type Clock, TimeSlice } from "@samsa/env";
 import { sqlStateOf } from "../../../common/parser/sql-state.ts";
@@ -9,7 +12,7 @@ import type { ResultListener, Subscription } from "../subscription.ts";
 import { TemporaryView, type ViewRequest } from "./temporary-view.ts";
 import { temporaryViewLimits, ViewMemory } from "./view-limits.ts";
 
-/** A view that has failed is not loaded again for some times the length of its load, or for longer after a limit. */
+/** A failed view is not loaded again for `factor` times its working time, and at least `afterLimitMs` after a limit. */
 const pause = { factor: 10, afterLimitMs: 60_000 };
 const failuresMax = 1000;
 
@@ -18,7 +21,7 @@ export class TemporaryViews {
   readonly #memory: ViewMemory;
   readonly #slice: TimeSlice;
   readonly #views = new Map<string, TemporaryView>();
-  /** The oldest comes first. */
+  /** The recent failures by the keys of their views, oldest first. */
   readonly #failures = new Map<string, { readonly error: unknown; readonly untilMs: number }>();
 
   constructor(clock: Clock, queryMemory: QueryMemory) {
@@ -69,7 +72,7 @@ export class TemporaryViews {
   }
 }
 
-/** A limit, or the error of a value. Neither depends on the user. */
+/** Whether the error is an exceeded limit or the error of a value. Neither depends on the user. */
 function isLasting(error: unknown): boolean {
   return error instanceof LiveError ? error.code === "invalid" : /^2[12]/.test(sqlStateOf(error));
 }

@@ -1,4 +1,8 @@
-/** The state of a temporary view, all in memory: the rows of its sources, its operators, its errors and its result. */
+/**
+ * The state of a temporary view, which computes a live query incrementally in memory: the rows of its sources, its
+ * operators (the *circuit*), its errors and its result. The operators emit rows with a *weight*, which is the number of
+ * copies to add to the result, or to remove if it is negative.
+ */
 
 import assert from "node:assert";
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -17,7 +21,7 @@ import { SourceRows, type WorkWithWaits } from "./source-rows.ts";
 
 interface Result {
   readonly row: Row;
-  /** It sorts like the result. */
+  /** A sort key that gives the order of the result. */
   readonly key: string;
   weight: number;
   encoded?: string;
@@ -25,11 +29,11 @@ interface Result {
 
 export class ViewCircuit {
   readonly plan: ViewPlan;
-  /** By their names. */
+  /** The rows of each source, by the source's name. */
   readonly sources: Map<string, SourceRows> = new Map();
   readonly #local: LocalCircuit;
   readonly #context: LocalQueryContext;
-  /** The errors of the present rows, by their `doing`. */
+  /** The errors of the present rows, by the text that names the failing expression (`doing`). */
   readonly #errors = new Map<string, RowErrors>();
   readonly #results = new Map<string, Result>();
   /** Undefined if the results have changed since they were encoded. */
@@ -74,7 +78,10 @@ export class ViewCircuit {
     yield* this.#flush();
   }
 
-  /** Throws if they are too many, or have a failure. A row that OFFSET skips must exist, but its values are not needed. */
+  /**
+   * Returns the result. Throws if it has too many rows, or if a row carries an error. A row that OFFSET skips must
+   * exist, but an error in its fields does not count.
+   */
   *encodeRows(encode: (row: Row) => string): Generator<void, readonly string[], undefined> {
     if (this.#encoded !== undefined) return this.#encoded;
     const { select, taintCount } = this.plan;

@@ -1,4 +1,4 @@
-/** The limits of the temporary views of one server, and the memory that they share. */
+/** The limits and the shared memory of a server's temporary views, which compute costly live queries in memory. */
 
 import type { MemoryAccount, QueryMemory } from "../../reads/query-memory.ts";
 
@@ -6,7 +6,7 @@ export const temporaryViewLimits = {
   countMax: 64,
   /** The server's own time for a load, or for the changes of one update. */
   workMsMax: 120_000,
-  /** Of the query memory, for all views together. A load gets less, so that it cannot end a view that has its rows. */
+  /** The shares of the query memory for all views together. A load gets less, so it cannot end a loaded view. */
   memoryShares: { loading: 1 / 4, following: 1 / 3 },
 };
 
