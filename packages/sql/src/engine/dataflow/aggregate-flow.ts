@@ -1,4 +1,10 @@
-/** The nodes of aggregates: rows are combined where they are, and the partial results meet in the task of their group. */
+/**
+ * Builds the dataflow nodes of an aggregate in two halves. First each task combines its own rows into one partial
+ * result for each group. Then a repartition brings the partial results of a group into one task, whose operator adds
+ * them to the stored group. A `Flow` is the nodes built so far, and a `Demand` the columns that later nodes need.
+ *
+ * `closing` is the time column, such as a window's end, that makes a group final once the watermark has passed it.
+ */
 
 import { bigintType } from "../../common/values/sql-type.ts";
 import type { Row } from "../../common/values/sql-value.ts";
@@ -67,7 +73,10 @@ export function aggregateFlow(node: Aggregate & RelationFacts, demand: Demand, c
   });
 }
 
-/** The rows within one gap are in one session, so they are combined. The first call is the session's end. */
+/**
+ * Rows in the same time slice of one gap's length are in one session, so they are combined before the repartition. The
+ * first of `node.calls` is the session's end.
+ */
 function sessionsFlow(node: Aggregate & RelationFacts, demand: Demand, context: FlowContext): Flow {
   const { input: rows, partitionBy, session } = node.input as Required<Ordered>;
   const { time, gapMs, start, end } = session;
@@ -96,7 +105,7 @@ function sessionsFlow(node: Aggregate & RelationFacts, demand: Demand, context: 
   });
 }
 
-/** The columns of the calls have their partial results. */
+/** The first half. Its rows have the group's columns, the change of its row count, and each call's partial result. */
 function combineFlow(
   { input, groupBy, calls }: Pick<Aggregate, "input" | "groupBy" | "calls">,
   times: readonly Column[],

@@ -1,15 +1,17 @@
 /**
- * Turns a plan into nodes, from the result down, so that each node has only the columns that are needed above it.
+ * Turns a relational plan into a dataflow, the tree of nodes that runs it. The nodes are built from the result down, so
+ * that each has only the columns that are needed above it (its `Demand`). A repartition is placed wherever rows must
+ * meet in one task, and rows that are late for the watermark are dropped in the task that reads their source.
  *
- * It also places repartitions and the filter of late rows. Operators pass changes, as in DBSP (Budiu and others, 2023):
- * a row with a weight, which is negative for a retraction. The general ones with state are `aggregate.ts`, `join.ts`
- * and `ordered.ts`. DISTINCT and set operations are aggregates, subqueries are joins, and LIMIT and sessions are
- * ordered partitions. `combine.ts`, `first-rows.ts` and `sessions.ts` only spare work.
+ * Operators pass changes, as in DBSP (Budiu and others, 2023). A change is a row with a weight: 1 inserts the row, and
+ * -1 retracts it. The general operators with state are `aggregate.ts`, `join.ts` and `ordered.ts`. DISTINCT and set
+ * operations are aggregates, subqueries are joins, and LIMIT and sessions are ordered partitions. `combine.ts`,
+ * `first-rows.ts` and `sessions.ts` only save work.
  *
- * - Entries are stored in pages, since a changelog record and a write to disk cost far more than an entry. Operators
+ * - State is stored in pages, since a changelog record and a write to disk cost far more than an entry. Operators
  *   process their groups in the order of their keys, so each page is read once in a commit.
- * - An operator yields after a few results, not after a few inputs. In a consistent view, one with many results leaves
- *   the rest to the next transaction (`storage/stores/backlog.ts`).
+ * - An operator yields after a few results, not after a few inputs. In a consistent view, an operator with many results
+ *   leaves the rest to the next transaction (`storage/stores/backlog.ts`).
  */
 
 import type { StandardPlan } from "../../language/postgresql/plan-query.ts";
@@ -42,14 +44,16 @@ import { expandFlow, extendFlow, filterFlow, renameFlow, scanFlow, unionFlow } f
 import { SharedFlows } from "./shared-flows.ts";
 
 export interface ViewDataflow {
-  /** The view's topic. Its rows have the fields, their scales, and then the key's columns that are none. */
+  /** The node for the view's topic. A row has the fields, their scales, and then the remaining columns of the key. */
   readonly root: RepartitionNode;
   readonly key: readonly number[];
   /** Undefined if the rows are only in the topic. */
   readonly storedBy: ResultKey | undefined;
 }
 
-/** The nodes of a query that runs in one process. Its rows have these columns. `flows` gets that of each relation. */
+/**
+ * Builds the nodes of a query that runs in one process and returns `columns`. Fills `flows` with each relation's flow.
+ */
 export function buildQueryDataflow(
   plan: StandardPlan,
   columns: readonly Column[],

@@ -1,4 +1,11 @@
-/** Creates and connects the operators of a dataflow, and flushes them in order. A view's task or a SELECT runs it. */
+/**
+ * A circuit is a running dataflow: the operators of its nodes, connected and with their stores. A view's task or a
+ * SELECT runs it.
+ *
+ * Changes, which are rows with a weight (1 inserts, -1 retracts), enter through `inlets`. An operator with state only
+ * buffers them. `flush` then lets each operator process its buffer, inputs first. In a view, an operator with too many
+ * results for one transaction stores the rest as jobs in its *backlog*, and the next flush continues with those jobs.
+ */
 
 import { Backlog, type TransactionBudget } from "../../storage/stores/backlog.ts";
 import type { OperatorStore } from "../../storage/stores/operator-store.ts";
@@ -14,7 +21,7 @@ export interface CircuitHost
   readonly isWhole: boolean;
   /** Set for a query that runs once and sorts its results. */
   readonly startsSmall?: boolean | undefined;
-  /** They also get what a node emits. */
+  /** Functions that get the changes of a node in addition to the node's readers. */
   readonly observers?: ReadonlyMap<DataflowNode, readonly Emit[]> | undefined;
   /** Returns what takes the place of an input of the operator. */
   readonly wrapInput?: (node: OperatorNode, emit: Emit) => Emit;
@@ -39,17 +46,17 @@ export class Circuit {
   readonly inlets: Map<Exclude<DataflowNode, OperatorNode>, Emit> = new Map();
   readonly stores: OperatorStore[] = [];
   readonly origin: RowOrigin = { timestamp: -1 };
-  /** Since the last flush began. */
+  /** The bytes that operators have buffered since the last flush began. */
   bufferedBytes = 0;
   /** The value of `now()` in the next flush. */
   nowMs = 0;
   readonly #host: CircuitHost;
   /** Each operator comes after its inputs. */
   readonly #operators: FlushedOperator[] = [];
-  /** Their positions are the ids of their stored jobs. */
+  /** The position of a backlog in this list is the id of its stored jobs. */
   readonly #backlogs: Backlog[] = [];
   readonly #sharedBacklogs: Backlog[] = [];
-  /** Only nodes with state are shared. */
+  /** The readers of each node that several nodes may share. Only nodes with state are shared. */
   readonly #readers = new Map<DataflowNode, Emit[]>();
   readonly #errors = new ErrorCounts();
 
@@ -117,7 +124,7 @@ export class Circuit {
     return [Math.max(0, ...all.map(([fromMs]) => fromMs)), Math.min(...all.map(([, untilMs]) => untilMs))];
   }
 
-  /** Whether the last flush has left work. No input may be added until that is done. */
+  /** Whether the last flush has left work. No input may be added until that work is done. */
   get hasBacklog(): boolean {
     return this.#backlogs.some(({ hasWork }) => hasWork) || this.#sharedBacklogs.some(({ hasWork }) => hasWork);
   }
@@ -140,8 +147,8 @@ export class Circuit {
   }
 
   /**
-   * A flush for a query that runs once: of some nodes with all their inputs, or of all. Stores are only saved when the
-   * buffers are full, so until then `bufferedBytes` also counts what the stores have got.
+   * A flush for a query that runs once. It covers `nodes`, which must include their inputs, or else all nodes. Stores
+   * are only saved when the buffers are full, so until then `bufferedBytes` also counts the writes to the stores.
    */
   *advance(nodes?: ReadonlySet<DataflowNode>): Work {
     let wasFull = false;

@@ -1,4 +1,8 @@
-/** Builds the dataflow nodes for filters and computed columns that read `now()`, for `build-dataflow.ts`. */
+/**
+ * Builds the dataflow nodes for filters and computed columns that read `now()`, such as `WHERE due > now()`. Their
+ * results change without any input. So `ClockOperator` gets two functions from here: a row's result at a given time,
+ * and the next time at which that result can change. To evaluate a row, the time is appended to it in `clockColumns`.
+ */
 
 import { StatementError } from "../../common/statement-error.ts";
 import type { Row } from "../../common/values/sql-value.ts";
@@ -28,7 +32,7 @@ const unsetClock: Row = clockColumns.map(() => null);
 const rowAt = (row: Row, timeMs: number): ClockRow => atTime(concatRows(row, unsetClock), timeMs);
 const withClock = ({ layout }: Layout): Layout => ({ layout: [...layout, ...clockColumns] });
 
-/** The other conditions come first, so that fewer rows are stored. */
+/** The conditions without `now()` are applied first, so that fewer rows are stored. */
 export function clockFilterFlow(node: Filter | Join, demand: Demand, context: FlowContext): Flow {
   const timed = node.conditions.filter(readsClock);
   const conditions = node.conditions.filter((each) => !readsClock(each));

@@ -1,4 +1,8 @@
-/** Counts the rows for which each expression has failed. */
+/**
+ * Counts the rows for which each expression of a dataflow has failed. A report has the weight of its row: 1 for an
+ * insertion and -1 for a retraction, so retracting a failed row withdraws its error. A report without a `cause` is
+ * about a value that was altered but did not fail.
+ */
 
 import type { ChangeContext } from "./operators/operator.ts";
 

@@ -1,8 +1,10 @@
 /**
- * Hashes a view's dataflow, so that a server detects a plan that differs from the one that wrote its state. A view is
- * planned again from its text at each start, and its stores have rows by position. So its statement has the fingerprint
- * of the plan that writes them. It hashes the `name` of columns and the `text` of expressions. EXPLAIN shows their
- * `label` and the `text` of nodes, which are no part of it.
+ * Hashes a view's dataflow, so that a server detects a plan that differs from the plan that wrote the view's state. A
+ * view is planned again from its text at each start, and its stores hold columns by position, so another plan would
+ * misread them. The view's statement therefore stores this fingerprint.
+ *
+ * The hash covers the `name` of columns and the `text` of expressions. It leaves out what only EXPLAIN shows: their
+ * `label`, and the `text` of nodes.
  */
 import { hash } from "node:crypto";
 import { formatSqlType } from "../../common/values/sql-type.ts";
@@ -14,7 +16,7 @@ export function fingerprintOf({ root, key }: { readonly root: DataflowNode; read
   return hash("sha256", JSON.stringify([nodeSignature(root, new Map()), key])).slice(0, 16);
 }
 
-/** A further use of a shared node is its number. */
+/** A node that was visited before is represented by its number. */
 function nodeSignature(node: DataflowNode, numbers: Map<DataflowNode, number>): Signature {
   if (numbers.has(node)) return numbers.get(node);
   numbers.set(node, numbers.size);

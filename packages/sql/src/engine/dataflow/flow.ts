@@ -1,4 +1,8 @@
-/** The nodes that produce the rows of a relation, and in which tasks these rows are. */
+/**
+ * The helpers with which a dataflow is built, one node on top of another. A flow is the part built so far for one
+ * relation: the nodes that produce its rows, the order of their columns (`layout`), and how the rows are divided among
+ * tasks. Each helper returns a new flow. Operators pass rows with a weight: 1 inserts a row, and -1 retracts it.
+ */
 
 import { messageOf } from "@samsa/env";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
@@ -24,12 +28,13 @@ import {
 } from "./operators/operator.ts";
 
 export interface Flow {
-  /** A union has several until the next repartition. */
+  /** The topmost nodes. Only a union has several, until the next repartition. */
   readonly branches: readonly DataflowNode[];
   readonly layout: readonly Column[];
   /**
-   * The hash of each of these lists gives a row's task, and an empty list means a single task. There is none in the
-   * tasks of sources, whose producers chose the partitions. These keep no state, so sources can get more partitions.
+   * Lists of columns, each of whose hash gives a row's task. `[[]]` means a single task. `[]` means that the division
+   * is unknown, as in the tasks that read a source, whose producers chose the partitions. Such tasks keep no state, so
+   * a source can get more partitions.
    */
   readonly partitionedBy: readonly (readonly Column[])[];
 }
@@ -37,7 +42,7 @@ export interface Flow {
 /** What the nodes above need of a relation. */
 export interface Demand {
   readonly columns: readonly Column[];
-  /** The columns whose time facts they rely on. */
+  /** The time columns by which those nodes close windows or release state. Late rows must be dropped for them. */
   readonly times: readonly Column[];
 }
 
@@ -76,7 +81,7 @@ export function evaluator(
   return reportingErrors(scalar, scalar.compile(indexIn(flow)).evaluate, context);
 }
 
-/** `evaluate` is the compiled scalar. */
+/** Wraps `evaluate`, the compiled scalar, so that an error is reported and gives NULL. */
 export function reportingErrors(
   scalar: Scalar,
   evaluate: (row: Row) => SqlValue,
@@ -153,7 +158,10 @@ export function withoutLateRows(flow: Flow, times: readonly TimeIndex[], text = 
 }
 
 export interface RepartitionOptions {
-  /** The sources have dropped their late rows. But a partition that was added to one can still bring closed windows. */
+  /**
+   * The times by which late rows are dropped again after the repartition. The sources have dropped their late rows, but
+   * a partition that was added to a source can still bring rows of closed windows.
+   */
   readonly closing?: readonly TimeIndex[];
   readonly groupOf?: RepartitionNode["groupOf"];
 }

@@ -1,4 +1,11 @@
-/** The nodes of a join. Its equalities choose the task, and an inequality the order of the stored rows. */
+/**
+ * Builds the dataflow node of a join, and tells `JoinOperator` how to store the rows of each side. The equalities are
+ * the join's key, which chooses the task. The first inequality gives the order of a key's stored rows, so that a change
+ * scans only a range. For example, `a.id = b.id AND b.t BETWEEN a.t - 1 AND a.t + 1` stores b by `id`, then `t`.
+ *
+ * A side's *release* says when the watermark has passed a row for good, so that the row can be deleted. A *mark* join
+ * returns each left row once, with a boolean that says whether the row has a match.
+ */
 
 import {
   completeSides,
@@ -74,7 +81,7 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
     ],
     join: { kind, sides: inputs, conditionsFor },
     create: (own) => new JoinOperator(optionsOf(own), own),
-    // Only the stored rows are sorted for an inequality.
+    // The in-memory join of a small SELECT cannot search by an inequality. Only the stored rows are sorted.
     createSmall:
       kind !== "full" && comparisons.every(isEquality) ? (own) => smallJoin(optionsOf(own), own.emit) : undefined,
   };
@@ -105,7 +112,8 @@ function joinInput(
   const unitOf = (bound: Column): ReleaseUnit =>
     keys.includes(bound) ? "key" : first !== undefined && distance(first.left, bound) !== undefined ? "range" : "row";
   const unique = own.isAppendOnly ? own.keys.find((key) => isSubset(key, flow.layout)) : undefined;
-  // Equal values of other types can differ, as 0 and -0 do.
+  // A stored row's key has these values already, so `identity` omits them. Equal values of other types can still
+  // differ, as 0 and -0 do.
   const known = [...keys, first?.left].filter((column) => exactKinds.includes(column?.type.kind ?? ""));
   return {
     width: flow.layout.length,

@@ -1,4 +1,9 @@
-/** The types of lookup joins: trees of stored tables, single-row operators and joins that need no state. */
+/**
+ * The types of lookup joins. A view that runs in the task of its stored tables need not keep the inputs of a join: when
+ * one side changes, the view looks up the matching rows in the other side's table or index. A `LookupNode` is a tree of
+ * such tables, joins, and operators on single rows (`RowNode`). A `Lookup` is a path down that tree to the table in
+ * which a key is searched.
+ */
 
 import type { ViewIndex } from "../../language/sources/source.ts";
 import type { SortIndex } from "../../storage/stores/sort-keys.ts";
@@ -38,7 +43,7 @@ export interface TableLookup {
   readonly use: TableUse;
   /** Undefined for the table's key, or its first columns. */
   readonly index: ViewIndex | undefined;
-  /** The position in the key for each column of the index. */
+  /** For each column of the index, the position of its value in the key that is looked up. */
   readonly order: readonly SortIndex[];
   /** The other values of the key, which the found rows must have too. */
   readonly checks: readonly (readonly [inKey: number, inRow: number])[];

@@ -1,7 +1,10 @@
 /**
- * Rewrites the joins of a view that shares the task of its stored tables into lookup joins. The view keeps no table,
- * and a join keeps nothing if the rows of both sides can be looked up: those of a table, of a node over single rows, or
- * of another such join.
+ * Rewrites the joins of a view that runs in the task of its stored tables into lookup joins. An ordinary join stores
+ * the rows of both sides. A lookup join stores nothing: it finds the matches of a changed row in the tables, by their
+ * keys or by indexes, which are derived here if none is declared.
+ *
+ * A join qualifies only if the rows of both sides can be looked up by its key. Such a side is a table, an operator on
+ * single rows above such a side, or another lookup join. Each largest subtree of this kind becomes a `LookupInputNode`.
  */
 
 import { hash } from "node:crypto";
@@ -14,7 +17,7 @@ import type { DataflowNode, LookupInputNode, OperatorNode, RepartitionNode, Scan
 
 type Rewritten = { readonly node: LookupNode } | { readonly flowNode: DataflowNode };
 
-/** The id of any other index is the number of a statement. */
+/** Derived indexes have ids from here on. The id of a declared index is the number of its statement. */
 const firstDerivedId = 2 ** 46;
 
 export function withLookups(root: RepartitionNode): RepartitionNode {
@@ -39,7 +42,7 @@ export function withLookups(root: RepartitionNode): RepartitionNode {
   return { ...root, inputs: root.inputs.map((input) => flowNodeOf(rewrite(input), root)) };
 }
 
-/** The lookups in tables that its joins make. Those of lower joins come first. */
+/** Returns the table lookups that the joins below `node` make. The lookups of lower joins come first. */
 export function tableLookupsOf(node: LookupNode): TableLookup[] {
   if (node.type !== "join") return node.type === "table" ? [] : tableLookupsOf(node.input);
   return [...node.inputs.flatMap(tableLookupsOf), ...node.lookups.map(tableLookupIn)];
@@ -47,7 +50,7 @@ export function tableLookupsOf(node: LookupNode): TableLookup[] {
 
 const tableLookupIn = (lookup: Lookup): TableLookup => (lookup.type === "table" ? lookup : tableLookupIn(lookup.input));
 
-/** From left to right. */
+/** Returns the tables below `node`, from left to right. */
 export function tableUsesOf(node: LookupNode): TableUse[] {
   if (node.type === "table") return [node];
   return node.type === "row" ? tableUsesOf(node.input) : node.inputs.flatMap(tableUsesOf);
@@ -80,7 +83,7 @@ function joinOf(
   return one && other && { type: "join", flowNode, join, inputs: [left, right], lookups: [one, other] };
 }
 
-/** Returns undefined if its rows cannot be found by these columns. */
+/** Returns undefined if the node's rows cannot be found by the columns in `key`. */
 function lookupOf(node: LookupNode, key: readonly number[]): Lookup | undefined {
   if (node.type === "table") return tableLookupOf(node, key);
   if (node.type === "row") {
@@ -125,7 +128,7 @@ function indexOn(source: DataSource, names: readonly string[]): ViewIndex {
   return declared ?? { id, name: "", columns: names.map((name) => ({ name, ...ascending })) };
 }
 
-/** Its inputs are for EXPLAIN and the fingerprint. */
+/** The `inputs` of the returned node never run. They exist for EXPLAIN and the fingerprint. */
 function lookupInputOf(root: LookupNode, above: DataflowNode): LookupInputNode {
   const lookups = tableLookupsOf(root);
   const describe = (node: LookupNode): DataflowNode => {
@@ -152,7 +155,10 @@ function lookupInputOf(root: LookupNode, above: DataflowNode): LookupInputNode {
   };
 }
 
-/** A load by that key then writes each row once, at the end of its store. That saves more than ordered lookups do. */
+/**
+ * Whether the operator above stores its rows by the key of the leftmost table. A first load in the order of that key
+ * then writes each row once, at the end of the store, which saves more than ordered lookups do.
+ */
 function isStoredByFirstKey(root: LookupNode, above: DataflowNode): boolean {
   const [first] = (above.type === "operator" && above.storedBy) || [];
   const lookup = first === undefined ? undefined : lookupOf(root, [first]);
@@ -160,7 +166,10 @@ function isStoredByFirstKey(root: LookupNode, above: DataflowNode): boolean {
   return use === tableUsesOf(root)[0] && index === undefined;
 }
 
-/** Otherwise each chunk of a load that is not in the order of the first join could read all of its other side. */
+/**
+ * Whether the first join finds at most one right row for each left row. Otherwise each chunk of a load that is not in
+ * the order of that join could read its whole right side.
+ */
 function findsSingleRows(node: LookupNode): boolean {
   if (node.type !== "join") return node.type === "table" || findsSingleRows(node.input);
   if (tableUsesOf(node.inputs[0]).length > 1) return findsSingleRows(node.inputs[0]);

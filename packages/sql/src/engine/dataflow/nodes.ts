@@ -1,6 +1,8 @@
 /**
- * The node types of a dataflow, the physical plan: operators, with a repartition wherever rows must meet. Columns are
- * positions here. It is a tree, except that in a consistent view a node can be the input of several.
+ * The node types of a dataflow, which is the physical plan of a query: scans and operators, with a repartition wherever
+ * rows must meet in one task. Nodes only describe the work, and a `Circuit` creates and runs their operators. Columns
+ * are positions in a row here. A dataflow is a tree, except that in a consistent view a node can be the input of
+ * several.
  */
 
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
@@ -18,7 +20,9 @@ interface Described {
   /** For EXPLAIN. */
   readonly text: string;
   readonly inputs: readonly DataflowNode[];
-  /** What decides the positions and the meaning of its values. Stored views have its hash: see fingerprint.ts. */
+  /**
+   * Whatever decides the positions and the meaning of the node's values. A stored view has a hash of all signatures.
+   */
   readonly signature?: Signature;
 }
 
@@ -43,7 +47,7 @@ export interface RepartitionNode extends Described {
   readonly groupOf: (row: Row) => string | undefined;
 }
 
-/** Its changes come from the stored tables in the view's task. */
+/** Joins stored tables of the view's own task by lookups in them, and so needs no state. */
 export interface LookupInputNode extends Described {
   readonly type: "lookup";
   readonly root: LookupNode;
@@ -55,9 +59,12 @@ export interface OperatorNode extends Described {
   readonly type: "operator";
   /** Undefined without a store. */
   readonly state?: { readonly kind: string; readonly keeps: string };
-  /** Set if it emits one row at most, which depends only on its input row: the position of each column there, or -1. */
+  /**
+   * Set if the operator emits at most one row for each input row, and needs no other row for it. Has the position in
+   * the input of each output column, or -1 for a computed column.
+   */
   readonly origins?: readonly number[];
-  /** The columns of its input by which it, or the operator after it, stores the rows. */
+  /** The input columns by which this operator, or the next operator, stores the rows. */
   readonly storedBy?: readonly number[];
   /** Set for an aggregate that can take its input in the order of these columns, and defers no work. */
   readonly groupColumns?: readonly number[] | undefined;
@@ -65,7 +72,7 @@ export interface OperatorNode extends Described {
     readonly conditionsFor: (context: Pick<ChangeContext, "report">) => JoinOptions["conditions"];
   };
   readonly create: (context: OperatorContext) => ChangeOperator;
-  /** Has the same results in another order, and needs no store while its input is small. */
+  /** Creates an in-memory variant for a SELECT with little input. It has the same results in another order. */
   readonly createSmall?: ((context: OperatorContext) => SmallOperator) | undefined;
 }
 
@@ -95,7 +102,7 @@ export function hasClock(root: DataflowNode): boolean {
   return allNodes(root).some((node) => node.type === "operator" && node.state?.kind === "clock");
 }
 
-/** Names the stores, such as `join-2`. The names are in those of changelogs, so a stored view must keep its nodes. */
+/** Names the stores, such as `join-2`. Changelog topics are named after them, so a stored view must keep its nodes. */
 export function storeNames(root: DataflowNode): Map<DataflowNode, string> {
   const stateful = allNodes(root).flatMap((node) =>
     node.type === "operator" && node.state ? [[node, node.state.kind] as const] : [],

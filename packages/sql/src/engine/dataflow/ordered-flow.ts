@@ -1,4 +1,11 @@
-/** The nodes of window functions and of top-N. */
+/**
+ * Builds the dataflow nodes of window functions, and of top-N, which is a ranking function with a limit. The rows of a
+ * PARTITION BY group are brought into one task, which stores them in order. The input's unique key breaks ties.
+ *
+ * If no row beyond the limit can return, as over a stream, each task first drops the rows that cannot be among the
+ * first N. The remaining rows are the *candidates*. `closing` is the time column that lets the watermark delete a
+ * group.
+ */
 
 import { countFold } from "../../language/postgresql/functions/folds.ts";
 import { closingColumn } from "../../language/postgresql/relations/facts.ts";

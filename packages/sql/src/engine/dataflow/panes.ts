@@ -1,6 +1,7 @@
 /**
- * Hopping windows share panes. The rows of a pane are in the same windows, so they are combined once, and only their
- * partial result is copied to each window.
+ * Saves work in an aggregate over hopping windows. A pane is a slice of time whose rows are all in the same windows.
+ * With windows of an hour that start every minute, a row is in 60 windows. Instead of being copied 60 times, the rows
+ * of each minute are combined once, and only their partial result is copied to each window.
  */
 
 import { intType } from "../../common/values/sql-type.ts";
@@ -11,14 +12,17 @@ import type { Column } from "../../language/postgresql/relations/scalar.ts";
 import { type Flow, withRowNode } from "./flow.ts";
 
 export interface Panes {
-  /** Each row has only its first window, and in `count` the number of its windows. */
+  /** The aggregate's input, in which a row has only its first window, and in `count` the number of its windows. */
   readonly relation: Relation;
   readonly count: Column;
   readonly bounds: readonly Column[];
   readonly slideMs: number;
 }
 
-/** Undefined without hopping windows, or if an expression needs their bounds. Those above `relation` read `read`. */
+/**
+ * Returns undefined without hopping windows, or if an expression needs a window's bounds. `read` has the columns that
+ * the expressions above `relation` read.
+ */
 export function findPanes(relation: Relation, read: readonly Column[]): Panes | undefined {
   if (followsClock(relation)) return undefined;
   if (relation.type === "extend" || relation.type === "filter") {
@@ -34,7 +38,7 @@ export function findPanes(relation: Relation, read: readonly Column[]): Panes | 
   return { relation: paned, count, bounds, slideMs: relation.window.slideMs };
 }
 
-/** Copies the partial result of each pane to its windows. Its first column is `count`. */
+/** Copies the partial result of each pane to its windows. The first column of `flow` is `count`. */
 export function withWindowsOfPanes(flow: Flow, { bounds, slideMs }: Panes): Flow {
   const layout = flow.layout.slice(1);
   const moved = [...layout.keys()].filter((index) => bounds.includes(layout[index] as Column));

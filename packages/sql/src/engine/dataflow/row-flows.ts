@@ -1,4 +1,11 @@
-/** The nodes of sources, and of the relations that take one row at a time. */
+/**
+ * Builds the dataflow nodes of scans, and of the relations that take one row at a time: a computed column (extend), a
+ * renaming, a filter, a function or window that returns several rows (expand), and UNION ALL.
+ *
+ * Each function gets the `Demand`, which is the columns and event times that later nodes need. It builds its input with
+ * `flowOf`, and returns a `Flow`: the nodes so far and the order of their columns. Rows pass with their weight
+ * unchanged.
+ */
 
 import type { Row } from "../../common/values/sql-value.ts";
 import type {
@@ -139,7 +146,10 @@ export function expandFlow(
   return withRowNode(flow, [...flow.layout, ...added], { text: labelOf(tuples), signature }, (context) => {
     const evaluate = evaluator(tuples, flow, context);
     const lagMs = facts.get(added[1] as Column)?.lagMs ?? Number.POSITIVE_INFINITY;
-    /** A row that is late for some of its windows goes to each alone. The first window is the last of the list. */
+    /**
+     * Replaces a row's windows with the earliest and their count, so that the row is aggregated once. A row that is
+     * late for some of its windows goes to each window alone. The earliest window is the last of the list.
+     */
     const asPanes = (windows: readonly Row[]): Row[] => {
       const first = windows.at(-1);
       if (first === undefined || context.isFinal((first[1] as number) + lagMs))
@@ -166,7 +176,7 @@ export function unionFlow(union: Union, demand: Demand, { flowOf }: FlowContext)
   return { branches, layout: demand.columns, partitionedBy: [] };
 }
 
-/** A time that is computed relies on the one that it comes from. */
+/** A time that is computed from another column, such as `t + INTERVAL '1 hour'`, relies on that column's watermark. */
 function withBaseTime(
   times: readonly Column[],
   computed: readonly Column[],

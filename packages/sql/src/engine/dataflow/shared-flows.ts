@@ -1,4 +1,10 @@
-/** Lets equal subplans with state, such as two scans of a table, share their operators within one task. */
+/**
+ * Lets equal subplans with state, such as two scans of a table, share their operators within one task. Equal subplans
+ * are called *twins*, and all twins have the same *origin*. A flow is the dataflow nodes of a subplan.
+ *
+ * Twins can need different columns, and the shared nodes must have them all. So the plan is built twice: the first pass
+ * collects the columns, `forgetNodes` drops its nodes, and the second pass builds each shared flow once.
+ */
 import { followsClock } from "../../language/postgresql/relations/facts.ts";
 import type { Relation } from "../../language/postgresql/relations/relation.ts";
 import { type Column, distinctColumns } from "../../language/postgresql/relations/scalar.ts";
@@ -13,14 +19,14 @@ interface SharedFlow {
 
 export class SharedFlows {
   readonly #twins: Twins;
-  /** By their origin, and by the times that they rely on, because these decide which rows are late. */
+  /** The flows by origin, and then by the time columns that they rely on, because these decide which rows are late. */
   readonly #flows = new Map<object, Map<string, SharedFlow>>();
 
   constructor(twins: Twins) {
     this.#twins = twins;
   }
 
-  /** Keeps only the needed columns. They are known once the whole plan was built. */
+  /** Ends the first pass: forgets the nodes, and keeps the positions of the needed columns. */
   forgetNodes(): void {
     for (const byTimes of this.#flows.values()) for (const shared of byTimes.values()) shared.built = undefined;
   }

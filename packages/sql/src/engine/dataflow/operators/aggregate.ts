@@ -1,4 +1,12 @@
-/** The second half of GROUP BY. It adds the partial results of combine.ts to the stored groups. */
+/**
+ * The second half of GROUP BY. It adds the partial results of `combine.ts` to the stored groups. When a group's result
+ * changes, it retracts the old row (weight -1) and emits the new row (weight 1).
+ *
+ * An input row is `[...keys, change of the row count, ...a partial result for each call]`. A *fold*, such as SUM, has a
+ * state that partial results merge into. Any other call (DISTINCT, a first value, a list) gets values with counts, and
+ * stores each value. The store has a `StoredGroup` under the group's prefix, and the values of call n under
+ * `<prefix>n:<value's key>`.
+ */
 
 import { messageOf } from "@samsa/env";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
@@ -33,9 +41,9 @@ import { clearClosedGroups, groupPrefixFunction } from "./window-groups.ts";
 export interface AggregateOptions {
   readonly keyCount: number;
   readonly calls: readonly { readonly text: string; readonly accumulator: Accumulator }[];
-  /** Then DISTINCT needs no counts of its values. */
+  /** Without retractions, DISTINCT needs no counts of its values. */
   readonly isInputAppendOnly: boolean;
-  /** The column of the result by which a group closes. */
+  /** The time column of the result that closes a group: once the watermark has passed it, the group is deleted. */
   readonly closing: TimeIndex | undefined;
 }
 
@@ -43,12 +51,11 @@ export interface AggregateOptions {
 type StoredGroup = readonly [count: number, states: Row, result: Row, failed: readonly number[]];
 
 const member: Row = [];
-/** A group keeps only which calls have failed. */
+/** Stands for the cause when an error is withdrawn, because a group stores only which calls have failed. */
 const formerError = new Error("An aggregate has failed.");
 /** Reading a value of a list costs much less than passing on a result. */
 const resultsPerListedValue = 1 / 16;
 
-/** The values of call n follow their group, under the suffix `n:`. */
 export class AggregateOperator implements ChangeOperator {
   readonly inputs: readonly Emit[];
   readonly #options: AggregateOptions;
@@ -57,7 +64,7 @@ export class AggregateOperator implements ChangeOperator {
   readonly #expiry: ExpiryIndex;
   /** `closing`, if it is a key. The end of a session is a result instead, and needs `#expiry`. */
   readonly #window: TimeIndex | undefined;
-  /** Set if a change reads its whole group, and others wait for the transaction. */
+  /** Holds changes for the next transaction. Set if a change reads its whole group and the view shares its task. */
   readonly #deferred: DeferredChanges | undefined;
   #hasFlushed = false;
 
@@ -76,7 +83,7 @@ export class AggregateOperator implements ChangeOperator {
   *flush(watermarkMs: number = Number.NEGATIVE_INFINITY): Work {
     const keys = Array.from({ length: this.#options.keyCount }, (_, index) => index);
     const keyOf = groupPrefixFunction(this.#context.store, keys, this.#window);
-    // A window can have a partial result for each of its panes.
+    // A window's group can have many partial results: one for each time slice (pane) of the window.
     const groups = yield* this.#window ? this.#partials.takeGroups(keys, keyOf) : this.#partials.takeSmallGroups(keyOf);
     // Without GROUP BY the result has a row before any input.
     if (keys.length === 0 && groups.length === 0 && !this.#hasFlushed) this.#update(groupPrefix(""), []);
@@ -130,7 +137,7 @@ export class AggregateOperator implements ChangeOperator {
     this.#replace(prefix, old?.[2], result);
   }
 
-  /** Returns the new state: that of the fold over the distinct values, the first value, or the size of a list. */
+  /** Returns the call's new state: the fold over the distinct values, the first value, or the size of a list. */
   #updateValues(
     prefix: string,
     accumulator: Exclude<Accumulator, Fold>,

@@ -1,4 +1,4 @@
-/** The input of an operator that processes its changes together. */
+/** The input of an operator that collects its changes until the next flush. `buffer` counts their memory. */
 
 import { estimateBytes } from "../../../common/values/value-bytes.ts";
 import type { ChangeSet } from "../../../storage/stores/change-set.ts";

@@ -1,9 +1,11 @@
 /**
  * The operator for expressions that read `now()`. Each row is stored under the time at which its result can change
- * next, and is evaluated again then. So the work follows the rows that change, and a row whose result is final has no
- * state.
+ * next, and is evaluated again then. For `WHERE due > now()`, a row is emitted at once (weight 1), stored under `due`,
+ * and retracted at that time (weight -1). So the work follows the rows that change, and a row whose result is final has
+ * no state. Input that does not fit into the transaction waits in the `Backlog`.
  *
- * Invariant: changes are applied only while no stored row is due. So a retraction computes the key of its row.
+ * Invariant: changes are applied only while no stored row is due. So a retraction computes the same time, and thus the
+ * same key, under which its row is stored.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -19,7 +21,7 @@ import { type ChangeContext, type ChangeOperator, type Emit, requireWeight, type
 export interface ClockOptions {
   /** Returns null if the row is left out at that time. */
   readonly resultAt: (row: Row, weight: number, timeMs: number) => Row | null;
-  /** See `NextChange`. */
+  /** Returns the next time after `timeMs` at which the row's result can change, or Infinity. */
   readonly nextChangeMs: (row: Row, timeMs: number) => number;
   readonly nowMs: () => number;
 }

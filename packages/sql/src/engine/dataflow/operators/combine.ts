@@ -1,4 +1,10 @@
-/** The first half of GROUP BY. It sums up the changes of each group in memory, before the repartition. */
+/**
+ * The first half of GROUP BY. It sums up the changes of each group in memory, so that only one partial result for each
+ * group and flush crosses the repartition. A change is a row with a weight: 1 inserts the row, and -1 retracts it.
+ *
+ * For `SUM(n) GROUP BY k`, inserting (a, 5) and (a, 2) and retracting (a, 1) gives the partial result `[a, 1, 6]`: one
+ * more row, and a sum that grows by 6. A *fold* such as SUM passes its state. Other calls pass values with counts.
+ */
 
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
@@ -31,7 +37,7 @@ interface PartialGroup {
 /** A partial result is one row of a repartition, so it is passed on early when its values reach this size. */
 const partialBytesMax = 64 * 1024;
 
-/** Its rows have the keys, the change of the group's row count, and a partial result for each call. */
+/** The emitted rows have the keys, the change of the group's row count, and a partial result for each call. */
 export function combineOperator(
   keys: readonly number[],
   calls: readonly CombinedCall[],

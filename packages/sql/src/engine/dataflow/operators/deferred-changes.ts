@@ -1,7 +1,8 @@
 /**
- * Stores the input that a window function or a list aggregate leaves to the next transaction. Changes are kept by their
- * keys, so that one pass over a partition applies them all. One with the weight 0 marks where an interrupted pass
- * continues.
+ * Stores the input that a window function or a list aggregate leaves to the next transaction, because the current
+ * transaction has had enough work. A change is a row with a weight (1 inserts, -1 retracts), and its key begins with
+ * the prefix of its partition or group. Changes are stored by these keys, so that one pass over a partition applies
+ * them all. A change with the weight 0 only marks the row at which an interrupted pass continues.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -45,7 +46,7 @@ export class DeferredChanges {
     }
   }
 
-  /** Returns those of the first partition. The backlog must have work. */
+  /** Returns the changes of the first partition. The backlog must have work. */
   *first(): Generator<void, PartitionChanges, undefined> {
     const prefix = groupPrefixOf(this.#firstKey as string);
     const changes: KeyedChange[] = [];
@@ -56,7 +57,7 @@ export class DeferredChanges {
     return { prefix, changes: changes.reverse(), doneKey: this.#doneKey };
   }
 
-  /** Removes the changes of a partition up to this key, or all. */
+  /** Removes the changes of a partition up to `lastKey`, or all of them if that is undefined. */
   *remove({ changes }: PartitionChanges, lastKey: string | undefined): Work {
     for (const { key } of changes.toReversed())
       if (lastKey === undefined || key <= lastKey) yield this.#store.write(changesPrefix + key, undefined);

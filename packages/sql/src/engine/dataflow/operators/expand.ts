@@ -1,6 +1,8 @@
 /**
- * The operator for UNNEST and other functions that return rows. A long list of results waits for the flush, which can
- * pause, and so do the rows after it.
+ * The operator for UNNEST and other functions that return rows. It emits its input row once for each returned tuple,
+ * with the same weight (1 inserts, -1 retracts). A short list is emitted at once. A row with a long list waits for the
+ * flush, which can pause or leave the row in the `Backlog` for the next transaction. All later rows then wait too, so
+ * that the order stays.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";

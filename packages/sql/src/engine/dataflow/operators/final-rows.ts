@@ -1,4 +1,8 @@
-/** EMIT FINAL: keeps the rows of each window until the watermark has closed it. */
+/**
+ * The operator for EMIT FINAL. It stores the rows of each window instead of emitting them, and emits them once the
+ * watermark has closed the window. A row is stored with the sum of its weights (1 inserts, -1 retracts), so only the
+ * last version of a result remains. Keys begin with the closing time, so the closed rows are one range.
+ */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { ChangeSet } from "../../../storage/stores/change-set.ts";

@@ -1,4 +1,8 @@
-/** Top-N over rows whose place never improves. A row that is beyond the limit once stays there. */
+/**
+ * Two shortcuts for a top-N whose rows never move up because another row leaves, as over a stream. A row that is beyond
+ * the limit once stays there, so it can be dropped. `candidatesOperator` drops such rows before the repartition, and
+ * `FirstRowOperator` is the whole top-N for a limit of 1. A weight of 1 inserts a row, and -1 retracts it.
+ */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
@@ -16,7 +20,7 @@ interface Candidates {
   places: Row[][];
 }
 
-/** Leaves out the rows that are beyond the limit even among those of one flush. Rows that tie in `order` share a place. */
+/** Leaves out the rows that are beyond the limit even within one flush. Rows that tie in `order` share a place. */
 export function candidatesOperator(
   { partitionBy, order }: Pick<OrderedOptions, "partitionBy" | "order">,
   limit: number,

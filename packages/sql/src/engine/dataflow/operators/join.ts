@@ -1,8 +1,12 @@
 /**
- * Joins two inputs. Both are stored by the join's key, and each change meets the stored rows of the other side. A stored
- * row has the number of its matches, so an outer join knows when it gets its first match or loses its last.
+ * The operator that joins two inputs. Both are stored by the join's key, and each change meets the stored rows of the
+ * other side. A change is a row with a weight (1 inserts, -1 retracts), and a pair has the product of both weights:
  *
  *     Δ(L ⋈ R) = L ⋈ ΔR + ΔL ⋈ (R + ΔR)
+ *
+ * A stored row has the number of its matches, so an outer join knows when the row gets its first match or loses its
+ * last. A *mark* join emits each left row with a boolean for "has a match". A scan with too many results for one
+ * transaction continues from the `Backlog`. A row is *final*, and is deleted, once the watermark has passed it.
  */
 
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
@@ -35,7 +39,7 @@ export interface JoinBound {
   readonly offset: number;
 }
 
-/** What is final with a row: all rows of its key, those that are sorted before it, or no other. */
+/** Which rows are deleted with a final row: all rows of its key, the rows that are sorted before it, or no others. */
 export type ReleaseUnit = "key" | "range" | "row";
 
 export interface JoinInput {
@@ -45,10 +49,10 @@ export interface JoinInput {
   readonly required: readonly number[];
   /** The stored rows of a key are sorted by this column. */
   readonly sortedBy: number | undefined;
-  /** The values between which the sort values of a row's matches are. */
+  /** The matches of a row have sort values between these two bounds, which are computed from the row. */
   readonly lowest: JoinBound | undefined;
   readonly highest: JoinBound | undefined;
-  /** If an update keeps these columns, it only moves the one bound, and so changes only the matches in between. */
+  /** An update that keeps these columns only moves the single bound, so only matches between both bounds change. */
   readonly besideBound: readonly number[] | undefined;
   /** Once a row is final by this column, nothing matches or retracts it. */
   readonly release: (TimeIndex & { readonly unit: ReleaseUnit }) | undefined;
@@ -61,19 +65,19 @@ export interface JoinInput {
 export interface JoinOptions {
   readonly kind: JoinKind;
   readonly sides: readonly [left: JoinInput, right: JoinInput];
-  /** Each gets the left row followed by the right one. */
+  /** Each condition gets the left row followed by the right row. */
   readonly conditions: readonly Evaluate[];
 }
 
 type Side = 0 | 1;
 type StoredRow = readonly [weight: number, matches: number, row: Row];
-/** Changes that have met the stored rows before `fromKey`, and found that many matches. */
+/** An interrupted scan. Its changes have met the stored rows before `fromKey`, and have their matches so far. */
 type DeferredScan = readonly [side: Side, key: string, fromKey: string, changes: readonly StoredRow[]];
 
 /** The side is one digit in a key. */
 const sideLength = 1;
 
-/** Changes with similar bounds that share one scan. */
+/** How many changes with similar bounds share one scan. */
 const changesPerScan = 32;
 /** A larger scan is deferred change by change, so that each fits a record of the changelog. */
 const deferredBytesMax = 64 * 1024;
@@ -101,8 +105,8 @@ export class JoinOperator implements ChangeOperator {
     const { store } = this.#context;
     this.#finalBeforeMs = Number.NEGATIVE_INFINITY;
     if (this.#backlog?.hasWork) yield* this.#backlog.resume((scan) => this.#resume(scan as DeferredScan));
-    // The right side comes first, so that a left row is not padded just before its match arrives. Otherwise the smaller
-    // one does, because only its rows are read back.
+    // The right side comes first, so that a left row is not padded just before its match arrives. An inner join starts
+    // with the smaller side, because only the rows of the first side are read back.
     const isLeftFirst = store.layout.isPacked && !this.#isPreserved(0) && this.#changes[0].size < this.#changes[1].size;
     const order = isLeftFirst ? ([0, 1] as const) : ([1, 0] as const);
     for (const side of order) {
@@ -163,7 +167,7 @@ export class JoinOperator implements ChangeOperator {
     );
   }
 
-  /** Returns what it leaves to the next transaction. */
+  /** Joins changes of one side and key with the other side. Returns the rest of the scan if the transaction is full. */
   *#join(
     side: Side,
     key: string,
@@ -246,7 +250,7 @@ function withMatches(changes: readonly Change[], matches: readonly number[]): St
   return changes.map(({ row, weight }, index) => [weight, matches[index] ?? 0, row]);
 }
 
-/** The sort keys between which the changes have an effect. An empty one is no bound. */
+/** The sort keys between which the changes have an effect. An empty key means no bound. */
 function sortRangeOf(changes: readonly Change[], { lowest, highest, besideBound }: JoinInput): [string, string] {
   const keyOf = (bound: JoinBound | undefined, sign: 1 | -1): string =>
     bound === undefined ? "" : boundKey(extremeRow(changes, bound.index, sign), bound, sign);

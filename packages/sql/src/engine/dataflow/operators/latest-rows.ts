@@ -1,8 +1,10 @@
 /**
- * Turns the records of a table into changes: each retracts the previous row of its key.
+ * Turns the records of a table's topic into changes: a record retracts the previous row of its key (weight -1), and
+ * inserts its own row (weight 1).
  *
- * Producers with different partitioners write one key to several partitions. So the last record of each partition is
- * kept, and the one with the greatest timestamp counts, in whatever order the partitions are read.
+ * Producers with different partitioners write one key to several partitions. So the store keeps a key's last record
+ * from each partition, as a *version*. The version with the greatest timestamp is the current row, in whatever order
+ * the partitions are read. A TRUNCATE removes all versions of its own partition, and the older versions of the others.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -15,7 +17,7 @@ import { sortKey } from "../../../storage/stores/sort-keys.ts";
 import { bufferedInput } from "./buffered-input.ts";
 import type { ChangeContext, ChangeOperator, Emit, Work } from "./operator.ts";
 
-/** Without a key it is a TRUNCATE, and without a row a deletion. `unchanged` columns keep their previous values. */
+/** A record without a key is a TRUNCATE, and one without a row a deletion. `unchanged` columns keep their values. */
 export type TableRecord = readonly [
   key: Row | null,
   partition: number,
@@ -33,7 +35,7 @@ export interface LatestRowsOptions {
   readonly table: string;
   /** False if each key has one partition, so that no older record can follow its deletion. */
   readonly keepsDeletions: boolean;
-  /** With it, a TRUNCATE can take several transactions. */
+  /** Stores the rest of a TRUNCATE that does not fit into one transaction. */
   readonly backlog?: Backlog | undefined;
 }
 
@@ -43,7 +45,10 @@ type Truncation = readonly [partition: number, timestamp: number, firstKey: stri
 /** All rows are one group, so that TRUNCATE finds them. */
 const rowsPrefix = groupPrefix("");
 export const truncateKey: string = groupPrefix("truncate");
-/** It also changes the indexes and the undo log, while the other tables of the table set wait. */
+/**
+ * What a truncated row costs of the transaction's budget. Removing it also changes the indexes and the undo log, while
+ * the other stored tables of the task wait.
+ */
 const resultsPerTruncatedRow = 25;
 
 export function latestRowsOperator(

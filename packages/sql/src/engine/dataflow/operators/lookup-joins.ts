@@ -1,9 +1,11 @@
 /**
- * Joins the changes of one stored table with the others by index lookups, for a view in their task. All other uses of
- * tables stand still meanwhile.
+ * Runs the joins of a view that shares the task of its stored tables. These joins store nothing: the changes of one
+ * table are joined with the other tables by lookups in their keys and indexes. A change is a row with a weight (1
+ * inserts, -1 retracts). A *use* is one occurrence of a table in the query. Only one use changes at a time, and all
+ * other uses stand still meanwhile. A *mark* join returns each left row with a boolean for "has a match".
  *
- * The results come in an order that depends only on the rows, so after a restart those before a number can be skipped.
- * An empty batch stands for work without results.
+ * The order of the results depends only on the rows, so after a restart the results that were already applied can be
+ * skipped by their count. Results come in batches, and an empty batch only lets the caller pause.
  */
 
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
@@ -14,7 +16,7 @@ import type { Lookup, LookupJoinNode, LookupNode, RowNode, TableLookup, TableUse
 import type { OperatorContext } from "../nodes.ts";
 import { concatRows, type Emit, type Evaluate, pickColumns } from "./operator.ts";
 
-/** Only for the use that changes: its rows before or after these changes. */
+/** Whether a lookup in the changing use sees its rows before or after the changes. */
 export type Moment = "before" | "after";
 /** Whoever gets a batch may change it. */
 export type Rows = Iterable<Row[]>;
@@ -25,18 +27,21 @@ type MapRow = (row: Row, key: Row) => Row | undefined;
 type Side = 0 | 1;
 
 export interface TimedChange extends Change {
-  /** See `RowOrigin`. */
+  /** The timestamp of the one record that the row comes from, or else -1. */
   readonly timestamp: number;
 }
 
 export interface LookupHost extends Pick<OperatorContext, "report"> {
   readonly open: (lookup: TableLookup) => TableFinder;
-  /** A load sees most rows only in lookups. Later, their errors would be counted again. */
+  /**
+   * Whether the view is in its first load, which sees most rows only in lookups and so counts their errors there. Later
+   * lookups must not count those errors again.
+   */
   readonly isLoading: () => boolean;
 }
 
 interface KeyGroup {
-  /** Undefined if it can have no match. */
+  /** Undefined if the key has a NULL, and so can have no match. */
   readonly key: Row | undefined;
   readonly changes: readonly Change[];
 }
@@ -59,7 +64,7 @@ export class LookupJoins {
     this.#host = host;
   }
 
-  /** Returns undefined if the use is not below the node. */
+  /** Returns how the rows of `node` change when `use` gets these changes. Undefined if `use` is not below `node`. */
   changesOf(node: LookupNode, use: TableUse, changes: readonly TimedChange[]): Changes | undefined {
     if (node.type === "table") return node === use ? [changes] : undefined;
     if (node.type === "row") {
@@ -127,7 +132,10 @@ export class LookupJoins {
     yield results;
   }
 
-  /** For the right side of an outer join. No count of matches is stored, so it looks whether another one exists. */
+  /**
+   * Handles changes on the right side of an outer or mark join. No count of matches is stored, so another lookup tells
+   * whether a left row has got its first match or lost its last (`flips`).
+   */
   *#changedMatches(node: LookupJoinNode, key: Row, changes: readonly Change[]): Generator<TimedChange | undefined> {
     const conditions = this.#conditionsOf(node);
     const isMark = node.join.kind === "mark";
@@ -170,7 +178,7 @@ export class LookupJoins {
     return find;
   }
 
-  /** `operators` are those above the lookup, the lowest first. A row passes them all at once. */
+  /** `operators` are the row operators above the lookup, the lowest first. A row passes them all at once. */
   #createFinder(lookup: Lookup, operators: readonly Emit[]): TableFinder {
     if (lookup.type === "row") return this.#createFinder(lookup.input, [this.#operatorOf(lookup.node), ...operators]);
     const applyAll = (found: Row): Row | undefined => {
@@ -230,7 +238,7 @@ export class LookupJoins {
     return conditions;
   }
 
-  /** Such an operator emits one row at most, and needs no more of a context. */
+  /** A row operator emits at most one row, and needs only `emit` and `report` of its context. */
   #operatorOf(node: RowNode): Emit {
     const known = this.#rowOperators.get(node);
     if (known !== undefined) return known;
@@ -269,7 +277,7 @@ function keyOf({ join }: LookupJoinNode, side: Side, row: Row): Row | undefined 
   return pickColumns(row, keys);
 }
 
-/** They are sorted, because a store is quickest in order. */
+/** Groups the changes by the join's key. The groups are sorted, because lookups are quickest in the store's order. */
 function groupsOf(node: LookupJoinNode, side: Side, changes: readonly Change[]): KeyGroup[] {
   const { keys } = node.join.sides[side];
   const order = keys.map((index) => ({ index, ...ascending }));
@@ -313,7 +321,7 @@ function* mapLazily(batches: Rows, key: Row, map: MapRow): Generator<Row[]> {
   for (const batch of batches) yield mapBatch(batch, key, map);
 }
 
-/** It reuses the array. */
+/** Overwrites `rows` with the results. */
 export function mapBatch(rows: Row[], key: Row, map: MapRow): Row[] {
   let count = 0;
   for (const each of rows) {

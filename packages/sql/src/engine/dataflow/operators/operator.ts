@@ -1,8 +1,10 @@
 /**
- * An operator turns changes of its inputs into changes of its result.
+ * The interface of the operators that run a query. An operator turns changes of its inputs into changes of its result.
+ * A change is a row with a weight: 1 inserts the row, and -1 retracts it, so an update is two changes. An operator with
+ * state buffers its changes until `flush`. The watermark is the event time before which no more rows are accepted.
  *
- * Invariants: a row is never retracted before it was inserted, because both changes take the same path; two rows with
- * the same unique key can exist for a while, because an update's two changes may take different paths.
+ * Invariant: a row is never retracted before it was inserted, because both changes take the same path. But two rows
+ * with the same unique key can exist for a while, because the two changes of an update may take different paths.
  */
 
 import { newRow } from "../../../common/values/new-row.ts";
@@ -29,7 +31,7 @@ export function* forEachIncrementally<Item>(items: readonly Item[], work: (item:
 export interface ChangeOperator {
   /** One function for each input. */
   readonly inputs: readonly Emit[];
-  /** Set if it follows the clock: the times for which its results hold. */
+  /** Set if the operator reads `now()`: the times for which its results hold. */
   readonly validity?: readonly [fromMs: number, untilMs: number];
   /** Processes the changes that it has buffered. It need not store what `expire` releases at this watermark. */
   flush?(watermarkMs?: number): Work;
@@ -38,8 +40,8 @@ export interface ChangeOperator {
 }
 
 /**
- * The timestamp of the one record that the row being emitted comes from, or else -1. Whoever sets it resets it after
- * `emit`, so an operator that buffers the row must remember it.
+ * The timestamp of the one record that the emitted row comes from, or else -1. The sender sets the timestamp before
+ * `emit` and resets it afterwards, so an operator that buffers the row must remember the timestamp.
  */
 export interface RowOrigin {
   timestamp: number;
@@ -57,13 +59,16 @@ export interface ChangeContext {
   readonly store: OperatorStore;
   /** Counts memory that is kept until the next flush. */
   readonly buffer: (bytes: number) => void;
-  /** Set in a query. Throws unless it has this much more memory for a moment. */
+  /** Set in a SELECT. Throws unless the SELECT may use this much more memory for a moment. */
   readonly requireMemory?: ((bytes: number) => void) | undefined;
-  /** For an operator with many results for one change. Undefined where a flush cannot be continued later. */
+  /**
+   * Opens the stored queue of work that an operator with many results leaves to the next transaction. Returns undefined
+   * where a flush cannot be continued later.
+   */
   readonly openBacklog: () => Backlog | undefined;
-  /** The same for one that stores its deferred work itself. Undefined unless others wait for the transaction. */
+  /** The same for an operator that stores its deferred work itself. Undefined unless the view shares its task. */
   readonly openSharedBacklog: () => Backlog | undefined;
-  /** The retraction of a row has the same error as its insertion, and withdraws it. */
+  /** Reports an error in a row. The row's retraction has the same error with a negative weight, which withdraws it. */
   readonly report: (doing: string, reason: string, weight: number, cause?: unknown) => void;
 }
 

@@ -1,7 +1,11 @@
 /**
- * Window functions, top-N and sessions: keeps the rows of each partition in order, each with the states of the calls. A
- * change recomputes the rows around it, until one is out of its reach and keeps its states. That can be any
- * number of rows, so a view that shares its task continues in the next transaction.
+ * The operator for window functions, top-N and sessions. It stores the rows of each PARTITION BY group in order, each
+ * with one state for each call, such as a running sum. A change is a row with a weight (1 inserts, -1 retracts).
+ *
+ * A *pass* starts at the first row that a change can affect, and recomputes row after row. It ends at a row whose
+ * states stay the same and whose calls cannot see the change. So an insertion recomputes about two rows for LAG, but
+ * all later rows for a running sum. A view that shares its task therefore interrupts a long pass, and continues it in
+ * the next transaction.
  */
 
 import { messageOf } from "@samsa/env";
@@ -38,12 +42,12 @@ export interface OrderedCall {
 
 export interface OrderedOptions {
   readonly partitionBy: readonly number[];
-  /** It ends with the input's unique key, so that ties have the same order in a replay. */
+  /** The order ends with the input's unique key, so that ties have the same order in a replay. */
   readonly order: readonly SortIndex[];
   readonly calls: readonly OrderedCall[];
   /**
-   * How the input changes. `improving` rows are only retracted for a version that is sorted earlier or the same. Only with
-   * `any` can a row beyond a limit return without a change of its own, so only then it is kept.
+   * How the input changes. An `improving` row is only retracted for a version that is sorted earlier or the same. Only
+   * with `any` can a row beyond a limit return without a change of its own, so only then is such a row stored.
    */
   readonly changes: "appending" | "improving" | "any";
   /** A partition closes by its window. With `gapMs` each session closes by its last row. */
@@ -53,11 +57,13 @@ export interface OrderedOptions {
 /** Where a pass over a partition has stopped. */
 interface Interruption {
   readonly doneKey: string;
-  /** The next row as a change without weight, if it can be affected. */
+  /** The next row, if the pass could still affect it, as a change with the weight 0 at which the next pass starts. */
   readonly marks: readonly KeyedChange[];
 }
 
-/** A pass stops only after it has computed this share of what it has read, because the next one reads that again. */
+/**
+ * A pass stops only after it has computed this share of the rows it has read, because the next pass reads them again.
+ */
 const computedShareMin = 1 / 16;
 
 export class OrderedOperator implements ChangeOperator {
@@ -204,7 +210,7 @@ export class OrderedOperator implements ChangeOperator {
     const { store, emit } = this.#context;
     const old = stored?.[1] ?? null;
     const hasChanged = !isIdentical(old, states);
-    // Otherwise a retracted row may have been dropped beyond the limit.
+    // With other kinds of input, a retracted row may have been dropped beyond the limit.
     if (this.#options.changes === "any") requireWeight(weight);
     const isKept = weight > 0 && (states !== null || this.#options.changes === "any");
     if (hasChanged || weight !== stored?.[0]) store.put(key, isKept ? [weight, states, row] : undefined);

@@ -1,6 +1,10 @@
 /**
- * The sorted rows of one partition around a change, as they are after all changes. Rows are read from the store only
- * when they are requested. Position 0 is that of the first change.
+ * Gives a window function the sorted rows of one PARTITION BY group, as they are after a list of changes. It merges the
+ * stored rows with the changes, whose weights add up: 1 inserts a row, and -1 retracts it. Rows are read from the store
+ * only when they are requested.
+ *
+ * Position 0 is where the first change is. With the stored rows a, c, d and an inserted b, `at(-1)` is a, `at(0)` is b,
+ * and `at(1)` is c.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -11,7 +15,9 @@ export interface KeyedChange extends Change {
   readonly key: string;
 }
 
-/** `states` has one for each call; null if the row is new, or beyond the limit of a top-N. */
+/**
+ * `states` has the state of each window function at this row. It is null if the row is new, or beyond a top-N's limit.
+ */
 export type StoredEntry = readonly [weight: number, states: Row | null, row: Row];
 
 export interface PartitionEntry {
@@ -35,10 +41,10 @@ export class PartitionCursor {
   readonly #scan: Iterator<StoreEntry, void>;
   #nextStored: StoreEntry | undefined;
   readonly #ahead: PartitionEntry[] = [];
-  /** The nearest is first. It ends with undefined when the partition's start is reached. */
+  /** The rows before position 0, the nearest first. The list ends with undefined at the partition's start. */
   readonly #behind: (PartitionEntry | undefined)[] = [];
 
-  /** `changes` are in descending order. The cursor removes those that it reads. */
+  /** `changes` are in descending order. The cursor removes from that array each change that it reads. */
   constructor(store: OperatorStore, prefix: string, changes: KeyedChange[]) {
     const { key, row } = changes.at(-1) as KeyedChange;
     this.lastChange = { position: 0, row };

@@ -1,6 +1,8 @@
 /**
- * The second half of GROUP BY over the sessions of a stream. It keeps one entry for each session, by its end. A partial
- * result is a short session too, and is merged with those that it touches.
+ * The second half of GROUP BY over the sessions of a stream. It stores one entry for each session, by its group and its
+ * end. Its input is partial aggregates, each of which is a short session too, and is merged with the stored sessions
+ * that it touches. So [4, 12] merges the stored [0, 5] and [10, 15]: both are retracted (weight -1), and [0, 15] is
+ * emitted (weight 1).
  */
 import { messageOf } from "@samsa/env";
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -13,13 +15,13 @@ import type { ChangeContext, ChangeOperator } from "./operator.ts";
 
 export interface SessionsOptions {
   readonly keyCount: number;
-  /** The first two are the start and the end. */
+  /** The first two calls compute the session's start and end. */
   readonly calls: readonly { readonly text: string; readonly fold: Fold }[];
   /** A session is final this long after its end; undefined without a watermark. */
   readonly lagMs: number | undefined;
 }
 
-/** Its input and its entries have the keys and the states of the calls. */
+/** An input row and a stored entry both have the group's keys, followed by the state of each call. */
 export function sessionsOperator({ keyCount, calls, lagMs }: SessionsOptions, context: ChangeContext): ChangeOperator {
   const { store, emit, report } = context;
   const keys = Array.from({ length: keyCount }, (_, index) => index);

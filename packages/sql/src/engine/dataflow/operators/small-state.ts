@@ -1,7 +1,8 @@
 /**
- * Fast paths for the operators of a one-off SELECT. Most joins, top-Ns and groups of a one-off SELECT get a few rows,
- * and no retraction. They keep these as plain objects, which costs a fraction of a store's keys and pages. For any
- * other input the general operator takes over: it gets the earlier rows again, and its results for them are dropped.
+ * Fast paths for the operators of a one-off SELECT. Most of its joins, top-Ns and groups get a few rows, and only
+ * insertions (weight 1). A small operator keeps these rows as plain objects, which costs a fraction of a store's keys
+ * and pages. After a retraction (weight -1), or with too many rows, the general operator takes over. It gets the
+ * earlier rows again to build its state, and its results for them are dropped, since those were emitted already.
  */
 
 import { newRow } from "../../../common/values/new-row.ts";
@@ -17,7 +18,9 @@ import type { AggregateOptions } from "./aggregate.ts";
 import type { JoinOptions } from "./join.ts";
 import { type ChangeOperator, concatRows, type Emit, forEachIncrementally, type Work } from "./operator.ts";
 
-/** Takes the rows that each input has inserted since the last call. Returns undefined, without a result, if it cannot. */
+/**
+ * Takes the rows that each input has inserted since the last call. Returns undefined, and emits nothing, to give up.
+ */
 export type SmallOperator = (inputs: readonly (readonly Change[])[]) => Work | undefined;
 
 const smallBytesMax = 512 * 1024;
@@ -30,7 +33,7 @@ export class SmallStateOperator implements ChangeOperator {
   readonly #context: OperatorContext;
   readonly #small: SmallOperator;
   #general: ChangeOperator | undefined;
-  /** Both by input. */
+  /** For each input, the rows that the small operator has processed, and the rows that wait for the next flush. */
   #taken: readonly (readonly Change[])[];
   #waiting: readonly Change[][];
   #bytes = 0;
@@ -101,7 +104,7 @@ type JoinedGroup = [JoinedRow[] | undefined, JoinedRow[] | undefined];
 
 const noRows: readonly JoinedRow[] = [];
 
-/** A hash join. It is no full join. */
+/** A hash join for all kinds but FULL JOIN. A mark join emits each left row with a boolean for "has a match". */
 export function smallJoin(options: JoinOptions, emit: Emit): SmallOperator {
   const join = new HashJoin(options, emit);
   return (inputs) => join.add(inputs);
@@ -130,7 +133,7 @@ class HashJoin {
         for (let index = 0; index < others.length; index++) {
           if (side === 0) this.#pair(own, others[index] as JoinedRow, false);
           else this.#pair(others[index] as JoinedRow, own, true);
-          // The size of the input limits all but the further matches of a row.
+          // The size of the input bounds the first matches, but not the further matches of a row.
           if (index > 0) yield;
         }
         // Most keys have one row, and `push` would reserve memory for 17.
@@ -173,7 +176,9 @@ class HashJoin {
   }
 }
 
-/** Groups that each arrive as one partial result. They are emitted in the order of their keys, as a store has them. */
+/**
+ * Aggregates groups that each arrive as one partial result. Emits them in the order of their keys, as a store would.
+ */
 export function smallAggregate({ keyCount, calls }: AggregateOptions, emit: Emit): SmallOperator {
   const keys = Array.from({ length: keyCount }, (_, index) => index);
   const known = new Set<string | number>();
@@ -214,7 +219,7 @@ function tryResultOf(accumulator: Accumulator, partial: SqlValue): SqlValue | un
   }
 }
 
-/** The first rows of a single partition, which arrive at once. It appends their numbers, or else NULL. */
+/** A top-N of a single partition whose rows all arrive at once. It appends each row's number, or else NULL. */
 export function smallTop(order: readonly SortIndex[], limit: number, isNumbered: boolean, emit: Emit): SmallOperator {
   let hasRun = false;
   const compare = (one: Change, other: Change): number => compareRows(one.row, other.row, order);

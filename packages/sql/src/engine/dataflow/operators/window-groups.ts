@@ -1,4 +1,7 @@
-/** Groups that close with their window. Its time comes first in their keys, so closed ones are deleted as one range. */
+/**
+ * The store keys of groups that belong to a time window, and are deleted once the watermark has passed the window. A
+ * key begins with `mark`, the window's closing time and the group's other columns, so closed groups are one range.
+ */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { groupPrefix, type OperatorStore } from "../../../storage/stores/operator-store.ts";
