@@ -1,6 +1,8 @@
 /**
- * A PRIMARY KEY with a `citext` is unique in lower case. Records have their keys as they were written, so a new key is
- * looked up in all the spellings that the table has. Rows from before this check can still share one.
+ * Enforces a PRIMARY KEY with a `citext` column, which must be unique in lower case. Records keep their keys as they
+ * were written, so a new key `ANN` is looked up in all spellings that the table has, such as `ann` and `Ann`. Rows from
+ * before this check can still share a key. To *fold* a key is to put it in lower case, and its *id* is its bytes as
+ * Latin-1 text.
  */
 
 import type { Row } from "../../common/values/sql-value.ts";
@@ -24,14 +26,14 @@ export function hasCaselessKey(source: DataSource): boolean {
   return hasCitext && source.ownsTopic === true && !hasIrreproducibleKeyBytes(source);
 }
 
-/** The function takes the values of a key. Equal keys have the same result. */
+/** Returns a function that folds the values of a key, so that equal keys have the same result. */
 export function keyFolderOf(source: DataSource): (key: Row) => Row {
   if (!hasCaselessKey(source)) return (key) => key;
   const isCaseless = columnsWithRole(source, "key").map(({ type }) => isCitext(type));
   return (key) => key.map((value, at) => (isCaseless[at] && typeof value === "string" ? lower(value) : value));
 }
 
-/** The same for the ids of keys. One that cannot be read stays as it is. */
+/** Returns a function that folds the id of a key. An id that cannot be decoded stays as it is. */
 export function idFolderOf(source: DataSource): (id: string) => string {
   if (!hasCaselessKey(source)) return (id) => id;
   const [read, fold] = [createKeyReader(sourceKeyFormatAndColumns(source)), keyFolderOf(source)];
@@ -44,7 +46,7 @@ export function idFolderOf(source: DataSource): (id: string) => string {
   };
 }
 
-/** The function returns the name of the lock on a record's row. All spellings of a key have the same. */
+/** Returns a function that names the lock on a record's row. All spellings of a key have the same lock. */
 export function lockNamerOf(source: DataSource): (key: Uint8Array, headers?: readonly RecordHeader[]) => string {
   const [idOf, fold] = [keyIdentifier(source), idFolderOf(source)];
   return (key, headers) => rowNameOf(source, fold(idOf(key, headers)));
@@ -53,12 +55,14 @@ export function lockNamerOf(source: DataSource): (key: Uint8Array, headers?: rea
 export const idOfKey = (key: Row, source: DataSource): string =>
   Buffer.from(encodeKey(key, source) ?? []).toString("latin1");
 
-/** The committed keys that are not in lower case. The first use reads the topic, and later ones what was appended. */
+/**
+ * The committed keys that are not in lower case. The first use reads the topic, and later uses read only its new end.
+ */
 export class KeySpellings {
   readonly #source: DataSource;
   readonly #memory: MemoryAccount;
   readonly #mutex = new Mutex();
-  /** By the ids in lower case. */
+  /** The ids of the spellings, by their folded id. */
   readonly #ids: LatestByKey<readonly string[]>;
   #ends: readonly number[] = [];
 

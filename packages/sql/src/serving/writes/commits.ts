@@ -1,4 +1,14 @@
-/** Produces the records of a SQL write to Kafka, all or none. It fails if another server has fenced a table. */
+/**
+ * Produces the records of a SQL transaction to Kafka, all or none.
+ *
+ * A server takes a table's *fence* before it reads the table for a write. An exclusive fence is lost when another
+ * server takes it, and a commit then throws OwnerChanged. Several servers can also share a fence, and then each commit
+ * searches the log for a concurrent write of its rows. The *owner* here is the server that holds a table's fence and
+ * its locks.
+ *
+ * A commit of several records is a Kafka transaction. It appends its records first and checks its fences afterwards, so
+ * a server that takes a fence later finds the open transaction.
+ */
 
 import assert from "node:assert";
 import { type Kafka, KafkaError, type Producer } from "@samsa/client";
@@ -26,14 +36,14 @@ import type { TableCache } from "./table-cache.ts";
 import type { TableFence } from "./table-fences.ts";
 import type { TableRecord } from "./table-records.ts";
 
-/** The clients of whoever writes. They have the user's credentials, if there is one. */
+/** The Kafka clients for a write. They have the user's credentials, if there is a user. */
 export interface WriteCredentials {
   readonly kafka: Kafka;
   readonly producer: RecordProducer;
   readonly user?: AuthenticatedUser | undefined;
 }
 
-/** Records that are not in memory. */
+/** A commit whose records are streamed, because they are too many for memory. */
 export interface LargeCommit {
   readonly topics: readonly string[];
   readonly sizeBytes: number;
@@ -42,15 +52,15 @@ export interface LargeCommit {
 
 type SeveralRecords = readonly TableRecord[] | LargeCommit;
 
-/** What readers must know of a commit. */
+/** The parts of the server that must learn of each commit, so that reads see it. */
 export interface CommitListeners {
   readonly epochs: Pick<ServiceEpochs, "sampling" | "recordCommit">;
   readonly acknowledged: Pick<AcknowledgedCommits, "record">;
 }
 
-/** What a commit needs of its lease. */
+/** What a commit needs of its *lease*, which holds the transaction's locks and fences. */
 export interface CommitScope {
-  /** By topic. A stream has none. */
+  /** The fences of the tables, by topic. A stream has no fence. */
   readonly fences: ReadonlyMap<string, TableFence>;
   /** The topics of the rows that are locked without a record. Their fences are exclusive. */
   readonly locked: ReadonlySet<string>;
@@ -64,16 +74,18 @@ type BytesProducer = Producer<Uint8Array | null, Uint8Array | null>;
 const transactionTimeoutMs = 30_000;
 /** A large commit gets further time for this rate, up to the default of `transaction.max.timeout.ms`. */
 const largeCommit = { bytesPerMs: 500, timeoutMsMax: 900_000 };
-/** That of a producer. */
+/** The same as a producer's delivery timeout. */
 const deliveryTimeoutMs = 120_000;
-/** Another producer's open transaction can hide a commit for longer. */
+/**
+ * How long COMMIT waits until its records are visible. Another producer's open transaction can hide them for longer.
+ */
 const visibleTimeoutMs = 1000;
 /** The time that the former owner of a table has to end its commit. */
 const handoverMs = 2000;
 /** Records of one commit that are in flight at a time. */
 const sendsMax = 1000;
 const idleProducersMax = 4;
-/** The coordinator has forgotten the transactional id. */
+/** The errors that mean that the coordinator has forgotten the transactional id. */
 const expiredCodes: ReadonlySet<string> = new Set(["INVALID_PRODUCER_ID_MAPPING", "UNKNOWN_PRODUCER_ID"]);
 
 export function unknownOutcomeError(cause: unknown): Error {
@@ -141,8 +153,9 @@ export class Commits {
   }
 
   /**
-   * A former owner's commit can rest on its locks in the fenced table, and have all its records in other topics. It has
-   * checked the fence after these records, so it is open by now, or will fail.
+   * Ends the commits that other servers have open, before this server relies on its row locks in the topic. A former
+   * owner's commit can depend on locks in this table while all its records are in other topics. Such a commit checks
+   * the fence after it has appended these records, so it is open by now, or will fail.
    */
   async awaitFormerOwners(topic: string, fence: TopicFence): Promise<void> {
     if (this.#settled.has(fence)) return;
@@ -223,7 +236,7 @@ export class Commits {
         const sent = endsOf(parts);
         await Promise.all([
           ...Array.from(sent.keys(), (topic) => this.#verify(topic, records, sent, scope)),
-          // A new owner fences all partitions, so the first one tells.
+          // A new owner fences all partitions, so checking the first partition is enough.
           ...Array.from(scope.locked, (topic) =>
             sent.has(topic) ? undefined : this.#verify(topic, records, new Map([[topic, [1]]]), scope),
           ),

@@ -1,4 +1,8 @@
-/** Gives a write the current rows of a stored table: any step of its copy, and the topic's records after that. */
+/**
+ * Gives a write the current rows of a stored table. The table's copy can lag behind its topic, so this opens any step
+ * of the copy together with the *tail*: the topic's records after that step. The caller lets the tail's records hide
+ * the copy's rows.
+ */
 
 import { coversEnds, Deadline, type ViewProgress } from "@samsa/client/internals";
 import type { Row } from "../../common/values/sql-value.ts";
@@ -24,7 +28,7 @@ import type { TailState } from "./table-tail.ts";
 export interface CurrentRowsOptions extends EpochReadOptions, TableReadOptions {
   readonly tables: TableReader;
   readonly pending: PendingWrites | undefined;
-  /** Gets the partitions of the stored rows that are not where the hash of their key points, by their names. */
+  /** Collects the partitions of the rows that are not where their key's hash points, by the rows' names. */
   readonly keptPartitions?: Map<string, number> | undefined;
 }
 
@@ -38,7 +42,7 @@ export interface CurrentCopy<Taken> {
 const triesMax = 3;
 const allColumns = new WeakMap<DataSource, TableColumns>();
 
-/** Its records can be found by the bytes of their keys. */
+/** Whether the source is a stored table whose records can be found by the bytes of their keys. */
 export const hasCurrentCopy = (source: DataSource): boolean =>
   source.stored !== undefined && !hasIrreproducibleKeyBytes(source);
 
@@ -88,7 +92,7 @@ export async function openCurrentCopy<Taken>(
     waiting ??= new Deadline(kafka.cluster.world.clock, restoreWaitMsMax, signal);
     signal.throwIfAborted();
     if (!isComing || view.isStopped || waiting.isOver) return undefined;
-    // Any other topic can have lost rows that the copy has.
+    // A small topic is read instead, but only if the table owns it. Another topic can have lost rows that the copy has.
     if (source.ownsTopic && (await hasSmallTopic(kafka, source))) return undefined;
   }
 }
@@ -113,12 +117,12 @@ export async function withCurrentCopy<Taken, Result>(
   return undefined;
 }
 
-/** Those of its rows, which are laid out as in `ReadNode`. */
+/** Returns the names of the columns in the source's rows, which are laid out as in `ReadNode`. */
 export function namesOf(source: DataSource): string[] {
   return relationOfSource(source, source.name).columns.map(({ name }) => name);
 }
 
-/** Returns the keys with every spelling that a committed row or one of the transaction can have. */
+/** For a `citext` key, returns the keys in every spelling that a committed or pending row can have. */
 export async function withAllSpellings(
   source: DataSource,
   keys: readonly Row[],

@@ -1,4 +1,9 @@
-/** Scans a table's keys as a transaction sees them, in limited memory: for TRUNCATE, COPY and ADD COLUMN. */
+/**
+ * Scans a table's keys as a transaction sees them, for TRUNCATE, COPY and ADD COLUMN. The keys come from the table's
+ * copy if possible. Otherwise the topic is read in several passes, each for one range of hashes, to limit the memory. A
+ * *load* is a large COPY or a truncation within the transaction, and a key's *id* is its normalized bytes as Latin-1
+ * text.
+ */
 
 import { toBufferView } from "@samsa/values";
 import { entryBytes } from "../../common/values/value-bytes.ts";
@@ -26,7 +31,7 @@ type KeyBatches = AsyncGenerator<readonly CurrentKey[], void, undefined>;
 /** Rejects with ViewTaskMoved if the copy moves meanwhile. */
 export async function* readCurrentKeys(source: DataSource, options: CurrentRowsOptions): KeyBatches {
   const { pending } = options;
-  // A load into another table can have the key of an existing row.
+  // A load into a table that does not own its topic can have the key of an existing row.
   const areLoadsApart = source.ownsTopic || !pending?.loadsOf(source.topic).length;
   const readsCopy = hasCurrentCopy(source) && areLoadsApart && !pending?.truncationOf(source.topic);
   const store = readsCopy ? await openCurrentStore(source, options) : undefined;
@@ -49,7 +54,7 @@ export async function* readCurrentKeys(source: DataSource, options: CurrentRowsO
 export async function* readScatteredKeys(source: DataSource, options: CurrentRowsOptions): KeyBatches {
   const { ends } = await fetchStableEnds(source.topic, options);
   if ((source.ownsTopic && ends.length === 1) || options.pending?.truncationOf(source.topic)) return;
-  /** The last one is that of the row, and undefined after a deletion. */
+  /** Where a key has live records. The last item is the place of the row, or undefined after a deletion. */
   type Places = readonly (readonly [key: string, partition: number] | undefined)[];
   const placesOf = ({ key: bytes, value, partition }: StoredRecord, before: Places = []): Places | null => {
     const key = bytes?.toString("latin1") ?? "";
@@ -68,7 +73,7 @@ export async function* readScatteredKeys(source: DataSource, options: CurrentRow
     );
 }
 
-/** It decodes no values, so it also finds the rows with bad ones. */
+/** Reads the keys from the topic. It decodes no values, so it also finds the rows with bad values. */
 async function* readKeysInPasses(source: DataSource, options: CurrentRowsOptions): KeyBatches {
   await fetchStableEnds(source.topic, options);
   const partitionOf = ({ value, partition }: StoredRecord, before = -1) =>

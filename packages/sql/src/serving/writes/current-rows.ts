@@ -1,4 +1,8 @@
-/** The rows of a stream or table as a transaction sees them: the committed records, and then its own. */
+/**
+ * Reads the rows of a stream or table as a transaction sees them: the committed rows, overlaid with the transaction's
+ * own pending records and *loads* (a large COPY or a truncation). The committed rows come from the table's copy, from
+ * the server's cache of the topic, or else from the topic. With `keys`, only these rows are looked up.
+ */
 
 import { coversEnds } from "@samsa/client/internals";
 import { mapIncrementally, runInSlices } from "../../common/parser/incremental-work.ts";
@@ -36,7 +40,7 @@ export async function* readCurrentRows(
     await runInSlices(encoding, clock);
   }
   const isLookup = keys !== undefined;
-  // The loads of an own table cannot have the key of an existing row, so their rows need no memory.
+  // In a table that owns its topic, a load cannot have the key of an existing row, so its rows are streamed separately.
   const readsLoadsApart =
     source.kind === "TABLE" && !hasIrreproducibleKeyBytes(source) && (isLookup || source.ownsTopic);
   if (readsLoadsApart && pending?.loadsOf(source.topic).length)
@@ -55,7 +59,7 @@ export async function* readCurrentRows(
   const positions = new Map([[source.topic, { last: Number.POSITIVE_INFINITY, ranges }]]);
   const node: ReadNode = { type: "read", source };
   if (cached !== undefined && isLookup && !hasIrreproducibleKeyBytes(source)) {
-    // One pass without a pause sees all rows of another commit or none.
+    // This loop is synchronous, so it sees all rows of another commit or none.
     const found = Array.from(ids.keys(), (id) => pending?.latest.get(rowNameOf(source, id)) ?? cached.get(id));
     const batches = flatMapInBatches(found, (record) =>
       record === undefined ? [] : ["source" in record ? record : unpackRecord(record)],
@@ -86,13 +90,13 @@ async function readCachedRecords(
   return ends === undefined || coversEnds(ends, table?.ends) ? table?.latest?.items : undefined;
 }
 
-/** Reads the whole topic, unless this server has done so. */
+/** Returns the partitions of rows that are not where their key's hash points. The first call reads the whole topic. */
 export async function keptPartitionsInTopic(source: DataSource, options: CurrentRowsOptions): Promise<KeptPartitions> {
   const byId = (await options.tables.current(source, options)).keptPartitions?.items;
   return { size: byId?.size ?? 0, get: (row) => byId?.get(keyIdOfRow(row)) };
 }
 
-/** Removes the keys that it has found from `ids`. */
+/** Yields the rows of the transaction's loads, and removes the keys that it has found from `ids`. */
 async function* readLoads(
   source: DataSource,
   pending: PendingWrites,
@@ -107,7 +111,7 @@ async function* readLoads(
       yield batch;
     }
   }
-  // The rows of a stream are not collected by their keys.
+  // Without `ids` the table is decoded as a stream, whose rows are not collected by their keys.
   yield* decodeRecordsToRows(
     { type: "read", source: ids ? source : { ...source, kind: "STREAM" } },
     records(),

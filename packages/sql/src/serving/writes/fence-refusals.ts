@@ -1,4 +1,7 @@
-/** Without a fence, servers could overwrite each other's changes. So a write fails if the brokers refuse one. */
+/**
+ * Explains why the brokers refuse a table's *fence*, by which a server keeps other servers from writing the table at
+ * the same time. Without a fence, servers could overwrite each other's changes, so the write fails with the remedy.
+ */
 
 import { KafkaError } from "@samsa/client";
 import { conditionError } from "../../common/parser/sql-state.ts";
@@ -7,7 +10,7 @@ export function isPermanentRefusal(error: unknown): boolean {
   return KafkaError.is(error) && /AUTHORIZATION_FAILED$|^UNSUPPORTED|^INVALID_REQUEST$/.test(error.code);
 }
 
-/** Adds the remedy to a refusal, and returns any other error as it is. `idPrefix` is that of the transactional ids. */
+/** Adds the remedy to a refusal, and returns any other error as it is. `idPrefix` begins the transactional ids. */
 export function explainFenceRefusal(cause: unknown, topic: string, idPrefix: string): unknown {
   if (!KafkaError.is(cause) || !isPermanentRefusal(cause)) return cause;
   const purpose = "To keep other servers from overwriting its changes";

@@ -1,4 +1,7 @@
-/** INSERT INTO … VALUES: the record for the topic of a stream or table. */
+/**
+ * Turns the values of an inserted or updated row into the record for the topic of its stream or table: evaluates INSERT
+ * INTO … VALUES, adds defaults, checks NOT NULL, and encodes the key and the value in the source's formats.
+ */
 
 import { messageOf } from "@samsa/env";
 import { decodeTextToBytes } from "@samsa/values";
@@ -42,7 +45,7 @@ export interface RecordToInsert {
   readonly value: Uint8Array | null;
   /** Undefined for the current time. */
   readonly timestamp: number | undefined;
-  /** The values that the columns or the formats do not keep. */
+  /** Warnings about values that the columns or the formats cannot keep exactly. */
   readonly losses: readonly string[];
 }
 
@@ -210,7 +213,7 @@ export function columnValuesToRecord(
   const { fieldNames, isWrapped } = source.valueFormat;
   const omitsMissing = fieldNames !== undefined && fieldNames.length > 0 && isWrapped !== false;
   const hasValue = values.some(({ name }) => given.has(name));
-  // A record without such a field has the default with which its column was added.
+  // A reader fills a missing field with the default with which its column was added, so such a field is never left out.
   const isNeeded = (column: SourceColumn): boolean =>
     source.missingFields !== undefined && fieldNamesOf(column).some((name) => source.missingFields?.has(name));
   const omitted = values.map((column) => omitsMissing && hasValue && !given.has(column.name) && !isNeeded(column));

@@ -1,6 +1,8 @@
 /**
  * Interleaves the serial numbers of servers that write one table at once, as MySQL's `auto_increment_offset` does.
  * After a conflict, a server takes only the numbers of a random slot. Numbers still ascend, but with gaps.
+ *
+ * For example, for single rows after the number 20, the slot 2 takes 26, 34 and 42, and the slot 5 takes 21, 29 and 37.
  */
 
 import type { World } from "@samsa/env";

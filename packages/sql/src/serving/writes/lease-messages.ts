@@ -1,17 +1,19 @@
 /**
- * The messages by which a transaction locks and commits at the owner, the one server that writes all tables. A request
- * is a SELECT with a property, so it has the user's login. The response has an empty row for each second of waiting,
- * and then the reply.
+ * The messages by which a transaction locks and commits at the *owner* of the writes: the one server that writes all
+ * tables, whichever server has their copies. A request is a SELECT with the JSON of a `LeaseRequest` in a property, so
+ * it has the user's login. The response has an empty row for each second of waiting, and then the JSON of a
+ * `LeaseReply`.
  *
- * A lease is what the owner keeps for one transaction: its row locks, and the records that it has added. Most
- * operations are the methods of `WriteLease`. `reserve` takes serial numbers, and `add` sends records before `commit`.
+ * A *lease* is what the owner keeps for one transaction: its row locks, and the records that it has added. Most
+ * operations are the methods of `WriteLease`. `begin` precedes a statement that writes a table, and `guard` one that
+ * reads a table for a constraint. `reserve` takes serial numbers, and `add` sends records before `commit`.
  */
 
 import { isPlainObject } from "@samsa/values";
 
 export const leaseRequestProperty = "request.samsa.write";
 
-/** The name of the stream or table, the key and the value in Base64, the timestamp, a kept partition, and the headers. */
+/** The key and all values are in Base64. `partition` is set if the row is not where its key's hash points. */
 export type EncodedRecord = readonly [
   source: string,
   key: string | null,
@@ -49,7 +51,7 @@ export type LeaseRequest = LeaseOperation & {
   readonly server: string;
   readonly lease: string;
   readonly isFirst: boolean;
-  /** The number of the last statement that the sender has replayed. */
+  /** The number of the last change of the catalogue that the sender has replayed. */
   readonly after: number;
 };
 
@@ -57,12 +59,12 @@ export type LeaseResult = string | boolean | undefined;
 
 /** With `changed` and `unavailable`, the request has had no effect. */
 export type LeaseReply =
-  /** `after` is the owner's last statement. */
+  /** `after` is the number of the last change of the catalogue that the owner has replayed. */
   | { readonly status: "done"; readonly result: LeaseResult; readonly lockCount: number; readonly after: number }
   | { readonly status: "failed"; readonly message: string; readonly condition: string | undefined }
   | { readonly status: "changed" | "unavailable" };
 
-/** An owner ends a lease without requests, because its server may be dead. */
+/** The owner ends a lease after this time without a request, because the sender may be dead. */
 export const leaseTimeoutMs = 8000;
 
 type Check = (value: unknown) => boolean;

@@ -1,7 +1,10 @@
 /**
- * Finds the records that would bring a deleted row back. Compaction removes only those with the partition and the key's
- * bytes of a tombstone, and later the tombstone itself. A row has other records after partitions were added, or if a
- * producer has another partitioner, spelling or schema of keys. So each of them needs a tombstone of its own.
+ * Finds the records that would bring a deleted row back. Compaction removes only the records that have a tombstone's
+ * partition and key bytes, and later the tombstone itself. A row can have further records if partitions were added, or
+ * if a producer has another partitioner, spelling or schema of keys. Each of these needs a tombstone of its own.
+ *
+ * For example, a row has records in partitions 0 and 3. With a tombstone only in partition 3, the record in partition 0
+ * would be the row again once compaction has removed the tombstone.
  */
 
 import { createKeyReader } from "../../engine/records/key-writer.ts";
@@ -24,11 +27,11 @@ export interface LiveRecord {
   readonly partition: number;
 }
 
-/** By the ids of the keys. */
+/** The live records by the id of their key, which is the same for all spellings. */
 type LiveRecords = Map<string, LiveRecord[]>;
 type KeyIdentifier = ReturnType<typeof keyIdentifier>;
 
-/** Returns the committed ones of each key. `cached` is the table as the statement has read it. */
+/** Returns the committed live records of each key. `cached` is the table as the statement has read it. */
 export async function findLiveRecords(
   source: DataSource,
   keys: readonly Uint8Array[],
@@ -94,7 +97,7 @@ function findInCopy(
   );
 }
 
-/** It ignores the keys that `found` lacks. */
+/** Updates `found` with later records. Keys that `found` lacks are ignored. */
 async function applyRecords(
   found: LiveRecords,
   batches: AsyncIterable<readonly StoredRecord[]>,
@@ -116,7 +119,7 @@ function decodingIdentifier(source: DataSource): KeyIdentifier {
     try {
       return read(key).map(sortKey).join("");
     } catch {
-      // It is no key of a row.
+      // A key that cannot be decoded belongs to no row.
       return "";
     }
   };

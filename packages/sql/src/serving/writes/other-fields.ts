@@ -1,7 +1,8 @@
 /**
- * A table over a topic of other producers need not declare all fields, and the topic's other readers need them. So an
- * UPDATE changes only the assigned fields of the row's record, and keeps its headers. It also keeps the spelling of
- * the key, by which compaction finds the former record.
+ * A table over a topic that other producers write need not declare all fields, but the topic's other readers need them.
+ * So an UPDATE reads the row's old record, changes only the assigned fields, and keeps the headers. For example, `SET a
+ * = 2` turns `{"a":1,"x":5}` into `{"a":2,"x":5}`, although the table has no column `x`. The key keeps its exact bytes
+ * too, because compaction finds the old record by them.
  */
 
 import { isPlainObject, parseExactJson, printJson, typesHeaderName } from "@samsa/values";
@@ -68,14 +69,14 @@ export async function withOtherFields(
   return merged;
 }
 
-/** They are copied, because a buffer would keep its whole response alive. */
+/** The headers are copied, because a slice would keep the whole fetch response in memory. */
 function keptHeadersOf({ headers }: StoredRecord): StoredRecord["headers"] {
   const kept = withoutDescribingHeaders(headers?.headers ?? []);
   if (kept.length === 0) return undefined;
   return { headers: kept.map(({ key, value }) => ({ key, value: value && Buffer.from(value) })) };
 }
 
-/** A record with a schema is encoded as a whole. */
+/** Throws if the schema has a field that the table lacks, because a record with a schema is encoded as a whole. */
 async function requireAllFields(source: DataSource): Promise<void> {
   const { name, valueFormat } = source;
   const { schemas } = valueFormat;
@@ -91,7 +92,9 @@ async function requireAllFields(source: DataSource): Promise<void> {
     );
 }
 
-/** Also yields other records. Those of the transaction have the partition -1. */
+/**
+ * Yields the records at these positions, and some between them. The transaction's own records have the partition -1.
+ */
 export async function* readAtPositions(
   { topic }: DataSource,
   all: readonly Pick<ReplacedRecord, "partition" | "offset">[],
@@ -118,7 +121,7 @@ function rangesOf(sorted: readonly number[]): { readonly start: number; end: num
   return ranges;
 }
 
-/** A stored row outlives a record that has expired. Any other missing record has been replaced and compacted. */
+/** Throws unless the missing records have expired, which a stored row survives. Others were replaced and compacted. */
 async function requireExpired(
   missing: readonly ReplacedRecord[],
   source: DataSource,
@@ -159,7 +162,7 @@ function fieldIn(members: Members, column: string): string | undefined {
 
 const utf8 = new TextDecoder();
 
-/** Numbers keep their digits. */
+/** Parses a JSON object without rounding its numbers. */
 function parseMembers(bytes: Uint8Array | null): Members | undefined {
   const parsed = bytes && parseExactJson(utf8.decode(bytes), "text");
   return isPlainObject(parsed) ? { ...parsed } : undefined;

@@ -1,7 +1,8 @@
 /**
- * Verifies that the endpoint to which writes are forwarded is a server, because they have the user's password.
- * Operators can write the status topic that names it. So the server also creates a transactional id with its endpoint,
- * which only servers may do.
+ * Verifies that the owner of the writes (the server to which other servers forward their locks and commits) is really a
+ * server of this service, because forwarded requests have the user's password. The status topic names the owner's
+ * endpoint, but operators can write that topic too. So the owner also creates a transactional id with its endpoint in
+ * the name, which only servers may do.
  */
 
 import type { Kafka } from "@samsa/client";
@@ -16,7 +17,7 @@ const renewAfterMs = 300_000;
 export class OwnerRegistry {
   readonly #kafka: Kafka;
   readonly #idPrefix: string;
-  /** Endpoints. */
+  /** The endpoints whose transactional ids were found. */
   readonly #verified = new Set<string>();
   #registeredMs = Number.NEGATIVE_INFINITY;
 
@@ -25,7 +26,7 @@ export class OwnerRegistry {
     this.#idPrefix = `${idPrefix}owner-`;
   }
 
-  /** It is renewed, because transactional ids expire. If it fails, the other servers take over the writes. */
+  /** Registers again after a while, because transactional ids expire. After a failure, other servers take over. */
   register(endpoint: string): void {
     const nowMs = this.#kafka.cluster.world.clock.monotonicMs();
     if (nowMs - this.#registeredMs < renewAfterMs) return;

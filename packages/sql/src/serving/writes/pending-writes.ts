@@ -1,4 +1,10 @@
-/** The records of an open transaction. They stay in memory or on disk until its commit, so a rollback writes nothing. */
+/**
+ * The writes of an open transaction, which reach Kafka only at its commit, so a rollback writes nothing. Ordinary
+ * records stay in memory. A *load* (a large COPY, or the tombstones of a truncation) has a spool, which can be on disk.
+ * A savepoint is a `WriteMark`: the numbers of records, loads and locks at that time.
+ *
+ * The transaction's locks are kept in a *lease* at the *owner*, the one server that writes all tables.
+ */
 
 import assert from "node:assert";
 import { conditionError } from "../../common/parser/sql-state.ts";
@@ -12,8 +18,9 @@ import { headerBytesOf, type TableRecord } from "./table-records.ts";
 import type { WriteLease } from "./write-lease.ts";
 
 /**
- * What a record depends on, for a change of the owner: nothing, its row as of these end offsets, or a serial number that
- * is not checked as a key, and that another owner can have given out too.
+ * What must be checked for a record if the owner changes, and the locks are lost. Offsets are the table's ends when the
+ * row was read, and the row must have no later record. `serial` marks a serial number that is not checked as a key, and
+ * that another owner can have given out too.
  */
 export type WriteBasis = "none" | readonly number[] | "serial";
 
@@ -21,14 +28,16 @@ export interface PendingRecord extends TableRecord, StoredRecord {
   /** Names its row among those of all tables; undefined in a stream. */
   readonly row: string | undefined;
   readonly basis: WriteBasis;
-  /** The last record of a statement in a table has the claims of all, so a rollback removes them too. */
+  /**
+   * What the statement's constraints need of other rows. They are on its last record, so a rollback removes them too.
+   */
   claims?: readonly Claim[];
 }
 
 type LoadedBatches = AsyncIterable<
   readonly (Pick<TableRecord, "key" | "value"> & { readonly timestamp: number | undefined; readonly line: number })[]
 >;
-/** By the names of the rows that are not where the hash of their key points. */
+/** The partitions of the rows that are not where the hash of their key points, by the rows' names. */
 export type KeptPartitions = Pick<ReadonlyMap<string, number>, "get" | "size">;
 type KeyIds = ReadonlyMap<string, unknown>;
 type OwnBatches = AsyncGenerator<readonly (TableRecord & StoredRecord)[]>;
@@ -45,10 +54,10 @@ export interface PendingLoad {
   };
   /** The end offsets of the table when its keys were checked or its serial numbers taken. Undefined if it has neither. */
   readonly ends: readonly number[] | undefined;
-  /** By the names of the serial columns. */
+  /** The highest loaded value of each serial column, by the column's name. */
   readonly highest: ReadonlyMap<string, bigint>;
   readonly keptPartitions?: KeptPartitions;
-  /** Set if it deletes all earlier rows. The `line` of each tombstone is then the partition of its row, or -1. */
+  /** Set if the load deletes all earlier rows. The `line` of each tombstone is then the partition of its row, or -1. */
   readonly truncation?: "continue identity" | "restart identity";
   readonly timestamp: number;
 }
@@ -67,7 +76,7 @@ export const keyIdOfRow = (row: string): string => row.slice(row.indexOf(" ") + 
 export const pendingBytesOf = ({ key, value, headers }: TableRecord): number =>
   8 * entryBytes + 3 * (key?.length ?? 0) + (value?.length ?? 0) + headerBytesOf(headers);
 
-/** Each can have an open file. */
+/** The most loads of a transaction. Each load can have an open file. */
 const loadsMax = 1000;
 
 async function* recordsOfLoad(
@@ -82,12 +91,12 @@ async function* recordsOfLoad(
 }
 
 export class PendingWrites {
-  /** The `offset` of each is its position here. */
+  /** The `offset` of each record is its position in this list. */
   readonly records: PendingRecord[] = [];
   readonly loads: PositionedLoad[] = [];
-  /** By the names of the rows. It lacks those that a later load has truncated. */
+  /** The latest record of each row, by the row's name. It lacks the rows that a later load has truncated. */
   readonly latest: Map<string, PendingRecord> = new Map();
-  /** By their topics. */
+  /** The written streams and tables, by their topics. */
   readonly sources: Map<string, DataSource> = new Map();
   /** Opened by the first statement that needs an owner. */
   lease: WriteLease | undefined;
@@ -113,7 +122,7 @@ export class PendingWrites {
     return this.records.flatMap(({ claims = [] }) => claims);
   }
 
-  /** They are those of the records that were just added. */
+  /** Attaches the claims of the records that were just added. */
   addClaims(claims: readonly Claim[]): void {
     (this.records.at(-1) ?? assert.fail("a claim has a record")).claims = claims;
   }
@@ -132,7 +141,7 @@ export class PendingWrites {
     return this.#recordsAfter(topic, undefined, undefined);
   }
 
-  /** Those after its last truncation. `ids` selects among the loads' keys. */
+  /** The records and loads of a topic after its last truncation. `ids` selects among the loads' keys. */
   recordsOf(topic: string, ids?: KeyIds): OwnBatches {
     return this.#recordsAfter(topic, this.truncationOf(topic), ids);
   }

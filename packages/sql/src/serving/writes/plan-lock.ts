@@ -1,4 +1,7 @@
-/** SELECT … FOR UPDATE finds the keys of its rows. They are locked like those of a write, but get no record. */
+/**
+ * Plans SELECT … FOR UPDATE as a write. The query also selects the table's key columns, and each result row yields a
+ * record with only that key. The caller locks the rows of these records, as for an UPDATE, but writes nothing.
+ */
 
 import { mapIncrementally } from "../../common/parser/incremental-work.ts";
 import type { QueryItem } from "../../common/parser/query-tree.ts";
@@ -17,7 +20,7 @@ export function planLock({ query }: LockAction, { statement, source, keys, selec
   // FROM can give the columns other names, in the order of `*`.
   const renamed = (from?.type === "named" && from.alias?.columns) || [];
   const visible = source.columns.filter(({ name }) => !isGeneratedKey(source, name));
-  // They come last and have names of their own, so that ORDER BY keeps its meaning.
+  // The key columns come last and have names of their own, so that ORDER BY keeps its meaning.
   const keyItems = keys.map(
     (key): QueryItem => ({
       type: "value",

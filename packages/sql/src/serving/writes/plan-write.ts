@@ -1,4 +1,8 @@
-/** INSERT, UPDATE and DELETE: the records that a statement writes, and the rows that it returns. */
+/**
+ * The entry to planning INSERT, UPDATE, DELETE, TRUNCATE and SELECT … FOR UPDATE. A plan computes the records that its
+ * statement writes, and the rows of RETURNING. It does no I/O: `run` is a generator that yields requests for the rows
+ * that it needs. The caller answers these requests, locks the rows and commits the records.
+ */
 
 import { type IncrementalWork, mapIncrementally, wrapWork } from "../../common/parser/incremental-work.ts";
 import { withoutSchema } from "../../common/parser/qualified-names.ts";
@@ -29,13 +33,13 @@ import { type WriteTarget, type WriteWork, type WrittenRow, withoutSubquery } fr
 
 export interface PlannedWrite {
   readonly source: DataSource;
-  /** Those of RETURNING. */
+  /** The columns of RETURNING. */
   readonly columns: readonly Omit<ReturnedColumn, "evaluate">[] | undefined;
   /** Throws if any row is invalid, so that none is written. The rows have the values of `columns`. */
   readonly run: () => WriteWork<WrittenRow[]>;
   /** Set for SELECT … FOR UPDATE. Its records only name the rows, and are not written. */
   readonly isLock?: true;
-  /** For the further tables of a TRUNCATE: the named ones, and then those of CASCADE. */
+  /** The plans for the further tables of a TRUNCATE: first the named tables, and then those that CASCADE adds. */
   readonly others?: readonly PlannedWrite[];
 }
 
@@ -45,7 +49,7 @@ interface ReturnedColumn {
   readonly evaluate: (row: Row) => SqlValue;
 }
 
-/** Chooses the reading of `INSERT INTO name SELECT`. Returns any other statement as it is. */
+/** Makes `INSERT INTO name SELECT` a one-off write if its target is a table. Returns other statements as they are. */
 export function resolveInsert(statement: Statement, catalogue: Catalogue): Statement {
   const isOneOff = statement.type === "insert select" && tryFindSource(statement.into, catalogue)?.kind === "TABLE";
   return (isOneOff && statement.asWrite) || statement;

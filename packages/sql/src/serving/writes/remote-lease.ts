@@ -1,8 +1,9 @@
 /**
- * Forwards a transaction's locks, serial numbers and commit to the server that owns the writes. Its statements still
- * run here. That server keeps the locks as a lease, which expires unless this one renews it.
+ * Forwards a transaction's locks, serial numbers and commit to the *owner* of the writes, the one server that keeps all
+ * locks. The transaction's statements still run here. The owner keeps the locks as a *lease*, which expires unless this
+ * server renews it.
  *
- * Invariant: after a request without a reply, the lease sends no other, because that one could still arrive.
+ * Invariant: after a request without a reply, the lease sends no further request, because the first could still arrive.
  */
 
 import { Deadline } from "@samsa/client/internals";
@@ -26,7 +27,7 @@ import { OwnerChanged } from "./retry-write.ts";
 import { headerBytesOf, type TableRecord } from "./table-records.ts";
 import type { LeaseWait, SerialRequest, WriteLease } from "./write-lease.ts";
 
-/** The value of the entry in the status topic. */
+/** The owner, as its entry in the status topic names it. */
 export interface WriteOwner {
   readonly id: string;
   readonly endpoint: string;
@@ -61,7 +62,7 @@ export class RemoteLease implements WriteLease {
     this.#id = options.world.random.bytes(16).toString("hex");
   }
 
-  /** Also true if this server has been too slow to renew it. */
+  /** Also true if this server has been too slow to renew the lease. */
   get hasEnded(): boolean {
     return this.#state === "ended" || this.#options.world.clock.monotonicMs() > this.#expiresMs;
   }
@@ -78,7 +79,7 @@ export class RemoteLease implements WriteLease {
     const { column, count, above, isAboveRows, isRetiring } = request;
     const fields = {
       source: name,
-      // The owner can have another name for it.
+      // The column is sent as its field in the records, because the owner can know the column by another name.
       column: fieldNameOf(columns.find((each) => each.name === column) ?? { name: column }),
       count,
       above: String(above),
@@ -206,7 +207,9 @@ function encodeRecord({ source, key, value, timestamp, headers, keptPartition }:
   return keptPartition === undefined ? fields : [...fields, keptPartition];
 }
 
-/** Returns at least one chunk. A large item is followed by an empty one, so that its refusal is not that of a commit. */
+/**
+ * Returns at least one chunk. An empty chunk follows a large last item, so a refusal of that item is no failed commit.
+ */
 function chunksOf<Item>(items: readonly Item[], sizeOf: (item: Item) => number): Item[][] {
   const chunks: Item[][] = [[]];
   let size = 0;

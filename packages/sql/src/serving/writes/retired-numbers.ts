@@ -1,7 +1,8 @@
 /**
- * A serial column continues above the numbers of its rows, which forget those of deleted rows. So before a statement
- * removes a number, the owner stores an upper bound of it in the status topic. An INSERT then stores nothing, and a
- * restart leaves no gap.
+ * Keeps a serial column from reusing the numbers of deleted rows. The column continues above the highest number in its
+ * rows, so after the row 9 is deleted, the next row would get 9 again. So before a statement removes a number, the
+ * server that owns the writes *retires* it: it stores an upper bound in the status topic. An INSERT need not store
+ * anything, and a restart of the server leaves no gap.
  */
 
 import type { Kafka } from "@samsa/client";
@@ -15,7 +16,9 @@ import type { TableFence } from "./table-fences.ts";
 import { counterOf } from "./table-records.ts";
 
 interface Entry {
-  /** That of its `SerialCounter`, so that a restart or a new table ends it. */
+  /**
+   * The `since` of the column's counter. It changes if the counter restarts or the table is new, which voids the entry.
+   */
   readonly since: number;
   readonly number: string;
 }
@@ -23,7 +26,10 @@ interface Entry {
 export class RetiredNumbers {
   readonly #kafka: Kafka;
   readonly #status: StatusTopic;
-  /** The fences since which the topic has been read to its end, so that it has the entries of former owners. */
+  /**
+   * The fences (a server's holds on a table) under which the status topic was read to its end. The entries of the
+   * servers that held the table before are then known.
+   */
   readonly #followed = new WeakSet<object>();
 
   constructor(kafka: Kafka, status: StatusTopic) {
@@ -31,7 +37,7 @@ export class RetiredNumbers {
     this.#status = status;
   }
 
-  /** No deleted row had a higher number. */
+  /** Returns a number that no deleted row has exceeded. */
   async highest(
     source: DataSource,
     column: string,
@@ -54,7 +60,7 @@ export class RetiredNumbers {
 
   /** Raises the bound. It counts at once, and is durable after `stored`. */
   raise(source: DataSource, column: string, number: bigint): void {
-    // Another statement can have raised it further since the caller has asked.
+    // Another statement can have raised the bound further since the caller has read it.
     if (number <= this.#boundOf(source, column)) return;
     const { field, since } = counterOf(source, column);
     const entry: Entry = { since, number: String(number) };

@@ -1,30 +1,33 @@
-/** The one loop that runs a write again, and the errors that ask for it. After each of them, nothing was written. */
+/**
+ * The one loop that runs a write again, and the two errors that ask for that. After either error, nothing was written.
+ * The *owner* is the server that keeps the transaction's locks, and its *lease* is the transaction's hold on them.
+ */
 
 import { Deadline } from "@samsa/client/internals";
 import type { World } from "@samsa/env";
 import { conditionError } from "../../common/parser/sql-state.ts";
 
-/** The lease is no longer valid, because another server has taken over or has written one of its rows. */
+/** The lease is no longer valid, because another server has taken over or has written one of the locked rows. */
 export class OwnerChanged extends Error {
   override readonly name = "OwnerChanged";
 }
 
 /**
- * A row, a serial number or the table's columns have changed since the statement read them. It keeps its locks, so each
- * such retry is nearer to its end, and needs no limit.
+ * A row, a serial number or the table's columns have changed since the statement read them. The statement keeps its
+ * locks, so each such retry is nearer to its end, and the retries need no limit.
  */
 export class ReadOutdated extends Error {
   override readonly name = "ReadOutdated";
 }
 
-/** A large load can use up the whole timeout with one attempt. */
+/** The attempts that are made even after the timeout. A large COPY can use up the whole timeout with one attempt. */
 const attemptsMin = 5;
 const backoffMs = { first: 4, max: 250 };
 
 export const takeoversError = (): Error =>
   conditionError("serialization_failure", "Other servers keep taking over the writes. Try again.");
 
-/** `attempt` gets the error of the previous one. The timeout begins with the first change of the owner. */
+/** `attempt` gets the error of the previous attempt. The timeout begins with the first change of the owner. */
 export async function retryWrite<Result>(
   { clock, random }: World,
   timeoutMs: number,

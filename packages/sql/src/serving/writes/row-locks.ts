@@ -1,12 +1,19 @@
 /**
- * The owner's locks on the rows that open transactions have written.
+ * The locks on the rows that open transactions have written. They are in the memory of the one server that owns the
+ * writes. In this file an `owner` is a `LockOwner`: a transaction that holds or awaits locks.
  *
- * A statement computes its rows first, and then locks them. If another transaction has released one of them since the
- * statement began, it may have read an old version. It then runs again, and keeps its locks.
+ * A statement computes its rows first, and then locks them. If another transaction has released one of these rows since
+ * the statement began, the statement may have read an old version. It then runs again, and keeps its locks.
  *
- * The values of constraints are locked like rows. Several transactions can share such a lock.
+ * A lock is a text, which the code calls `row` whatever it locks:
  *
- * A large load locks its whole table. It waits for the transactions that have rows of it, and further ones wait for it.
+ *     orders KEY          a row of the topic `orders`
+ *     orders value V      a value of a constraint
+ *     orders value V∩     the same value, shared among several transactions
+ *     orders ∀            the whole table, for a large COPY or a truncation
+ *     ∀ KEY               an advisory lock
+ *
+ * The lock of a table waits for the transactions that have rows of the table, and further transactions wait for it.
  */
 
 import assert from "node:assert";
@@ -19,7 +26,7 @@ const sharedMark = "∩";
 
 export class RowLocks {
   readonly #owners = new Map<string, LockOwner>();
-  /** By the names from `sharedLockOf`. */
+  /** The holders of each shared lock, by the names from `sharedLockOf`. */
   readonly #sharers = new Map<string, Set<LockOwner>>();
   /** For each running statement, the rows that were released since it began. */
   readonly #watchers = new Map<LockOwner, Set<string>>();
@@ -83,7 +90,9 @@ export class RowLocks {
     return [...(holder ? [holder] : []), ...(sharers ?? [])].filter((each) => each !== owner);
   }
 
-  /** A transaction that has rows of the table continues, because the load waits for it. */
+  /**
+   * Whether another transaction's lock on the table blocks this one. Not if it has rows there, which that lock awaits.
+   */
   #isKeptOut(table: string, owner: LockOwner): boolean {
     if ((this.#owners.get(table) ?? owner) === owner) return false;
     const topic = topicOfRow(table);
@@ -129,7 +138,7 @@ export class RowLocks {
 export class LockOwner {
   readonly rows: string[] = [];
   awaited: string | undefined;
-  /** Resolves when it next releases locks. */
+  /** Resolves when the transaction next releases locks. */
   release: PromiseWithResolvers<void> = Promise.withResolvers();
 }
 
@@ -143,10 +152,10 @@ export const tableLockOf = (topic: string): string => `${topic} ∀`;
 /** `value` is in Latin-1, so it can be sorted with rows. A row that happens to have the same name only costs a wait. */
 export const valueLockOf = (topic: string, value: string): string => `${topic} value ${value}`;
 
-/** No topic has this name. */
+/** Stands for the topic in the names of advisory locks. No real topic has this name. */
 export const advisoryTopic = "∀";
 
 export const advisoryLockOf = (key: string): string => `${advisoryTopic} ${key}`;
 
-/** It excludes only the lock itself. */
+/** The shared form of a lock. It conflicts with the exclusive form, but not with other sharers. */
 export const sharedLockOf = (lock: string): string => lock + sharedMark;

@@ -1,4 +1,15 @@
-/** The next numbers of a serial column: above those of the table's rows, of its deleted rows and of the transaction's loads. */
+/**
+ * Gives a statement the next numbers of a serial or identity column. No sequence is stored. Instead, new numbers begin
+ * above every number that may be in use:
+ *
+ *     in the table's rows         read here from the table's copy, or else by the lease from the topic
+ *     in the transaction's loads  its uncommitted large COPY statements
+ *     in deleted rows             stored by `retireNumbers`, and added by the lease
+ *     in open transactions        remembered by the server that keeps the lease
+ *
+ * The *lease* is the transaction's connection to the one server that gives out locks and numbers. For example, if the
+ * rows have 1 to 7 and the rows 8 and 9 were deleted, an INSERT of two rows gets 10 and 11.
+ */
 
 import type { DataSource } from "../../language/sources/source.ts";
 import { type CurrentRowsOptions, hasCurrentCopy } from "./current-copy.ts";
@@ -6,7 +17,10 @@ import { readHighestNumber } from "./stored-rows.ts";
 import { highestNumber } from "./table-records.ts";
 import type { LeaseWait, SerialRequest, WriteLease } from "./write-lease.ts";
 
-/** Returns the first of the numbers. */
+/**
+ * Reserves `request.count` consecutive numbers, and returns the first. Rows from before the transaction's own TRUNCATE
+ * … RESTART IDENTITY are not read.
+ */
 export async function reserveNumbers(
   source: DataSource,
   request: SerialRequest,
@@ -23,7 +37,10 @@ export async function reserveNumbers(
   return lease.reserve(source, { ...request, above, isAboveRows: highest !== undefined }, wait);
 }
 
-/** Resolves when no later row can get a number up to `highest`, also after a restart. */
+/**
+ * Called before rows lose their numbers. Resolves when no later row can get a number up to `highest`, even after a
+ * restart of the server.
+ */
 export async function retireNumbers(
   source: DataSource,
   { column, highest }: { readonly column: string; readonly highest: bigint },

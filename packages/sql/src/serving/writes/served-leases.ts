@@ -1,4 +1,9 @@
-/** Executes the locks and commits that other servers forward to this one, as the owner of the writes. */
+/**
+ * Executes the locks and commits that other servers forward to this server while it is the *owner* of the writes, the
+ * one server that keeps all locks. For each remote transaction it keeps a *lease*: the transaction's locks and the
+ * records sent so far. A lease ends with its commit, or expires without requests. Each request has the user's login,
+ * and is checked against that user's permissions.
+ */
 
 import type { Kafka } from "@samsa/client";
 import { Deadline, reachesAnyBroker } from "@samsa/client/internals";
@@ -41,9 +46,9 @@ export interface LeaseContext extends WriteCredentials {
 
 interface ServedLease {
   readonly lease: LocalLease;
-  /** The topics of `begin`, which the user may write. */
+  /** The topics that a `begin` request has named, which the user may write. */
   readonly topics: Set<string>;
-  /** Those of `guard`, which the user may read and lock. */
+  /** The topics that a `guard` request has named for a constraint, which the user may read and lock. */
   readonly guarded: Set<string>;
   readonly records: TableRecord[];
   readonly memory: MemoryAccount;
@@ -61,7 +66,7 @@ export class ServedLeases {
   readonly #kafka: Kafka;
   readonly #clock: Clock;
   #probe: Promise<boolean> | undefined;
-  /** By the principal and the id. */
+  /** The leases, by the user's principal and the lease's id. */
   readonly #leases = new Map<string, ServedLease>();
 
   constructor(serverId: string, owner: OwnerState, kafka: Kafka) {

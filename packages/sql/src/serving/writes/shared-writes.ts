@@ -1,8 +1,9 @@
 /**
- * Optimistic concurrency control for the tables that several servers write without a common owner.
+ * Optimistic concurrency control for the tables that several servers write at once, each with its own locks.
  *
- * A commit appends its records in a transaction, and then reads the log from where its statements began, including open
- * transactions. All records of a row are in one partition, so of two commits to a row the later one finds the other.
+ * A commit appends its records in a Kafka transaction. It then reads the log from where its statements began, including
+ * open transactions, and is aborted if it finds another record of one of its rows. All records of a row are in one
+ * partition, so of two concurrent commits to a row, the later commit finds the earlier.
  */
 
 import assert from "node:assert";
@@ -17,9 +18,9 @@ type Offsets = readonly number[];
 
 /** The offsets from which a transaction may not know the records of its rows. */
 export class ReadOffsets {
-  /** By topic, the high watermarks before its latest statement. */
+  /** By topic, the high watermarks before the transaction's latest statement. */
   readonly #ofTopics = new Map<string, Offsets>();
-  /** By row, those before the statement that has locked it. */
+  /** By row, the high watermarks before the statement that has locked the row. */
   readonly #ofRows = new Map<string, Offsets>();
 
   begin(topic: string, offsets: Offsets): void {
@@ -45,7 +46,10 @@ export class ReadOffsets {
   }
 }
 
-/** Whether another transaction has a record of one of these rows of one table. It can still be aborted. `ends` follow the records. */
+/**
+ * Whether another transaction, which may still be aborted, has a record of one of these rows. `records` are the
+ * commit's records in one table, and `ends` are the offsets after them.
+ */
 export async function hasConcurrentWrite(
   records: readonly TableRecord[],
   { read, ends }: { readonly read: ReadOffsets; readonly ends: TopicEnds },

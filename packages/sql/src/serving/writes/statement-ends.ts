@@ -1,4 +1,7 @@
-/** Chooses the offsets up to which a statement reads its stored tables, so that it sees no commit in part. */
+/**
+ * Chooses the offsets up to which a statement reads its stored tables, so that it sees each commit wholly or not at
+ * all. It samples offsets between whole commits until they reach the high watermarks from the start of the call.
+ */
 
 import { KafkaError } from "@samsa/client";
 import { coversEnds, fetchHighWatermarks, type TopicEnds } from "@samsa/client/internals";
@@ -7,7 +10,7 @@ import type { CurrentRowsOptions } from "./current-copy.ts";
 
 const retryMs = 2;
 
-/** They are after everything that was committed before the call. */
+/** The returned offsets are after everything that was committed before the call. */
 export async function fetchStatementEnds(
   topics: readonly string[],
   { kafka, epochs, deadline }: Pick<CurrentRowsOptions, "kafka" | "epochs" | "deadline">,

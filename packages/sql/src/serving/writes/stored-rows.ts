@@ -1,6 +1,9 @@
 /**
- * Reads a stored table within a transaction, by merging three layers. The transaction's own records hide the topic's
- * newest records, and these hide the rows of the table's copy.
+ * Reads a stored table within a transaction, by merging three layers. The transaction's own (pending) records hide the
+ * *tail*, which is the topic's records that the table's copy has not applied yet. Both hide the rows of the copy.
+ *
+ * A row's key has three forms: its values, its *id* (the record's key bytes as Latin-1 text), and its sort key in the
+ * store.
  */
 
 import { partitionByKey } from "@samsa/client/internals";
@@ -46,27 +49,27 @@ const keysPerRead = 2000;
 const storeKeyOf = (key: Row): string => key.map(sortKey).join("");
 const recordKeyNamesOf = (source: DataSource): string[] => columnsWithRole(source, "key").map(({ name }) => name);
 
-/** The function takes a row, and returns the values of its record's key. */
+/** Returns a function that picks the values of the record's key from a row. */
 export function keyPickerOf(source: DataSource): (row: Row) => Row {
   const names = namesOf(source);
   const keyAt = recordKeyNamesOf(source).map((name) => names.indexOf(name));
   return (row) => keyAt.map((at) => row[at] ?? null);
 }
 
-/** The function takes the values of a record's key, which can have another order than the copy. */
+/** Returns a function from the values of a record's key to the store's key, whose columns can have another order. */
 function storeKeyConverter(source: DataSource): (key: Row) => string {
   const names = recordKeyNamesOf(source);
   const positions = sortedKeyOf(source).map((name) => names.indexOf(name));
   return (key) => storeKeyOf(positions.map((at) => key[at] ?? null));
 }
 
-/** `keys` has the values by their ids. The result is undefined if the rows must come from the topic. */
+/** Looks up rows. `keys` has the keys' values by their ids. Returns undefined if the rows must come from the topic. */
 export function readStoredKeys(
   source: DataSource,
   keys: ReadonlyMap<string, Row>,
   options: CurrentRowsOptions,
 ): Promise<Row[] | undefined> {
-  // One pass without a pause sees all rows of another commit or none.
+  // This loop is synchronous, so it sees all rows of another commit or none.
   const take = ({ records, ends }: TailState) => {
     const [newer, stored]: [StoredRecord[], Row[]] = [[], []];
     for (const [id, key] of keys) {
@@ -86,7 +89,7 @@ export function readStoredKeys(
   });
 }
 
-/** Those of the copy alone. `ids` are those of the records' keys. */
+/** Reads the entries of these keys from the copy alone, without the newer records. */
 export function readEntriesOfIds(
   source: DataSource,
   store: StoreReader,
@@ -108,7 +111,7 @@ async function* entriesOfKeys(
   }
 }
 
-/** For reads by any ranges. Its cost grows with the newer records, but not with the table. */
+/** Opens the merged layers as a store. The cost grows with the newer records, but not with the table. */
 export async function openCurrentStore(source: DataSource, options: CurrentRowsOptions): Promise<OwnStore | undefined> {
   const copy = await openCurrentCopy(source, options, ({ records, ends }) => ({ records: new Map(records), ends }));
   try {
@@ -165,7 +168,7 @@ async function withNewerRows(
   async function* read(request: RangeRequest): AsyncGenerator<readonly StoreEntry[], void, undefined> {
     if (store.indexes.some(({ id, search }) => search && id === request.index)) return yield* store.read(request);
     const sign = request.isBackward ? -1 : 1;
-    /** The next one comes last. */
+    /** The newer entries that are not yielded yet, in reverse order. */
     const waiting = request.isBackward ? newerIn(request) : newerIn(request).reverse();
     for await (const entries of store.read(request)) {
       const last = entries.at(-1)?.[0];
@@ -183,7 +186,10 @@ async function withNewerRows(
   return { indexes: store.indexes, prefetch: store.prefetch, read, unindexedKeys, rowOf: ([, row]) => row };
 }
 
-/** Includes the numbers of deleted rows that this server has seen. Undefined if the rows must come from the topic. */
+/**
+ * Returns the highest value of a serial column, including the numbers of deleted rows that this server has seen.
+ * Returns undefined if the rows must come from the topic.
+ */
 export function readHighestNumber(
   source: DataSource,
   column: string,
@@ -191,7 +197,7 @@ export function readHighestNumber(
 ): Promise<bigint | undefined> {
   const { isReset } = counterOf(source, column);
   const take = ({ highest, counted, records, ends }: TailState) => {
-    // After a restart only the present rows count, but the tail and the copy can still have deleted ones.
+    // After the counter's restart only the present rows count, but the tail and the copy can still have deleted rows.
     if (!isReset || counted.has(column)) return { highest, counted, newer: undefined };
     highest.set(column, 0n);
     return { highest, counted, newer: { records: new Map(records), ends } };
@@ -223,7 +229,7 @@ function entriesOf(
   return withEventLoopYields(entries, kafka.cluster.world.clock);
 }
 
-/** Tombstones have no rows. */
+/** Decodes records to rows, and skips tombstones. Notes the rows that are not where their key's hash points. */
 async function decode(
   source: DataSource,
   records: readonly StoredRecord[],
@@ -246,7 +252,7 @@ async function decode(
   return all;
 }
 
-/** The function takes a row of the copy, and returns it. */
+/** Returns a function that passes a row through, and notes its partition if that is not where its key's hash points. */
 function partitionKeeper(
   source: DataSource,
   partitions: number,
@@ -263,7 +269,7 @@ function partitionKeeper(
   };
 }
 
-/** The function takes the id of a record's key. One that cannot be read hides no row. */
+/** Returns a function from a key's id to the store's key. An id that cannot be decoded gives a key of no row. */
 function storeKeyReader(source: DataSource): (id: string) => string {
   const read = createKeyReader(sourceKeyFormatAndColumns(source));
   const convert = storeKeyConverter(source);

@@ -32,7 +32,7 @@ import {
 import { TableTail, type TailState } from "./table-tail.ts";
 import type { SerialRequest } from "./write-lease.ts";
 
-/** An eighth of the heap. */
+/** The cache's share of the default query memory. That is an eighth of the heap. */
 const cacheShare = 3 / 8;
 /** Far below `delete.retention.ms`, after which a table that is behind would miss deletions. */
 const idleMsMax = 600_000;
@@ -48,7 +48,9 @@ interface Entry {
 
 export class TableCache {
   readonly #tables = new Map<DataSource, Entry>();
-  /** The last reserved numbers, by topic and field. Open transactions have some of them, also after an ALTER TABLE. */
+  /**
+   * The last reserved serial numbers, by topic and field. They outlast an ALTER TABLE, as open transactions use them.
+   */
   readonly #counters = new Map<string, { readonly since: number; readonly last: bigint }>();
   readonly #memory = new QueryMemory(cacheShare * defaultQueryBytesMax());
 
@@ -59,7 +61,7 @@ export class TableCache {
     return table;
   }
 
-  /** See `TableTail.read`. */
+  /** Calls `take` with the records after a step of the table's copy. See `TableTail.read`. */
   async tail<Taken>(
     source: DataSource,
     step: ViewProgress,
@@ -73,7 +75,7 @@ export class TableCache {
     return read;
   }
 
-  /** Returns the ids of the committed keys that have these in lower case, and another spelling. */
+  /** Returns the ids of the committed `citext` keys that are other spellings of the lower-case ids in `folded`. */
   spellings(source: DataSource, folded: Iterable<string>, options: TableReadOptions): Promise<string[]> {
     const entry = this.#entryOf(source, options);
     entry.spellings ??= new KeySpellings(source, this.#memory.openAccount());
@@ -86,14 +88,14 @@ export class TableCache {
     return isReset && (this.#counters.get(`${source.topic} ${field}`)?.since ?? -1) < since;
   }
 
-  /** The last one that this server has given out, or zero. */
+  /** Returns the last serial number that this server has given out, or zero. */
   lastNumber(source: DataSource, column: string): bigint {
     const { field, since } = counterOf(source, column);
     const known = this.#counters.get(`${source.topic} ${field}`);
     return known?.since === since ? known.last : 0n;
   }
 
-  /** Returns the first of the numbers. */
+  /** Reserves consecutive serial numbers, and returns the first. */
   async reserve(source: DataSource, request: SerialRequest, options: TableReadOptions, slot?: number): Promise<bigint> {
     const { column, count, above } = request;
     const { field, since } = counterOf(source, column);
@@ -108,7 +110,7 @@ export class TableCache {
     return first;
   }
 
-  /** Spares the next statement a fetch. */
+  /** Takes a record that this server has just written, which spares the next statement a fetch. */
   async append(source: DataSource, record: StoredRecord): Promise<void> {
     const { table, tail } = this.#tables.get(source) ?? {};
     await Promise.all([table?.append(record), tail?.append(record)]);
@@ -137,7 +139,7 @@ export class TableCache {
 }
 
 export class CachedTable {
-  /** Undefined for a stream, for keys with a schema, and beyond the limit of the memory. */
+  /** The latest record of each key. Undefined for a stream, for keys with a schema, and beyond the memory limit. */
   latest: LatestByKey<PackedRecord> | undefined;
   /**
    * The partitions of the keys whose latest record, also a tombstone, is not where their hash points: partitions were
@@ -146,15 +148,15 @@ export class CachedTable {
   keptPartitions: LatestByKey<number> | undefined;
   /** Whether a record has replaced one with another partition or spelling of its key, which compaction keeps. */
   hasScatteredKeys = false;
-  /** By the names of the serial columns. */
+  /** The highest value of each serial column, by the column's name. */
   readonly highest: Map<string, bigint>;
   readonly #source: DataSource;
   readonly #memory: MemoryAccount;
   readonly #partitionsMemory: MemoryAccount;
   readonly #mutex = new Mutex();
-  /** By partition. */
+  /** The next offset to read in each partition. */
   #nextOffsets: number[] = [];
-  /** It changes if the topic loses records, or is created again. */
+  /** The topic's id and start offsets. They change if the topic loses records or is created again. */
   #origin = "";
   #partitionCount = 1;
 

@@ -1,9 +1,10 @@
 /**
- * A server fences a table before a statement reads it.
+ * Keeps two servers from overwriting each other's writes. Before a writing statement reads a table, its server takes
+ * the table's *fence*: a new producer epoch of a transactional id that belongs to the table.
  *
- * An exclusive fence makes it the only writer: rows, keys and serial numbers that it has read stay valid, and the brokers
- * refuse its records once another server has fenced the table. Servers that keep taking a table from each other share
- * one fence instead, and check each commit (`shared-writes.ts`).
+ * An exclusive fence makes the server the only writer. The rows, keys and serial numbers that it has read stay valid,
+ * and the brokers refuse its records once another server has taken the fence. Servers that keep taking a table from
+ * each other share one fence instead, and check each commit for conflicts (`shared-writes.ts`).
  */
 
 import type { Kafka } from "@samsa/client";
@@ -40,15 +41,18 @@ const backoffMs = { min: 50, max: 250 };
 /** The wait doubles with each unused fence. Otherwise two servers of a slow cluster would interrupt each other for ever. */
 const doublingsMax = 4;
 const contentionMsMax = 10_000;
-/** A table that is taken twice within this time is shared. After as long again, a server tries to have it alone. */
+/**
+ * A table that is taken twice within this time gets a shared fence. After as long again, a server tries to be
+ * exclusive.
+ */
 const sharedMs = 120_000;
-/** A shared table has no takeover that would end the commit of a killed server. */
+/** The delay before a check for a killed server's open commit. In a shared table, no takeover would abort it. */
 const abandonedCheckMs = 3000;
 /** Idle fences are forgotten beyond this number, which is reached if many tables were dropped. */
 const entriesMax = 1000;
 const idleMsMax = 3_600_000;
 
-/** A stream has no keys, serial columns or locks. */
+/** Whether writes need locks and a fence. A stream has no keys, serial columns or locks. */
 export const needsOwner = (source: DataSource): boolean => source.kind === "TABLE" && !isUncommitted(source);
 
 /**
@@ -89,7 +93,7 @@ export class TableFences {
     this.#transactions = new TransactionSupport(kafka, `${idPrefix}table-`);
   }
 
-  /** Takes the table from its owner, unless this server has it as far as it knows. */
+  /** Takes the table's fence from its holder, unless this server believes that it still has the fence. */
   async acquire(source: DataSource, deadline: Deadline, wanted: FenceMode = "any"): Promise<TableFence> {
     await this.#transactions.require(deadline);
     const mode = canBeShared(source) ? wanted : "exclusive";
@@ -112,7 +116,7 @@ export class TableFences {
   async confirm(topic: string, fence: TopicFence, deadline: Deadline): Promise<boolean> {
     const progress = this.#acquiredCount + this.#statements.lastStatement();
     if (fence.isLost || this.#confirmed.get(fence) === progress) return !fence.isLost;
-    // A new holder fences all partitions, so the first one tells.
+    // A new holder fences all partitions, so checking the first partition is enough.
     const isHeld = await fence
       .verify([0], deadline)
       .catch((error: unknown) => Promise.reject(explainFenceRefusal(error, topic, this.#idPrefix)));
@@ -169,7 +173,7 @@ export class TableFences {
     const fence = { topic, transactionalId: `${this.#idPrefix}table-${topic}` };
     const former = entry.fence;
     const isSharingOver = former instanceof SharedFence && !former.isLost;
-    // Brokers before 3.0 cannot describe it, so their tables are never shared.
+    // Brokers before Kafka 3.0 cannot describe a fence, so their tables are never shared.
     const describe = async (): ReturnType<typeof describeFence> =>
       mode === "exclusive" || isSharingOver
         ? undefined

@@ -21,11 +21,13 @@ export interface TableReadOptions {
   readonly kafka: Kafka;
   readonly signal: AbortSignal;
   readonly deadline: Deadline;
-  /** Those of a statement that reads several rows. Otherwise the table is read to its end. */
+  /** The offsets at which a statement that reads several rows stops. Without them the table is read to its end. */
   readonly ownEnds?: TopicEnds | undefined;
 }
 
-/** Returns a function whose results are equal for equal keys, however they were serialized. */
+/**
+ * Returns a function that gives a key's *id*: Latin-1 text that is equal for equal keys, however they were serialized.
+ */
 export function keyIdentifier(source: DataSource): (key: Uint8Array, headers?: readonly RecordHeader[]) => string {
   const normalize = hasIrreproducibleKeyBytes(source) ? undefined : createKeyNormalizer(source);
   return (key, headers = []) =>
@@ -68,7 +70,7 @@ export function counterOf(
   return { field, since: 0, isReset: false, ...counters?.get(field) };
 }
 
-/** Zero for each, by their names. */
+/** Returns zero for each serial column, by the column's name. */
 export function serialColumnsOf({ columns }: DataSource): Map<string, bigint> {
   return new Map(columns.filter((column) => column.default === "identity").map(({ name }) => [name, 0n]));
 }
@@ -87,7 +89,7 @@ export async function raiseNumbers(
       highest.set(name, highestNumber([number, ...rows.map((row) => row[names.indexOf(name)])]));
 }
 
-/** At least zero. */
+/** Returns the greatest value, and at least zero. */
 export function highestNumber(values: readonly (SqlValue | undefined)[]): bigint {
   return values
     .map((value) => BigInt((value ?? 0) as number | bigint))

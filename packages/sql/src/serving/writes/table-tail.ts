@@ -1,4 +1,8 @@
-/** Caches the records of a stored table's topic that its copy has not applied yet, so writes see current rows. */
+/**
+ * Caches the *tail* of a stored table: the records of its topic that the table's copy has not applied yet. A write lays
+ * the tail over a step of the copy, and so sees the current rows without waiting for the copy. The tail also tracks the
+ * highest value of each serial column.
+ */
 
 import { coversEnds, type ViewProgress } from "@samsa/client/internals";
 import { Mutex } from "../../engine/topics/mutex.ts";
@@ -18,11 +22,11 @@ import {
 } from "./table-records.ts";
 
 export interface TailState {
-  /** The latest record of each key, also a tombstone. It changes once the event loop runs. */
+  /** The latest record of each key, which can be a tombstone. The map changes, so read it before any `await`. */
   readonly records: ReadonlyMap<string, StoredRecord>;
-  /** By partition, the offsets from which it has all records. */
+  /** By partition, the offsets from which the tail has all records. */
   readonly starts: readonly number[];
-  /** By partition, the offsets before which it has all records. */
+  /** By partition, the offsets before which the tail has all records. */
   readonly ends: readonly number[];
   /** By the names of the serial columns, the highest values in the records so far. */
   readonly highest: Map<string, bigint>;
@@ -30,7 +34,7 @@ export interface TailState {
   readonly counted: Set<string>;
 }
 
-/** With a copy that is further behind, it is quicker to wait. */
+/** The longest tail. If the copy is further behind, it is quicker to wait for the copy. */
 const tailOffsetsMax = 100_000;
 
 export class TableTail {
@@ -82,7 +86,7 @@ export class TableTail {
     });
   }
 
-  /** Spares the next statement a fetch. */
+  /** Takes a record that this server has just written, which spares the next statement a fetch. */
   append(record: StoredRecord): Promise<void> {
     return this.#mutex.run(async () => {
       if (record.offset === this.#range?.ends[record.partition]) await this.#apply([record]);
@@ -110,7 +114,7 @@ export class TableTail {
   /** Statements can be at different steps, so the start also moves back. */
   #startAt({ topicId, ends: starts }: ViewProgress): { readonly ends: number[] } {
     const range = this.#range;
-    // Skipped records would have to be searched for serial numbers in the copy.
+    // With serial columns a gap is read too. Otherwise the copy would have to be searched for the gap's numbers.
     const gapMax = this.#highest.size > 0 ? tailOffsetsMax : 0;
     const hasGap = range?.topicId !== topicId || offsetsBetween(range.ends, starts) > gapMax;
     if (hasGap || !coversEnds(starts, range.starts)) return this.#restartAt({ topicId, ends: starts });
@@ -142,7 +146,7 @@ export class TableTail {
   }
 }
 
-/** A buffer would keep its whole response alive. */
+/** Copies a record, because its slices would keep the whole fetch response in memory. */
 function copyOf({ key, value, timestamp, headers, partition, offset }: StoredRecord): StoredRecord {
   const own = headers?.headers.map((header) => ({ key: header.key, value: header.value && Buffer.from(header.value) }));
   const bytes = { key: key && Buffer.from(key), value: value && Buffer.from(value) };

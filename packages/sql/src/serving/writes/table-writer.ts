@@ -1,8 +1,9 @@
 /**
- * A server's entry to writes: opens each transaction's lease at the owner, the one server that keeps all locks.
+ * A server's entry to writes. It opens each transaction's *lease* (its locks, serial numbers and commit) at the *owner*
+ * of the writes. That is the one server that keeps all locks, whichever servers have the tables' copies.
  *
- * The status topic names the owner. That is only advice, which keeps all locks in one place: a server that cannot reach
- * the owner names itself. What keeps two servers from writing a table at once is its fence (`table-fences.ts`).
+ * The status topic names the owner. That is only advice: a server that cannot reach the owner names itself. What keeps
+ * two servers from writing a table at once is the table's *fence*, which the brokers enforce (`table-fences.ts`).
  */
 
 import type { Kafka } from "@samsa/client";
@@ -24,7 +25,7 @@ import { LocalLease, type OwnerState, type WriteLease } from "./write-lease.ts";
 interface TableWriterOptions extends CommitListeners, FollowedStatements {
   readonly kafka: Kafka;
   readonly logger: Logger;
-  /** That of the service's topics and transactional ids. */
+  /** The prefix of the service's topics and transactional ids. */
   readonly prefix: string;
   readonly statusTopic: StatusTopic;
   readonly endpoint: string | undefined;
@@ -35,9 +36,9 @@ interface LeaseCredentials extends WriteCredentials {
   readonly forwardQuery: QueryForwarder | undefined;
 }
 
-/** Writes go on without the status topic. */
+/** How long the first write waits for the status topic, before it goes on without. */
 const statusWaitMs = 2000;
-/** Each attempt delays writes by the timeout of a request. */
+/** How long an unreachable owner is avoided. Each attempt to reach it delays writes by the timeout of a request. */
 const retryOwnerAfterMs = 30_000;
 
 export class TableWriter {
@@ -57,7 +58,7 @@ export class TableWriter {
     this.#options = options;
     this.#id = random.bytes(8).toString("hex");
     const commits = new Commits(kafka, idPrefix, this.#id, options, this.tables);
-    // If that fails, the coordinator aborts them after their timeout.
+    // If that fails, the coordinator aborts the abandoned transactions after their timeout.
     const abortAbandoned = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
     const fences = new TableFences(kafka, idPrefix, options, abortAbandoned);
     const retired = new RetiredNumbers(kafka, options.statusTopic);
@@ -79,7 +80,7 @@ export class TableWriter {
     return new LocalLease(this.#state, credentials);
   }
 
-  /** Returns a lease at the owner. `failed` is the transaction's last one, which is closed or used again. */
+  /** Returns a lease at the owner. `failed` is the transaction's previous lease, which is closed or used again. */
   async openLease(credentials: LeaseCredentials, failed?: WriteLease): Promise<WriteLease> {
     const { forwardQuery, user } = credentials;
     const { kafka, endpoint, statusTopic, lastStatement, caughtUp } = this.#options;

@@ -1,6 +1,7 @@
 /**
- * Refuses writes while the cluster cannot have transactions, instead of letting them wait for a fence until they time
- * out. Apache Kafka with fewer than three brokers cannot, unless it is configured for that.
+ * Refuses writes to tables while the cluster cannot have transactions. Such writes need a transaction coordinator, and
+ * would otherwise wait until they time out. Apache Kafka with fewer than three brokers cannot create the topic
+ * `__transaction_state`, unless it is configured for that.
  */
 import type { Kafka } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
@@ -23,7 +24,7 @@ export class TransactionSupport {
     this.#transactionalId = transactionalId;
   }
 
-  /** Resolves if the coordinator is only unavailable. */
+  /** Throws if the brokers cannot create the topic. A coordinator that is only unavailable is no reason to throw. */
   async require(deadline: Deadline): Promise<void> {
     if (this.#state === "available") return;
     if (this.#kafka.cluster.world.clock.monotonicMs() >= this.#nextCheckMs) {

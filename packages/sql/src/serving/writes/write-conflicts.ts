@@ -1,4 +1,8 @@
-/** Validates a transaction whose locks may be lost: it can commit if nobody has written its rows since their read. */
+/**
+ * Validates a transaction whose locks may be lost, because another server has become the *owner* that keeps all locks.
+ * The transaction can still commit if nobody has written its rows since it read them. Each pending record has a `basis`
+ * for this check: the table's end offsets at that read, or `serial` for a number that both owners can have given out.
+ */
 
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { withCondition } from "../../common/parser/sql-state.ts";
@@ -18,7 +22,7 @@ export async function requireNoConflict(all: readonly PendingRecord[], options: 
       throw conflictError(source);
 }
 
-/** A load has locked its table, so any later record means that the lock was lost. */
+/** A load (a large COPY or a truncation) has locked its table, so any later record means that the lock was lost. */
 export async function requireNoWriteSince(loads: readonly PendingLoad[], options: TableReadOptions): Promise<void> {
   for (const { source, ends } of loads) {
     if (ends === undefined) continue;

@@ -1,5 +1,10 @@
 /**
- * A transaction's row locks and table fences at the server that owns the writes, with its serial numbers and commit.
+ * A *lease* is what one transaction holds at the server that owns the writes: its row locks and the fences of its
+ * tables. A *fence* keeps other servers from writing a table, unless it is a `SharedFence`, under which each commit
+ * checks for conflicts instead. The lease also gives out serial numbers, and commits.
+ *
+ * A statement calls `begin`, reads and computes its rows, and calls `lock`. If `lock` returns false, the statement runs
+ * again. `LocalLease` is the lease on the owning server itself, and `RemoteLease` forwards the same calls to it.
  */
 
 import assert from "node:assert";
@@ -25,9 +30,9 @@ export interface SerialRequest {
   readonly column: string;
   readonly count: number;
   readonly above: bigint;
-  /** `above` counts all rows, which the statement has read from their copy under this lease. */
+  /** Set if `above` already covers all rows, because the statement has read the table's copy under this lease. */
   readonly isAboveRows?: boolean | undefined;
-  /** It takes no numbers: a row with the number `above` is about to lose it, and no other may ever get it. */
+  /** Set if no numbers are wanted. A row is about to lose the number `above`, and no other row may ever get it. */
   readonly isRetiring?: boolean | undefined;
 }
 
@@ -39,9 +44,11 @@ export interface WriteLease {
    * check the table's fence although it has no record there.
    */
   begin(source: DataSource, wait: LeaseWait, isLock?: boolean): Promise<void>;
-  /** Precedes the reads and locks of a constraint in the table, and follows the `begin` of those that depend on them. */
+  /**
+   * Precedes the reads and locks of a constraint in the table. Call it after `begin` of the tables that depend on them.
+   */
   guard(source: DataSource, wait: LeaseWait): Promise<void>;
-  /** Returns the first of the numbers. */
+  /** Reserves consecutive serial numbers, and returns the first. */
   reserve(source: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint>;
   /** Takes sorted rows. Returns false if another transaction has released one of them since `begin`. */
   lock(rows: readonly string[], wait: LeaseWait): Promise<boolean>;
@@ -57,7 +64,7 @@ export interface OwnerState {
   readonly tables: TableCache;
   readonly commits: Commits;
   readonly retired: RetiredNumbers;
-  /** The slots of this server among the serial numbers of shared tables. Each ends with its fence. */
+  /** For each shared table, the slot by which this server's serial numbers interleave with those of other servers. */
   readonly slots: WeakMap<SharedFence, number>;
 }
 
@@ -65,10 +72,10 @@ export class LocalLease implements WriteLease {
   readonly #state: OwnerState;
   readonly #credentials: WriteCredentials;
   readonly #owner = new LockOwner();
-  /** By topic. */
+  /** The fences that the transaction relies on, by topic. */
   readonly #fences = new Map<string, TableFence>();
   readonly #read = new ReadOffsets();
-  /** The shared tables in which it has reserved serial numbers. */
+  /** The shared tables in which the transaction has reserved serial numbers. */
   readonly #numbered = new Set<SharedFence>();
   /** The topics of SELECT … FOR UPDATE. */
   readonly #locked = new Set<string>();
@@ -126,7 +133,7 @@ export class LocalLease implements WriteLease {
     const bound = await retired.highest(source, given.column, fence, options.deadline);
     const request = { ...given, above: highestNumber([given.above, bound]) };
     if (request.isRetiring) {
-      // The deletions of all existing rows then need no further entry.
+      // The bound covers all numbers given out so far, so deleting other existing rows needs no further entry.
       const number = highestNumber([request.above, tables.lastNumber(source, request.column)]);
       if (given.above > bound) retired.raise(source, request.column, number);
       await retired.stored(options.deadline);
@@ -144,7 +151,7 @@ export class LocalLease implements WriteLease {
     return tables.reserve(source, request, options, slots.get(fence));
   }
 
-  /** `hasMore` if further rows of the statement follow. */
+  /** `hasMore` is true if further rows of the statement follow. */
   async lock(rows: readonly string[], wait: LeaseWait, hasMore = false): Promise<boolean> {
     const isCurrent = await this.#state.locks.lock(
       rows,

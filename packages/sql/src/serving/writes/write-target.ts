@@ -35,7 +35,7 @@ import { columnValuesToRecord, type RecordToInsert, rowTimeColumn, withDefaults 
 
 /**
  * `keys` asks for the table's rows with these keys. `numbers` reserves values of a serial column, and gets the first.
- * `retire` names the highest one that the statement takes from a row.
+ * `retire` names the highest serial number that the statement removes from a row, which must not be given out again.
  */
 export type WriteRequest =
   | MatchesRequest
@@ -56,13 +56,16 @@ export interface ReplacedRecord {
 }
 
 export interface WrittenRow {
-  /** It has `replaced` if other producers can have given the row further fields or headers, and the rows if its table has constraints. */
+  /**
+   * The record has `replaced` if other producers can have given the row further fields or headers. It has the row
+   * `before` and `after` the write if its table has constraints.
+   */
   readonly record: RecordToInsert &
     RowChange & { readonly replaced?: ReplacedRecord } & Partial<Pick<StoredRecord, "headers">>;
   readonly row: Row;
 }
 
-/** By the names of the columns. A `numeric` has its trailing zeros. */
+/** A row's values by the names of their columns. A `numeric` has its trailing zeros. */
 export type ColumnValues = Map<string, SqlValue>;
 
 export interface WriteTarget {
@@ -70,7 +73,7 @@ export interface WriteTarget {
   readonly selectContext: SelectContext;
   readonly source: DataSource;
   readonly keys: readonly SourceColumn[];
-  /** Those of `fieldsOfRow`. */
+  /** The layout of the table's rows, from `fieldsOfRow`. */
   readonly fields: readonly Field[];
   readonly context: PlanContext;
 }
@@ -140,7 +143,7 @@ export function updateRow(
   return { ...written, record: { ...record, replaced } };
 }
 
-/** Each plan compiles its own, because they can use `now()`. */
+/** The compiled checks of a row. Each plan compiles its own, because they can use `now()`. */
 const rowChecks = new WeakMap<WriteTarget, (row: Row) => void>();
 
 /** Throws if the row by itself breaks a constraint. */
@@ -192,7 +195,7 @@ export function formatKey(source: DataSource, key: Row): string {
     .join(", ");
 }
 
-/** For drivers. */
+/** Describes a duplicate key in the fields that drivers expose on an error. */
 export function duplicateKeyViolation(source: DataSource, key: Row): Violation {
   const parts = columnsWithRole(source, "key").map(({ name, type }) => ({ label: labelOfColumn(name), type }));
   const detail = `${describeKey({ parts }, key)} already exists.`;

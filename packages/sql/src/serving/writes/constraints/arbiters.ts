@@ -1,4 +1,7 @@
-/** ON CONFLICT with unique constraints. Those that decide whether a row conflicts are its *arbiters*. */
+/**
+ * Resolves INSERT … ON CONFLICT for a table with unique constraints. The constraints that decide whether a new row
+ * conflicts are the statement's *arbiters*. Rows are compared by a *text* that encodes their values of a constraint.
+ */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { mapIncrementally } from "../../../common/parser/incremental-work.ts";
@@ -73,8 +76,8 @@ function isInferred(unique: UniqueConstraint, given: readonly string[], { condit
 }
 
 /**
- * Leaves out the rows with a conflict, or replaces them by the result of `update`, which takes the existing row followed
- * by the excluded one. A value that another transaction writes meanwhile makes the statement run again.
+ * Leaves out the rows with a conflict, or replaces them by the result of `update`. That function takes the existing row
+ * followed by the proposed row (EXCLUDED). If another transaction writes a value meanwhile, the statement runs again.
  */
 export function* resolveByArbiters(
   written: readonly WrittenRow[],
@@ -83,7 +86,7 @@ export function* resolveByArbiters(
   target: WriteTarget,
 ): WriteWork<WrittenRow[]> {
   const { source, keys, statement } = target;
-  /** The existing rows by their texts. One that the statement has written is `written`. */
+  /** For each arbiter, the row that has taken each text: an existing row, or `written` if this statement wrote it. */
   const takers = new Map<RowKey, Map<string | undefined, Row | "written">>();
   for (const arbiter of arbiters) {
     const key =

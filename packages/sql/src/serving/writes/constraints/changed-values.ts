@@ -1,4 +1,9 @@
-/** Finds the claims of written rows, and the locks that keep them true. */
+/**
+ * Derives the *claims* of written rows, and the locks that keep them true until the commit. A claim is what a
+ * constraint needs of the other rows. For example, inserting an order with `customer_id = 7` claims that the parent
+ * table has the customer 7, and deleting that customer claims that no child refers to it. Values are identified by a
+ * *text* that encodes them.
+ */
 
 import { type IncrementalWork, mapIncrementally } from "../../../common/parser/incremental-work.ts";
 import { isSameValue } from "../../../common/values/comparing.ts";
@@ -12,7 +17,7 @@ import { hashKey } from "../../../storage/stores/sort-keys.ts";
 import { sharedLockOf, valueLockOf } from "../row-locks.ts";
 import type { Claim } from "./claims.ts";
 
-/** A new row has no `before`, and a deleted one no `after`. They are laid out as in `ReadNode`. */
+/** A new row has no `before`, and a deleted row no `after`. Both are whole rows, laid out as in `ReadNode`. */
 export interface RowChange {
   readonly before?: Row | undefined;
   readonly after?: Row | undefined;
@@ -32,7 +37,7 @@ interface ChangedValues {
   readonly gained: Map<string, Row>;
   readonly deleted: Map<string, Row>;
   readonly replaced: Map<string, Row>;
-  /** By the texts of the replaced values. */
+  /** The new values, by the texts of the values that they replace. */
   readonly successors: Map<string, Row>;
 }
 
@@ -83,7 +88,10 @@ export function* claimsOf(
   return claims;
 }
 
-/** Children share the lock of their parent's value, so they wait neither for each other nor for an UPDATE of its other columns. */
+/**
+ * Returns the names of a claim's locks. Children share the lock of their parent's value, so they wait neither for each
+ * other nor for an UPDATE of the parent's other columns.
+ */
 export function locksOf(claim: Claim): string[] {
   const { source, fields } = claim.kind === "unique" ? claim.key : claim.parent;
   const texts = [...claim.values.keys(), ...(claim.kind === "unique" ? claim.released : [])];

@@ -1,7 +1,8 @@
 /**
- * A *claim* is what written rows need of the other rows, for one constraint and some of its values. The transaction
- * locks these values, so the claim stays true until the commit. It is about the present rows only, and can therefore be
- * verified again at any time: for a deferred constraint, and at a new owner.
+ * A *claim* is what written rows need of the other rows, for one constraint and some of its values. For example, a new
+ * order with `customer_id = 7` claims that the customer 7 exists. The transaction locks these values, so the claim
+ * stays true until the commit. A claim is only about the present rows, so it can be verified again at any time: for a
+ * deferred constraint, or after another server has taken over the locks.
  */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
@@ -11,7 +12,7 @@ import { describeKey, type Link, type RowKey } from "../../../language/postgresq
 import { missingParentError } from "../../../language/postgresql/constraints/row-rules.ts";
 import type { ReferentialAction, UniqueConstraint } from "../../../language/sources/constraints.ts";
 
-/** By their texts. */
+/** Values of a constraint's columns, by the text that encodes them. Equal values have the same text. */
 export type KeyValues = ReadonlyMap<string, Row>;
 
 /** At most one row has each value. */
@@ -20,17 +21,17 @@ export interface UniqueClaim {
   readonly constraint: UniqueConstraint;
   readonly key: RowKey;
   readonly values: KeyValues;
-  /** The texts that rows have given up. They are only locked, so that the next writer of one waits. */
+  /** The texts of the values that rows have given up. They are only locked, so that their next writer waits. */
   readonly released: ReadonlySet<string>;
 }
 
-/** Children have got the values, so each needs a parent. */
+/** Rows of the referencing table (children) have gained these values, so each value needs a parent. */
 export interface ParentClaim extends Link {
   readonly kind: "parent";
   readonly values: KeyValues;
 }
 
-/** Parents have given up the values, so no child may keep one. */
+/** Rows of the referenced table (parents) have given up these values, so no child may keep one. */
 export interface ChildrenClaim extends Link {
   readonly kind: "children";
   readonly values: KeyValues;
@@ -67,7 +68,7 @@ export function* verifyClaim(claim: Claim): Generator<MatchesRequest, void, read
     return;
   }
   const { child, parent } = claim;
-  // The side that probably settles it comes first.
+  // The table that probably settles the claim is read first. `open` has the values that may still violate it.
   let open = claim.values;
   if (claim.kind === "children") open = (yield* split(child, open)).found;
   if (claim.kind === "parent" || claim.action !== "RESTRICT") open = (yield* split(parent, open)).missing;

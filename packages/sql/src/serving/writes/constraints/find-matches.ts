@@ -1,4 +1,7 @@
-/** Finds the rows of a table that have given values, as a transaction sees them: by its key, by an index, or else by a scan. */
+/**
+ * Finds the rows of a table that have given values of a constraint's columns, including the transaction's uncommitted
+ * (pending) rows. It reads by the primary key if the values contain it, else by an index, and else scans the table.
+ */
 
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { indexPrefix, rowsPrefix } from "../../../engine/views/task/result-indexes.ts";
@@ -42,7 +45,8 @@ async function* readCandidates(
   const { pending } = options;
   const keys = primaryKeysOf(key, values);
   if (keys !== undefined) return yield* readCurrentRows(source, await withAllSpellings(source, keys, options), options);
-  // Merging the transaction's rows into the store would cost each statement as much as all before it.
+  // The transaction's rows are searched separately. Merging them into the store would make each statement cost as much
+  // as all statements before it.
   const hasStore = hasCurrentCopy(source) && !pending?.loadsOf(source.topic).length;
   const store = hasStore ? await openCurrentStore(source, { ...options, pending: undefined }) : undefined;
   if (store === undefined) return yield* readCurrentRows(source, undefined, options);
@@ -89,7 +93,11 @@ async function* readRanges(
   }
 }
 
-/** Returns the keys of the candidates, or undefined unless the store has the terms of this key. */
+/**
+ * Returns the key ranges of the candidate rows, or undefined unless the store has an index of this constraint's
+ * *terms*. A term encodes a row's values of the constraint, and an entry's key is the index's prefix, the term and the
+ * row's key.
+ */
 async function findByTerms(
   key: RowKey,
   values: KeyValues,
@@ -100,7 +108,7 @@ async function findByTerms(
   if (index === undefined) return undefined;
   const rowKeys = [...(store.unindexedKeys?.() ?? [])];
   const start = indexPrefix(index.id).length;
-  // A term ends with its only zero.
+  // A term ends with its only zero byte, and the row's key follows.
   for await (const entries of readRanges(rangesOf(index.id, Array.from(values.keys(), termOfText)), store, options))
     for (const [entryKey] of entries) rowKeys.push(entryKey.slice(entryKey.indexOf("\0", start) + 1));
   return rangesOf(undefined, rowKeys);
@@ -119,7 +127,7 @@ function primaryKeysOf({ source, parts }: RowKey, values: KeyValues): Row[] | un
   return Array.from(values.values(), (each) => positions.map((position, at) => fit(each[position] ?? null, at)));
 }
 
-/** Takes the order that begins with the most of the key's columns. With none, it reads all rows. */
+/** Chooses the key or index that begins with most of the constraint's columns. If none does, all rows are read. */
 function chooseRanges({ source, parts }: RowKey, values: KeyValues, { indexes }: StoreReader): IndexRanges {
   const positionOf = ({ name }: IndexColumn): number =>
     parts.findIndex((part) => part.isExact && part.column?.name === name);

@@ -1,4 +1,8 @@
-/** Indexes the records of an open transaction by the values of constraints, so that each is decoded only once. */
+/**
+ * Finds the uncommitted (pending) rows of a transaction that have given values of a constraint's columns. Each
+ * transaction has an index of its records for each constraint, so that a record is not decoded again for each
+ * statement.
+ */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { RowKey } from "../../../language/postgresql/constraints/row-keys.ts";
@@ -10,15 +14,18 @@ import { decodeEach } from "./scan-rows.ts";
 
 interface PendingIndex {
   readonly source: DataSource;
-  /** By text. It also has the records that later ones have replaced. */
+  /** The records by the text that encodes their values. It includes records that later records have replaced. */
   readonly records: Map<string, PendingRecord[]>;
-  /** The last one that it has seen, of any table. A rollback removes that. */
+  /**
+   * The transaction's last record, of any table, at the last update. If a rollback has removed it, the index is
+   * invalid.
+   */
   last: PendingRecord | undefined;
 }
 
 const indexes = new WeakMap<PendingWrites, Map<string, PendingIndex>>();
 
-/** The transaction has no load of the table. */
+/** The transaction must have no load (a large COPY or a truncation) of the table, because loads are not indexed. */
 export async function findPendingMatches(
   key: RowKey,
   values: KeyValues,
@@ -28,7 +35,7 @@ export async function findPendingMatches(
   const { records } = await updatedIndexOf(key, pending, options);
   const found = [...values.keys()].flatMap((text) => {
     const latest = records.get(text)?.filter((record) => pending.latest.get(record.row ?? "") === record) ?? [];
-    // Only a rollback brings the others back, and that ends the index.
+    // Replaced records can be dropped. Only a rollback brings them back, and that invalidates the index.
     if (records.has(text)) records.set(text, latest);
     return latest;
   });
@@ -48,7 +55,7 @@ async function updatedIndexOf(key: RowKey, pending: PendingWrites, options: Curr
   const added = pending.records
     .slice((index.last?.offset ?? -1) + 1)
     .filter((record) => record.source.topic === source.topic);
-  // A failure leaves it incomplete.
+  // The index is unregistered during the update, because a failure would leave it incomplete.
   all.delete(id);
   const offsetAt = namesOf(source).lastIndexOf("ROWOFFSET");
   for await (const rows of decodeEach(source, added, options))

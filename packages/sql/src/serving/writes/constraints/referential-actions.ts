@@ -1,4 +1,8 @@
-/** CASCADE, SET NULL and SET DEFAULT: the write that a change of parents causes in their children. */
+/**
+ * Plans a foreign key's CASCADE, SET NULL or SET DEFAULT: the write to the referencing rows (children) after a
+ * statement has deleted or changed referenced rows (parents). A `ChildrenClaim` has the values that the parents gave
+ * up, and after an UPDATE also their `successors`.
+ */
 
 import { mapIncrementally } from "../../../common/parser/incremental-work.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";

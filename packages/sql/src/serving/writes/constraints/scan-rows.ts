@@ -1,4 +1,7 @@
-/** Checks all rows of a table against constraints, in limited memory: for a new constraint, and for a large COPY. */
+/**
+ * Checks all rows of a table against a constraint, for a new constraint and for a large COPY. To limit the memory, the
+ * table can be read in several *passes*, each of which keeps only the values whose hashes lie in one range.
+ */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { violationError } from "../../../common/parser/violations.ts";
@@ -19,11 +22,14 @@ import { fetchStableEnds } from "../table-records.ts";
 import { orphanError, textOfRow } from "./claims.ts";
 
 export interface ScanOptions extends CurrentRowsOptions {
-  /** For the values. A scan closes `memory` after each of its passes. */
+  /**
+   * The memory for the constraint's values. They need their own account, because a scan closes `memory` after each
+   * pass.
+   */
   readonly queryMemory: QueryMemory;
 }
 
-/** Tombstones have no rows. */
+/** Decodes each record to a row, also if several have the same key. Tombstones are skipped. */
 export function decodeEach(
   source: DataSource,
   records: readonly StoredRecord[],
@@ -34,10 +40,10 @@ export function decodeEach(
   return decodeRecordsToRows({ type: "read", source: { ...source, kind: "STREAM" } }, paused, options);
 }
 
-/** The rows and the values have half of a pass each. */
+/** The rows and the constraint's values each get half of the memory of a pass. */
 const passBytesOf = ({ queryMemory }: ScanOptions): number => queryMemory.passBytesMax / 2;
 
-/** It reads the topic, so `source` can be a definition that is not logged yet. */
+/** Reads the rows from the topic, so `source` can be a definition that is not in the catalogue yet. */
 export async function* scanRows(source: DataSource, given: ScanOptions): RowBatches {
   const options = { ...given, passBytesMax: passBytesOf(given) };
   await fetchStableEnds(source.topic, options);
@@ -50,7 +56,7 @@ export async function* scanRows(source: DataSource, given: ScanOptions): RowBatc
     );
 }
 
-/** Calls `pass` for one range of texts after the other. */
+/** Calls `pass` for one range of hashes after the other. */
 async function inPasses(options: ScanOptions, pass: (values: LatestByKey<Row>) => Promise<void>): Promise<void> {
   const share = new HashRange(passBytesOf(options));
   do {
