@@ -1,12 +1,15 @@
 /**
- * The ranges of column values that a condition allows, from which an index scan is chosen. They can let more rows pass
- * than the condition, but never fewer.
+ * The ranges of column values that a condition allows, from which an index scan is chosen. Bounds can let more rows
+ * pass than the condition, but never fewer.
+ *
+ * For example, `a IN (1, 2) AND b > 5` has two *alternatives*: [a = 1, b > 5] and [a = 2, b > 5]. It restricts `a` with
+ * the *kind* `list`, and `b` with the kind `range`. The kinds are known at planning, but the values can be parameters.
  */
 import type { Collation } from "../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import type { Column } from "./scalar.ts";
 
-/** `=` with NULL stands for IS NULL. `like` is the equality of a loose collation. */
+/** `=` with NULL stands for IS NULL. `like` is equality in a loose collation, which can equate different texts. */
 export interface Bound {
   readonly column: Column;
   readonly operator: "=" | "like" | "<" | "<=" | ">" | ">=" | "begins with" | "is not null";
@@ -15,20 +18,24 @@ export interface Bound {
   readonly collation?: Collation | undefined;
 }
 
-/** The narrowest comes first. */
+/** How a column is restricted. The narrowest kind comes first. */
 const boundKinds = ["value", "list", "range"] as const;
 export type BoundKind = (typeof boundKinds)[number];
 
 export interface Bounds {
   /** The columns that all alternatives restrict. */
   readonly kinds: ReadonlyMap<Column, BoundKind>;
-  /** What an index makes of a column that `kinds` has as a range: this kind if it has the collation, otherwise none. */
+  /**
+   * For a column that `kinds` has as a range: its kind in an index with this collation. Other indexes cannot use it.
+   */
   readonly collated?: readonly CollatedKind[];
-  /** A row satisfies all bounds of one alternative. They can depend on parameters. */
+  /**
+   * A matching row satisfies all bounds of one alternative. This is a function because bounds can depend on parameters.
+   */
   readonly alternatives: () => readonly (readonly Bound[])[];
   /** Set for an OR over different columns: its alternatives, grouped by the columns that they restrict. */
   readonly branches?: readonly Bounds[] | undefined;
-  /** Set if they only leave out the NULLs of this column. */
+  /** Set if the bounds only leave out the NULLs of this column. */
   readonly notNull?: Column | undefined;
 }
 
@@ -46,7 +53,7 @@ export const unbounded: Bounds = { kinds: new Map(), alternatives: () => [[]] };
 /** The bounds of a condition that is false for all rows. */
 export const noRows: Bounds = { kinds: new Map(), alternatives: () => [] };
 
-/** It has no kind, because it rarely narrows much. */
+/** The bounds of IS NOT NULL. They give the column no kind, because they rarely narrow a scan much. */
 export function notNullBounds(column: Column): Bounds {
   return {
     kinds: new Map(),
@@ -110,7 +117,7 @@ function commonBounds(parts: readonly Bounds[]): Bounds {
   return (parts.length === 1 && parts[0]) || { kinds, collated, alternatives };
 }
 
-/** How they restrict the column in an index whose collation has that version. */
+/** Returns how the bounds restrict the column in an index whose collation has this version. */
 export function kindIn(
   { kinds, collated = [] }: Bounds,
   column: Column,

@@ -1,4 +1,8 @@
-/** Builds the nodes of a plan. Filters and joins are built by the rules that place their conditions. */
+/**
+ * Constructors for the nodes of a relational plan. Each returns its node with the derived facts, such as columns and
+ * unique keys. A *scalar* is an expression over the columns of one row. Filters and joins are not built here, but by
+ * the rules that place their conditions.
+ */
 import { bigintType, intType } from "../../../common/values/sql-type.ts";
 import { rowNumber } from "../functions/window-function.ts";
 import { withFacts } from "./facts.ts";
@@ -66,7 +70,9 @@ export function hasExactlyOneRow(node: Relation): boolean {
   return node.type === "extend" ? hasExactlyOneRow(node.input) : node.type === "aggregate" && node.groupBy.length === 0;
 }
 
-/** The branches have the same types. */
+/**
+ * The branches must have the same types. A last column is added as the unique key: the branch's number with its key.
+ */
 export function unionAll(
   parts: readonly { readonly input: Relation; readonly values: readonly Scalar[] }[],
 ): Selection {

@@ -1,12 +1,13 @@
 /**
- * A column can have one value for a whole run, as `q` in `FROM posts, to_tsquery($1) q WHERE words @@ q`. With its
- * definition in its place, a condition of a one-off SELECT reads only `posts`, and so can use an index.
+ * Inlines the columns that have one value throughout an execution of a one-off SELECT, like `q` in `FROM posts,
+ * to_tsquery($1) q WHERE words @@ q`. With the definition of `q` in its place, the condition reads only `posts`, and so
+ * can use an index.
  */
 import { hasExactlyOneRow } from "./build.ts";
 import type { Relation } from "./relation.ts";
 import { type Column, columnScalar, computedScalar, type Scalar } from "./scalar.ts";
 
-/** Each level computes its inputs again for each use. */
+/** How deeply definitions are inlined within definitions. Each level computes its inputs again for each use. */
 const levelsMax = 2;
 
 /** Returns the scalar itself if it reads no such column of the relation. */

@@ -7,7 +7,7 @@ export function crossProductsOf(node: Relation): Join[] {
   return [...inputsOf(node).flatMap(crossProductsOf), ...(node.type === "join" && isCrossProduct(node) ? [node] : [])];
 }
 
-/** A join with an inequality reads only a range of rows. An EXISTS without conditions has one row on its right. */
+/** A join by an inequality is none, as it reads only a range. Nor is an EXISTS (a mark join) without conditions. */
 export function isCrossProduct({ kind, left, right, comparisons, conditions }: Join): boolean {
   if (comparisons.length > 0 || (kind === "mark" && conditions.length === 0)) return false;
   return !isBounded(left) && !isBounded(right);

@@ -1,4 +1,8 @@
-/** Functional dependencies: rows that agree in some columns also agree in the columns that these determine. */
+/**
+ * Decides whether some columns of a plan are a unique key, by functional dependencies: rows that agree in some columns
+ * also agree in the columns that these *determine*. For example, in `orders o JOIN users u ON o.user = u.id`, `o.id`
+ * determines `o.user`, and so `u.id`, and so all columns of `u`.
+ */
 import type { Join, Relation } from "./relation.ts";
 import { type Column, distinctColumns, isEquality, isSubset } from "./scalar.ts";
 
@@ -8,8 +12,8 @@ type Columns = readonly Column[];
 type Matched = Columns | undefined;
 
 /**
- * It finds more keys than the facts of a node have. Those decide a stored view's plan, so they cannot grow.
- * `usesConstraints`: whether the unique constraints of a database count, which can be dropped later.
+ * Finds more keys than a node's own `keys`. Those decide the plans of stored views, so they must not grow. With
+ * `usesConstraints`, the unique constraints of a database count too, although they can be dropped later.
  */
 export function isUniqueKey(columns: Columns, relation: Relation, { usesConstraints = false } = {}): boolean {
   return isSubset(relation.keys[0], closureOf(columns, relation, usesConstraints ? [] : undefined));
@@ -20,7 +24,7 @@ function closureOf(known: Columns, relation: Relation, matched: Matched): Column
   return isSubset(found, known) ? found : closureOf(found, relation, matched);
 }
 
-/** One pass. The result has only columns of the relation. */
+/** One round of the closure. The result has only columns of the relation. */
 function determinedBy(given: Columns, relation: Relation, matched: Matched): Columns {
   const own = (columns: Columns): Columns => relation.columns.filter((column) => columns.includes(column));
   const found = own([...given, ...determinedInInputs(own(given), relation, matched)]);
@@ -56,7 +60,7 @@ function determinedInJoin(known: Columns, join: Join, matched: Matched): Columns
   const matchedLeft = matched && [...matched, ...(kind === "inner" ? strict.map((each) => each.left) : [])];
   const ofLeft = determinedBy(known, left, matchedLeft);
   const tested = [...comparisons.map((each) => each.left), ...conditions.flatMap(({ inputs }) => inputs)];
-  // The dependencies of the right input do not hold between a match and padding.
+  // The right input's dependencies do not hold between a matched row and a row that is padded with NULLs.
   const isPaddingKnown =
     kind === "inner" ||
     isSubset(tested, distinctColumns(ofLeft, right.columns)) ||

@@ -1,4 +1,8 @@
-/** Builds the domain of a correlated subquery: the distinct outer values, for which it then runs all at once. */
+/**
+ * Builds the *domain* of a correlated subquery: the distinct values of the outer columns that the subquery reads. The
+ * subquery is then computed for all these values at once, and joined back to the outer rows. For example, the domain of
+ * `(SELECT … WHERE r.day <= o.day)` is `SELECT DISTINCT o.day FROM orders o`.
+ */
 
 import { aggregate, rename } from "./build.ts";
 import { withFacts } from "./facts.ts";
@@ -6,20 +10,20 @@ import { completeSides } from "./join-facts.ts";
 import type { Relation } from "./relation.ts";
 import { type Column, columnComparison, isSubset, type Scalar } from "./scalar.ts";
 
-/** A plan, and how it is joined with the rows that it was computed for. */
+/** A subquery's plan without outer references, and the conditions that join it with the outer rows. */
 export interface Decorrelated {
   readonly relation: Relation;
   readonly conditions: readonly Scalar[];
 }
 
-/** It has those of the columns that the relation has. It may have values that the relation's joins drop. */
+/** Returns the distinct values of the wanted columns that the relation has. It may include values that a join drops. */
 export function domainOf(relation: Relation, wanted: readonly Column[]): Relation {
   const columns = relation.columns.filter((column) => wanted.includes(column));
   const source = sourceOf(relation, columns);
   return isSubset(source.columns, columns) ? source : aggregate(source, columns);
 }
 
-/** A use of a node can have its own state, so this leaves out the joins that the columns do not come from. */
+/** Leaves out the joins that the columns do not come from, because each use of a node can need its own state. */
 function sourceOf(node: Relation, columns: readonly Column[]): Relation {
   if (node.type === "filter") {
     const input = sourceOf(node.input, columns);

@@ -1,4 +1,8 @@
-/** Derives the facts of a node from those of its inputs. */
+/**
+ * Derives the *facts* of a plan's node from those of its inputs: its columns, its unique keys, whether its rows are
+ * never retracted (`isAppendOnly`), and its `times`. A time fact says that a row is final once the watermark, which is
+ * the progress of event time, has passed the value of that column plus `lagMs`.
+ */
 import { joinFacts } from "./join-facts.ts";
 import type {
   Aggregate,
@@ -16,7 +20,7 @@ import { type Column, distinctColumns, isSubset, readsClock, type Scalar } from 
 
 export type DerivedFacts = Omit<RelationFacts, "keys"> & { readonly keys: readonly UniqueKey[] };
 
-/** Joins multiply the number of keys. */
+/** The most keys that a node keeps, because joins multiply their number. */
 const keysMax = 8;
 
 export function withFacts(node: RelationNode): Relation {
@@ -32,13 +36,13 @@ export function withFacts(node: RelationNode): Relation {
   return { ...node, columns, keys: [keys[0] as UniqueKey, ...keys.slice(1, keysMax)], isAppendOnly, times };
 }
 
-/** Whether this node changes its rows without input. No watermark makes them final. */
+/** Whether the node reads the clock, and so changes its rows without input. No watermark makes such rows final. */
 export function followsClock(node: RelationNode): boolean {
   if (node.type === "extend") return readsClock(node.definition);
   return (node.type === "filter" || node.type === "join") && node.conditions.some(readsClock);
 }
 
-/** Returns the column among these by which their windows close first. */
+/** Returns the window column among `columns` that has the least lag, and so closes its windows first. */
 export function closingColumn({ times }: Pick<RelationFacts, "times">, columns: readonly Column[]): Column | undefined {
   const windows = [...times].filter(([column, { isWindow }]) => isWindow && columns.includes(column));
   return windows.sort((one, other) => one[1].lagMs - other[1].lagMs)[0]?.[0];

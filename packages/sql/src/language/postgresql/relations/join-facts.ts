@@ -1,9 +1,16 @@
-/** The unique keys of a join, and when the watermark releases its rows. */
+/**
+ * Derives the facts of a join: its columns, its unique keys, and when its rows become final.
+ *
+ * A row of one input is *released* once no further match can arrive. With `ON a.time >= b.time`, a row of `a` is
+ * released when the watermark (the progress of event time) has passed `a.time`, provided that late rows of `b` are
+ * dropped. *Padding* is the NULLs that an outer join adds to a row without a match. A *mark* join returns each left row
+ * once, with a column that says whether the row has a match.
+ */
 import type { DerivedFacts } from "./facts.ts";
 import type { Join, Relation, TimeFact, UniqueKey } from "./relation.ts";
 import { type Column, type Comparison, distinctColumns, isEquality, mirrored } from "./scalar.ts";
 
-/** A join as one input sees it: that input has the left operands. */
+/** A join from the view of its input `own`. The comparisons have that input's columns as their left operands. */
 export interface JoinSide {
   readonly own: Relation;
   readonly other: Relation;
@@ -28,7 +35,7 @@ export function sidesOf({ left, right, comparisons }: Join): readonly [JoinSide,
   ];
 }
 
-/** A row can be released if its matches have a time up to one of its columns, and if it is final itself. */
+/** A side's rows can be released if one of its columns bounds the time of their matches, and they become final too. */
 export function releaseOf({ own, other, comparisons }: JoinSide): JoinRelease | undefined {
   for (const { operator, left: bound, right } of comparisons) {
     const time = other.times.get(right);

@@ -58,7 +58,7 @@ const withAnyArgument = /^(?:COALESCE|GREATEST|LEAST)$/;
 const withAllArguments = /^(?:LOWER|UPPER|[BLR]TRIM|LENGTH|ABS|ROUND|CEIL|FLOOR|DATE_TRUNC|EXTRACT|I?LIKE)$/;
 const always = /^(?:CONCAT|JSONB?_BUILD_(?:OBJECT|ARRAY)|IS TRUE|IS FALSE)$/;
 
-/** `columns` has the parts of the expression that are read from a column. */
+/** Returns a test of whether the expression is never NULL. `columns` has its parts that are read from a column. */
 export function notNullTestOf(root: Expression, columns: ReadonlyMap<Expression, Column>): NotNullTest {
   return (known) => {
     const holds = (node: Expression): boolean => {

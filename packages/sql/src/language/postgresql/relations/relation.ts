@@ -1,4 +1,8 @@
-/** The plan of a standard query: a tree of a few relational operators, each with the facts that are known of its rows. */
+/**
+ * The plan of a query in PostgreSQL's dialect: a tree of a few relational operators. Each node also has *facts*, which
+ * say what is known of its rows. A `Scalar` is an expression over the columns of one row. The *watermark* is the
+ * progress of event time, and a row is *late* if it arrives behind the watermark.
+ */
 
 import type { SortOrder } from "../../../storage/stores/sort-keys.ts";
 import type { DataSource } from "../../sources/source.ts";
@@ -27,13 +31,13 @@ export interface TimeFact {
   readonly isWindow: boolean;
 }
 
-/** Its columns are laid out as in `ReadNode`. The scales of `scaledColumnsOf` can follow. */
+/** Reads a source. Its columns are laid out as in `ReadNode`, and columns with the scales of numerics can follow. */
 export interface Scan extends RelationFacts {
   readonly type: "scan";
   readonly source: DataSource;
   /** The unique constraints of a database's table. Several rows can have NULL in one, so they are no keys. */
   readonly constraints?: readonly UniqueKey[];
-  /** It gets insertions and retractions of rows, instead of the records of a table. */
+  /** Set if the scan gets insertions and retractions of rows, instead of the records of a table. */
   readonly emitsChanges?: true;
 }
 
@@ -45,11 +49,11 @@ export interface Extend {
   readonly definition: Scalar;
 }
 
-/** Gives some columns another identity. It has no node at run time. */
+/** Gives some columns another identity. It has no operator at run time. */
 export interface Rename {
   readonly type: "rename";
   readonly input: Relation;
-  /** By the columns of the input. */
+  /** The new columns, by the columns of the input. */
   readonly renamed: ReadonlyMap<Column, Column>;
 }
 

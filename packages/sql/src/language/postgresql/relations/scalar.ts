@@ -1,4 +1,8 @@
-/** Columns, and expressions over them. A column is known by its identity, so nodes can move without renumbering. */
+/**
+ * Columns, and *scalars*: typed expressions over the columns of one row. A column is known by its object identity and
+ * not by a position, so rules can move nodes without renumbering. A scalar gets positions only when it is compiled. Its
+ * optional properties tell the rules what is known of it. A view's *fingerprint* is a hash of its plan.
+ */
 
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { identityConversion } from "../../../common/values/casts.ts";
@@ -22,9 +26,9 @@ export interface Column {
   readonly type: SqlType;
   /** Set if the column is computed. */
   readonly definition?: Scalar;
-  /** Set for the start of a tumbling or hopping window. Each of the two determines the other. */
+  /** Set for the start of a tumbling or hopping window. The start and the end determine each other. */
   readonly windowEnd?: Column;
-  /** Set for an ENUM of MySQL. ORDER BY sorts the column itself by these labels, and all else takes it for a text. */
+  /** Set for an ENUM of MySQL. ORDER BY sorts the column in the order of these labels. Elsewhere it is a text. */
   readonly labels?: readonly string[] | undefined;
 }
 
@@ -44,22 +48,22 @@ export interface Scalar {
   readonly compile: (indexOf: IndexOf) => CompiledExpression;
   /** Set if the value is just that of a column. */
   readonly column?: Column | undefined;
-  /** Set if the value is the key of a column's text, which an index in that collation has too. */
+  /** Set if the value is the sort key of a column's text in a collation, which an index in that collation has too. */
   readonly keyOf?: { readonly column: Column; readonly collation: Collation } | undefined;
   /** Set if the value is the time in a column plus a constant. */
   readonly shift?: { readonly column: Column; readonly ms: number } | undefined;
   /** NULL in one of these columns makes the value NULL. */
   readonly strictIn?: readonly Column[] | undefined;
   readonly isNotNull?: NotNullTest | undefined;
-  /** Whether the same inputs give the same value throughout a run. */
+  /** Whether the same inputs give the same value throughout one execution of the query. */
   readonly isStable?: (() => boolean) | undefined;
   /** Set for a condition that only these values of a column satisfy. */
   readonly restriction?: { readonly column: Column; readonly values: readonly SqlValue[] } | undefined;
-  /** Set for a condition of a one-off SELECT. */
+  /** Set for a condition of a one-off SELECT: the ranges of values that it allows, for choosing an index. */
   readonly bounds?: Bounds | undefined;
   readonly search?: SearchCondition | undefined;
   readonly comparison?: Comparison<Scalar> | undefined;
-  /** Set if it also reads `clockColumns`. It is then a whole condition, or the whole definition of a column. */
+  /** Set if the scalar also reads the clock. It is then a whole condition, or the whole definition of a column. */
   readonly clock?: ClockUse | undefined;
   /** Set for a short OR or IN: the equalities in each of its branches. */
   readonly branches?: readonly (readonly Scalar[])[] | undefined;

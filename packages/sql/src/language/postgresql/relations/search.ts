@@ -1,4 +1,8 @@
-/** The searches in a condition, from which a search index is chosen. A row that satisfies the condition satisfies them. */
+/**
+ * Describes the text searches in a condition, such as `words @@ query` or `body LIKE pattern`, so that a search index
+ * can be chosen. Such an index maps *terms*, which are pieces of a *document* (the searched value), to rows. A row that
+ * satisfies the condition also satisfies its `SearchCondition`, but not the reverse.
+ */
 
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { DatabaseSettings } from "../../settings/database-settings.ts";
@@ -16,10 +20,10 @@ export type SearchCondition =
 export interface Search extends DocumentForm<Column, CompiledExpression> {
   readonly type: "search";
   readonly kind: TermKind;
-  /** The tsquery or the pattern. Only a join can provide its inputs. */
-  /** As in `SearchDocument`. */
+  /** The database's settings, as in `SearchDocument`. */
   readonly settings: DatabaseSettings | undefined;
+  /** The tsquery or the pattern. Only a join can provide its inputs. */
   readonly query: Scalar;
-  /** Those that the document must have for a value of the query. It throws for an invalid one. */
+  /** Returns the terms that a document must have to match a value of `query`. Throws for an invalid value. */
   readonly termsOf: (query: string) => TermCondition;
 }

@@ -5,7 +5,7 @@ import { withFacts } from "./facts.ts";
 import type { Relation } from "./relation.ts";
 import { type Column, distinctColumns, type Scalar } from "./scalar.ts";
 
-/** A node can be the input of two others, so a short query can have very many. */
+/** The most nodes of a plan. A node can be the input of two others, so a short query can have very many. */
 export const nodesMax = 2000;
 
 export function tooManyNodesError(node: SyntaxNode): StatementError {
@@ -30,7 +30,7 @@ export function inputsOf(node: Relation): readonly Relation[] {
   return node.type === "union" ? node.branches.map(({ input }) => input) : [node.input];
 }
 
-/** A node whose inputs stay is not copied, so it keeps its twins. */
+/** A node whose inputs do not change is not copied, because common subplans are recognized by their identity. */
 export function mapInputs(node: Relation, map: (input: Relation) => Relation): Relation {
   const inputs = inputsOf(node).map((input) => map(input));
   if (node.type === "scan" || inputsOf(node).every((input, index) => input === inputs[index])) return node;

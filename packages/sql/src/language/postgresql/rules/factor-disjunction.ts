@@ -1,5 +1,6 @@
 /**
- * A comparison that each branch of an OR has is a condition of its own, which can be a join's key or filter a source.
+ * A comparison that occurs in every branch of an OR is added as a condition of its own. It can then be a join's key, or
+ * filter a source.
  *
  *     JOIN ON (a.x = b.x AND p) OR (b.x = a.x AND q)      ─▶      JOIN ON a.x = b.x AND (… OR …)
  */

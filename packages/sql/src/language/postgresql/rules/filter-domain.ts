@@ -1,5 +1,6 @@
 /**
- * A condition over the outer rows of a LATERAL subquery also filters their domain. So it can guard a division there.
+ * A LATERAL subquery is computed for its *domain*: the distinct values of the outer columns that it reads. A condition
+ * over these columns also filters the domain. So `o.n <> 0` can guard a division by `o.n` in the subquery.
  *
  *     FILTER o.n <> 0                           FILTER o.n <> 0
  *       JOIN                                      JOIN

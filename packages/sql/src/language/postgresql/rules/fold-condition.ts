@@ -37,7 +37,7 @@ export class ConditionFolder {
     this.#parameters = parameters;
   }
 
-  /** Returns the node itself if nothing is known about it, or if it is just a true constant. */
+  /** Returns the condition unchanged if nothing is known about it, or if it is just a true constant. */
   fold(node: Expression): FoldedCondition {
     this.#dropped = [];
     const folded = this.#fold(node);
@@ -49,7 +49,7 @@ export class ConditionFolder {
     };
   }
 
-  /** Whether it is evaluated without any of its columns, as `coalesce($1, team)` is if `$1` has a value. */
+  /** Whether the expression is evaluated without any column, as `coalesce($1, team)` is if `$1` has a value. */
   skipsColumns(node: Expression): boolean {
     if (isConstant(node)) return true;
     if (node.type === "cast") return this.skipsColumns(node.value);
@@ -104,7 +104,7 @@ export class ConditionFolder {
     return otherwise ?? { type: "null", at };
   }
 
-  /** Returns undefined if it depends on the row, or fails. A row may never need the part that fails. */
+  /** Returns undefined if the condition depends on the row, or throws. No row may ever reach the part that throws. */
   #truthOf(node: Expression): boolean | undefined {
     if (node.type === "null") return false;
     if (!isConstant(node)) return undefined;

@@ -1,6 +1,7 @@
 /**
- * If a search gets its query from a subquery or a function that reads no column of the table, that becomes an input of an
- * inner join. It can then be read first, and give its values to a search index. This rule is for one-off SELECTs.
+ * A text search can get its pattern from a subquery or a function that reads no column of the searched table. That
+ * subquery then becomes an input of an inner join, so it can be read first, and give its values to a search index. This
+ * rule is for one-off SELECTs.
  *
  *     FILTER p.body LIKE s.pattern               JOIN ON p.body LIKE s.pattern
  *       LEFT JOIN ON TRUE                          READ posts p
@@ -24,7 +25,7 @@ export function joinSearchedValues({ input, conditions }: Filter): Relation | un
   return isLinked ? conditions.reduce(filter, join("inner", table, values, [])) : undefined;
 }
 
-/** Returns two relations whose cross product it is. */
+/** Splits the node into two relations whose cross product it is, if it has that form. */
 function factorsOf(node: Relation): readonly [Relation, Relation] | undefined {
   if (node.type === "expand" && node.tuples.inputs.length === 0)
     return [node.input, withFacts({ ...node, input: singleRow() })];

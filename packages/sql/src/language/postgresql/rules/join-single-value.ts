@@ -1,6 +1,7 @@
 /**
- * A comparison or a search with a subquery that has one value for all rows becomes an inner join, so the value can be looked up in an
- * index. This rule is for one-off SELECTs.
+ * A comparison or a text search with an uncorrelated scalar subquery becomes an inner join, so that the subquery's
+ * value can be looked up in an index. Such a subquery is planned as an aggregate that collects its rows in a list, from
+ * which the only value is taken. This rule is for one-off SELECTs.
  *
  *     FILTER i.team = v                             JOIN ON i.team = v
  *       EXTEND v = the only one of the list           READ issues i
@@ -22,7 +23,7 @@ export function joinSingleValues(plan: Relation): Relation {
   if (node.type !== "filter") return node;
   if (node.input.type !== "extend" || node.input.input.type !== "join") return joinSearchedValues(node) ?? node;
   const [value, { kind, left, right, comparisons, conditions }] = [node.input, node.input.input];
-  // A further value of a row joins the one that the join has already.
+  // A further value from the same subquery is computed beside the value that the join already has.
   if (kind === "inner" && isSingleValue(right, value.definition)) {
     const extended = withFacts({ ...node.input.input, right: withFacts({ ...value, input: right }) });
     return node.conditions.reduce(filter, extended);

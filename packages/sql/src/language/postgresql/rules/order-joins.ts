@@ -7,6 +7,9 @@
  *         JOIN ON TRUE (a, b)                         ─▶         JOIN ON a.x = d.x (a, d)
  *         c                                                      b
  *       d                                                      c
+ *
+ * The tree is flattened into *parts* (the joins' inputs), conditions and *attachments*. Parts are then joined in pairs,
+ * first those that an equality links.
  */
 import { withFacts } from "../relations/facts.ts";
 import type { Expand, Extend, Join, Relation, RelationFacts } from "../relations/relation.ts";
@@ -28,7 +31,7 @@ type Attachment = (Extend | Expand | Join) & RelationFacts;
 interface JoinGraph {
   readonly parts: Relation[];
   conditions: Scalar[];
-  /** Each needs only earlier ones. */
+  /** Each attachment needs only the parts and the attachments before it. */
   readonly attachments: Attachment[];
 }
 
@@ -143,7 +146,7 @@ function requiredColumns(current: Attachment): Column[] {
   return [...compared, ...columnsReadBy(current)].filter((column) => firstInputOf(current).columns.includes(column));
 }
 
-/** Those that conditions wait for. The others come last, so that they see no row that a join drops. */
+/** Returns the attachments whose columns a condition needs. The others come last, to see no row that a join drops. */
 function neededAttachments({ attachments, conditions }: JoinGraph): Attachment[] {
   const columns = new Set(conditions.flatMap(({ inputs }) => inputs));
   const needed: Attachment[] = [];

@@ -1,6 +1,7 @@
 /**
- * A condition over one input of a join filters that input. A comparison of the two becomes one of columns, by which
- * the join finds its matches. Any other is tested on each pair.
+ * Builds a join, and places each of its conditions. A condition over one input filters that input, if the kind of join
+ * allows it. A comparison between the inputs becomes a comparison of two columns, by which the join finds its matches.
+ * Any other condition is tested on each pair of rows.
  *
  *     JOIN ON a.x + 1 = b.x AND b.n > 0          JOIN ON k = b.x
  *       READ a                            ─▶       EXTEND k = a.x + 1 (READ a)
@@ -42,7 +43,7 @@ export function placeJoinCondition(node: Join, condition: Scalar): Join {
   if (node.kind === "inner" && isLeft) return { ...node, left: filter(node.left, condition) };
   if (node.kind !== "full" && isSubset(inputs, node.right.columns))
     return { ...node, right: filter(node.right, condition) };
-  // A side that keeps its unmatched rows follows the clock with a column.
+  // A side that keeps its unmatched rows cannot be filtered, so it computes a condition on the clock as a column.
   if (readsClock(condition) && (isLeft || isSubset(inputs, node.right.columns))) {
     const side = isLeft ? "left" : "right";
     const [input, column] = extend(node[side], condition);

@@ -35,7 +35,7 @@ export function postponeSubqueries(plan: Relation): Relation {
   return postponed.reduce(attach, withFacts({ ...node, input: kept.reduce(attach, base) }));
 }
 
-/** Whether it returns each row of its first input at most once, and only a filter drops any. */
+/** Whether the node returns each row of its first input exactly once, or is a filter. */
 function isMovable(node: Relation): node is Movable {
   if (node.type !== "join") return node.type === "extend" || node.type === "filter";
   return node.kind === "mark" || (node.kind === "left" && node.keys.some((key) => isSubset(key, node.left.columns)));

@@ -19,7 +19,7 @@ import { type Column, columnScalar, computedScalar, isEquality, labelOf } from "
 import { inputsOf, mapInputs } from "../relations/traverse.ts";
 import { filter } from "./push-down-filter.ts";
 
-/** Stored fingerprints depend on it. */
+/** How many values the condition's text lists. The fingerprints of stored plans hash that text, so this must stay. */
 const hashedValuesMax = 5;
 const shownValuesMax = 5;
 
@@ -37,7 +37,7 @@ function restrictOther({ own, other, comparisons }: JoinSide): Relation {
   }, other);
 }
 
-/** Undefined if the column can have any value, or NULL. */
+/** Returns the constants to which the column is restricted; undefined if it can have any value, or NULL. */
 function valuesOf(node: Relation, column: Column): Row | undefined {
   if (node.type === "union" || !node.columns.includes(column)) return undefined;
   const own =

@@ -1,6 +1,7 @@
 /**
- * The conditions that refer to the outer query move to the top of a subquery, and become those of its join. A node
- * over several rows lets an equality pass by working on each of its values.
+ * Decorrelates a subquery: the conditions that refer to the outer query move to the subquery's top, and become the
+ * conditions of its join with the outer rows. An equality can move above an aggregate or a window function if that node
+ * is also partitioned by the compared column.
  *
  *     TOP 3 ORDER BY p.day                  … ON p.author = u.id
  *       FILTER p.author = u.id      ─▶        TOP 3 PARTITION BY p.author ORDER BY p.day
@@ -28,7 +29,7 @@ import { removeSingleRowRanking } from "./remove-single-row-ranking.ts";
 /** Returns undefined if the subquery needs the outer values themselves. */
 export function pullUpCorrelation(node: Relation, outer: Relation): Decorrelated | undefined {
   if (!dependsOn(node, outer)) return { relation: node, conditions: [] };
-  // Only an inner join can follow the clock with the columns of both sides.
+  // Only an inner join can have a condition that reads the clock and columns of both sides.
   if ("conditions" in node && node.conditions.some((each) => readsClock(each) && overlap(each.inputs, outer.columns)))
     return undefined;
   if (node.type === "join") return throughJoin(node, outer);

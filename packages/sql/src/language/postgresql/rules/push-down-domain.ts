@@ -1,6 +1,7 @@
 /**
- * Any correlated subquery runs for all different outer values at once: their domain is joined below the nodes that
- * read them, and partitions the nodes above. This is the general unnesting of Neumann and Kemper.
+ * Decorrelates any subquery by computing it for its whole *domain* at once. The domain is the distinct values of the
+ * outer columns that the subquery reads. It is joined below the nodes that read these columns, and partitions the nodes
+ * above. This is the general unnesting of Neumann and Kemper.
  *
  *     TOP 1 ORDER BY r.day DESC          TOP 1 PARTITION BY o.day ORDER BY r.day DESC
  *       FILTER r.day <= o.day     ─▶       JOIN ON r.day <= o.day
@@ -17,7 +18,7 @@ import { joinScalarAggregate } from "./join-scalar-aggregate.ts";
 import { join, placeJoinCondition } from "./place-join-condition.ts";
 import { filter } from "./push-down-filter.ts";
 
-/** The result has the columns of both. */
+/** The result has the columns of the node and of the domain. */
 export function pushDownDomain(node: Relation, domain: Relation): Relation {
   if (isSingleRow(node)) return domain;
   if (!dependsOn(node, domain)) return join("inner", domain, node, []);
@@ -70,7 +71,7 @@ function intoJoin(node: Join, domain: Relation): Relation {
   return rejoin(node, pushDownDomain(node.left, domain), relation, conditions);
 }
 
-/** Either side can be padded, so the outer values are those of the side that has a row. */
+/** Either side can be padded with NULLs, so the outer values come from the side that has a row. */
 function intoFullJoin(node: Join, domain: Relation): Relation {
   const right = detachDomain(pushDownDomain(node.right, domain), domain);
   const joined = detachDomain(

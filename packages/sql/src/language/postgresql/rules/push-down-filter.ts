@@ -32,7 +32,8 @@ function pushDown(node: Relation, condition: Scalar): Relation | undefined {
   if (readsClock(condition) && !takesClock(node)) return undefined;
   switch (node.type) {
     case "filter": {
-      // An earlier condition may guard this one, as in `b <> 0 AND a / b > 1`. So only those that cannot fail pass it.
+      // An earlier condition may guard this one, as in `b <> 0 AND a / b > 1`. So only a condition that cannot fail
+      // moves below a filter.
       const { comparison } = condition;
       const isSafe =
         comparison && [comparison.left, comparison.right].every((each) => each.shift ?? each.inputs.length === 0);
@@ -54,7 +55,10 @@ function pushDown(node: Relation, condition: Scalar): Relation | undefined {
   }
 }
 
-/** Groups and orders may have been planned for rows that are never retracted, and a join for a watermark. */
+/**
+ * Whether a condition that reads the clock, and so retracts rows, may move into the node. Aggregates and windows may
+ * have been planned for rows that are never retracted, and a join for rows that become final.
+ */
 function takesClock(node: Relation): boolean {
   if (node.type === "join") return !sidesOf(node).some(releaseOf);
   return node.type !== "aggregate" && node.type !== "ordered";

@@ -1,6 +1,6 @@
 /**
- * What an index can serve moves into the branches of UNION ALL: a comparison with constants, and a copy of a top-N. `min`
- * and `max` need the first row of each branch. This rule is for one-off SELECTs.
+ * Moves the work that an index can serve into the branches of UNION ALL: a comparison with constants, and a copy of a
+ * top-N. `min` and `max` count as a top-1. This rule is for one-off SELECTs.
  *
  *     TOP 20 ORDER BY at               TOP 20 ORDER BY at
  *       FILTER author = 7                UNION ALL
@@ -17,7 +17,7 @@ import { type Column, isSubset, type Scalar } from "../relations/scalar.ts";
 import { mapInputs } from "../relations/traverse.ts";
 import { filter } from "./push-down-filter.ts";
 
-/** Returns a branch's column for one of the union. */
+/** Returns a branch's column for a column of the union. */
 type OwnColumn = (column: Column) => Column;
 
 export function pushIntoUnions(plan: Relation): Relation {
@@ -77,7 +77,7 @@ function boundsOfBranch({ kinds, collated = [], alternatives, branches }: Bounds
   };
 }
 
-/** A branch breaks its ties by its key, as the union does. */
+/** Limits each branch of a union below the node. A branch breaks ties by its key, as the union does. */
 function limited(node: Relation, order: readonly SortColumn[], count: number): Relation {
   if (
     !isSubset(

@@ -1,5 +1,6 @@
 /**
- * An upper bound of a rank makes its node a top-N, which does not number the rows beyond it.
+ * A filter with an upper bound on a rank, such as `row_number()`, turns the window node that computes the rank into a
+ * top-N. That node does not number the rows beyond the bound.
  *
  *     FILTER rank <= 3
  *       OVER ORDER BY votes      ─▶     TOP 3 ORDER BY votes

@@ -1,5 +1,6 @@
 /**
- * A left join is an inner join if a filter drops all its padded rows.
+ * A left join becomes an inner join if a filter drops all rows that the join pads with NULLs. A condition does that if
+ * it is *strict* in a right column: NULL in that column makes the condition NULL.
  *
  *     FILTER b.n > 0                       FILTER b.n > 0
  *       LEFT JOIN ON a.x = b.x      ─▶       JOIN ON a.x = b.x

@@ -1,6 +1,8 @@
 /**
- * If each branch of an OR has another equality, each row is joined once for each branch, by that branch's key. A pair
- * counts only for the first key that it matches by. A left join does that for the domain of its left rows.
+ * Avoids a cross product for a join on an OR in which each branch has an equality. Each row is copied once for each
+ * branch, with that branch's key, and the copies are joined by their keys. A pair of rows that matches in several
+ * branches counts only for the first. A left join does this for the distinct values that its left rows compare (their
+ * *domain*), and is then joined with the matches.
  *
  *     JOIN ON a.x = b.x OR a.y = b.y          JOIN ON a.keys = b.keys AND no earlier key matches
  *       a                              ─▶       EXPAND keys = (x, NULL), (NULL, y) (a)
@@ -28,7 +30,7 @@ import {
 import { columnsReadBy, mapInputs, requireFewNodes } from "../relations/traverse.ts";
 import { join } from "./place-join-condition.ts";
 
-/** A row is stored once for each branch. */
+/** The most branches of such an OR. A row is stored once for each branch. */
 export const branchesMax = 8;
 
 export function splitDisjunctions(plan: Relation, query: SyntaxNode): Relation {
@@ -45,7 +47,7 @@ export function splitDisjunctions(plan: Relation, query: SyntaxNode): Relation {
   return requireFewNodes(join(kind, left, matches.relation, matches.conditions, mark), query);
 }
 
-/** Its left operand reads that side of the join. */
+/** Returns the branch's equality between the join's sides, turned so that its left operand reads `left`. */
 export function equalityOf(branch: readonly Scalar[], left: Relation): Comparison<Scalar> | undefined {
   return branch
     .map((condition) => comparisonAcross(condition, left.columns))

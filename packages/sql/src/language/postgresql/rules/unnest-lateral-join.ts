@@ -1,6 +1,6 @@
 /**
- * A join whose right input reads the columns of the left one becomes a plain join. The nodes that take one row at a
- * time move above it, and the rest is decorrelated.
+ * Turns a LATERAL join, whose right input reads columns of the left input, into a plain join. The right input's nodes
+ * that take one row at a time move above the join. The rest is *decorrelated*: rewritten to read no outer column.
  *
  *     JOIN LATERAL                        EXTEND a.n * b.n
  *       READ a                              JOIN ON b.x = a.x
@@ -34,7 +34,11 @@ export function unnestLateralJoin(
   return join(kind, left, plain.relation, [...plain.conditions, ...conditions]);
 }
 
-/** A domain has state of its own. So it is the second choice, unless only the outer row links the subquery's tables. */
+/**
+ * Prefers to pull the correlated conditions up into the join. The other way computes the subquery for all distinct
+ * outer values (their *domain*), which needs state of its own. It is used if pulling fails, or leaves more cross
+ * products.
+ */
 export function decorrelate(inner: Relation, outer: Relation): Decorrelated {
   const products = ({ relation }: Decorrelated): number => crossProductsOf(orderJoins(relation)).length;
   const pulled = pullUpCorrelation(inner, outer);
