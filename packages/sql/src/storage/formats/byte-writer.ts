@@ -1,11 +1,14 @@
-/** Collects the bytes of one item after the other. Items are slices of a shared buffer, which is replaced when it is full. */
+/**
+ * Collects the bytes of one item after another, such as encoded rows. The finished items are slices of a shared buffer.
+ * A full buffer is replaced and not overwritten, so the slices stay valid.
+ */
 
 /** Shorter texts are copied character by character, because a call of Buffer costs more. */
 const copiedLengthMax = 24;
 const noBytes = new DataView(new ArrayBuffer(0));
 
 export class ByteWriter {
-  /** After `reserve`, callers may write to it or its view at `end`. */
+  /** After `reserve`, callers may write to `buffer` or `view` at `end`. */
   buffer: Buffer = Buffer.alloc(0);
   view: DataView = noBytes;
   end = 0;

@@ -1,4 +1,10 @@
-/** Checks if a change event has each column that a view reads, with a fitting type. That detects migrations. */
+/**
+ * Checks whether a database's change event has each column that a view reads, with the type that the view expects. The
+ * result for one column is its *fit*. Fits show migrations: after DROP COLUMN the fit is `missing`, and after a change
+ * from integer to text it is `converted` for '12' but `unfit` for 'abc'.
+ *
+ * A *loss* is the message about a value that did not reach its column unchanged.
+ */
 
 import { isPlainObject, type RecordTypes, type Type, withSqlType } from "@samsa/values";
 import type { Dialect } from "../../common/dialects.ts";
@@ -17,16 +23,18 @@ export interface ColumnFit {
   readonly state: "declared" | "converted" | "unfit" | "missing";
   /** Names both types. */
   readonly change?: string;
-  /** The database's own type would refuse the value too, as the numeric NaN. It shows no migration. */
+  /**
+   * Set if the database's own type cannot hold the value here either, as with the numeric NaN. That is no migration.
+   */
   readonly isUnsupported?: true;
-  /** The database's type if it is `converted`, or `none` for JSON without types. */
+  /** The database's type if the column is `converted`, or `none` for JSON without types. */
   readonly ownType?: SqlType | "none";
 }
 
 interface FitOptions {
   readonly keys: readonly FormatColumn[];
   readonly columns: readonly FormatColumn[];
-  /** The row's type in the header. */
+  /** The row's type in the record header `samsa.types`. */
   readonly written: Type | undefined;
   /** The database's names of its types, without which an interval is a text. */
   readonly sqlTypes: RecordTypes["sqlTypes"];
@@ -101,13 +109,15 @@ function createReadTest(name: string, type: SqlType, written: Type | undefined):
   };
 }
 
-/** Without a type, only PostgreSQL's words for these values tell them from those of a new type. */
+/**
+ * Whether the field is NaN or infinite. Without a type, only these words tell such a value from a value of a new type.
+ */
 function isNonFinite(row: unknown, name: string): boolean {
   const field = Object.entries(row ?? {}).find(([each]) => each.toUpperCase() === name.toUpperCase());
   return /^(?:-?infinity|NaN)$/i.test(String(field?.[1]));
 }
 
-/** For JSON without types. Most rows have the fields of the one before. */
+/** Checks only the names, for JSON without types. Most rows have the same fields as the previous row. */
 function createNameCheck(
   columns: readonly FormatColumn[],
   keyCount: number,

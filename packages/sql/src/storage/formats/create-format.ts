@@ -1,9 +1,11 @@
 /**
- * The key or value format of a source. Unsupported columns are refused here, before the first row.
+ * Creates the key or value format of a source, such as JSON or AVRO. Unsupported columns are refused here, before the
+ * first row.
  *
- * JSON is read by ksqlDB's lenient rules. The header `samsa.types` is only used where JSON alone would be misread, so
- * it does not slow down other rows. `typed/` converts values with a known type, and `registry/` finds their schemas.
- * The column decides how a field of a schema is seen, so columns that an earlier release inferred keep working.
+ * JSON is read by ksqlDB's lenient rules. The record header `samsa.types`, in which a writer declares the types of its
+ * fields, is only used where JSON alone would be misread, so it does not slow down other rows. `typed/` converts values
+ * with a known type, and `registry/` finds their schemas. The column decides how a field of a schema is seen, so
+ * columns that an earlier release inferred keep working.
  */
 import { findClosestName } from "../../common/parser/nearest-name.ts";
 import { formatSqlType, type SqlType } from "../../common/values/sql-type.ts";
@@ -69,7 +71,8 @@ function jsonFormatWithTypeChanges(
   return {
     ...format,
     decode(bytes, row, from) {
-      // The format for records without the header also exists if there are none.
+      // A format is created for records without the header even if there are no such records, so this check waits for
+      // the first record.
       changes ??= [...ofTypes, ...detectTypesHeaderChanges(columns, isWrapped, written, firstMeanings)];
       for (const change of changes) options.report?.(change);
       format.decode(bytes, row, from);

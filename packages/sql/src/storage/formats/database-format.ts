@@ -1,6 +1,11 @@
 /**
- * The keys and values that a connector writes for a database's table, in JSON or with a schema. A value that does not
- * fit costs only its column, because a skipped change would leave an outdated row.
+ * Reads the change events that a connector writes for a database's table, in JSON or with a schema. The row is either
+ * the value itself, or is in Debezium's envelope: `{ before, after, source, op }`. A value that does not fit its column
+ * becomes NULL and costs only that column, because a skipped change would leave an outdated row.
+ *
+ * Beside the row, the readers fill `notes`. A *loss* is the message about a value that did not arrive unchanged. A
+ * *fit* says whether the event has a column with the expected type. Debezium's *placeholder* stands for a large value
+ * that an update has not changed. "The header" is `samsa.types`, in which our connectors declare the fields' types.
  */
 
 import type { RecordOrigin } from "@samsa/client";
@@ -40,7 +45,7 @@ export const isOperationColumn = ({ name, type }: FormatColumn): boolean =>
 export const mongoDocumentStringsErrorText =
   "The topic has MongoDB's documents as JSON strings, which SQL does not apply as rows. Write it with document.format=row in Samsa's connector, or list the column AFTER VARCHAR in a stream without ENVELOPE.";
 
-/** Whether it is the envelope of Debezium's connector for MongoDB, in which `before` and `after` are not rows. */
+/** Whether the value is an envelope of Debezium's connector for MongoDB, in which `before` and `after` are not rows. */
 export function hasMongoDocumentStrings(plain: unknown): boolean {
   if (!isDebeziumEnvelope(plain) || !isPlainObject(plain.source) || plain.source.connector !== "mongodb") return false;
   return plain.op !== "t" && !isPlainObject(plain.before) && !isPlainObject(plain.after);
@@ -55,13 +60,13 @@ export interface ChangeEventMetadata {
   readonly unchanged: number[];
   /** The indexes of the value columns that could not be read. They are NULL in the row. */
   readonly failed: number[];
-  /** The values that did not arrive equal. */
+  /** A message for each value that did not arrive unchanged. */
   readonly losses: Set<string>;
   /** Set for a new row, if the reader has `watched` columns. */
   fits?: readonly ColumnFit[] | undefined;
   /** Set if the header of a database's record names other key columns than its table. */
   hasOtherKey?: boolean;
-  /** These remain from one record to the next. */
+  /** How each field was first read, such as its unit. Unlike the other notes, these remain from record to record. */
   readonly firstMeanings: FieldMeanings;
 }
 
@@ -97,7 +102,7 @@ function documentsOf({
   return name === "JSON" ? createJsonDocumentParser() : undefined;
 }
 
-/** A key is a struct, also with a single column, unless a transform has extracted that. */
+/** A key is a struct even with a single column, unless a transform of Kafka Connect has extracted that column. */
 export function changeEventKeyReader(
   settings: FormatSettings,
   columns: readonly FormatColumn[],
@@ -156,7 +161,7 @@ export function changeEventValueReader(
     if (notes.isTombstone) return;
     if (envelope === "UNWRAPPED") {
       read(document, row, from);
-      // Without a type, it can be a document with optional fields.
+      // Without a type, the value can be a document with optional fields, so a missing field shows no migration.
       if ((type ?? types?.value) === undefined) notes.fits = undefined;
       return;
     }
@@ -176,7 +181,7 @@ export function changeEventValueReader(
   return isUsual ? withFastEnvelopes(general, { ...options, keys, columns }) : general;
 }
 
-/** Reads a column from its former field in the rows that lack its current one. */
+/** Reads a column from its former field in the rows that lack the current field. */
 function withFormerNames(
   columns: readonly FormatColumn[],
   former: FormerColumns | undefined,
@@ -200,7 +205,7 @@ function withFormerNames(
   };
 }
 
-/** `columns` are the `declared` ones with the names of their fields. */
+/** `columns` are the `declared` columns, renamed to the names of their fields. */
 function changedRowReader(
   { keys, columns, declared }: Readonly<Record<"keys" | "columns" | "declared", readonly FormatColumn[]>>,
   isWrapped: boolean,
@@ -208,10 +213,12 @@ function changedRowReader(
 ): ChangedRowReader {
   const isRead = (_: unknown, index: number): boolean => watched?.includes(index) !== false;
   const unread = [...keys, ...columns.filter((column, index) => !isRead(column, index))].map(({ name }) => name);
-  // Our connectors, which write the header, read a table again after a rename, or report that they do not.
+  // Our connectors, which write the header, read a table again after a rename, or report that they do not. So a field
+  // with a former name is no loss.
   const isReadAgain = !isStream && types?.value !== undefined;
   const former = isReadAgain ? [...(formerColumns?.keys() ?? [])] : [];
-  // Only the order of the records shows whether such a column is gone, which the view's watch finds out.
+  // Only the order of the records shows whether a declared column is gone. The view's own check for migrations finds
+  // that out, so a missing field is no loss here.
   if (isReadAgain && isDeclared && watched !== undefined) former.push(...columns.map(({ name }) => name));
   const ignored = [operationColumnName, ...unread, ...former, ...omittedColumns].map((name) => name.toUpperCase());
   const failures = new Map<string, string>();

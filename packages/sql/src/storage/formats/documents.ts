@@ -1,4 +1,10 @@
-/** A key or a value as a plain value, with the type of its schema, and its conversion to columns. */
+/**
+ * Converts a *document* to columns. A document is a decoded key or value: a plain JavaScript value, with the type from
+ * its schema if it has a schema. A record's header `samsa.types` can declare a type too (`written`), which refines or
+ * stands in for the schema's type. A reader is compiled once for each schema.
+ *
+ * Columns are *wrapped* if they are the fields of an object. Otherwise the document is the value of a single column.
+ */
 import { BoundedMap } from "@samsa/env";
 import type { AnnotatedType } from "@samsa/registry/types";
 import { isPlainObject, parseExactJson, type Type, typeOfConnectLogicalName, withDeclaredTypes } from "@samsa/values";

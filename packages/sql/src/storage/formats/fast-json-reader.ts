@@ -1,6 +1,9 @@
 /**
  * Fast path for common JSON rows, in less than half the time of `JSON.parse`: objects of short numbers, texts, times,
  * true, false and null, straight from their bytes. All other JSON, and all errors, are left to json-readers.ts.
+ *
+ * Most rows have the same fields in the same order as the previous row. So the reader remembers the bytes before each
+ * value, such as `,"name":`, and only compares them. It parses a name only where they differ.
  */
 
 import type { SqlValue } from "../../common/values/sql-value.ts";

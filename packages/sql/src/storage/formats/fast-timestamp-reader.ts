@@ -13,10 +13,12 @@ const dateLength = 10;
 const secondsLength = 19;
 /** The microseconds of each decimal place. Further digits are cut. */
 const placeMicros = [100_000, 10_000, 1000, 100, 10, 1, 0, 0, 0];
-/** Makes any number that it is a digit of negative. */
+/** Stands for a character that is no digit. Any number that is computed from it is negative. */
 const noDigit = -100_000;
 
-/** Most times of a stream have the minute of the one before. Two doubles hold the 16 bytes of its text. */
+/**
+ * Most times of a stream are in the same minute as the previous time. Two doubles hold that minute's 16 bytes of text.
+ */
 const lastMinute = { head: Number.NaN, tail: Number.NaN, ms: Number.NaN };
 
 /** Returns the days since 1970 for `2026-02-28`, with or without a `Z`. */

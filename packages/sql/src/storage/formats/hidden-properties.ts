@@ -1,4 +1,7 @@
-/** Programs insert instances of classes, whose content can be inherited, private or not enumerable. */
+/**
+ * Finds the values for columns in an object that a program inserts. The object can be an instance of a class, whose
+ * content is inherited, private or not enumerable, and so is missed by `Object.keys`.
+ */
 import { isPlainObject, type PlainObject } from "@samsa/values";
 
 /**

@@ -1,4 +1,7 @@
-/** Writes the JSON of json-writers.ts as bytes. Most numbers and plain texts need no string in between. */
+/**
+ * Writes column values as JSON straight into bytes, with the same result as json-writers.ts. Most numbers and plain
+ * texts need no string in between.
+ */
 
 import { isJsonType } from "../../common/values/postgresql-types.ts";
 import { isMoment, type SqlType, type StructField } from "../../common/values/sql-type.ts";

@@ -1,9 +1,9 @@
 /**
- * Reads the common values of JSON from their bytes into column values: short numbers, texts without escapes, times,
- * true, false and null.
+ * Reads the common values of JSON straight from their bytes into column values: short numbers, texts without escapes,
+ * times, true, false and null. For any other value it returns undefined, and the caller parses the record in full.
  *
- * Invariant: positions are those in the memory that the records of a batch share. A read may run past `end`, so values
- * count only if the caller arrives exactly there.
+ * Invariant: `at` and `end` are positions in the memory that all records of a batch share. A read may run past `end`
+ * into the next record, so the values count only if the caller arrives exactly at `end`.
  */
 import type { DecimalSqlType, SqlType } from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
@@ -12,7 +12,9 @@ import { variantParser } from "../../common/values/variant-values.ts";
 import { readUsualDate, readUsualTimestamp } from "./fast-timestamp-reader.ts";
 import { textValueParser } from "./text-values.ts";
 
-/** At least four bytes, as words. The last word ends with them, so it may overlap the one before. */
+/**
+ * At least four bytes to compare, as 32-bit words. The last word has the last four, so it may overlap the one before.
+ */
 export interface BytePattern {
   readonly length: number;
   readonly words: readonly number[];
@@ -26,7 +28,7 @@ export function patternOf(text: string | Buffer): BytePattern {
   return { length: bytes.length, words, lastWord: bytes.readInt32LE(bytes.length - 4) };
 }
 
-/** Types have many shapes, which makes their properties slow to read. This has one. */
+/** What the cursor needs of a column. `SqlType` objects have many shapes in V8, which makes their properties slow. */
 export interface CursorColumn {
   readonly type: SqlType;
   readonly kind: SqlType["kind"];
@@ -109,7 +111,7 @@ export class JsonCursor {
     return true;
   }
 
-  /** Skips the value if it has no column. Returns undefined if it is not a common one, or does not fit. */
+  /** Without a column, it skips the value. Returns undefined if the value is not common, or does not fit the column. */
   readValue(column: CursorColumn | undefined): SqlValue | undefined {
     if (this.bytes[this.at] === space) this.skipSpace();
     const first = this.bytes[this.at] as number;
@@ -182,7 +184,7 @@ export class JsonCursor {
   }
 }
 
-/** Readers share it, so that only one batch stays in memory. */
+/** All readers share this cursor, so that it keeps only one batch in memory. */
 export const sharedCursor: JsonCursor = new JsonCursor();
 
 function isSpace(byte: number | undefined): boolean {

@@ -1,6 +1,8 @@
 /**
- * JSON numbers with all their digits. `JSON.parse` alone returns doubles, which are usually exact enough and take a
- * fraction of the time. A reader that needs all digits calls `requestExactNumbers`.
+ * Reads JSON numbers with all their digits, but only when needed. `JSON.parse` alone returns doubles, which are usually
+ * exact enough and take a fraction of the time. A column's reader that meets a number such as 9007199254740993 calls
+ * `requestExactNumbers`, and the whole text is then parsed and read again. Reading is synchronous, so the state can be
+ * in variables of the module.
  */
 import { parseExactJson, parseRoundedJson } from "@samsa/values";
 

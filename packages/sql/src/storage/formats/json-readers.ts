@@ -1,6 +1,10 @@
 /**
- * Converts parsed JSON to column values. Texts convert to numbers and booleans, and those to texts. Any other type
- * mismatch throws an Error that names the column.
+ * Converts parsed JSON to column values. Texts convert to numbers and booleans, and numbers and booleans to texts. Any
+ * other mismatch of types throws an Error that names the column.
+ *
+ * `written` is the type that the writer has declared in a schema or a header, if any. It is only used where JSON alone
+ * would be misread, as for a time in microseconds. `report` gets each *loss*: a value that was read, but not unchanged.
+ * A reader that needs more digits than a double has calls `requestExactNumbers`, which makes the caller parse again.
  */
 
 import type { AnnotatedType } from "@samsa/registry/types";
@@ -54,13 +58,13 @@ import { jsonInString } from "./typed/variant-texts.ts";
 type Reader = (json: NonNullable<unknown>) => SqlValue;
 
 export interface JsonReaderOptions extends FormatReadOptions {
-  /** In an inserted row ignored fields and digits are reported. */
+  /** Set for a row that a program or user inserts. Ignored fields and digits are reported then. */
   readonly isInserted?: boolean;
-  /** For the outermost fields. */
+  /** Wraps the readers of the outermost fields, for example to catch their errors. */
   readonly guard?: ColumnReaderWrapper;
 }
 
-/** `columnPath` names the value in errors. */
+/** `path` names the value in errors. */
 export function jsonValueReader(type: SqlType, path: string, options: JsonReaderOptions = {}): PlainValueReader {
   const written = typeSeenByColumn(options.written, type);
   if (written !== undefined && isEncoded(written, type)) {
@@ -219,7 +223,10 @@ export function jsonFieldsReader(
   };
 }
 
-/** JSON may have fields that its schema does not list, so each object is checked. Undefined if none can be a loss. */
+/**
+ * Reports fields that seem renamed, or that a primary key lacks. JSON may have fields that its schema does not list, so
+ * each object is checked. Returns undefined if there can be nothing to report.
+ */
 function fieldsChecker(
   fields: readonly StructField[],
   columnPath: string,
@@ -346,7 +353,7 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
   }
 }
 
-/** A connector has the document in a string, and all other writers have it inline. */
+/** Reads a JSON or JSONB column. A connector writes its document in a string, and all other writers write it inline. */
 function documentReader(type: SqlType, { written, check }: JsonReaderOptions): Reader {
   const parse = textValueParser(type);
   const isInline =

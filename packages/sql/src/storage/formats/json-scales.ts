@@ -8,7 +8,7 @@ const [openBracket, closeBracket, openBrace, closeBrace] = [0x5b, 0x5d, 0x7b, 0x
 const isDigit = (byte = 0): boolean => byte >= 0x30 && byte <= 0x39;
 const isExponent = (byte = 0): boolean => (byte | 0x20) === 0x65;
 
-/** Visits the object's own fields with at least that many places. A name has its quotes and escapes. */
+/** Visits the outermost fields whose numbers have at least `leastScale` places. A name keeps its quotes and escapes. */
 export function visitNumberFields(
   json: Uint8Array,
   leastScale: number,
@@ -29,7 +29,7 @@ export function visitNumberFields(
   }
 }
 
-/** It is zero for any other value, and for a number with an exponent. */
+/** Returns the decimal places of the value at `start`. That is zero for a number with an exponent, or for no number. */
 function scaleAt(json: Uint8Array, start: number): number {
   let at = start;
   while ((json[at] ?? quote) <= 0x20 || json[at] === 0x2d || isDigit(json[at])) at++;

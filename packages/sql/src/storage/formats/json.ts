@@ -1,4 +1,8 @@
-/** JSON: an object with a field for each column, or the bare value of a single column. */
+/**
+ * The format JSON: an object with a field for each column (*wrapped*), or the bare value of a single column. A row is
+ * first tried with the fast reader, which works on its bytes. The general reader takes all other rows, and all rows
+ * that need the writer's declared type (`written`) or a check of their field names.
+ */
 
 import { formatSqlType, type SqlType } from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";

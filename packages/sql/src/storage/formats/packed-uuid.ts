@@ -1,6 +1,6 @@
 /**
- * Packs the text of a UUID in lower case into 16 bytes. Any other text has no such form, so it always reads back the
- * same.
+ * Packs the text of a UUID in lower case into 16 bytes. No other text is packed, not even a UUID in upper case, so
+ * unpacking always returns the same text.
  */
 
 export const packedUuidBytes = 16;
@@ -16,7 +16,7 @@ const low = Uint8Array.from({ length: 256 }, (_, byte) => digits[byte & 15] as n
 
 export const mayBeUuid = (text: string): boolean => text.length === textLength && text.charCodeAt(8) === dash;
 
-/** For a text that `mayBeUuid`. Returns false if it is none; it may have written some bytes then. */
+/** The text must pass `mayBeUuid`. Returns false if it is no UUID, and may have written some bytes then. */
 export function packUuid(text: string, bytes: Buffer, start: number): boolean {
   const codes = scratch;
   if (codes.utf8Write(text, 0, codes.length) !== textLength) return false;

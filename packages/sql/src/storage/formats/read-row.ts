@@ -1,4 +1,8 @@
-/** Reads the bytes of a row, whose format is in row-bytes.ts. Throws an Error if they are corrupt. */
+/**
+ * Reads a row from the binary format of stores and changelogs, and throws an Error if the bytes are corrupt. The format
+ * has a version byte, the count of the values, and then each value as a type tag and its data. For example, `[5, "ab"]`
+ * is `01 02 45 82 61 62`: small numbers and the lengths of short texts are part of the tag. row-bytes.ts has all tags.
+ */
 
 import { newRow } from "../../common/values/new-row.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
@@ -18,7 +22,7 @@ const fixedSizes = new Map<number, number>([
   [tags.int48, 7],
   [tags.uuid, 1 + packedUuidBytes],
 ]);
-/** The bytes of a value by its tag; 0 if a count follows. */
+/** The size of a value, tag included, by its tag. It is 0 if a count follows the tag. */
 const sizes = Uint8Array.from({ length: 256 }, (_, tag) =>
   tag >= tags.smallNumber ? 1 + Math.max(0, tag - tags.shortText) : (fixedSizes.get(tag) ?? 0),
 );
@@ -39,7 +43,7 @@ export class ValueReader {
   at = 0;
   readonly #isReused: boolean;
 
-  /** If the buffer `isReused`, no value refers to it. */
+  /** If the caller reuses the buffer (`isReused`), values of bytes are copied out of it. */
   constructor(bytes: Buffer, isReused = false) {
     this.#isReused = isReused;
     this.bytes = bytes;
@@ -112,7 +116,7 @@ export class ValueReader {
     return this.count();
   }
 
-  /** It spares the cost of a text. */
+  /** Like `value`, but does not build the string of a text. */
   skipValue(): void {
     const tag = this.bytes[this.at] as number;
     const size = sizes[tag] as number;
@@ -124,7 +128,9 @@ export class ValueReader {
     }
   }
 
-  /** Returns where so many values from `start` on end. The caller must check that against the end of the bytes. */
+  /**
+   * Returns where `count` values from `start` on end. The caller must check the result against the end of the bytes.
+   */
   endOfValues(start: number, count: number): number {
     const { bytes } = this;
     let at = start;

@@ -1,6 +1,8 @@
 /**
- * Finds renamed fields in JSON without a schema. Any field may be optional there, so the rule is narrow: an object lacks
- * a column that an earlier one had, and has a field without a column that was unknown then. Each case is reported once.
+ * Finds renamed fields in JSON without a schema. Any field may be optional there, so the rule is narrow. A rename is
+ * reported if an object lacks a column that an earlier object had, and has an *unread* field (a field without a column)
+ * that was unknown at that time. With the columns `id` and `name`, `{ id, name }` followed by `{ id, full_name }` is
+ * reported. Each case is reported once.
  */
 import type { FormatColumn, FormatReadOptions } from "./row-format.ts";
 import { fieldMismatchReport, isFieldIgnored } from "./typed/unread-fields.ts";
@@ -20,7 +22,7 @@ export function createFieldRenameDetector(
   if (check?.part !== "value" || report === undefined || written?.kind === "struct") return undefined;
   if (check.hasAllFields === true && columnPath === "") return undefined;
   const columnNames = new Set(columns.map(({ name }) => name.toUpperCase()));
-  /** The order in which they first appeared. */
+  /** Numbers the unread fields in the order in which they first appeared. */
   const unreadNumbers = new Map<string, number>();
   /** For each column, the number of unread fields when it first appeared or was last reported. */
   const knownCounts = new Map<string, number>();

@@ -1,4 +1,7 @@
-/** The version and type tags of rows; row-bytes.ts describes the format. */
+/**
+ * The version and the type tags of the binary format of rows, which row-bytes.ts describes. The last two tags begin
+ * ranges: `smallNumber + n` is the integer n up to 63, and `shortText + n` begins a text of n bytes, up to 127.
+ */
 
 export const rowBytesVersion = 1;
 

@@ -9,13 +9,13 @@ import type { FieldMismatchOptions } from "./typed/unread-fields.ts";
 export interface FormatColumn {
   readonly name: string;
   readonly type: SqlType;
-  /** Set if its field in JSON has another name, as after RENAME COLUMN. */
+  /** Set if the column's field in JSON has another name, as after RENAME COLUMN. */
   readonly field?: { readonly name: string; readonly written: string } | undefined;
   /** The names that a database's column had before, as the database spells them. Older records have these. */
   readonly formerNames?: readonly string[] | undefined;
   /** Set if a database's column was renamed after this version of its table. */
   readonly currentName?: string | undefined;
-  /** Its value in a JSON object without its field; NULL by default. */
+  /** The column's value if a JSON object lacks its field; NULL by default. */
   readonly ifMissing?: SqlValue | undefined;
   /** Gets the field of each row in a change event, as it was written. */
   readonly observe?: ((plain: unknown) => void) | undefined;
@@ -48,11 +48,11 @@ export interface RowFormat {
 }
 
 export interface FormatReadOptions {
-  /** The type that the header `samsa.types` declares. */
+  /** The type that the writer has declared in the record header `samsa.types`. */
   readonly written?: Type | undefined;
-  /** Called for values that are read with a loss, as in ksqlDB. */
+  /** Gets a message for each value that is read, as in ksqlDB, although something of it is lost. */
   readonly report?: ((loss: string) => void) | undefined;
-  /** Shared by the readers of one source, which report a field that gets another meaning. */
+  /** How each field was first read, such as its unit. The readers of one source share it, and report a change. */
   readonly firstMeanings?: FieldMeanings | undefined;
   /** Reports renamed fields, and what a primary key loses. */
   readonly check?: FieldMismatchOptions | undefined;

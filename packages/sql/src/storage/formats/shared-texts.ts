@@ -1,6 +1,6 @@
 /**
- * Returns the same string for a short text that many rows repeat, such as a status. A new one costs more than the rest
- * of its row, and a `Map` must then hash it again.
+ * Decodes a value of a stored row, and returns the same string each time for a short text that many rows repeat, such
+ * as a status. A new string costs more than the rest of its row, and a `Map` must then hash it again.
  */
 
 import type { SqlValue } from "../../common/values/sql-value.ts";

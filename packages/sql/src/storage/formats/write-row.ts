@@ -1,4 +1,8 @@
-/** Writes the bytes of a row; row-bytes.ts describes the format. */
+/**
+ * Writes a row in the binary format of stores and changelogs: a version byte, the count of the values, and then each
+ * value as a type tag and its data. For example, `[5, "ab"]` is `01 02 45 82 61 62`. Each value gets its shortest
+ * encoding, so equal values have equal bytes. row-bytes.ts has all tags.
+ */
 
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { ByteWriter } from "./byte-writer.ts";

@@ -1,19 +1,25 @@
 /**
- * A stored queue of the work that an operator leaves to the next transaction. A few changes can have any number of
- * results, and a transaction has a timeout and keeps its writes in memory.
+ * A stored queue of the work that a view's operator leaves to the next transaction. A few input rows can have any
+ * number of results, as in a join, but a transaction has a timeout and keeps its writes in memory.
+ *
+ * So each operator counts its results. Once any operator has reached the limit, `mustDefer` is true for all operators
+ * of the view, which then `add` their remaining work as *jobs*. A job is a row whose meaning only its operator knows.
+ * The next transaction calls `resume` before it takes new work.
  */
 import type { Row } from "../../common/values/sql-value.ts";
 import { groupPrefix, type OperatorStore } from "./operator-store.ts";
 import { afterAllKeys, sortKey } from "./sort-keys.ts";
 
-/** What the operators of one circuit share. */
+/** What all operators of one view share. */
 export interface TransactionBudget {
   readonly store: OperatorStore;
-  /** The results of one operator in one transaction. */
+  /** The most results of one operator in one transaction. */
   readonly rowsMax: number;
-  /** Whether tables and other views wait for its transactions. */
+  /** Whether the view shares its task, so that tables and other views wait for its transactions. */
   readonly isShared: boolean;
-  /** It stays set until the next transaction, so no work overtakes a backlog. */
+  /**
+   * Set when an operator reaches `rowsMax`. It stays set until the next transaction, so no work overtakes a backlog.
+   */
   isSpent: boolean;
 }
 

@@ -1,4 +1,7 @@
-/** Changes that wait for a flush. Those of identical rows add up, so an insertion and its retraction cancel out. */
+/**
+ * The input that an operator buffers until its next flush. The weights of identical rows add up, so an insertion and
+ * its retraction cancel out.
+ */
 import type { Row } from "../../common/values/sql-value.ts";
 import { sortIncrementally } from "./incremental-sort.ts";
 import { groupPrefix } from "./operator-store.ts";
@@ -12,7 +15,7 @@ export interface Change {
 }
 
 export interface ChangeGroup {
-  /** One of its rows. */
+  /** Any row of the group. */
   readonly row: Row;
   /** Where the group is in a store. */
   readonly key: string;
@@ -41,7 +44,9 @@ export class ChangeSet {
     return withoutCancelled(changes);
   }
 
-  /** Like `take`, by these columns. The groups have the order of a store, so each of its pages is visited once. */
+  /**
+   * Like `take`, but grouped by `columns`. The groups are in the order of a store's keys, so each page is visited once.
+   */
   *takeGroups(
     columns: readonly number[],
     keyOf = (row: Row): string => groupPrefix(keyOfColumns(row, columns)),
@@ -66,7 +71,7 @@ export class ChangeSet {
     return hasRetractions ? groups.filter(({ changes }) => changes.length > 0) : groups;
   }
 
-  /** Like `takeGroups`, if most groups have one change or two. Sorting alone finds those sooner than a hash table. */
+  /** Like `takeGroups`, for input in which most groups have one or two changes. Sorting then beats a hash table. */
   *takeSmallGroups(keyOf: (row: Row) => string): Generator<void, ChangeGroup[], undefined> {
     const all = this.#changes;
     this.#changes = [];

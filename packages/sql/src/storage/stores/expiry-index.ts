@@ -1,8 +1,11 @@
-/** The keys of an operator's store by the watermark after which they are released. */
+/**
+ * Tells an operator which keys of its store it may delete once the watermark has passed their time. The index is in the
+ * same store, with entries of the form `<prefix><time><key>`, so the keys that are due are one range.
+ */
 import { groupPrefix, type OperatorStore } from "./operator-store.ts";
 import { sortKey } from "./sort-keys.ts";
 
-/** No group of values begins with this character. */
+/** The operator's own groups are named by encoded values, and no encoded value begins with "!". */
 const prefix = groupPrefix("!");
 
 export class ExpiryIndex {

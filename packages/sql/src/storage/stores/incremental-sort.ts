@@ -1,4 +1,8 @@
-/** A stable sort that yields, because sorting a million rows at once would block the event loop for seconds. */
+/**
+ * A stable sort by string keys that yields, because sorting a million rows at once would block the event loop for
+ * seconds. It is a radix sort: the four characters after the keys' common prefix become a number, and a typed array
+ * sorts the numbers. For "user-0017" and "user-0342", the numbers come from "017" and "342".
+ */
 import { compareKeys } from "./sort-keys.ts";
 
 interface Keyed {
@@ -30,7 +34,7 @@ export function* sortIncrementally<Item, Result extends Keyed>(
   return all;
 }
 
-/** For lists that a buffer limits. */
+/** Sorts without yielding. It is for lists whose length a buffer limits. */
 export function sortAtOnce<Item, Result extends Keyed>(items: readonly Item[], map: (item: Item) => Result): Result[] {
   for (const work = sortIncrementally(items, map); ;) {
     const { done, value } = work.next();
@@ -39,8 +43,8 @@ export function sortAtOnce<Item, Result extends Keyed>(items: readonly Item[], m
 }
 
 /**
- * Sorts a part whose keys share `known` characters. The next ones and the item's index become one number, and numbers
- * sort faster than strings. Items that tie need another pass.
+ * Sorts a part whose keys share `known` characters. The next characters and the item's index become one number, because
+ * numbers sort faster than strings. Items that tie need another pass.
  */
 function* sortByRadix(all: Keyed[], start: number, end: number, known: number, passes: number): Work<void> {
   const part = all.slice(start, end);

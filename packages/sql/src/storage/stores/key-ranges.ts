@@ -20,7 +20,7 @@ export function rangeBeyond([first, end]: KeyRange, key: string, isBackward: boo
   return isBackward ? [first, key < end ? key : end] : [key < first ? first : `${key}\0`, end];
 }
 
-/** Returns the parts of the ranges that none of the others has. Both lists ascend without overlaps. */
+/** Returns the parts of `ranges` that are outside of `others`. Both lists ascend without overlaps. */
 export function subtractRanges(ranges: readonly KeyRange[], others: readonly KeyRange[]): KeyRange[] {
   const parts: KeyRange[] = [];
   let next = 0;

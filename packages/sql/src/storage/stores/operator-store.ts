@@ -1,4 +1,8 @@
-/** The state of one operator in one task: rows by sorted keys. A key is a group and a suffix. */
+/**
+ * The state of one operator in one task: rows by sorted keys, which are latin1 strings. A key is a *group* and a
+ * suffix. The group is what an operator scans together, such as the rows with one join key. It begins with its length,
+ * so no group is the beginning of another: `groupPrefix("ab")` is "\x02ab".
+ */
 
 import type { StoreContext } from "@samsa/streams/internals";
 import type { Row } from "../../common/values/sql-value.ts";
@@ -16,7 +20,7 @@ export interface OperatorStore {
   put(key: string, value: Row | undefined): void;
   /** Like `put`, for entries that `size` does not count. */
   write(key: string, value: Row | undefined): void;
-  /** Yields the entries from `first` to those that begin with `last`. They may be changed meanwhile. */
+  /** Yields the entries from `first` up to the last key that begins with `last`. The store may be written meanwhile. */
   scan(first: string, last?: string): Generator<StoreEntry, void, undefined>;
   /** Returns the last entry of the group before the key `end`. */
   lastBefore(prefix: string, end: string): StoreEntry | undefined;

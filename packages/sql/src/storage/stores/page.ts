@@ -16,7 +16,7 @@ import { afterAllKeys } from "./sort-keys.ts";
 
 /** A page ends with the entry that reaches its limit. */
 const pageBytes = { min: 256, max: 8192 };
-/** A page with more entries than this for each change is halved. So random keys do not rewrite much else. */
+/** A page with more entries than this for each change is halved, so that a random key rewrites few other entries. */
 const entriesPerChangeMax = 4;
 const sizeBytes = 4;
 
@@ -57,7 +57,7 @@ export class Page {
     return page;
   }
 
-  /** The position of the first key from this one on. */
+  /** Returns the position of the first key that is not below `key`. */
   indexOf(key: string): number {
     const { keys } = this;
     let low = 0;
@@ -105,7 +105,7 @@ export class Page {
     return first;
   }
 
-  /** Writes its changes as one page or several. It must not be used afterwards. */
+  /** Writes a changed page as one stored page or several. The object must not be used afterwards. */
   save(write: (key: Buffer, value: Buffer | null) => void): void {
     const { keys, storedBytes } = this;
     if (this.#changes === 0) return;
@@ -122,7 +122,9 @@ export class Page {
     }
   }
 
-  /** Returns the position after them. A large entry gets its own page, so its neighbours' changes do not rewrite it. */
+  /**
+   * Returns the index of the next entry. A large entry gets its own page, so changes of neighbours do not rewrite it.
+   */
   #writeEntries(first: number, bytesMax: number): number {
     this.#writeEntry(first);
     let index = first + 1;

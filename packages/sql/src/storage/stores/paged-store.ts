@@ -1,6 +1,7 @@
 /**
- * An operator's state in pages that are changed in place: for views in stages, one-off queries, and small or ascending
- * state. The pages in use are kept in memory until `save`, so an idle view keeps none.
+ * An operator's state in *pages*, which are changed in place. A page has the entries of one range of keys, and is one
+ * row of the task's store. This store serves views in stages, one-off queries, and small or ascending state. The pages
+ * in use are kept in memory until `save`, so an idle view keeps none.
  */
 
 import type { Row } from "../../common/values/sql-value.ts";
@@ -11,7 +12,7 @@ import { Page } from "./page.ts";
 import { afterAllKeys } from "./sort-keys.ts";
 import { plainLayout, type StoreLayout } from "./store-layout.ts";
 
-/** It is no key of a page. */
+/** The key under which `size` is stored. The keys of pages begin with a zero byte. */
 const sizeKey = keyBytes("\xff");
 const pageEntriesMax = 128;
 /** The pages are saved and dropped when they have this size. */

@@ -1,6 +1,7 @@
 /**
- * Finds entries by some columns of their rows, without building a key. It is a tree: each fork tests one column in which
- * its entries differ, and the entry at the end is compared in all columns.
+ * A map whose key is some columns of a row, which needs no key string for each row. It is a tree: each fork tests one
+ * column in which its entries differ, and the entry at the end is compared in all columns. For (1, a), (1, b) and (2,
+ * a), added in this order, the root tests the second column, and its branch for "a" tests the first.
  */
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { rowText, sortKey } from "./sort-keys.ts";
@@ -8,7 +9,7 @@ import { rowText, sortKey } from "./sort-keys.ts";
 /** Returns a key for a `Map`, among the values of one type. */
 export type ValueId = (value: SqlValue) => unknown;
 
-/** The same for values that are equal in SQL. */
+/** Returns the same id for values that are equal in SQL. */
 export const equalityId: ValueId = (value) => (typeof value === "object" && value !== null ? sortKey(value) : value);
 
 /** Also tells apart what is only written differently, such as 0 and -0. */

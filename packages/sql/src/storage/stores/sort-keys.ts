@@ -2,6 +2,9 @@
  * Values as latin1 strings that are equal if the values are, and sort as they do in PostgreSQL with COLLATE "C". No key
  * is the beginning of another one, so keys can be concatenated. They are stored and choose partitions, so this format
  * never changes.
+ *
+ * The first character is a tag, and a text ends with a zero: "ab" is `"sab\0"`, true is `"t"`, and 5 is `"l\0\0\x0a"`.
+ * A descending key has each byte inverted.
  */
 
 import { hash } from "node:crypto";
@@ -15,7 +18,7 @@ import { writeValue } from "../formats/write-row.ts";
 export interface SortOrder {
   readonly isDescending: boolean;
   readonly areNullsFirst: boolean;
-  /** Only indexes and their readers have one. Operators get a column with the keys instead. */
+  /** Only indexes and their readers have a collation. Operators get a column with the collation's keys instead. */
   readonly collation?: Collation | undefined;
 }
 
@@ -72,8 +75,8 @@ export function keyOfColumns(row: Row, indexes: readonly number[], keyOf: typeof
 }
 
 /**
- * For a `Map`: equal if the keys of these columns are. V8 internalizes each new string that a Map looks up, which costs
- * ten times as much as the lookup of a number.
+ * Returns a key for a `Map`, which is a number where possible. V8 internalizes each new string that a Map looks up,
+ * which costs ten times as much as the lookup of a number.
  */
 export function mapKeyOfColumns(row: Row, indexes: readonly number[]): string | number {
   const only = indexes.length === 1 ? row[indexes[0] as number] : undefined;
@@ -88,7 +91,7 @@ export function orderedKeyOfColumns(row: Row, order: readonly SortIndex[]): stri
   return key;
 }
 
-/** Equal for identical rows only, without an order. */
+/** Returns a text that is equal only for identical rows. These texts have no useful order. */
 export function rowText(row: Row, packsUuids = false): string {
   scratch.truncate(0);
   writeValue(scratch, row, packsUuids);
@@ -109,7 +112,7 @@ export function compareKeys(one: string, other: string): number {
   return one < other ? -1 : Number(one > other);
 }
 
-/** Has the order of their keys. */
+/** Compares values in the order of their sort keys. */
 export function compareSortValues(one: SqlValue, other: SqlValue): number {
   if (typeof one === "string" && typeof other === "string") return compareTexts(one, other);
   const difference = typeof one === "number" && typeof other === "number" ? one - other : Number.NaN;

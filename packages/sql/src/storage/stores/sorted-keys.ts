@@ -1,4 +1,8 @@
-/** Finds the keys of a growing map in a range, without passing over the others. */
+/**
+ * Finds the keys of a `Map` that are in a range, without passing over all its keys. Each map gets a hidden index of a
+ * few sorted lists, to which each search first adds the map's new keys. This relies on the order of insertion, so no
+ * key may ever be deleted from the map.
+ */
 
 import type { KeyRange } from "./key-ranges.ts";
 import { lowerBound } from "./lsm/layer.ts";
@@ -10,7 +14,7 @@ const known = new WeakMap<GrowingMap, SortedKeys>();
 /** Each list is more than twice as long as the next one, so a new key is sorted again only a few times. */
 class SortedKeys {
   readonly #lists: string[][] = [];
-  /** It never reaches its end, so it also yields the keys that are added later. */
+  /** This iterator is never read to its end, so it also yields the keys that are added later. */
   readonly #unsorted: Iterator<string>;
   #count = 0;
 
@@ -35,7 +39,7 @@ function sortedListsOf(map: GrowingMap): readonly (readonly string[])[] {
   return keys.listsOf(map);
 }
 
-/** They are in no order. No key may ever be deleted from the map. */
+/** The returned keys are in no particular order. */
 export function keysWithin(map: GrowingMap, [first, end]: KeyRange): readonly string[] {
   if (map.size === 0) return [];
   return sortedListsOf(map).flatMap((keys) => keys.slice(lowerBound(keys, first, 0), lowerBound(keys, end, 0)));

@@ -1,6 +1,7 @@
 /**
- * Encodes the keys of an operator's store that need no order, with UUIDs packed or not. Views in stages keep the plain
- * layout, because their stored keys and the order of their records must not change.
+ * How an operator encodes values in the keys of its store where their order does not matter, as in the key of a join.
+ * The packed layout shortens the text of a UUID to 16 bytes and a tag. Views in stages keep the plain layout, because
+ * their stored keys and the order of their records must not change.
  */
 
 import type { SqlValue } from "../../common/values/sql-value.ts";
@@ -8,9 +9,9 @@ import { mayBeUuid, packedUuidBytes, packUuid } from "../formats/packed-uuid.ts"
 import { sortKey } from "./sort-keys.ts";
 
 export interface StoreLayout {
-  /** Operators then take their changes in the order that is quickest. */
+  /** With the packed layout, operators may also process their changes in the order that is quickest. */
   readonly isPacked: boolean;
-  /** It is equal if the values are, and no key is the beginning of another. */
+  /** The keys of equal values are equal, and no key is the beginning of another. */
   readonly keyOf: (value: SqlValue) => string;
 }
 

@@ -1,4 +1,11 @@
-/** Reads a JSON object that has exactly the fields of the header `samsa.types`, in their order and without white space. */
+/**
+ * A fast path that reads the key or the row of a database's change event straight from its JSON bytes. Our connectors
+ * declare each field's name and type in the record header `samsa.types`. If the object has exactly these fields, in
+ * their order and without white space, the bytes before each value are known, such as `,"name":`, and need no parsing.
+ *
+ * On anything unusual, `read` returns false, and the caller uses the general path. That includes a *loss*, which is a
+ * value that does not reach its column unchanged, and Debezium's *placeholder* for an unchanged large value.
+ */
 import { isIntegerKind, JsonScanner, placeholderPredicate, type StructType, type Type } from "@samsa/values";
 import { isSameValue } from "../../../common/values/comparing.ts";
 import { formatSqlType, type SqlType, varcharType } from "../../../common/values/sql-type.ts";
@@ -18,10 +25,10 @@ export interface FieldTarget extends FormatColumn {
 
 interface DeclaredField {
   readonly before: BytePattern;
-  /** -1 if no column reads it. */
+  /** The position in the row, or -1 if no column reads the field. */
   readonly index: number;
   readonly repeatsKey: boolean;
-  /** Undefined if all its values need `read`. */
+  /** Undefined if the cursor cannot be used for this field, so that all its values need `read`. */
   readonly column: CursorColumn | undefined;
   readonly read: PlainValueReader | undefined;
 }

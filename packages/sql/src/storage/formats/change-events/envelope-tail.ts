@@ -1,6 +1,8 @@
 /**
- * Checks what follows the rows of a change event: `source`, `op` and the times. That is most of its bytes, and usually
- * differs from the event before only in some digits. Comparing the two is several times as fast as parsing one.
+ * Reads the operation from the *tail* of a change event in Debezium's JSON, and checks that the tail is valid. The tail
+ * is what follows the rows: `,"source":{…},"op":"u","ts_ms":1700000000000}`. It has most of the event's bytes, and
+ * usually differs from the previous tail only in some digits and the operation. Comparing it with the previous tail is
+ * several times as fast as parsing it.
  */
 import type { ChangeOperation } from "@samsa/values";
 import { isDigit, type JsonCursor } from "../json-cursor.ts";
@@ -9,7 +11,9 @@ const plain = String.raw`[ !#-[\]-~]*`;
 const integer = String.raw`-?(?:0|[1-9]\d*)`;
 const member = String.raw`"\w+":(?:"${plain}(?:\\"${plain})*"|${integer}|null|true|false)`;
 const object = String.raw`\{${member}(?:,${member})*\}`;
-/** It treats all digits alike, except a leading zero. */
+/**
+ * The pattern treats all digits alike, except a leading zero. So a tail stays valid when other digits replace its own.
+ */
 const usualTail = new RegExp(
   String.raw`^,"source":${object}(?:,"transaction":(?:null|${object}))?,"op":"[rcud]"(?:,"ts_[mun]s":${integer})*\}$`,
 );

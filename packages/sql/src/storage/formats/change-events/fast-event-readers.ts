@@ -1,9 +1,11 @@
 /**
- * Fast paths for the change events that our connectors write in JSON. They read only what has no loss, and leave all
- * else to database-format.ts.
+ * Fast paths for the change events that our connectors write in JSON. Each wraps the general reader of
+ * `database-format.ts`, and leaves to it every record that is unusual or has a *loss*: a value that does not reach its
+ * column unchanged. Both readers put what they learn about the current record into `notes`.
  *
- * Some losses, and the fits, follow from the header `samsa.types` alone. So a fast path starts after the general one has
- * read one of its records without a loss.
+ * Some losses follow from the types in the header `samsa.types` alone. So do the *fits*, which say for each column
+ * whether the event has it with the expected type. A fast path therefore starts only after the general reader has read
+ * one of its records without a loss, and it repeats the fits of that record.
  */
 import type { ChangeOperation, RecordTypes } from "@samsa/values";
 import type { SqlValue } from "../../../common/values/sql-value.ts";

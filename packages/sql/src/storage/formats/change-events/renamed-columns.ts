@@ -1,4 +1,8 @@
-/** Finds the field of a database's column in records from before and after it was renamed. */
+/**
+ * Finds the field of a database's column in change events from before and after the column was renamed. Either side can
+ * know the rename: a column lists its former names, and so does a newer record's header `samsa.types`. After `name` has
+ * become `title`, the column `title` reads `name` in older records, and the column `name` reads `title` in newer ones.
+ */
 import type { RecordTypes } from "@samsa/values";
 import { type FormatColumn, hadName } from "../row-format.ts";
 

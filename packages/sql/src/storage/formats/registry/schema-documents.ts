@@ -1,4 +1,7 @@
-/** Decodes keys and values that name their schema in a registry. */
+/**
+ * Decodes keys and values that name their schema in a registry. The result is a *document*: a plain JavaScript value
+ * with the type of its schema, which is not yet converted to columns.
+ */
 import type { RecordOrigin } from "@samsa/client";
 import type { SchemaType } from "@samsa/registry/schemas";
 import { type AnnotatedType, schemaToAnnotatedType } from "@samsa/registry/types";
@@ -29,7 +32,7 @@ interface Reading {
   readonly decode: (data: Buffer) => unknown;
 }
 
-/** By the indexes of the message, which only Protobuf has. */
+/** The decoders of each schema, by the indexes that select one of a Protobuf schema's messages. */
 const readings = new WeakMap<StoredSchema, Map<string, Reading>>();
 
 export function schemaReadOptionsOf(stored: StoredSchema, indexes?: readonly number[]): Reading {

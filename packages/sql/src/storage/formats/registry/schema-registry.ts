@@ -30,7 +30,7 @@ export interface SchemaRegistry {
   register(subject: string, source: SchemaSource): Promise<void>;
   /** Whether there is a schema with this subject and this id, as far as they are given. */
   has(subject: string | undefined, id: number | undefined): Promise<boolean>;
-  /** Also deleted ones. Empty if there is no such schema. */
+  /** Includes deleted subjects. Empty if there is no such schema. */
   subjectsOf(id: number): Promise<readonly string[]>;
   delete(subject: string): Promise<void>;
 }

@@ -1,6 +1,10 @@
 /**
- * The keys or the values of a topic whose schemas are in the registry. Each record names its own schema. Written
- * records have the newest one, or that of KEY_SCHEMA_ID or VALUE_SCHEMA_ID.
+ * The format of a topic's keys or values whose schemas are in the registry, under a name that is called a *subject*.
+ * Each record names its own schema. Records are written with the subject's newest schema, or with the schema in
+ * KEY_SCHEMA_ID or VALUE_SCHEMA_ID.
+ *
+ * Decoding and encoding are synchronous. So a reader first awaits `prepare` for its record, and a writer awaits
+ * `ready`.
  */
 
 import type { RecordOrigin } from "@samsa/client";

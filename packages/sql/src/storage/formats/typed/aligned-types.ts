@@ -1,6 +1,9 @@
 /**
- * A field of a schema can be seen in several ways, and the type of its column decides: a BIGINT over a timestamp is the
- * number in the record, and a STRUCT over Protobuf's StringValue has the field `value`.
+ * *Aligns* the type of a schema's field with its column: describes the same decoded values by a type that has the
+ * column's structure, so that they can be converted. A field can be seen in several ways, and the column decides. A
+ * BIGINT column sees a timestamp as the number in the record, a STRUCT sees Protobuf's StringValue as `{ value }`, and
+ * a MAP sees a list of `{ key, value }` as a map. Columns that were declared or inferred in either way thus keep
+ * working.
  */
 import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
 import { type Field, matchFieldIndexes } from "@samsa/values";
@@ -28,7 +31,10 @@ export function alignTypeToColumn(written: AnnotatedType, column: SqlType): Anno
   return { ...type, branches };
 }
 
-/** A string has no quotes in a VARCHAR, also if the schema allows any JSON. A branch keeps that type, which accepts objects. */
+/**
+ * Aligns an item, a map's value or a field. A string has no quotes in a VARCHAR, even if the schema allows any JSON.
+ * The branch of a union is not treated so, because its type must still accept objects.
+ */
 function alignMember(written: AnnotatedType, column: SqlType): AnnotatedType {
   const isText = column.kind === "VARCHAR" && written.kind === "json" && written.encoding === "inline";
   return isText ? { kind: "json" } : alignTypeToColumn(written, column);

@@ -1,4 +1,10 @@
-/** Finds fields whose new type gives the same data another meaning in their column. Each type alone is valid there. */
+/**
+ * Finds fields whose new type gives the same data another meaning in their column, although each type alone is valid
+ * there. For example, a BIGINT column reads a timestamp field as its number. If the schema changes from milliseconds to
+ * microseconds, no record fails, but the values no longer compare.
+ *
+ * A *meaning* is a phrase such as "milliseconds". The first meaning of each column is kept, and any other is reported.
+ */
 import type { AnnotatedType } from "@samsa/registry/types";
 import type { SqlType, StructField } from "../../../common/values/sql-type.ts";
 import { isNumericType } from "../../../common/values/widening.ts";
@@ -48,7 +54,7 @@ const assumedEncodings: Partial<Record<SqlType["kind"], string>> = {
 
 /**
  * Returns the reports for plain JSON whose header `samsa.types` has come or gone, as at the upgrade of a connector.
- * Other encodings and units are misread without it, so equal data gets two values, and as a key two rows.
+ * Without that header, other encodings and units are misread, so equal data gets two values, and as a key two rows.
  */
 export function detectTypesHeaderChanges(
   columns: readonly StructField[],
@@ -69,7 +75,7 @@ export function detectTypesHeaderChanges(
   });
 }
 
-/** Returns the report if the first meaning was another one. */
+/** Remembers the first meaning of the path. Returns a report if this meaning differs from it. */
 function recordMeaning(firstMeanings: FieldMeanings, path: string, meaning: string): readonly string[] {
   const first = firstMeanings.get(path) ?? meaning;
   firstMeanings.set(path, first);
@@ -109,7 +115,7 @@ function pairFieldsWithColumns(type: AnnotatedType | undefined, column: SqlType,
 
 const units = { 3: "milliseconds", 6: "microseconds", 9: "nanoseconds" } as const;
 
-/** Undefined if the type agrees with all others. */
+/** Undefined if the type has no meaning that could conflict with that of another type. */
 function meaningOf(type: AnnotatedType, { kind }: SqlType): string | undefined {
   if (kind === "VARCHAR" || kind === "BYTES") {
     if (type.kind === "bytes") {

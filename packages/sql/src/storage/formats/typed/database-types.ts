@@ -1,4 +1,8 @@
-/** Maps the types in a connector's records to those of the dialect `postgresql`, and back to a database's names. */
+/**
+ * Maps the types in a connector's records to those of the dialect `postgresql`, and back to a database's names. A field
+ * has the kind of its values, such as string. It can also name its type in the database, such as `character(3)`, by a
+ * header or by the name of a Debezium schema. The named type is used where it agrees with the kind.
+ */
 import type { AnnotatedType } from "@samsa/registry/types";
 import { type ColumnSqlType, isNestedType } from "@samsa/values";
 import { readPostgresqlType } from "../../../common/parser/postgresql-types.ts";
@@ -34,7 +38,10 @@ const debeziumNames: ReadonlyMap<string | undefined, string> = new Map([
   ["io.debezium.data.Tsvector", "tsvector"],
 ]);
 
-/** `plain` is the type of the older dialects. The values decide if a setting or a transform has changed their kind. */
+/**
+ * `plain` is the field's type in the dialects without PostgreSQL's types. If a setting or a transform of the connector
+ * has changed the kind of the values, that kind counts and not the database's type.
+ */
 export function postgresqlTypeOfScalar(type: AnnotatedType, plain: SqlType): SqlType {
   const own = typesByKind[type.kind] ?? plain;
   const declared = declaredTypeOf(type);
@@ -61,7 +68,7 @@ function declaredTypeOf(type: AnnotatedType): SqlType | undefined {
   }
 }
 
-/** As `format_type` writes it. Undefined if the type of the values says as much. */
+/** The type's name as PostgreSQL's `format_type` writes it. Undefined if the kind of the values says as much. */
 export function databaseTypeOf(type: SqlType): ColumnSqlType | undefined {
   const { variant, modifier, labels } = type;
   if (type.kind === "ARRAY") return databaseTypeOf(type.items);

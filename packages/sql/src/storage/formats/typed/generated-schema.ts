@@ -1,4 +1,4 @@
-/** The schemas that SQL writes for columns, with ksqlDB's names and forms. */
+/** Generates the Avro, Protobuf or JSON schema for a source's columns, with the names and forms that ksqlDB uses. */
 import type { SchemaSource, SchemaType } from "@samsa/registry/schemas";
 import { type AnnotatedType, generateSchemaText } from "@samsa/registry/types";
 import { plainType } from "../../../common/values/plain-types.ts";

@@ -1,4 +1,7 @@
-/** JSON_SR has Java's text of a DOUBLE, as JSON does. `1` for `1.0` would be another key in a VARCHAR that reads it. */
+/**
+ * Makes the format JSON_SR write a DOUBLE as Java prints it, as the format JSON does: `1.0` and not `1`. A reader may
+ * declare the key as VARCHAR, and would then take the two texts for different keys.
+ */
 import type { AnnotatedType } from "@samsa/registry/types";
 import { isPlainObject, setOwnField, toRawJsonNumber } from "@samsa/values";
 import type { SqlType } from "../../../common/values/sql-type.ts";
@@ -7,7 +10,7 @@ import { matchFieldsToColumns } from "./aligned-types.ts";
 
 type Formatter = (plain: unknown) => unknown;
 
-/** The returned function gets a new plain value of `type`, and can change it. Undefined if there is no DOUBLE. */
+/** The returned function may change the plain value of `type` that it gets. Undefined if the column has no DOUBLE. */
 export function createJsonDoubleFormatter(column: SqlType, type: AnnotatedType): Formatter | undefined {
   if (column.kind === "DOUBLE") return type.kind.includes("int") ? undefined : withJavaText;
   if (column.kind === "ARRAY" && type.kind === "list") {

@@ -1,6 +1,7 @@
 /**
- * A key with a time finer than milliseconds is inferred as VARCHAR. From JSON it has the number of its field, so such
- * a field accepts that as well as ISO 8601.
+ * Lets a VARCHAR column be written to a JSON schema's time field that is finer than milliseconds. Such a field of a key
+ * is inferred as VARCHAR, so that different keys stay different. Read from JSON, the column then has the field's number
+ * as text, such as '1700000000000001'. So a writer must accept that text as well as ISO 8601.
  */
 import type { AnnotatedType } from "@samsa/registry/types";
 import { createConverter, createValuePrinter, UnconvertibleValue } from "@samsa/values";

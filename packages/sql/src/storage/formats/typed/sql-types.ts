@@ -1,4 +1,8 @@
-/** Maps between SQL's types and those of `@samsa/values`. A SQL value is also a value of its type there. */
+/**
+ * Maps between SQL's types and the value types of `@samsa/values`, in which schemas and headers are described. A SQL
+ * value is also a valid value of the mapped type. The exception is a *variant*: one of PostgreSQL's types that refines
+ * a basic kind, as `uuid` refines VARCHAR.
+ */
 
 import { type Field, isNestedType, type StructType, type Type, withSqlType } from "@samsa/values";
 import type { Dialect } from "../../../common/dialects.ts";
@@ -42,7 +46,7 @@ const variantTypes: Partial<Record<Variant, Type>> = {
   interval: { kind: "string" },
 };
 
-/** The encodings are those of the format JSON. A variant's value needs variant-texts.ts to be one of its type. */
+/** The encodings are those of the format JSON. A variant's value must first be converted by variant-texts.ts. */
 export function valueTypeOfSqlType(type: SqlType): Type {
   const ofVariant = type.variant && variantTypes[type.variant];
   if (ofVariant !== undefined) return ofVariant;
@@ -139,10 +143,10 @@ function typeOfKind(type: Type, options: TypeInferenceOptions): SqlType {
   }
 }
 
-/** In the dialect `postgresql` it has the spelling of its field, and the token that declares it. */
+/** In the dialect `postgresql`, the column also has the spelling of its field, and the token that declares it. */
 export type InferredColumn = StructField & Omit<Identifier, "at">;
 
-/** Names that differ only in case keep it. */
+/** Names that differ only in case keep their case. */
 export function columnsOfFields(fields: readonly Field[], options: TypeInferenceOptions = {}): InferredColumn[] {
   const byUpperCase = Map.groupBy(fields, ({ name }) => name.toUpperCase());
   return fields.map(({ name, type }) => {

@@ -1,4 +1,8 @@
-/** Reports what the values of a known type lose in their columns. */
+/**
+ * Reports what a record loses when values of a known type (`written`) are read into their columns without an error: a
+ * field that seems renamed, a NULL as a map's key, a number that an enum lacks, or digits of a primary key. To find
+ * lost digits, a primary key is read a second time as text and compared.
+ */
 import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
 import { getOwnField, isPlainObject } from "@samsa/values";
 import { lossyInsertWarnings, lossyPrimaryKeyWarnings } from "../../../common/values/insert-losses.ts";
@@ -39,7 +43,9 @@ export function createValueLossCheck(
   };
 }
 
-/** Reports strings whose meaning is uncertain. Undefined if there is no enum. */
+/**
+ * Reports enum values that have only a number and no name. Undefined if the type has no enum that is read as VARCHAR.
+ */
 function createStringCheck(
   { type: written, encodedAs }: Pick<AnnotatedField, "type" | "encodedAs">,
   column: SqlType,

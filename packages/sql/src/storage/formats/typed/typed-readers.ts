@@ -1,4 +1,8 @@
-/** Converts plain values whose type is known, from a schema or from the header `samsa.types`, to column values. */
+/**
+ * Converts plain values, as a schema's decoder or the JSON parser returns them, to column values. Their type
+ * (`written`) is known from a schema or from the record header `samsa.types`. PostgreSQL's own types (*variants*) are
+ * decoded as text and then parsed, so that they lose no digits.
+ */
 
 import { messageOf } from "@samsa/env";
 import type { AnnotatedType } from "@samsa/registry/types";
@@ -112,7 +116,7 @@ function lastStep(from: SqlType, to: SqlType): ValueConversion | undefined {
     typeof value === "number" ? value : throwIfUnconvertible<never>(new UnconvertibleValue(value, beyondTimestamps));
 }
 
-/** A decoder ignores the last bits of texts such as NO and NL, which would become equal. */
+/** Refuses base64 with spare bits. A decoder ignores those bits, so texts such as NO and NL would become equal. */
 function decodeExactBase64(text: string): Buffer {
   const bytes = decodeTextToBytes(text, "base64");
   const digits = text.replaceAll("=", "").replaceAll("+", "-").replaceAll("/", "_");

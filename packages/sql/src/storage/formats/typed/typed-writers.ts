@@ -1,4 +1,8 @@
-/** Converts column values to the plain values of a schema's codec. */
+/**
+ * Converts column values to the plain values that a schema's encoder takes. The schema's type is first *aligned*, which
+ * means described in the structure of the columns, and is reduced to the fields and branches that are written. Columns
+ * that cannot fit the schema are refused once, before the first row.
+ */
 import { type AnnotatedField, type AnnotatedType, createNullFieldRemover } from "@samsa/registry/types";
 import {
   createConverter,
@@ -82,7 +86,9 @@ function decimalAsDouble(type: AnnotatedType, column: SqlType): SqlType {
   return column.kind === "DECIMAL" && type.kind.startsWith("float") ? { kind: "DOUBLE" } : column;
 }
 
-/** A conversion would refuse most computed values. The codec rounds them, and refuses an overflow. */
+/**
+ * An exact conversion to float32 would refuse most computed values. The encoder rounds them, and refuses an overflow.
+ */
 function floatAsDouble(type: AnnotatedType, column: SqlType): AnnotatedType {
   return column.kind === "DOUBLE" && type.kind === "float32" ? { ...type, kind: "float64" } : type;
 }
@@ -130,7 +136,8 @@ function writtenFields(
   if (missing !== undefined) throw new Error(`${path}${missing.name} is required, and there is no such column`);
   // A field that differs from a written one only in case would get the same value.
   const names = new Set(columns.map(({ name }) => name.toUpperCase()));
-  // Null would replace a default, but Avro cannot omit a field without one, nor JSON a required one.
+  // A written null would replace a field's default. But Avro cannot omit a field without a default, and JSON cannot
+  // omit a required field.
   const needsNull = (field: AnnotatedField) =>
     (isJson ? field.needsExplicitNull === true : field.default === undefined) && !names.has(field.name.toUpperCase());
   return all

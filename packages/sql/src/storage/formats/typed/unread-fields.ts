@@ -1,10 +1,14 @@
-/** Compares the fields of a record with the columns. A field without a column is ignored, unless that loses data. */
+/**
+ * Compares the fields of a record with the columns. A field without a column is *unread*, and is normally ignored. It
+ * is reported in two cases: in a primary key, because rows that differ only in that field replace each other, and
+ * beside a column without a field, because the field may have been renamed.
+ */
 import type { AnnotatedType } from "@samsa/registry/types";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import { alignTypeToColumn, matchFieldsToColumns, nestedKindsByColumnKind } from "./aligned-types.ts";
 
 export interface FieldMismatchOptions {
-  /** Rows replace each other if their primary keys become equal, so these must not lose anything. */
+  /** Rows replace each other if their primary keys become equal, so a primary key must not lose anything. */
   readonly part: "primaryKey" | "key" | "value";
   /** Outermost fields and columns that need no counterpart, in upper case. */
   readonly ignored?: readonly string[];
@@ -21,7 +25,7 @@ export const isFieldIgnored = ({ ignored }: FieldMismatchOptions, columnPath: st
 
 /**
  * `missing` has the columns without a field, and `unread` the fields without a column. A missing field alone is no
- * loss: the row is older than its column, or its producer has dropped that.
+ * loss: the row is older than its column, or its producer has dropped the field.
  */
 export function fieldMismatchReport(
   check: FieldMismatchOptions,

@@ -1,4 +1,8 @@
-/** Converts PostgreSQL's types to and from texts for a schema's codec, so that no unit or scale loses digits. */
+/**
+ * Converts the values of *variants* to and from texts. A variant is one of PostgreSQL's types that refines a basic
+ * kind, such as a timestamp with microseconds. It passes a schema's codec as text, so that no unit or scale loses
+ * digits.
+ */
 import { findCast, identityConversion, type ValueConversion } from "../../../common/values/casts.ts";
 import { trimIfValidJson } from "../../../common/values/json-parts.ts";
 import { isJsonType, mapScalarSqlTypes } from "../../../common/values/postgresql-types.ts";
@@ -10,7 +14,7 @@ export function withVariantsAsText(type: SqlType): SqlType {
   return mapScalarSqlTypes(type, (each) => (variantParser(each) === undefined ? each : varcharType));
 }
 
-/** A string that contains JSON is that document, and any other is a string in JSON. */
+/** Returns the text itself if it is valid JSON, and otherwise the JSON of that string. */
 export const jsonInString = (text: string): string => trimIfValidJson(text) ?? JSON.stringify(text);
 
 export function variantsFromText(type: SqlType): ValueConversion {

@@ -1,4 +1,7 @@
-/** Finds what a schema cannot keep: NULLs that become a default, rounded numbers, and changed texts. */
+/**
+ * Reports values that change when they are written with a schema: a NULL that becomes the field's default, a rounded
+ * number, a truncated time, or a text that base64 does not return unchanged.
+ */
 import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
 import { createConverter, createValuePrinter, UnconvertibleValue } from "@samsa/values";
 import type { SqlType } from "../../../common/values/sql-type.ts";
@@ -8,7 +11,10 @@ import { valueTypeOfSqlType } from "./sql-types.ts";
 
 type Check = (value: SqlValue, report: (loss: string) => void) => void;
 
-/** `type` is aligned with `column`, and has only the written branches. Returns undefined if the schema keeps or refuses each value. */
+/**
+ * `type` is the schema's type in the structure of `column`, with only the branches that are written. Returns undefined
+ * if the schema either keeps or refuses each value.
+ */
 export function createWriteLossCheck(column: SqlType, type: AnnotatedType, path = ""): Check | undefined {
   if (column.kind === "VARCHAR" && type.kind === "bytes") return base64Check(path);
   if (column.kind === "VARCHAR") return "digits" in type ? cutTimeCheck(type.digits, path) : undefined;

@@ -1,6 +1,9 @@
 /**
- * The blocks that SELECTs have read and checked, for all stores of the process. A block never changes, so none is ever
- * outdated, and a snapshot of any step can use it. The oldest one that was not used again makes room for a new one.
+ * A cache of the LSM trees' blocks (about 8 KiB of sorted entries each) that SELECTs have read, for all stores of the
+ * process. A block never changes, so a cached block is never outdated, and a snapshot of any step can use it.
+ *
+ * Eviction gives a second chance: the oldest block is dropped, unless it was used since its last turn. `owner` here is
+ * the map of the store that a block belongs to.
  */
 
 import type { Block } from "./block.ts";
@@ -18,7 +21,7 @@ interface CachedBlock {
 export const blockCacheBytesMax: number = 64 * 1024 * 1024;
 /** The objects of a block, beside its bytes. */
 const overheadBytes = 600;
-/** A full cache takes only one of so many blocks, so that a large scan neither clears it nor allocates for each. */
+/** A full cache takes one block in this many misses, so that a large scan neither clears it nor allocates for each. */
 const missesPerAdmission = 32;
 
 const bytesOf = ({ bytes }: Block): number => bytes.length + overheadBytes;

@@ -1,10 +1,11 @@
 /**
- * A block of the LSM tree: sorted entries that never change, as one row of a store. They are searched in their bytes,
- * without parsing the others.
+ * A block of the LSM tree: sorted entries that never change, stored as one row of the task's store. An entry is a key
+ * with its value, or a key alone for a deletion. The list of starts lets a search compare keys in their bytes, without
+ * parsing the other entries.
  *
  *     version | entry … | the start of each entry | number of deletions | number of entries
  *
- * The version is that of row-bytes.ts. The numbers have two little-endian bytes.
+ * The version is one byte, as in row-bytes.ts. Each start and number has two little-endian bytes.
  */
 
 import assert from "node:assert";
@@ -15,7 +16,7 @@ import { Entry, EntryBytes, type EntryStarts, searchEntries } from "./entry.ts";
 /** With its headers, a full block takes two pages of LMDB. A larger entry has its own block. */
 export const blockBytesMax = 8100;
 
-/** They are read where they are, because a search needs few of them. */
+/** The starts of a block's entries. They are read from the block's bytes, because a search needs few of them. */
 class BlockStarts implements EntryStarts {
   readonly length: number;
   /** The end of the last entry. */
@@ -108,7 +109,7 @@ export class BlockBuilder {
   }
 }
 
-/** Returns the blocks with the keys up to `bound`, and those with the others. */
+/** Returns the blocks with the keys up to `bound`, and the blocks with the keys above it. One block may be split. */
 export function splitBlocks(blocks: readonly Block[], bound: string): [Block[], Block[]] {
   const at = blocks.findIndex(({ lastEntry }) => lastEntry.key > bound);
   const block = blocks[at];

@@ -1,13 +1,14 @@
 /**
- * An external merge sort for the entries of a bulk load. They stay in their bytes, so the garbage collector sees none.
- * A full buffer is sorted and spilled to a temporary file as a run, and at the end all runs are merged.
+ * An external merge sort for the entries (encoded keys with values) of a bulk load. They stay in their bytes, so the
+ * garbage collector sees none of them. A full buffer is sorted and spilled to a temporary file as a *run*, which is
+ * read back in small *chunks*. At the end all runs are merged.
  *
  * A sorter serves one *round* of a load, which ends with stored entries and a position from which a restart continues.
- * Rounds grow, so that their merges add little. They begin short again after a restart, so that each process advances.
- * A round also ends when the disk is short of space, down to one slice in memory. So a sort never fails for its file.
+ * Rounds grow, so that merging them into the store adds little work. They begin short again after a restart, so that
+ * each process advances. A round also ends when the disk is short of space, so a sort never fails for its file.
  *
- * The buffer and each chunk of a run begin with the version of row-bytes.ts. Each item then has the size of its entry
- * and a tag, in four little-endian bytes each, and the entry.
+ * The buffer and each chunk begin with the version byte of row-bytes.ts. Each item then has the size of its entry and
+ * the caller's tag, in four little-endian bytes each, and the entry.
  */
 
 import type { TemporaryFile } from "@samsa/streams/internals";
@@ -25,17 +26,19 @@ export type OpenTemporaryFile = () => TemporaryFile | undefined;
 export const bulkLoad = { sliceBytes: 8 * 1024 * 1024, roundSlicesMin: 64 };
 /** A chunk ends with the item that exceeds this size. */
 const chunkBytes = 16 * 1024;
-/** The merge keeps this much of two chunks of each run in memory. It reads the rest of a large entry in its turn. */
+/**
+ * The merge keeps this many bytes of two chunks of each run in memory. The rest of a large entry is read when needed.
+ */
 const chunkHeadBytes = chunkBytes + chunkBytes / 8;
 const headerBytes = 8;
-/** A round is so many times as long as all earlier ones of its process. */
+/** A round is this many times as long as all earlier rounds of its process together. */
 const roundGrowth = 3;
 /** What a sort leaves free on the disk: room to store its entries and their changelog, and for the other tables. */
 const reserve = { perSortedByte: 2, slices: 8 };
 /** Many tables load in turns, and need no buffer between a spill and their next turn. */
 const spareBuffers: WeakRef<ByteWriter>[] = [];
 
-/** Its bytes, or where the file has them. */
+/** The chunk's bytes, or their place in the file. */
 type Chunk = Buffer | readonly [position: number, length: number];
 
 export class EntrySorter {
@@ -79,7 +82,7 @@ export class EntrySorter {
     this.#slices += share;
   }
 
-  /** Closes this sorter, and returns that of the next round. */
+  /** Closes this sorter, and returns the sorter of the next round. */
   nextRound(): EntrySorter {
     this.close();
     return new EntrySorter(this.#openFile, this.#earlierSlices + this.#slices);
@@ -209,7 +212,7 @@ class RunCursor {
     return true;
   }
 
-  /** Until then, only the key of a large entry is valid. */
+  /** Reads the rest of a large entry. Before this call, only its key is valid. */
   readValue(): void {
     const { source, start, end } = this.entry;
     if (end <= source.bytes.length) return;

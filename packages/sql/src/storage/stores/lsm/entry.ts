@@ -1,7 +1,9 @@
 /**
- * The byte format of a key and its value in the LSM tree. An entry has the length of its key, the key, and a value
- * unless it is a deletion. The length is one byte, or 255 and four bytes. Entries are compared and copied where they
- * are, because a string or a slice costs more than a search.
+ * The byte format of an *entry* of the LSM tree, which is a key and its value: the length of the key, the key, and the
+ * encoded value. A deletion has no value. The length is one byte, or 255 and four bytes. So the deletion of "ab" is `02
+ * 61 62`. An entry does not say where it ends, so its container must.
+ *
+ * Entries are compared and copied in place, because creating a string or a slice costs more than a search.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -18,7 +20,7 @@ export type DecodeValue = (reader: ValueReader, end: number) => Row;
 export interface ValueVisitor {
   readonly countMax: number;
   readonly decode?: DecodeValue | undefined;
-  /** It must not use the store. */
+  /** This function must not use the store. */
   readonly visit: (value: Row) => void;
 }
 
@@ -42,7 +44,7 @@ export class EntryBytes {
 
 const noBytes = new EntryBytes(Buffer.alloc(0));
 
-/** Points to an entry. Each cursor reuses its own. */
+/** Points to an entry in a buffer. Each cursor reuses one such object. */
 export class Entry {
   source: EntryBytes = noBytes;
   start = 0;
@@ -80,7 +82,7 @@ export class Entry {
     return this;
   }
 
-  /** Becomes the key of a search. It must never have pointed to other bytes. */
+  /** Makes this object the key of a search. It overwrites its own bytes, so it must never have pointed to others. */
   setKey(key: string): this {
     const { length } = key;
     if (length + 5 > this.source.bytes.length) this.source = new EntryBytes(Buffer.alloc(length + longKey));
@@ -93,7 +95,7 @@ export class Entry {
     return this.pointTo(this.source, 0, keyStart + length);
   }
 
-  /** Returns a negative number if its key comes first. */
+  /** Returns a negative number if this entry's key comes first. */
   compare(other: Entry): number {
     return compareEntryAt(this.source.view, this.start, other);
   }
@@ -107,12 +109,12 @@ export class Entry {
     return true;
   }
 
-  /** Whether its key comes after that of the entry at `start`. */
+  /** Whether this entry's key comes after the key of the entry at `start`. */
   follows(view: DataView, start: number): boolean {
     return compareEntryAt(view, start, this) < 0;
   }
 
-  /** Appends its bytes before `end`. */
+  /** Appends the bytes from `start` to `end` to `out`. */
   copyTo(out: ByteWriter, end: number, start: number = this.start): void {
     out.reserve(end - start);
     const { view, bytes } = this.source;

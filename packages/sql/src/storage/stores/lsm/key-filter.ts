@@ -1,16 +1,19 @@
 /**
- * A Bloom filter of a small run. Steady changes leave up to ten such runs in a shard, and a search would read a block of
- * each. It has the groups of the keys, so it also serves the scans of a join. A key without one counts as a whole.
+ * The Bloom filter of a small *run*, which is a sorted list of blocks in the LSM tree. Steady changes leave up to ten
+ * such runs for one range of keys, and without filters a search would read a block of each run.
+ *
+ * Most keys begin with a *group*: a length byte and that many bytes, such as the key of a join. The filter hashes only
+ * the group, so it also serves a scan of that group. A key without a group is hashed as a whole.
  */
 import { groupLengthMax } from "../operator-store.ts";
 import type { Block } from "./block.ts";
 import { Entry } from "./entry.ts";
 
-/** Filters stay in memory, and a larger run often has the key anyway. */
+/** A run with more entries has no filter. Filters stay in memory, and a large run often has the key anyway. */
 export const filteredEntriesMax = 8192;
 /** With a byte for each entry, 3 % of the absent keys pass. */
 const probes = 3;
-/** Lower first bytes begin all rows of a table, or an index. */
+/** A key with a lower first byte belongs to all rows of a table or to an index, which is no useful group. */
 const groupLengthMin = 3;
 
 /** Where the group of `groupPrefix` ends; infinite if the key has none. */
@@ -46,7 +49,7 @@ export function buildFilter(blocks: readonly Block[]): string {
   return filterOfHashes(hashes);
 }
 
-/** It is a latin1 string, which takes less memory than a small buffer. */
+/** The filter is a latin1 string, which takes less memory than a small buffer. */
 export function filterOfHashes(hashes: readonly number[]): string {
   const filter = Buffer.alloc(hashes.length);
   for (const hash of hashes)

@@ -1,6 +1,8 @@
 /**
- * The layers of a scan in the order of their current keys; of equal ones the newest comes first. After many updates a
- * scan changes its layer every few entries, and would otherwise compare all of them each time.
+ * Orders the *layers* that a scan of the LSM tree merges: the memtable with the newest changes, and the sorted runs on
+ * disk. Each layer is a cursor. The queue sorts them by their current keys, and for equal keys the newest layer comes
+ * first. After many updates a scan changes its layer every few entries, and would otherwise compare all layers each
+ * time.
  */
 
 import type { Entry } from "./entry.ts";
@@ -8,7 +10,7 @@ import type { Direction, Layer } from "./layer.ts";
 
 export class LayerQueue {
   readonly #layers: Layer[] = [];
-  /** For each layer. The newest has the lowest. */
+  /** The age of each layer. The newest layer has the lowest age. */
   readonly #ages: number[] = [];
   #length = 0;
   #direction: Direction = 1;
@@ -35,7 +37,7 @@ export class LayerQueue {
     }
   }
 
-  /** Called when the first or second layer has moved on. Returns false if it has ended, and the queue is then invalid. */
+  /** Called when the first or second layer has moved on. Returns false if that layer has ended; `fill` must follow. */
   reorder(position: 0 | 1): boolean {
     const layer = this.#layers[position] as Layer;
     const age = this.#ages[position] as number;
@@ -47,7 +49,6 @@ export class LayerQueue {
     return true;
   }
 
-  /** Frees its layers. */
   clear(): void {
     this.#layers.length = this.#length = 0;
   }

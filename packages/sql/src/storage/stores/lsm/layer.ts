@@ -1,13 +1,13 @@
 /**
- * The cursor interface that the memtable and the runs of the LSM tree share. Each is its own cursor, which is valid
- * until its next use.
+ * The cursor interface of a *layer* of the LSM tree: either the memtable, which has the newest changes in memory, or a
+ * run, which has sorted entries on disk. A layer is its own cursor, so its `entry` is valid only until its next use.
  */
 import type { Entry } from "./entry.ts";
 
 export type Direction = 1 | -1;
 
 export interface Layer {
-  /** It can be a deletion, and is undefined beyond either end. */
+  /** The current entry, which can be a deletion. It is undefined beyond either end. */
   readonly entry: Entry | undefined;
   /** Moves to the first entry from this key on. `text` is the same key. */
   seek(key: Entry, text: string): void;
@@ -15,7 +15,7 @@ export interface Layer {
   step(direction: Direction): void;
 }
 
-/** The position of the first key from this one on. It is quickest if that is `hint` or the next one. */
+/** Returns the position of the first key that is not below `key`. It is quickest at `hint` or just after it. */
 export function lowerBound(keys: readonly string[], key: string, hint: number): number {
   let low = 0;
   let high = keys.length;
@@ -28,5 +28,5 @@ export function lowerBound(keys: readonly string[], key: string, hint: number): 
   return low;
 }
 
-/** No key of a store reaches it. */
+/** A bound above all keys of a store. */
 export const lastBound = "\xff\xff";

@@ -1,7 +1,13 @@
 /**
- * The rows of an `LsmStore` in the task's store. Each is written once and deleted once. Its key is its kind and an
- * ascending id in six bytes, so LMDB appends, whatever the keys of the entries are. The journal begins at 0 after each
- * flush, because a changelog would keep the deletion of each new id for a day.
+ * Keeps the parts of an LSM tree (`LsmStore`) as rows of the task's key-value store and its changelog. A *journal* row
+ * has the changes of one commit, a *block* has sorted entries, and a *run* lists the blocks of one sorted sequence.
+ *
+ * Each row is written once and deleted once. Its key is its kind and an ascending id in six bytes, so LMDB appends,
+ * whatever the keys of the entries are. Only the journal's ids begin at 0 again after each flush, because a changelog
+ * would keep the deletion of each new id for a day.
+ *
+ * `freeze` keeps the current blocks for the reader of a snapshot. Until `thaw`, a *garbage* row lists those that the
+ * tree no longer needs.
  */
 
 import assert from "node:assert";
@@ -12,7 +18,7 @@ import type { PageStorage } from "../operator-store.ts";
 import { Block } from "./block.ts";
 import { blockCache, type CachedBlocks } from "./block-cache.ts";
 
-/** 0 is the kind of a `PagedStore`. A row of garbage lists blocks that only a frozen store needs. */
+/** The first byte of a row's key. A `PagedStore` uses 0. */
 export const rowKinds = { journal: 1, run: 2, block: 3, garbage: 4 } as const;
 type RowKind = (typeof rowKinds)[keyof typeof rowKinds];
 
@@ -38,7 +44,7 @@ export class LsmRows {
   readonly #blocks = new Map<number, Block>();
   readonly #buffers: Buffer[] = [];
   #cachedBytes = 0;
-  /** A run is written after its blocks, so `readAll` finds it. */
+  /** The highest id so far. A run is written after its blocks, so `readAll` finds this id after a restart. */
   #lastId = 0;
   /** The blocks up to this id are not removed. */
   #frozenId = 0;
@@ -63,7 +69,7 @@ export class LsmRows {
     return this.#cachedBytes > cacheBytesMax;
   }
 
-  /** It is valid until `dropCache`. `lastKey` is the one that its run has for it. */
+  /** The block is valid until `dropCache`. `lastKey` is the block's last key according to its run, as a check. */
   cachedBlock(id: number, lastKey: string): Block {
     return blockCache.get(this.#shared, id) ?? this.#blocks.get(id) ?? this.#load(id, lastKey);
   }
@@ -74,7 +80,7 @@ export class LsmRows {
     return new Block(row.value);
   }
 
-  /** It is valid until the next call, and leaves the cache as it is. */
+  /** Reads a block without caching it. The block is valid until the next call. */
   peekBlock(id: number): Block {
     return this.readBlock(id, peeked);
   }

@@ -1,12 +1,13 @@
 /**
  * The state of a consistent view's operator, as a log-structured merge tree. A change is appended, so its cost depends
- * neither on its key nor on the size of the state. A page that changes in place costs a write to disk for each UUID.
+ * neither on its key nor on the size of the state. Pages that change in place would cost a write to disk for each
+ * random key, such as a UUID.
  *
- *     memtable      the newest changes; a commit appends them to the journal
- *        ▼ flush
- *     shard │ shard │ …      ranges of keys with a few megabytes, so no merge takes long
- *      run  │  run           the newest entry of a key counts
- *      run  │
+ * - The *memtable* has the newest changes in memory. Each commit appends its changes to the *journal*, from which a
+ *   restart rebuilds the memtable.
+ * - A *flush* writes the memtable as new *runs*, and deletes the journal. A run is a sorted list of *blocks* that never
+ *   change. Newer runs hide the entries of older runs, and are merged with them from time to time.
+ * - A *shard* is a range of keys with its own runs. It has a few megabytes, so no merge takes long.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -31,9 +32,9 @@ type Work = Generator<void, void, undefined>;
 
 /** What an idle store keeps in memory. It grows with the shards, because a flush writes a run for each. */
 const journal = { bytesPerShard: 32 * 1024, rowsMax: 1000, deletionsMax: 1000 };
-/** Between two saves. */
+/** The most that the memtable holds between two saves. */
 const memtableBytesMax = 16 * 1024 * 1024;
-/** Scans have then spent more time on deletions than a flush takes. */
+/** Once scans have skipped this many deletions, they have spent more time on them than a flush takes. */
 const skippedMax = 50_000;
 /** With random keys all shards are due at once. So the merges of a flush write only this much, to keep its transaction short. */
 const mergedBytes = { min: 1024 * 1024, perFlushedByte: 6 };
@@ -123,7 +124,7 @@ export class LsmStore implements OperatorStore {
     return this.#cursor.visit(range, visitor);
   }
 
-  /** Like `visit`, for their bytes, until the function returns false. It has not taken that entry then. */
+  /** Like `visit`, but passes encoded entries until `visit` returns false. Returns the key of the refused entry. */
   visitEntries([first, end]: KeyRange, visit: (entry: Entry) => boolean): string | undefined {
     let entry = this.#cursor.open(first, end, 1);
     while (entry !== undefined && visit(entry)) entry = this.#cursor.next();
@@ -141,7 +142,7 @@ export class LsmStore implements OperatorStore {
     return new TreeCursor({ memtable: memtable.copy(), shards: copies, bounds: [...bounds] }, rows);
   }
 
-  /** Must be called in a transaction, like a write. It also removes what was frozen before a restart. */
+  /** Ends `freeze`, also a freeze from before a restart. Must be called in a transaction, like a write. */
   thaw(): void {
     this.#rows.timestamp = this.timestamp;
     this.#rows.thaw();
@@ -176,9 +177,9 @@ export class LsmStore implements OperatorStore {
   }
 
   /**
-   * Stores sorted blocks as they are. Their entries replace those of the runs, but not those of the memtable. `size` grows
-   * by `addedCount`. The first round of a load leaves one run in each shard. A later one can have a few entries for each
-   * of many shards, so it merges like a flush.
+   * Stores the sorted blocks of a bulk load. Their entries replace those of the runs, but not those of the memtable.
+   * `size` grows by `addedCount`. A load sorts its input in parts (rounds). The first round leaves one run in each
+   * shard. A later round can have a few entries for each of many shards, so it merges like a flush.
    */
   *load(blocks: readonly Block[], addedCount: number, round: "first" | "later"): Work {
     const { shards, bounds } = this.#tree;
@@ -198,7 +199,7 @@ export class LsmStore implements OperatorStore {
   /** Writes the memtable to runs. */
   *flush(): Work {
     this.#rows.timestamp = this.timestamp;
-    // The journal has the size.
+    // The flush deletes the journal, which stores `size`. So the next save must write a journal row.
     this.#isChanged = true;
     yield* this.#flush();
   }
@@ -246,7 +247,7 @@ export class LsmStore implements OperatorStore {
     this.#dropMemtable();
   }
 
-  /** Merges the blocks with that many runs of the shard at this position. Returns the bytes of the results. */
+  /** Merges the blocks with the newest `count` runs of the shard at `at`. Returns the bytes of the resulting runs. */
   *#merge(at: number, blocks: readonly Block[], count: number): Generator<void, number, undefined> {
     const { shards, bounds } = this.#tree;
     const [shard, bound] = [shards[at] as Shard, bounds[at] as string];

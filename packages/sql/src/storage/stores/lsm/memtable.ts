@@ -1,6 +1,9 @@
 /**
- * The memtable of the LSM tree has the newest changes: a log of their bytes, and its positions in the order of the
- * keys. Each item of the log is the size of an entry in four little-endian bytes, and the entry.
+ * The memtable of the LSM tree has the newest changes in memory. They are appended to a log of bytes, in which each
+ * item is the size of an entry in four little-endian bytes, and the entry (a key with its value, or a deletion).
+ *
+ * An index has the log position of each key's newest entry, in the order of the keys. It is split into short *chunks*,
+ * so that an insertion moves few numbers. The memtable is also its own cursor, which `seek` and `step` move.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -22,15 +25,15 @@ export class Memtable implements Layer {
   readonly #log = new ByteWriter(1024);
   #source = new EntryBytes(this.#log.buffer);
   #takenBytes = 1;
-  /** Only the last one can be empty. */
+  /** The index. Only the last chunk can be empty. */
   readonly #chunks: number[][] = [[]];
-  /** The last entry of each chunk but the last, or an older one with its key. */
+  /** For each chunk but the last, the position of its last entry, or of an older entry with the same key. */
   readonly #bounds: number[] = [];
   #chunkIndex = 0;
   #index = 0;
   readonly #expectedBytes: number;
 
-  /** In a backlog the log takes `expectedBytes` at once, because growing in steps causes full collections. */
+  /** A log that outgrows the journal reserves `expectedBytes` at once, as growing in steps causes full collections. */
   constructor(expectedBytes = 0) {
     this.#expectedBytes = expectedBytes;
     this.#log.byte(rowBytesVersion);
@@ -63,7 +66,9 @@ export class Memtable implements Layer {
     this.#place(key, start);
   }
 
-  /** Removes the current entry, and moves to the next. It is a deletion that hides nothing, so scans need not skip it. */
+  /**
+   * Removes the current entry from the index, and moves to the next. It must be a deletion that hides no older entry.
+   */
   forget(): void {
     const chunk = this.#chunk;
     for (let at = this.#index + 1; at < chunk.length; at++) chunk[at - 1] = chunk[at] as number;
@@ -75,7 +80,7 @@ export class Memtable implements Layer {
     this.#moveTo(this.#index);
   }
 
-  /** Returns the items since the last call. */
+  /** Returns the log's items since the last call, which a commit stores so that `replay` can restore them. */
   takeLog(): Buffer {
     const items = this.#log.buffer.subarray(this.#takenBytes, this.bytes);
     this.#takenBytes = this.bytes;

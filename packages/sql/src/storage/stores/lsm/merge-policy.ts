@@ -1,4 +1,10 @@
-/** Decides how many runs of a shard are merged with new blocks. More runs cost reads, and more merges cost writes. */
+/**
+ * Decides how many of a shard's newest runs are merged with new blocks of entries. A *shard* is a range of the LSM
+ * tree's keys, and a *run* is one sorted list of its entries. More runs cost reads, and more merges cost writes.
+ *
+ * With runs of 10, 200 and 1,000 KiB, newest first, 50 KiB of new blocks are merged with the first run only. All runs
+ * are merged if deletions take up much room or much time, because only such a merge can drop them.
+ */
 
 import type { Block } from "./block.ts";
 import type { Run } from "./run.ts";
@@ -10,7 +16,7 @@ export interface Shard {
   skipped: number;
 }
 
-/** A run is merged once the newer ones are so many times its size. That of the oldest also bounds the outdated bytes. */
+/** A run is merged once all newer data is this many times its size. `oldest` also bounds the outdated bytes. */
 const growth = { oldest: 2, others: 4 };
 const runsMax = 10;
 const deletedShareMax = 1 / 4;

@@ -1,4 +1,9 @@
-/** Merges new blocks with the newest runs of a shard. A block that overlaps no other is kept, so ascending keys are written once. */
+/**
+ * Merges new blocks with the newest runs of a shard into one run. In the LSM tree, a *block* has a few KiB of sorted
+ * entries, a *run* is a sorted list of blocks, and a *shard* is a range of keys with its own runs. Of entries with
+ * equal keys the newest stays. A block that overlaps no other block is kept as it is, so ascending keys are written
+ * once.
+ */
 
 import assert from "node:assert";
 import { type Block, BlockBuilder, blockBytesMax } from "./block.ts";
@@ -92,7 +97,9 @@ export function* mergeRuns({ blocks, runs, isWhole, bound }: Merge, rows: LsmRow
   return written;
 }
 
-/** Of those with equal keys, the first has the newest entry, and the others skip theirs. */
+/**
+ * Returns the cursor with the least key. Of cursors with equal keys the first is newest, and the others skip theirs.
+ */
 function leastOf(cursors: readonly Cursor[]): Cursor | undefined {
   let least: Cursor | undefined;
   for (const cursor of cursors) {
@@ -104,7 +111,9 @@ function leastOf(cursors: readonly Cursor[]): Cursor | undefined {
   return least;
 }
 
-/** A small block is merged with its neighbours anyway. */
+/**
+ * Whether the cursor's block can be kept whole, because no other cursor has a key in it. A small block is never kept.
+ */
 function standsAlone(own: Cursor, cursors: readonly Cursor[]): boolean {
   const { block } = own;
   return (

@@ -1,7 +1,8 @@
 /**
- * Bloom filters of a run for lookups by the first columns of a key or an index. The store does not know the columns, so
- * a filter is for the length that lookups have used. It is only in memory, and is built once their misses have cost as
- * much as a pass over the run. So a run that nobody searches costs nothing.
+ * Bloom filters that let a lookup by the first columns of a key or an index skip a *run*, which is one sorted list of
+ * blocks in the LSM tree. The store does not know the columns, so each filter hashes prefixes of one length in bytes
+ * that lookups have used. A filter is only in memory. It is built once the lookups that found nothing have cost as much
+ * as a pass over the run, so a run that nobody searches costs nothing.
  */
 import type { Block } from "./block.ts";
 import { Entry } from "./entry.ts";
@@ -9,7 +10,7 @@ import { filterOfHashes, passesFilter, prefixHashOf } from "./key-filter.ts";
 
 /** A filter takes up to a byte for each entry. */
 const filtersMax = 4;
-/** Texts have many lengths. */
+/** Longer prefixes get no filter. That bounds `#misses`, since texts have many lengths. */
 const lengthMax = 100;
 const missesPerBlock = 2;
 
@@ -18,13 +19,13 @@ export class PrefixFilters {
   readonly #filters = new Map<number, string>();
   readonly #misses = new Map<number, number>();
 
-  /** False if no key of the run begins with all bytes of this one. */
+  /** False if no key of the run begins with `prefix`. */
   passes(prefix: Entry): boolean {
     const filter = this.#filters.get(prefix.keyLength);
     return filter === undefined || passesFilter(filter, prefixHashOf(prefix, prefix.keyLength));
   }
 
-  /** A lookup has read a block in vain. */
+  /** Counts a lookup that has read a block in vain, and builds the filter for its length after enough of them. */
   countMiss(length: number, blockIds: readonly number[], read: (id: number) => Block): void {
     if (length > lengthMax || this.#filters.size === filtersMax || this.#filters.has(length)) return;
     const misses = (this.#misses.get(length) ?? 0) + 1;

@@ -1,4 +1,8 @@
-/** Sorts entries in their bytes, by one byte of the keys after the other. Equal keys keep their order. */
+/**
+ * Sorts the encoded entries of a buffer by their keys, without decoding or moving them: only their positions are
+ * sorted. Each step skips the bytes that all keys of a part share, and divides the part by the next byte. Equal keys
+ * keep their order.
+ */
 
 import { Entry, type EntryBytes } from "./entry.ts";
 
@@ -47,7 +51,7 @@ class RadixSort {
     return parts.length > 0;
   }
 
-  /** Only its key is valid. */
+  /** Only the key of the returned entry is valid. */
   #keyAt(index: number, reused: Entry): Entry {
     return reused.pointTo(this.#source, this.#starts[index] as number, 0);
   }

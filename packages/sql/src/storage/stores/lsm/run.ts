@@ -1,6 +1,9 @@
 /**
- * A sorted run of the LSM tree: blocks in the order of their keys. The last key of each is in memory, so a search reads
- * one of them.
+ * A *run* of the LSM tree: a list of blocks in the order of their keys, which never changes. A block has a few KiB of
+ * sorted entries, and is read from the store when needed. The last key of each block is in memory, so a search reads
+ * one block. Each run belongs to one *shard*, which is a range of the tree's keys.
+ *
+ * A run is also its own cursor. Bloom filters let a search skip a run that lacks the key.
  */
 
 import assert from "node:assert";
@@ -34,7 +37,9 @@ type StoredRun = readonly [
   filter: string,
 ];
 
-/** Only very long keys need several rows for one run. The first byte of each says whether another follows. */
+/**
+ * Only a run with very long keys needs several stored rows. The first byte of each row says whether another follows.
+ */
 const partBytesMax = 256 * 1024;
 
 export class Run implements Layer {
@@ -81,13 +86,13 @@ export class Run implements Layer {
     if (parts.length > 0) throw new LostStateError();
   }
 
-  /** Like `seek`, but it has no entry if the run lacks all keys with that hash. */
+  /** Like `seek`, but leaves `entry` undefined if the filter shows that the run has no key with this hash. */
   seekGroup(key: Entry, text: string, hash: number): void {
     if (passesFilter(this.content.filter, hash)) this.seek(key, text);
     else this.entry = undefined;
   }
 
-  /** Moves to one end of a range whose keys all have this prefix. It may have no entry if the run lacks them. */
+  /** Moves to one end of a range whose keys all have this prefix. May leave `entry` undefined if the run has none. */
   seekWithin(prefix: Entry, key: Entry, text: string, direction: Direction): void {
     if (this.#prefixFilters?.passes(prefix) === false) {
       this.entry = undefined;

@@ -1,4 +1,11 @@
-/** Reads and writes the memtable and the runs of a store as one sorted list. Only the runs of one shard hold a block. */
+/**
+ * Reads and writes an LSM tree as one sorted list. The tree has *layers*: the memtable with the newest changes in
+ * memory, and below it sorted *runs* of blocks on disk. Runs are divided into *shards* by ranges of keys. Of entries
+ * with equal keys the newest layer's counts, and if that entry is a deletion, the key is skipped.
+ *
+ * Each layer is a cursor, and a store has one `TreeCursor` that moves them all. So any other call ends an open range,
+ * which `moves` shows. Only the runs of the current shard hold a block in memory.
+ */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { KeyRange } from "../key-ranges.ts";
@@ -30,9 +37,9 @@ const takenBytesMax = 256 * 1024;
 const storeEntryOf = ({ key, value }: Entry): StoreEntry => [key, value];
 
 export class TreeCursor {
-  /** A range can continue with `next` while this stays the same. */
+  /** Counts the seeks and writes. An open range can continue with `next` while this number stays the same. */
   moves = 0;
-  /** The deletions that ranges have passed, and those that were written and hide an entry of a run. */
+  /** `skipped` counts the deletions that scans have passed, and `deletions` the written ones that may hide an entry. */
   skipped = 0;
   deletions = 0;
   readonly #tree: Tree;
@@ -48,7 +55,7 @@ export class TreeCursor {
   #direction: Direction = 1;
   /** The layer of the range's current entry. */
   #layer: Layer | undefined;
-  /** The last call of `find`, because most writes follow a read of their key. */
+  /** `moves` at the last `find`, and its result. They are kept because most writes follow a read of their key. */
   #foundAt = -1;
   #found: Entry | undefined;
 
@@ -218,7 +225,7 @@ export class TreeCursor {
       }
   }
 
-  /** Moves beyond the current entry, and the older ones that it hides. */
+  /** Moves beyond the current entry, and beyond the older entries with the same key. */
   #pass(): void {
     const layer = this.#layer as Layer;
     for (const run of this.#runs)
@@ -227,8 +234,8 @@ export class TreeCursor {
   }
 
   /**
-   * Moves beyond the entries that the queue's first one hides. Returns the nearest key of the other layers, or the limit
-   * if that is nearer; undefined if a layer has ended.
+   * Moves the other layers beyond the key of the queue's first layer. Returns their nearest key, or the limit if that
+   * is nearer. Returns undefined if a layer has ended.
    */
   #passHidden(): Entry | undefined {
     const queue = this.#queue;
@@ -265,7 +272,7 @@ export class TreeCursor {
     }
   }
 
-  /** Of those with equal keys it returns the newest. After the last entry of a shard it continues in the next. */
+  /** Returns the run with the next key, the newest if several have it. At a shard's end it enters the next shard. */
   #nearestRun(): Run | undefined {
     const direction = this.#direction;
     for (; ; this.#seekShard(this.#shardIndex + direction)) {
