@@ -1,4 +1,9 @@
-/** Binds the call of an aggregate function: the value that it takes from each row, and its accumulator. */
+/**
+ * Binds the call of an aggregate function: turns its syntax into the value that it takes from each row, and an
+ * *accumulator* that combines these values. An accumulator of the kind `fold` keeps a running state, like a sum. A
+ * `list` keeps all values in order, as `array_agg` must. In a view, rows can also be *retracted* (removed again),
+ * unless the input is append-only, and that can need a costlier accumulator.
+ */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
@@ -46,14 +51,17 @@ import type { ExpressionBinder } from "./expression-binder.ts";
 
 type Bound = TypedAccumulator & { readonly value: Scalar };
 
-/** With their numbers of arguments. */
+/** The functions that collect their values in a list, with their numbers of arguments. */
 const listFunctions: ReadonlyMap<string, number> = new Map([
   ["STRING_AGG", 2],
   ["ARRAY_AGG", 1],
   ["JSON_AGG", 1],
   ["JSONB_AGG", 1],
 ]);
-/** A list is in memory as its items, their joined text, and the stored and the former result. A `jsonb` is also parsed. */
+/**
+ * How often a list is in memory: its items, their joined text, and the stored and the former result. A `jsonb` is also
+ * parsed.
+ */
 const listCopies = { plain: 4, parsed: 8 };
 const orderedSetFunctions: ReadonlyMap<
   string,
@@ -154,7 +162,7 @@ export function constantNumber(expression: Expression, binder: ExpressionBinder)
   return value;
 }
 
-/** The value is not evaluated for other rows, so the condition can guard a division. */
+/** Returns NULL where the condition fails. The value is not evaluated there, so the condition can guard a division. */
 export function filtered(value: Scalar, condition: Scalar): Scalar {
   const { text, type } = value;
   return {

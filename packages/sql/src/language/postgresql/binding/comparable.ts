@@ -1,4 +1,8 @@
-/** Checks that values can be grouped or sorted, and adds key columns for types such as `citext`. */
+/**
+ * Checks that values can be grouped or sorted, and adds key columns where a value cannot be compared as it is stored.
+ * For example, the `citext` values `Ann` and `ANN` are two *spellings* of one value. They are grouped by a *key* that
+ * is equal for both, and the result shows one of the spellings.
+ */
 
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import type { ValueConversion } from "../../../common/values/casts.ts";
@@ -64,7 +68,7 @@ export function withGroupingKeys(
   return [relation, keys];
 }
 
-/** One of each set of equal rows. Of the spellings of a `citext`, the first by code points remains. */
+/** Keeps one row of each set of equal rows. Of the spellings of a `citext`, the first by code points remains. */
 export function distinctRows(
   node: SyntaxNode,
   input: Relation,
@@ -128,7 +132,7 @@ export function comparedScalars(
   return sides.map((side) => keyScalar(node, convertScalar(node, side, type), use)) as [Scalar, Scalar];
 }
 
-/** A value without a sort key fails here, where that costs only its row, and not in an accumulator. */
+/** Makes a value without a sort key fail here, where that costs only its row, and not later in an aggregate. */
 export function sortableScalar(node: SyntaxNode, value: Scalar): Scalar {
   const key = keyScalar(node, value, "order");
   return key === value || key.keyOf

@@ -1,4 +1,9 @@
-/** Finds the comparisons of columns with constants and parameters in a condition, by which an index can be read. */
+/**
+ * Derives the *bounds* of a condition: the ranges of column values that it allows, by which an index can be read. Only
+ * comparisons of a column with constants and parameters count. For example, `a IN (1, $1) AND f(b) > 5` has the two
+ * alternatives `a = 1` and `a = $1`. The condition is still tested on each row, so bounds may allow too many rows, but
+ * never too few. `unbounded` allows all rows.
+ */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { identityConversion } from "../../../common/values/casts.ts";
@@ -42,13 +47,13 @@ type Operator = Exclude<Bound["operator"], "like" | "begins with" | "is not null
 const mirrors: Readonly<Record<string, Operator>> = { "=": "=", "<": ">", "<=": ">=", ">": "<", ">=": "<=" };
 const exactNumbers: readonly string[] = ["INT", "BIGINT", "DECIMAL"];
 
-/** Whether equal values have equal keys. */
+/** Whether equal values of the type have equal keys in an index. */
 export function isIndexable({ kind, variant = "varchar", modifier }: SqlType): boolean {
   if (variant === "char") return modifier !== undefined;
   return !["ARRAY", "MAP", "STRUCT"].includes(kind) && !["json", "jsonb", "opaque"].includes(variant);
 }
 
-/** The condition has no subquery. */
+/** The condition must have no subquery. */
 export function conditionBounds(node: Expression, bind: Bind): Bounds {
   // Such a list is bound once, as an array. Its items have one kind, so the array changes none of their values.
   if (node.type === "in" && isLongPlainList(node.list)) {
@@ -176,7 +181,7 @@ function callBounds(name: string, [first, second, third]: readonly Expression[],
   return inCollationOf([subject, operand], bounds, false);
 }
 
-/** A value of a wider type is rounded to that of the column, so its bound includes it. */
+/** A value of a wider type is rounded to the column's type, so `<` and `>` become `<=` and `>=`. */
 function comparedWith(
   subject: Scalar & { readonly column: Column },
   given: Operator,
@@ -242,7 +247,7 @@ function columnOf(node: Expression, bind: Bind): (Scalar & { readonly column: Co
   return scalar?.column && isIndexable(scalar.type) ? { ...scalar, column: scalar.column } : undefined;
 }
 
-/** Returns undefined unless the value is the same for all rows of a run. */
+/** Returns undefined unless the value is the same for all rows of one execution. */
 export function constantOperand(node: Expression, bind: Bind): CompiledExpression | undefined {
   const scalar = bind(node);
   const value = scalar.inputs.length === 0 ? withoutRow(scalar) : undefined;

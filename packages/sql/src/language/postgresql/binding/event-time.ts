@@ -1,4 +1,7 @@
-/** The time of a source's row. A text is read as windows read it, or else they would never close. */
+/**
+ * Computes the event time of a source's row from its timestamp column. A text without a declared format is parsed as a
+ * `timestamptz`, as windows parse it. If the two disagreed, the windows would never close.
+ */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
@@ -9,7 +12,7 @@ import { scopeOfRelation } from "../../planning/stage.ts";
 import type { TimestampColumn } from "../../sources/source.ts";
 import { compileStandardExpression } from "../expressions/compile.ts";
 
-/** The offset in a text counts. */
+/** Casts to `timestamptz`, so that a zone offset in a text counts. */
 export function asInstant(value: Expression): Expression {
   const { at } = value;
   return { type: "cast", value, to: { type: "own", name: { name: "timestamptz", at }, at }, at };

@@ -1,4 +1,14 @@
-/** Binds the expressions of one SELECT to columns. Its relation grows with the subqueries and columns that they need. */
+/**
+ * Binds the expressions of one SELECT: resolves their names among `fields` (the named columns in scope), and turns them
+ * into typed *scalars* over the columns of `relation`, the plan so far. Binding can extend that plan, because a
+ * subquery becomes a join, and a value that is needed as a column is added to it.
+ *
+ * The binder remembers which expressions the plan already has as columns. So after GROUP BY, `sum(x) + 1` is bound to
+ * the aggregate's column plus 1. A condition also gets hints for the rules, such as the `bounds` for an index.
+ *
+ * A `numeric` without a precision can have a hidden column with its *scale*, the number of decimals to print. The
+ * context's `kind` is `pull` for a one-off SELECT, and `view`, `live` or `push` for a query that keeps running.
+ */
 
 import type { DataType } from "../../../common/parser/data-types.ts";
 import type { ColumnReference, Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
@@ -107,7 +117,7 @@ export class ExpressionBinder {
   /** Returns a column with the value. */
   column(expression: Expression): Column {
     const column = this.#addWithScale(this.bind(expression), expression);
-    // A literal stays one, because its type depends on where it is used.
+    // A literal is not remembered as a column, because its type depends on where it is used.
     if (column.definition?.inputs.length !== 0) this.remember(expression, column);
     return column;
   }
@@ -250,7 +260,7 @@ export class ExpressionBinder {
     const { plan, textOf } = this.context;
     const hasScales = plan.showsScales === true && (this.context.scales.size > 0 || hasSubquery(expression));
     const columns = new Map<Expression, Column>();
-    /** By the columns of their values. An aggregate gives these other ones later. */
+    /** The scale columns by the columns of their values. They are noted now, as an aggregate replaces them later. */
     const scales = new Map<Column, Column>();
     const scopeOf = (
       find: (node: Expression) => Column | undefined,
@@ -297,7 +307,7 @@ export class ExpressionBinder {
       inputs,
       compile(indexOf) {
         if (isReusable && inputs.length === 0) return first;
-        // Each run of a prepared statement has new operators.
+        // Each execution of a prepared statement has new operators, so the last compilation is reused if it fits.
         const positions = (plan as CompilerContext).parameters && inputs.map(indexOf).join();
         if (last === undefined || positions === undefined || positions !== last.positions)
           last = {
@@ -484,7 +494,7 @@ export class ExpressionBinder {
     if (node.type === "in" && node.list.some((item) => this.#isKnownParameter(item))) return undefined;
     const integers = node.type === "in" && node.list.length > 1 ? smallIntegersOf(node.list) : undefined;
     if (node.type === "in" && integers !== undefined) {
-      // They have one type, so the first one stands for all.
+      // The integers have one type, so the first stands for all.
       const { column } = this.#restrictionOf({ ...node, list: node.list.slice(0, 1) }) ?? {};
       if (column?.type.kind === "INT" || column?.type.kind === "BIGINT")
         return { column, values: [...new Set(integers)] };
@@ -514,7 +524,7 @@ export class ExpressionBinder {
     };
   }
 
-  /** It is no literal, unless its type is still unknown. */
+  /** Whether the node is a parameter whose type is known. Only a parameter of unknown type is bound as a literal. */
   #isKnownParameter(node: Expression): boolean {
     return simpleValueKindOf(node) === "parameter" && !withoutRow(this.#bind(node)).isLiteral;
   }
@@ -582,7 +592,7 @@ export function hasSubquery(node: Expression): boolean {
   return isFound;
 }
 
-/** Outside UTC neither a cast nor a day moves a time by a constant. */
+/** Recognizes a time column plus a constant. Outside UTC, neither a cast nor a day moves a time by a constant. */
 function shiftOf(node: Expression, columns: ReadonlyMap<Expression, Column>, isUtc: boolean): Scalar["shift"] {
   const column = columns.get(node);
   if (column !== undefined) return { column, ms: 0 };

@@ -1,4 +1,7 @@
-/** The tables in FROM, and their joins. */
+/**
+ * Binds the FROM clause: turns its tables, subqueries, functions and joins into one relational plan. The result also
+ * has *fields*, which are the names by which the rest of the query can use the plan's columns.
+ */
 
 import type { ColumnReference } from "../../../common/parser/expression-tree.ts";
 import { withoutSchema } from "../../../common/parser/qualified-names.ts";
@@ -85,13 +88,14 @@ function bindNamed(node: NamedTable, context: BindContext): BoundTable {
   if (common === undefined || schema !== undefined)
     return tryBindSystemRelation(node, context) ?? bindInCatalogue(inSearchPath(node, context), context);
   context.countTable(name);
-  // Each reference gets its own relations, so that its conditions can move into them.
+  // Each reference to a WITH query gets its own plan, so that its conditions can move into that plan. The plans are
+  // registered as twins, so that a view stores their unchanged parts once.
   const bound = requireUncorrelated(context.bindQuery(common.query, common.context), common, "WITH");
   context.twins.addUse(common, bound.relation);
   return withAlias(bound, common.alias);
 }
 
-/** The names in a view do not depend on its reader. */
+/** Applies the session's search path, except within a view, whose names must not depend on its reader. */
 function inSearchPath(node: NamedTable, { plan, view }: BindContext): NamedTable {
   if (plan.findInSearchPath === undefined || (view ?? node.schema ?? node.name.schema) !== undefined) return node;
   return { ...node, name: plan.findInSearchPath(node.name) };

@@ -2,6 +2,8 @@
  * Plans ROLLUP, CUBE and GROUPING SETS. All grouping sets share one aggregate. It gets each row once for each set, with
  * the set's number, and with NULL for the keys that the set lacks. A key that all sets have stays as it is, so windows
  * still close.
+ *
+ * For example, `ROLLUP (a, b)` expands the row (a, b) to (0, a, b), (1, a, NULL) and (2, NULL, NULL).
  */
 
 import type { FunctionCall } from "../../../common/parser/expression-tree.ts";
@@ -25,10 +27,10 @@ import type { BoundTable } from "./scope.ts";
 
 export type GroupingSets = readonly (readonly Column[])[];
 
-/** The bits of an integer. */
+/** GROUPING returns one bit of an integer for each argument. */
 const groupingArgumentsMax = 31;
 
-/** A set can have one of two names for the same column, as in `SELECT a, a AS b`. So each name gets its own. */
+/** A set can have only one of two names for a column, as in `SELECT a, a AS b`. So each name gets its own column. */
 export function withSeparateColumns(from: BoundTable): BoundTable {
   let { relation } = from;
   const fields = from.fields.map((field) => {

@@ -1,4 +1,11 @@
-/** GROUP BY, and the aggregate functions of a SELECT. */
+/**
+ * Binds GROUP BY and the aggregate functions of a SELECT, by adding an aggregate node to the binder's plan. A plain
+ * GROUP BY is a single grouping set.
+ *
+ * Two kinds of keys need hidden aggregates. Equal values can have several *spellings*, like the `citext` values `Ann`
+ * and `ANN`, and the group shows the first. Equal `numeric` values can have several *scales* (numbers of decimals),
+ * like 1.5 and 1.50, and the group shows the greatest.
+ */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { visitExpression } from "../../../common/parser/visit.ts";
@@ -15,7 +22,7 @@ import { dropsScalesOfGroups, forgetLostScales, groupScaleCall, withScales } fro
 import { findOuterAggregates, requireOwnAggregate } from "./outer-aggregates.ts";
 import { overWholeSessions } from "./session-groups.ts";
 
-/** Returns the different calls of aggregate functions and GROUPING, or of window functions. */
+/** Returns the distinct calls of aggregate functions and GROUPING, or of window functions. */
 export function findCalls(
   kind: "aggregate" | "window",
   expressions: readonly Expression[],
@@ -79,7 +86,7 @@ export function bindGroups(
   }
 }
 
-/** By code points, so that a view does not depend on the order of its input. */
+/** The call that picks a group's first spelling by code points, so a view does not depend on the order of its input. */
 function firstSpellingOf({ value, column }: GroupKey): FunctionCall {
   const { at } = value;
   const text: Expression = { type: "cast", value, to: { type: "postgresql", name: "text", modifiers: [], at }, at };

@@ -28,7 +28,7 @@ export function bindWithDescendants(parent: DataSource, { name, at }: NamedTable
   const body = selects.reduce(
     (left, right): QueryBody => ({ type: "set operation", operator: "UNION", isAll: true, left, right, at }),
   );
-  // A plain view depends on the parent alone, whichever tables inherit from that.
+  // A plain view depends on the parent alone, whichever tables inherit from the parent.
   const own: BindContext = { ...context, view: undefined, outer: [] };
   const bound = context.bindQuery({ type: "query", with: [], body, orderBy: [], at }, own);
   return withAlias(bound, { name: { name: parent.name, at }, columns: [] });

@@ -1,7 +1,8 @@
 /**
- * Carries the scales of `numeric` columns without a precision through a query. Each is an integer
- * column beside its value's, which no condition, key or order reads. So the query keeps its indexes and joins. A value
- * that has lost that column is printed without trailing zeros.
+ * Carries the *scales* of `numeric` columns without a precision through a query. The scale is the number of decimals:
+ * 1.5 and 1.50 are equal, but must be printed as they were written. So a value is kept without trailing zeros, and its
+ * scale is a hidden integer column beside it. No condition, key or order reads that column, so the query keeps its
+ * indexes and joins. A value that has lost its scale column is printed without trailing zeros.
  */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
@@ -20,7 +21,7 @@ type KeptScales = BindContext["scales"];
 
 export const newScaleColumn = ({ name }: Pick<Column, "name">): Column => ({ name: `scale(${name})`, type: intType });
 
-/** Without a kept scale, it is that of the type, or the least that the value needs. */
+/** Returns a value's scale. Without a kept scale, that is the type's scale, or the least that the value needs. */
 export function scaleScalar(value: Scalar, scales: KeptScales): Scalar {
   const kept = value.column && scales.get(value.column);
   if (kept !== undefined) return columnScalar(kept);
@@ -28,7 +29,7 @@ export function scaleScalar(value: Scalar, scales: KeptScales): Scalar {
   return computedScalar(name, intType, [value], ([own = null]) => decimalOf(own, value.type)?.scale ?? null);
 }
 
-/** Undefined unless the result has a kept scale. */
+/** Returns the column's value with its trailing zeros; undefined unless the column has a kept scale. */
 export function printedResult(column: Column, scales: KeptScales): Scalar | undefined {
   const scale = scales.get(column);
   if (scale === undefined) return undefined;
@@ -57,7 +58,7 @@ export function greatestScales(columns: readonly Column[], scales: KeptScales): 
 export const dropsScalesOfGroups = ({ isAppendOnly }: Relation, { kind }: Pick<BindContext, "kind">): boolean =>
   isAppendOnly && kind !== "pull";
 
-/** An aggregate can pass on a value without its scale. */
+/** Forgets the scales of the values that an aggregate has passed on without their scale columns. */
 export function forgetLostScales({ columns }: Relation, scales: KeptScales): void {
   for (const [column, scale] of scales) if (columns.includes(column) && !columns.includes(scale)) scales.delete(column);
 }
@@ -72,7 +73,7 @@ interface ScaledCall {
   readonly finish?: () => void;
 }
 
-/** A part of `ExpressionBinder`. */
+/** The members of `ExpressionBinder` that this file uses. */
 interface CallBinder {
   readonly context: BindContext;
   bind(expression: Expression): Scalar;
@@ -82,7 +83,7 @@ interface CallBinder {
   remember(expression: Expression, column: Column): void;
 }
 
-/** These return the argument of one row. */
+/** The functions that return the argument of one row. */
 const selections = /^(?:MIN|MAX|ANY_VALUE|LAG|LEAD|(?:FIRST|LAST|NTH)_VALUE)$/;
 
 export function withScales(call: FunctionCall, binder: CallBinder): ScaledCall {

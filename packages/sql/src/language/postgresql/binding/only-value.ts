@@ -1,4 +1,7 @@
-/** The value of a scalar subquery, from the rows that it has for one outer row. */
+/**
+ * Takes the value of a scalar subquery from the rows that the subquery has for one outer row. Each of these rows comes
+ * with the number of its copies.
+ */
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import type { CountedValues } from "../functions/accumulator.ts";

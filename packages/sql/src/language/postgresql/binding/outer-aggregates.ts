@@ -1,6 +1,6 @@
 /**
- * Finds the aggregates of an outer query. An aggregate call in a subquery belongs to the outer query if it has only
- * columns of that, as in `SELECT (SELECT name FROM users WHERE id = max(o.buyer)) FROM orders o`.
+ * Finds the aggregate calls in a subquery that belong to the outer query. A call belongs there if it reads only columns
+ * of the outer query, like `max` in `SELECT (SELECT name FROM users WHERE id = max(o.buyer)) FROM orders o`.
  */
 import type { FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { withoutSchema } from "../../../common/parser/qualified-names.ts";

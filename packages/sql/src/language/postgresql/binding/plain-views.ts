@@ -17,13 +17,16 @@ export function tryBindPlainView(
     context.twins.addUse(view, bound.relation);
     return withKnownColumns(withAlias(bound, view.create), context);
   } catch (error) {
-    // Its position is in the view's text, unless the view is being created.
+    // The error's position is in the view's text, so it moves to the view's name, unless the view is being created.
     if (!(error instanceof StatementError) || view.columns.length === 0) throw error;
     throw new StatementError(name, `In the view ${name.written}: ${error.message}`, conditionOf(error));
   }
 }
 
-/** As in PostgreSQL, a column that a table gains or renames changes neither `*` nor the names in a view. The first use notes them. */
+/**
+ * Gives a table within a view the columns that it had at the view's first use, which notes them. As in PostgreSQL, a
+ * column that the table gains or renames later changes neither `*` nor the names in the view.
+ */
 export function withKnownColumns(bound: BoundTable, { view }: BindContext): BoundTable {
   const table = bound.fields[0]?.table;
   if (view === undefined || table === undefined) return bound;

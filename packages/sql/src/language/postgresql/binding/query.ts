@@ -1,4 +1,8 @@
-/** A whole query: WITH, its body, ORDER BY and LIMIT. */
+/**
+ * Binds a whole query, which turns its syntax into a relational plan: WITH, the body (a SELECT, VALUES or a set
+ * operation), ORDER BY and LIMIT. LIMIT and OFFSET become a top-N and a filter on its row numbers. In a subquery with a
+ * `correlation` to the outer query, the top-N is partitioned by the correlated columns.
+ */
 
 import type { Query, QueryBody, QuerySelect } from "../../../common/parser/query-tree.ts";
 import { bigintType } from "../../../common/values/sql-type.ts";

@@ -19,7 +19,7 @@ const noColumns: ColumnScope = {
   },
 };
 
-/** The function returns undefined for NULL. */
+/** Returns a function that evaluates the count. That function returns undefined for NULL. */
 export function compileRowCount(count: Query["limit"], context: CompilerContext): () => number | undefined {
   if (typeof count !== "object") return () => count;
   const { evaluate } = refusingAt(count, () => cast(compileStandardExpression(count, noColumns, context), bigintType));
@@ -31,7 +31,7 @@ export function compileRowCount(count: Query["limit"], context: CompilerContext)
   };
 }
 
-/** The plan then holds only for the present values of the parameters in the count. */
+/** Evaluates the count while planning. The plan then holds only for the present values of the count's parameters. */
 export function plannedRowCount(count: Query["limit"], context: CompilerContext): number | undefined {
   if (typeof count === "object")
     visitExpression(count, (part) => {

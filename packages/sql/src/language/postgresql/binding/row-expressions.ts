@@ -1,4 +1,8 @@
-/** Compiles expressions over one row of a source: computed columns, defaults, and those of writes. */
+/**
+ * Compiles expressions over one row of a source: computed columns, defaults, and the expressions of writes. A *field*
+ * names one position of such a row. A `numeric` without a precision takes two fields, its value without trailing zeros
+ * and its *scale*. So 1.50 is the value 1.5 with the scale 2.
+ */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { defaultSpelling } from "../../../common/parser/names.ts";
@@ -39,7 +43,7 @@ export function scaleFieldOf({ column: scaleOf }: Field): Field {
   return { name: column.name, written: column.name, column, visibility: "qualified", scaleOf };
 }
 
-/** Takes a row whose numbers have their trailing zeros, and moves these to the fields of their scales. */
+/** Takes a row whose numbers have their trailing zeros, and splits each into its value and its scale. */
 export function withScalesApart(given: Row, fields: readonly Field[]): SqlValue[] {
   const row = fields.map(({ column }, at) => withoutTrailingZeros(given[at] ?? null, column.type));
   for (const [at, { scaleOf }] of fields.entries())
@@ -88,7 +92,7 @@ export function compileOverRow(
   return compileStandardExpression(resolved, scope, context);
 }
 
-/** A `numeric` has its trailing zeros, so the value is only for a result or a column. */
+/** Gives a `numeric` its trailing zeros, so the value is only fit for a result or for a written column. */
 export function withScaleOf(
   expression: Expression,
   { type, evaluate }: CompiledExpression,

@@ -1,4 +1,9 @@
-/** Finds the `@@`, LIKE and ILIKE in a condition that a search index could serve. */
+/**
+ * Finds the `@@`, LIKE and ILIKE in a condition that a search index could serve. Such an index maps *terms* (lexemes
+ * for `@@`, trigrams for LIKE) to rows. Each search has a *document*, which is the searched value, and a query, from
+ * which the required terms are derived. A branch of an OR without a search contributes its `bounds` for an ordered
+ * index.
+ */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { replaceSubexpressions } from "../../../common/parser/visit.ts";
@@ -19,7 +24,7 @@ interface Scope {
   readonly database: DatabaseSettings | undefined;
 }
 
-/** The subqueries of its operands must have been bound. */
+/** The subqueries in the condition's operands must have been bound. */
 export function searchConditionOf(
   node: Expression,
   bind: Bind,
@@ -64,7 +69,7 @@ function matchOf(left: Expression, right: Expression, scope: Scope): Search | un
   return isOpaque(other, "tsquery") ? match(operatorCall("TO_TSVECTOR", [left], left.at), right) : undefined;
 }
 
-/** Their values are columns, whatever they call. */
+/** Blanks out subqueries. Their values are columns, so the functions that they call do not matter. */
 const withoutSubqueries = (node: Expression): Expression =>
   replaceSubexpressions(node, ({ type, at }) => (type === "subquery" ? { type: "text", value: "", at } : undefined));
 

@@ -1,4 +1,11 @@
-/** One SELECT, in the standard's order: FROM, WHERE, GROUP BY, HAVING, window functions, the result, DISTINCT. */
+/**
+ * Binds one SELECT, which turns its syntax into a relational plan. The clauses are applied in the standard's order:
+ * FROM, WHERE, GROUP BY, HAVING, window functions, the select list, DISTINCT. Each extends the plan in
+ * `binder.relation`.
+ *
+ * A `correlation` has a subquery's conditions on the outer query. Only older versions of statements collect it here. In
+ * the dialect `postgresql` it is empty, because rules decorrelate the finished plan.
+ */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import type { QueryItem, QuerySelect, SortItem } from "../../../common/parser/query-tree.ts";
@@ -87,7 +94,8 @@ export function bindSelect(
       if (groupingSets !== undefined) grouped.set(value, column);
       return column;
     });
-    // An ENUM has one spelling in its own collation. So has a primary key, which stands for its table's other columns.
+    // These columns are grouped as they are, even if their collation equates different texts. An ENUM has only one
+    // spelling of each value, and so has a primary key, which stands for its table's other columns.
     const exact = from.fields
       .flatMap(({ tableKey = [] }) => (isSubset(tableKey, columns) ? tableKey : []))
       .concat(columns.filter(({ labels }) => labels))

@@ -1,6 +1,7 @@
 /**
- * Each new row moves the end of its session, and so would change all rows of it. If the groups are the sessions, they
- * are known by their start, and the end is an aggregate instead.
+ * Plans a GROUP BY whose groups are session windows. A session ends a fixed gap after its last row, so each new row
+ * moves the end. If the end were part of the group's key, all rows of the session would move to a new group. So a group
+ * is identified by its start alone, and its end is computed as `max(time + gap)`.
  */
 import { bigintType, timestampType } from "../../../common/values/sql-type.ts";
 import { type TypedAccumulator, unaryAggregates } from "../functions/aggregates.ts";
@@ -11,7 +12,10 @@ import { columnScalar, comparisonScalar, computedScalar, constantScalar, isSubse
 import { filter } from "../rules/push-down-filter.ts";
 import { filtered } from "./aggregate-calls.ts";
 
-/** Undefined for other groups. `appendOnlyCalls` binds the calls for rows that are never retracted. */
+/**
+ * Returns undefined unless the groups are sessions. `appendOnlyCalls` binds the calls for rows that are never
+ * retracted.
+ */
 export function overWholeSessions(node: Aggregate, appendOnlyCalls: () => AggregateCall[]): Relation | undefined {
   const { input, conditions } = node.input.type === "filter" ? node.input : { input: node.input, conditions: [] };
   if (input.type !== "ordered" || input.session === undefined) return undefined;

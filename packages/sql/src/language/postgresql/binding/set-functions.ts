@@ -1,4 +1,7 @@
-/** Binds set-returning functions such as UNNEST, which join each row with their results. */
+/**
+ * Binds set-returning functions such as UNNEST, in FROM and in the select list. Each function is evaluated to an array,
+ * and an `expand` node of the plan repeats the input row once for each item, with the item and its position.
+ */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import type { FunctionTable } from "../../../common/parser/query-tree.ts";
@@ -90,7 +93,7 @@ export function createResultExpander(
   };
 }
 
-/** By `idOf`. */
+/** Returns the calls of set-returning functions by their `idOf`, which is equal for equal calls. */
 function setCallsIn(values: readonly Expression[], binder: ExpressionBinder): Map<string, FunctionCall> {
   const calls = new Map<string, FunctionCall>();
   for (const value of values)

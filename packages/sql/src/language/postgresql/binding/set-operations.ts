@@ -1,4 +1,8 @@
-/** UNION, INTERSECT, EXCEPT and VALUES. INTERSECT and EXCEPT count each row on both sides of a union. */
+/**
+ * Binds UNION, INTERSECT, EXCEPT and VALUES to relational plans. INTERSECT and EXCEPT are planned as a UNION ALL whose
+ * rows are marked with their side. Equal rows are grouped and counted for each side, and each group is then repeated as
+ * often as the counts say. A row that is 3 times on the left and once on the right is twice in EXCEPT ALL.
+ */
 
 import assert from "node:assert";
 import type { SetOperation, ValuesList } from "../../../common/parser/query-tree.ts";
@@ -100,7 +104,7 @@ export function bindSetOperation(
   };
 }
 
-/** For equal intervals or documents. It does not depend on the order of the input. */
+/** Picks one of several equal intervals or JSON documents, independently of the order of the input. */
 function firstSpellingOf(column: Column): AggregateCall {
   const { name, type } = column;
   const least = unaryAggregates.get("MIN")?.(type.variant === "interval" ? type : varcharType, false, true);

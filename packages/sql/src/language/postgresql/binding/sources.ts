@@ -1,4 +1,8 @@
-/** A stream, table or view in FROM. */
+/**
+ * Binds a stream, table or materialized view in FROM. The result is a scan, with what is known of its rows (keys,
+ * whether rows can be retracted, the watermark), and the *fields*: the names by which the query can use its columns.
+ * The context's `kind` is `pull` for a one-off SELECT, `view` for a view, and `live` for a live query's temporary view.
+ */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import type { Identifier } from "../../../common/parser/tree.ts";
@@ -103,7 +107,7 @@ export function collatedTypeOf(
   return withCollation(type, collation, own ? "column" : database ? "database" : "own column");
 }
 
-/** What an index of the column gets. If its collation has no keys to store, the index has the order of code points. */
+/** The collation of the column in an index. If it has no keys to store, the index has the order of code points. */
 export function indexedCollationOf(
   column: Pick<SourceColumn, "name" | "type">,
   source: DataSource,

@@ -1,4 +1,12 @@
-/** A subquery in an expression becomes a join, and its value a column of that join. */
+/**
+ * Binds a subquery in an expression: the subquery is joined to the outer plan, and its value becomes a column.
+ *
+ *     EXISTS, IN        a *mark* join, which returns each outer row once, with whether it has a match
+ *     a scalar value    a left join, which collects the rows in a list if there can be several
+ *     ARRAY, > ANY      a left join with an aggregate of the subquery's rows
+ *
+ * The subquery's `correlation` has its conditions on the outer row, which become the conditions of the join.
+ */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import type { SubqueryExpression } from "../../../common/parser/query-tree.ts";
@@ -34,7 +42,10 @@ import type { BoundQuery } from "./scope.ts";
 import { anyNullCall, arrayOfRows, holdsForAny } from "./summarized-subqueries.ts";
 import { scalarValue } from "./version-3-subqueries.ts";
 
-/** `unknown` is the result of IN if only NULL could match. A filter drops the row either way, and false is cheaper. */
+/**
+ * `unknown` is the result of IN if only NULL could match. A filter passes "false", as it is cheaper and also drops the
+ * row.
+ */
 export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder, unknown: "null" | "false"): Column {
   const { context } = binder;
   const values = node.values.map((value) => binder.bind(value));
@@ -61,7 +72,7 @@ export function bindSubquery(node: SubqueryExpression, binder: ExpressionBinder,
   if (node.kind === "scalar" && !isUnnested) return scalarValue(node, inner, binder);
   if (node.kind === "scalar") {
     const columns = lateralValues(node, inner, binder);
-    // All items of a row come from one run of its query.
+    // All items of a row come from one evaluation of its subquery.
     if (node.item !== undefined)
       for (const [index, column] of columns.entries()) binder.remember({ ...node, item: { index, width } }, column);
     return columns[node.item?.index ?? 0] as Column;
@@ -123,9 +134,9 @@ function withCorrelation(bound: BoundQuery, outer: Relation): BoundQuery {
 function hasMatch(binder: ExpressionBinder, inner: Relation, conditions: readonly Scalar[]): Column {
   const mark: Column = { name: "EXISTS", type: booleanType };
   const used = inner.columns.filter((column) => conditions.some(({ inputs }) => inputs.includes(column)));
-  // Only the first and the last of equal inner rows change a result, so the others do not reach the join.
+  // Equal inner rows are grouped before the join, because only the first to arrive and the last to leave matter.
   const [input, constant] = extend(inner, constantScalar(booleanType, true));
-  // The join can release rows by their time, but their groups would stay.
+  // Rows with an event time are not grouped. The join can forget them as time passes, but their groups would stay.
   const isTimed = used.some((column) => inner.times.get(column)?.isWindow === false);
   const distinct =
     isTimed || inner.keys.some((key) => isSubset(key, used))
@@ -159,7 +170,7 @@ function mayMatch(
   );
 }
 
-/** A second row is an error only for the outer rows that it belongs to. */
+/** Joins a scalar subquery. A second row is an error only for the outer rows that it belongs to. */
 function lateralValues(node: SubqueryExpression, { relation, fields }: BoundQuery, binder: ExpressionBinder): Column[] {
   const outer = binder.relation;
   const given = fields.map(({ column }) => column);

@@ -1,4 +1,8 @@
-/** Plans the subqueries whose rows are aggregated before the join: `ARRAY(SELECT …)` and `> ANY (SELECT …)`. */
+/**
+ * Plans the subqueries whose rows are aggregated to one row before they are joined to the outer row: `ARRAY(SELECT …)`
+ * and `> ANY (SELECT …)`. For example, `x > ANY (SELECT y …)` becomes `x > min(y)`. A further aggregate tells whether
+ * any `y` is NULL, which turns a false result into NULL.
+ */
 
 import type { SubqueryExpression } from "../../../common/parser/query-tree.ts";
 import { booleanType } from "../../../common/values/sql-type.ts";
@@ -14,7 +18,7 @@ import { comparedScalars } from "./comparable.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 import type { BoundQuery, Field } from "./scope.ts";
 
-/** Unlike array_agg, it is empty without rows. */
+/** Unlike array_agg, ARRAY(…) gives an empty array if there are no rows. */
 export function arrayOfRows({ at }: SubqueryExpression, inner: BoundQuery, binder: ExpressionBinder): Column {
   const { name } = inner.fields[0] as Field;
   const rows = binder.forTable(inner);

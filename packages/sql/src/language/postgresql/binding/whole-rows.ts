@@ -42,7 +42,7 @@ export function withWholeRow(bound: BoundTable, { rowNames }: BindContext): Boun
   return { ...bound, relation, fields: [...bound.fields.filter(({ name }) => name !== wholeRowName), own] };
 }
 
-/** Returns the replacement of a part of an expression that is a row or takes one. */
+/** Rewrites a part of an expression that is a whole row or takes one. Returns undefined for any other part. */
 export function resolveRow(node: Expression, binder: ExpressionBinder): Expression | undefined {
   switch (node.type) {
     case "column":
@@ -52,7 +52,8 @@ export function resolveRow(node: Expression, binder: ExpressionBinder): Expressi
     case "is null":
       return allFields(node.value, "null", binder);
     case "prefix":
-      // `t IS NOT NULL` has the position of its operand, unlike `NOT t IS NULL`, which means less.
+      // `t IS NOT NULL` means that no field is NULL, and `NOT t IS NULL` that some field is not. Both are parsed alike,
+      // but only the first has the position of its operand.
       return node.operand.type === "is null" && node.at === node.operand.at
         ? allFields(node.operand.value, "not null", binder)
         : undefined;

@@ -1,4 +1,8 @@
-/** Calls with OVER. Those with the same partitions and order share one node. */
+/**
+ * Binds the calls with OVER. Calls of one kind with the same partitions and order share a node of the plan. An
+ * aggregate over a whole partition becomes a join with that partition's totals. Rankings, and functions of neighbouring
+ * rows such as `lag` or a running sum, become `ordered` nodes, which keep each partition sorted.
+ */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import type { OverClause } from "../../../common/parser/query-tree.ts";
@@ -71,7 +75,7 @@ const postgresqlCalls: ReadonlyMap<string, typeof bindWindowCall> = new Map([
   ["NTH_VALUE", bindNthValue],
 ]);
 
-/** In this order: a filter on a rank reaches only the last node. */
+/** The nodes are added in this order. Rankings come last, because a filter on a rank reaches only the last node. */
 const nodeKinds = ["whole partition", "neighbours", "ranking"] as const;
 
 /** `outerKeys` partition the rows of a correlated subquery. */
@@ -105,7 +109,7 @@ export function bindWindowCalls(
   for (const { finish } of scaled) finish?.();
 }
 
-/** As a join with an aggregate, a row that leaves the result as it is does not touch the other rows. */
+/** Joins each row with its partition's aggregates. A change that leaves them as they are then touches no other row. */
 function joinWithTotals(
   nodes: readonly OverCall[],
   partitionBy: readonly Column[],

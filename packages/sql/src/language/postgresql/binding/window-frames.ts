@@ -1,4 +1,8 @@
-/** The frame of a window function: `ROWS` counts rows, and `RANGE` compares their sort values. */
+/**
+ * Binds the frame of a window function, such as `ROWS BETWEEN 2 PRECEDING AND CURRENT ROW`, to tests of whether another
+ * row lies in the current row's frame. `ROWS` counts rows, and `RANGE` compares their sort values. In the tests,
+ * `distance` is the other row's position minus the current row's. *Peers* are rows with equal sort values.
+ */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import type { FrameBound, OverClause } from "../../../common/parser/query-tree.ts";
@@ -12,7 +16,7 @@ import { type Column, type IndexOf, unifyScalars } from "../relations/scalar.ts"
 import { constantNumber } from "./aggregate-calls.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 
-/** The result is negative if the other row is before the bound of the row's frame, and positive if it is after it. */
+/** One end of a frame. Its function is negative if the other row is before that end, and positive if it is after it. */
 interface BoundEdge {
   readonly inputs: readonly Column[];
   readonly create: (indexOf: IndexOf) => (row: Row, other: Row, distance: number) => number;

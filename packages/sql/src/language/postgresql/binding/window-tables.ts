@@ -1,4 +1,8 @@
-/** TUMBLE, HOP and SESSION add the columns `window_start` and `window_end` to the rows of a table. */
+/**
+ * Binds TUMBLE, HOP and SESSION in FROM, which add the columns `window_start` and `window_end` to a table's rows.
+ * Tumbling windows have a fixed size and do not overlap. Hopping windows start every `slide`, so a row is repeated for
+ * each window that contains it. A session lasts until no row has come for `gap`.
+ */
 
 import { messageOf } from "@samsa/env";
 import type { Expression } from "../../../common/parser/expression-tree.ts";
@@ -28,7 +32,7 @@ import { ExpressionBinder, intervalMsOf } from "./expression-binder.ts";
 import type { BindContext, BoundTable, Field } from "./scope.ts";
 
 const hourMs = 3_600_000;
-/** The windows that one row may be in. */
+/** The most windows that one row may be in. */
 const windowsPerRowMax = 10_000;
 
 const signatures = {
