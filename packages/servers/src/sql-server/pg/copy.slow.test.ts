@@ -297,6 +297,7 @@ suite("COPY", () => {
     assert.equal(await load("COPY invoices (body) FROM STDIN", `${"x".repeat(1000)}\n`.repeat(200)), "COPY 200");
     await run("ALTER TABLE invoices ADD PRIMARY KEY (id); INSERT INTO invoices (body) VALUES ('')");
     assert.equal(await rowsOf("SELECT min(id), max(id), count(*) FROM invoices"), "5000\t5200\t201\n");
+    assert.equal(await load("COPY invoices FROM STDIN", "7\town number\n"), "COPY 1");
     const stepped = "CREATE TABLE odd (id int GENERATED ALWAYS AS IDENTITY (INCREMENT BY 2))";
     assert.match(await client.send(query(stepped)), /^E:/);
   });

@@ -51,3 +51,18 @@ test("Prisma's statement makes the key of a table with rows a bigint", async () 
     "1 2 5000000000",
   );
 });
+
+test("GENERATED ALWAYS is in the catalogs, follows a rollback, and can get a new number", async () => {
+  await run("CREATE TABLE badges (k text PRIMARY KEY, n int GENERATED ALWAYS AS IDENTITY)");
+  const generation = `SELECT attidentity FROM pg_attribute WHERE attrelid = 'badges'::regclass AND attname = 'n';
+    SELECT identity_generation = 'ALWAYS' FROM information_schema.columns WHERE table_name = 'badges' AND column_name = 'n'`;
+  const set = "ALTER TABLE badges ALTER n SET GENERATED";
+  await run(`BEGIN; ${set} BY DEFAULT; INSERT INTO badges VALUES ('a', 0); ROLLBACK`);
+  assert.equal(await run(generation), "a t");
+  assert.match(await client.send(query("INSERT INTO badges VALUES ('a', 7)")), /E:428C9/);
+  await run("INSERT INTO badges OVERRIDING SYSTEM VALUE VALUES ('a', 7)");
+  assert.equal(await run("UPDATE badges SET n = DEFAULT RETURNING n"), "8");
+  await run(`BEGIN; ${set} BY DEFAULT; INSERT INTO badges VALUES ('b', 1); COMMIT`);
+  await run(`BEGIN; ${set} ALWAYS; ROLLBACK`);
+  assert.equal(await run(generation), "d f");
+});

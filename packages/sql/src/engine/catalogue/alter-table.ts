@@ -26,7 +26,7 @@ import { followsDatabase, withFormerColumns } from "./database-columns.ts";
 import { declarationWarnings } from "./declared-source.ts";
 import { defineSource } from "./define-source.ts";
 import { migrateTable } from "./migrate-table.ts";
-import { sequenceOf } from "./sequences.ts";
+import { byDefault, sequenceOf } from "./sequences.ts";
 import { refreshTable, withStorageProperties } from "./stored-tables.ts";
 import { isWiderKey } from "./wider-types.ts";
 
@@ -197,7 +197,7 @@ function applyChange(
   if (
     old &&
     change.type === "change" &&
-    "restartNumber" in change.to &&
+    ("restartNumber" in change.to || "isAlways" in change.to) &&
     (change.to.default ?? old.default) !== "identity"
   )
     throw new StatementError(name, `${name.token} is no identity column.`, "object_not_in_prerequisite_state");
@@ -205,7 +205,8 @@ function applyChange(
   if (old !== undefined && change.type === "change") {
     // As in PostgreSQL, the sequence of a renamed column keeps its name.
     const sequence = change.to.name && sequenceOf(table, old);
-    return columns.with(index, { ...old, ...(sequence && { sequence }), ...change.to });
+    const changed = { ...old, ...(sequence && { sequence }), ...change.to };
+    return columns.with(index, changed.isAlways && changed.default !== "identity" ? byDefault(changed) : changed);
   }
   if (change.type === "drop" && change.isIfExists) return columns;
   throw new StatementError(name, `The column ${name.token} does not exist.`, "undefined_column");

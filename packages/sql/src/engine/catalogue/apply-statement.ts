@@ -52,7 +52,7 @@ import { createPersistentQuery, withNewQuery } from "./new-query.ts";
 import { createPlainView, dropWithViews, withValidPlainViews } from "./plain-views.ts";
 import { replaceView } from "./replace-view.ts";
 import { requireReadColumns } from "./replacement-checks.ts";
-import { withCounters } from "./sequences.ts";
+import { withCounters, withIdentitiesByDefault } from "./sequences.ts";
 import { requireStorable, withDefaultStorage, withTableCopies } from "./stored-tables.ts";
 
 const types: ReadonlySet<string> = new Set<CatalogueStatement["type"]>([
@@ -104,8 +104,9 @@ export function applyStatement(
   catalogue: Catalogue,
   options: ApplyStatementOptions,
 ): StatementOutcome {
+  const meant = versionOf(options).enforcesConstraints ? given : withIdentitiesByDefault(given);
   const statement =
-    given.type === "create source" ? withDefaultStorage(given, catalogue.sources.get(given.name.name), options) : given;
+    meant.type === "create source" ? withDefaultStorage(meant, catalogue.sources.get(meant.name.name), options) : meant;
   if (statement.type === "create source") requireStorable(statement, options);
   if (
     (statement.type === "create source" || statement.type === "create view") &&

@@ -72,7 +72,7 @@ export function withDeclaration(source: DataSource, declaration: CreateSource, c
   const columns = source.columns.map((column, index): SourceColumn => {
     const definition = declaration.columns[index];
     if (definition === undefined) return column;
-    const { computed, isNotNull = false, default: initial } = definition;
+    const { computed, isNotNull = false, default: initial, isAlways } = definition;
     const firstNumber = definition.restartNumber ?? definition.firstNumber;
     if (computed !== undefined) return computedColumn(column, computed, source, context);
     // A default is computed in the session that writes the row.
@@ -84,6 +84,7 @@ export function withDeclaration(source: DataSource, declaration: CreateSource, c
       ...column,
       ...(isNotNull && { isNotNull }),
       ...(initial && { default: initial }),
+      ...(isAlways && { isAlways }),
       ...(firstNumber && { firstNumber }),
     };
   });

@@ -36,6 +36,22 @@ export function restartStatementsOf(
   );
 }
 
+export const byDefault = <Column extends Partial<ColumnDefinition>>({
+  isAlways: _,
+  ...column
+}: Column): Omit<Column, "isAlways"> => column;
+
+/** The statement with BY DEFAULT in place of each GENERATED ALWAYS of an identity. */
+export function withIdentitiesByDefault(statement: CatalogueStatement): CatalogueStatement {
+  if (statement.type === "create source") return { ...statement, columns: statement.columns.map(byDefault) };
+  if (statement.type !== "alter table") return statement;
+  const changes = statement.changes.map((change) => {
+    if (change.type === "add") return { ...change, column: byDefault(change.column) };
+    return change.type === "change" ? { ...change, to: byDefault(change.to) } : change;
+  });
+  return { ...statement, changes };
+}
+
 /** A table that is declared again continues its numbers. */
 export function withKeptRestarts(create: CreateSource, old: DataSource | undefined): CreateSource {
   const columns = create.columns.map((column) => {

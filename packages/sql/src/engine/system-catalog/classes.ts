@@ -38,6 +38,7 @@ export interface Attribute {
   readonly type: SqlType;
   readonly isNotNull?: boolean;
   readonly isIdentity?: boolean;
+  readonly isAlways?: boolean;
   readonly isComputed?: boolean;
   /** The expression of DEFAULT, of a computed column, or of an index. */
   readonly expression?: string | undefined;
@@ -101,13 +102,14 @@ function findNotNullNames(
 function attributesOf(source: DataSource, notNullNames: readonly string[]): Attribute[] {
   const own = source.columns
     .filter(({ name }) => !isGeneratedKey(source, name))
-    .map(({ name, type, role, default: initial }) => {
+    .map(({ name, type, role, default: initial, isAlways = false }) => {
       const computed = source.declaration?.columns.find((each) => each.name.name === name)?.computed;
       return {
         name: spellingOfColumn(source, name),
         type,
         isNotNull: notNullNames.includes(name),
         isIdentity: initial === "identity",
+        isAlways,
         isComputed: role === "computed",
         expression: initial === "identity" ? undefined : (computed ?? initial)?.text,
       };

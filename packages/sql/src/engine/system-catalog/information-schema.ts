@@ -59,7 +59,7 @@ export const informationSchema: readonly SystemClass[] = [
               udt_schema: type.schema,
               udt_name: type.name,
               is_identity: yesIf(column.isIdentity),
-              identity_generation: column.isIdentity ? "BY DEFAULT" : null,
+              identity_generation: column.isAlways ? "ALWAYS" : column.isIdentity ? "BY DEFAULT" : null,
               is_generated: column.isComputed ? "ALWAYS" : "NEVER",
               is_updatable: yesIf(isWritable(table)),
             };

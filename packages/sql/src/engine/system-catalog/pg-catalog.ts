@@ -98,7 +98,7 @@ export const pgCatalog: readonly SystemClass[] = [
         attinhcount: 0,
         attnotnull: each.isNotNull,
         atthasdef: each.expression !== undefined,
-        attidentity: each.isIdentity ? "d" : "",
+        attidentity: each.isAlways ? "a" : each.isIdentity ? "d" : "",
         attgenerated: each.isComputed ? "s" : "",
       })),
   ),

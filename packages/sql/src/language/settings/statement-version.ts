@@ -61,7 +61,7 @@ const version1 = {
   marksNullDocuments: false,
   /** The settings whose default for a persistent query is not that of `sessionSettings`. */
   queryDefaults: { "processing.guarantee": "at_least_once", "samsa.watermarks": "false" } as Record<string, string>,
-  /** Otherwise its constraints have no effect, apart from the PRIMARY KEY and NOT NULL. */
+  /** Otherwise its constraints have no effect, apart from the PRIMARY KEY and NOT NULL, and each identity is BY DEFAULT. */
   enforcesConstraints: false,
 };
 

@@ -159,6 +159,7 @@ export interface SourceColumn extends FormatColumn {
   /** The lowest number that a serial column gives out, unless that is 1. */
   readonly firstNumber?: number;
   readonly default?: ColumnDefinition["default"];
+  readonly isAlways?: ColumnDefinition["isAlways"];
   /** Set for the role `computed`. The row is laid out as in `ReadNode`. */
   readonly compute?: (row: Row) => SqlValue;
   /** The fields of its earlier types, which older records have instead of its own. */

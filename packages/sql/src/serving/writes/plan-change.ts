@@ -19,13 +19,16 @@ import { type SourceColumn, scaledColumnsOf } from "../../language/sources/sourc
 import type { DeleteAction, UpdateAction } from "../../language/statements/postgresql/write-rows.ts";
 import { rowText } from "../../storage/stores/sort-keys.ts";
 import { encodeKey } from "./insert-values.ts";
+import { numberRows } from "./plan-insert.ts";
 import { highestNumber } from "./table-records.ts";
 import {
   assignField,
+  type ColumnValues,
   findTargetColumns,
   itemOfValue,
   planQueryOfWrite,
   primaryKeyOf,
+  requireOverridable,
   typedFor,
   updateRow,
   type WriteTarget,
@@ -47,6 +50,9 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
     assignments.map(({ name }) => name),
     target,
   );
+  const isDefault = (column: SourceColumn): boolean => assignments[columns.indexOf(column)]?.value === "default";
+  for (const column of columns) if (!isDefault(column)) requireOverridable(column, "UPDATE", statement);
+  const renumbered = columns.filter((column) => column.default === "identity" && isDefault(column));
   const serials = (action.command === "UPDATE" ? columns : source.columns).filter(
     (each) => each.default === "identity",
   );
@@ -90,13 +96,14 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
     return scaled.includes(column) ? (row) => withTrailingZeros(evaluate(row), column.type, row[scaleAt]) : evaluate;
   };
   const setters = new Map(
-    columns.map((column, index) => [
-      column.name,
-      assignments[index]?.value === "default" ? undefined : setterOf(column, index),
-    ]),
+    columns.map((column, index) => [column.name, isDefault(column) ? undefined : setterOf(column, index)]),
   );
-  const change = (row: Row): WrittenRow =>
-    action.command === "UPDATE" ? updateRow(row, setters, target) : deleteRow(row, target);
+  const change = (row: Row, numbers: ColumnValues | undefined): WrittenRow => {
+    if (action.command !== "UPDATE") return deleteRow(row, target);
+    if (numbers === undefined) return updateRow(row, setters, target);
+    const numbering = Array.from(numbers, ([name, number]) => [name, () => number] as const);
+    return updateRow(row, new Map([...setters, ...numbering]), target);
+  };
   // What `*` stands for has no name here, so that it makes no other name ambiguous.
   const others = select.fields.slice(items.length).map(({ written, type }, index): Field => {
     const { name, source } = joined[index] ?? {};
@@ -120,8 +127,10 @@ export function planChange(action: UpdateAction | DeleteAction, target: WriteTar
       // A row with several matches in FROM is changed once.
       const distinct = new Map<string, Row>();
       yield* mapIncrementally(rows, (row) => distinct.set(rowText(primaryKeyOf(row, target)), row));
-      return yield* mapIncrementally(distinct.values(), (found) => {
-        const { record, row } = change(found);
+      const numbers = renumbered.length > 0 ? Array.from(distinct, (): ColumnValues => new Map()) : [];
+      for (const column of renumbered) yield* numberRows(numbers, column, target);
+      return yield* mapIncrementally(distinct.values(), (found, index) => {
+        const { record, row } = change(found, numbers[index]);
         return { record, row: [...row, ...withScalesApart(found.slice(items.length), others)] };
       });
     },

@@ -28,6 +28,7 @@ import {
   planQueryOfWrite,
   primaryKeyOf,
   requireAssignable,
+  requireOverridable,
   typedFor,
   updateRow,
   type WriteTarget,
@@ -40,6 +41,9 @@ import {
 export function* planInsert(insert: InsertAction, target: WriteTarget): IncrementalWork<() => WriteWork<WrittenRow[]>> {
   const { source, context } = target;
   const { rows, onConflict } = insert;
+  for (const column of source.columns)
+    if (column.isAlways && insert.values?.some((values) => values.has(column.name)))
+      requireOverridable(column, "INSERT", target.statement);
   const given = "body" in rows ? planSelected(insert, rows, target) : yield* planValues(insert, rows, target);
   const arbiters = onConflict && findArbiters(onConflict, target);
   const update = onConflict?.update && compileUpdate(onConflict.update, target);
@@ -83,6 +87,7 @@ function* planValues(
     planQueryOfWrite({ type: "select", items: queried.map(itemOfValue), groupBy: [], at: statement.at }, target);
   const compile = (value: Expression, column: SourceColumn): ((row: Row) => SqlValue) => {
     requireAssignable(column, value);
+    if (!insert.overridesSystemValue) requireOverridable(column, "INSERT", value);
     if (select && queried.includes(value)) return assignField(select, queried.indexOf(value), column, target);
     return compileWrittenValue(value, column.type, [], context);
   };
@@ -122,6 +127,7 @@ function planSelected(insert: InsertAction, query: Query, target: WriteTarget): 
       "syntax_error",
     );
   const setters = columns.map((column, index) => {
+    if (!insert.overridesSystemValue) requireOverridable(column, "INSERT", query);
     const [evaluate, value] = [assignField(select, index, column, target), valueItemsOf(query)?.[index]?.value];
     // Only the columns of tables have their scales in a query.
     const isConstant = value !== undefined && hasOpenType(value);
@@ -215,8 +221,15 @@ function compileUpdate({ assignments, from, where }: UpdateAction, target: Write
       target,
     ).map((column, index) => {
       const value = assignments[index]?.value;
+      if (value === "default" && column.default === "identity")
+        throw new StatementError(
+          target.statement,
+          "DO UPDATE cannot set a serial column to DEFAULT. Use UPDATE.",
+          "feature_not_supported",
+        );
       if (typeof value !== "object") return [column.name, undefined];
       requireAssignable(column, value);
+      requireOverridable(column, "UPDATE", value);
       return [column.name, compile(value, column.type)];
     }),
   );

@@ -184,6 +184,24 @@ export function requireAssignable({ name, role }: SourceColumn, node: SyntaxNode
     throw new StatementError(node, `${defaultSpelling(name)} is computed, so it takes no value.`, "generated_always");
 }
 
+/** For a value other than DEFAULT. COPY needs no such check. */
+export function requireOverridable(
+  { name, isAlways }: SourceColumn,
+  command: "INSERT" | "UPDATE",
+  node: SyntaxNode,
+): void {
+  if (!isAlways) return;
+  const remedy =
+    command === "INSERT"
+      ? "Leave it out, or use INSERT … OVERRIDING SYSTEM VALUE"
+      : "UPDATE can only set it to DEFAULT";
+  throw new StatementError(
+    node,
+    `${defaultSpelling(name)} is GENERATED ALWAYS, so it takes no value. ${remedy}.`,
+    "generated_always",
+  );
+}
+
 export function withoutSubquery(value: Expression, clause: string): Expression {
   if (!hasSubquery(value)) return value;
   throw new StatementError(value, `A subquery is not supported in ${clause}.`, "feature_not_supported");

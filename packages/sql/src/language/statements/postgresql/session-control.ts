@@ -126,7 +126,9 @@ export function onlyAdds(statement: Statement): boolean {
     (properties ?? isRefresh) === undefined &&
     constraints.every(({ type }) => type === "add") &&
     changes.every(
-      (each) => each.type === "add" || (each.type === "change" && String(Object.keys(each.to)) === "isNotNull"),
+      (each) =>
+        each.type === "add" ||
+        (each.type === "change" && /^(?:isNotNull|isAlways)$/.test(String(Object.keys(each.to)))),
     )
   );
 }
@@ -141,7 +143,10 @@ export function isDestructive(statement: Statement): boolean {
 
 /** Serial numbers are outside of transactions, as in PostgreSQL. */
 const replacesPart = (to: Partial<ColumnDefinition>): boolean =>
-  (to.dataType ?? to.name) !== undefined || ("default" in to && to.default !== "identity") || to.isNotNull === false;
+  (to.dataType ?? to.name) !== undefined ||
+  ("default" in to && to.default !== "identity") ||
+  to.isNotNull === false ||
+  to.isAlways === false;
 
 export const isTransactionBegin = (statement: Statement | undefined): boolean =>
   statement?.type === "session control" && (statement.command === "BEGIN" || statement.command === "START TRANSACTION");

@@ -1,7 +1,7 @@
 /**
  * Changes rows in the dialect `postgresql`:
  *
- *     INSERT INTO name [(column, …)] VALUES (value | DEFAULT, …), … | DEFAULT VALUES | query
+ *     INSERT INTO name [(column, …)] [OVERRIDING SYSTEM VALUE] VALUES (value | DEFAULT, …), … | DEFAULT VALUES | query
  *       [ON CONFLICT [(value, …) [WHERE condition] | ON CONSTRAINT name]
  *         DO NOTHING | DO UPDATE SET column = value, … [WHERE condition]]
  *     UPDATE name SET column = value, … [FROM tables] [WHERE condition]
@@ -44,6 +44,7 @@ export interface InsertAction {
   readonly rows: readonly (readonly AssignedValue[])[] | Query;
   /** They take the place of `rows` if a program or another dialect has given them, by the names of the columns. */
   readonly values?: readonly ReadonlyMap<string, SqlValue>[];
+  readonly overridesSystemValue?: true;
   /** DO NOTHING has no `update`. */
   readonly onConflict?: ConflictTarget & { readonly update?: UpdateAction };
 }
@@ -150,7 +151,6 @@ function readTruncation(reader: TokenReader): Pick<DeleteAction, "others" | "res
 }
 
 function readInsertedRows(reader: TokenReader): InsertAction["rows"] {
-  reader.takePhrase("OVERRIDING SYSTEM VALUE");
   if (reader.takePhrase("DEFAULT VALUES")) return [[]];
   if (!reader.takeWord("VALUES")) return readQuery(reader);
   return reader.longList(readRow);
@@ -162,13 +162,14 @@ function readRow(reader: TokenReader): AssignedValue[] {
 
 function readInsertAction(reader: TokenReader): InsertAction {
   const columns = isAtSubquery(reader) ? [] : readColumnNames(reader);
-  const rows = readInsertedRows(reader);
-  if (!reader.takeWord("ON", "CONFLICT")) return { command: "INSERT", columns, rows };
+  const overriding = reader.takePhrase("OVERRIDING SYSTEM VALUE") && { overridesSystemValue: true as const };
+  const insert: InsertAction = { command: "INSERT", columns, ...overriding, rows: readInsertedRows(reader) };
+  if (!reader.takeWord("ON", "CONFLICT")) return insert;
   const target = readConflictTarget(reader);
   reader.expectWord("DO");
   const update = reader.takeWord("UPDATE") ? readUpdate(reader) : undefined;
   if (update === undefined) reader.expectWord("NOTHING");
-  return { command: "INSERT", columns, rows, onConflict: { ...target, ...(update && { update }) } };
+  return { ...insert, onConflict: { ...target, ...(update && { update }) } };
 }
 
 function readConflictTarget(reader: TokenReader): ConflictTarget {

@@ -4,10 +4,11 @@
  * because its constraints may not fit the rows.
  */
 
-import { defaultSpelling } from "../../../common/parser/names.ts";
+import { defaultSpelling, printAsWritten } from "../../../common/parser/names.ts";
 import type { Identifier } from "../../../common/parser/tree.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { constraintsOf, isEnforced } from "../../../engine/catalogue/constraints/define-constraint.ts";
+import { byDefault } from "../../../engine/catalogue/sequences.ts";
 import { quoteQualifiedName } from "../../../language/postgresql/parser/words.ts";
 import type { Constraint } from "../../../language/sources/constraints.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
@@ -50,7 +51,16 @@ export function lostConstraintWarnings(all: readonly InSession[], { sources }: C
       const text = `ALTER TABLE ${quoteQualifiedName(table)} ADD ${definition}`;
       return warningOf(`${definition} of ${table}`, remedyFor(name, text, "add NOT ENFORCED"));
     });
-  return [...domains, ...indexes, ...constraints];
+  const identities = withType("create source", lost).flatMap(({ statement: { name, columns } }) =>
+    columns
+      .filter(({ isAlways }) => isAlways)
+      .map((column) => {
+        const [table, own] = [defaultSpelling(name.name), printAsWritten(column.name)];
+        const text = `ALTER TABLE ${quoteQualifiedName(table)} ALTER COLUMN ${own} SET GENERATED ALWAYS`;
+        return warningOf(`GENERATED ALWAYS of ${table}.${own}`, enforcing(text));
+      }),
+  );
+  return [...domains, ...indexes, ...constraints, ...identities];
 }
 
 const isLost = (constraint: Constraint): boolean => constraint.kind !== "primary key" && isEnforced(constraint);
@@ -72,7 +82,10 @@ function withoutConstraints(statement: Statement): Statement {
   if (statement.type === "create index" && statement.isUnique) return { ...statement, isUnique: false };
   if (statement.type === "create type" && (statement.domain?.isNotNull || statement.domain?.checks.length))
     return { ...statement, domain: { isNotNull: false, checks: [] } };
-  if (statement.type === "create source" && statement.constraints?.some(isLost))
-    return { ...statement, constraints: undefined };
+  if (
+    statement.type === "create source" &&
+    (statement.constraints?.some(isLost) || statement.columns.some(({ isAlways }) => isAlways))
+  )
+    return { ...statement, columns: statement.columns.map(byDefault), constraints: undefined };
   return statement;
 }
