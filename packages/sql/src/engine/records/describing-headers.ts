@@ -1,4 +1,7 @@
-/** Some headers describe the bytes of their record, so they are wrong for a record that is encoded again. */
+/**
+ * Removes the headers that describe the bytes of their record, such as its types or its schema. A query passes a source
+ * record's headers on to its result, but encodes the result anew, so these headers would be wrong there.
+ */
 
 import { typesHeaderName } from "@samsa/values";
 import { nullDocumentsHeaderName } from "./null-documents.ts";

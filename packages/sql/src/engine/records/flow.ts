@@ -1,7 +1,6 @@
 /**
- * What connects two nodes of a graph: a stream or a table of rows.
- *
- * Keys stay serialized throughout, since joins and groups only compare them for equality.
+ * The types of what connects two nodes in the `streams` topology of a query in ksqlDB's language: a stream or a table
+ * of rows. Keys stay serialized throughout, since joins and groups only compare them for equality.
  */
 import type { Stream, Table, View, Windowed } from "@samsa/streams";
 import type { Row } from "../../common/values/sql-value.ts";
@@ -43,12 +42,12 @@ export type RowStreamOrTable = RowStream | RowTable;
 /** The row of a record without a value. In streams the value is null, although the type does not show it. */
 export const tombstoneRow: Row = null as unknown as Row;
 
-/** A store of the graph, and the mapping from its entries to result rows. */
+/** A store of the topology, and the mapping from its entries to result rows. */
 export interface MaterializedStore {
   readonly view: View<SerializedKey, Row>;
   /**
-   * The graph has serialized the keys itself, so each is in the partition of its bytes. Other programs may write the
-   * same JSON key with different bytes, and so to another partition.
+   * Set if the query has serialized the keys itself, so that each key is in the partition of its hash. Other programs
+   * may write the same JSON key with different bytes, and so to another partition.
    */
   readonly hasOwnKeys?: boolean;
   /** All windows of a key are in the same partition, and can be found by the key. */

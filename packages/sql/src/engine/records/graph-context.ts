@@ -1,4 +1,8 @@
-/** What the nodes of a graph share. */
+/**
+ * What the nodes of a query's `streams` topology share while it is built, and the *processing log*, to which queries
+ * report the rows and expressions that have failed. The log also gets *losses*: values that were computed, but not
+ * exactly. Functions note their losses globally, and `takeValueLosses` returns and clears them.
+ */
 
 import { messageOf } from "@samsa/env";
 import type { ProblemCode } from "@samsa/health/problems";
@@ -21,14 +25,17 @@ export interface TopologyContext {
   readonly from: (topic: string) => "earliest" | "latest" | readonly number[];
   /** The first offset of a stream in each partition, if its topic is read from the beginning for a table. */
   readonly firstOffsets?: ReadonlyMap<string, readonly number[]>;
-  /** See `QueryTopology`. Push queries have all partitions in one task. */
+  /**
+   * The topics whose keys a join expects in the partition of their hash, with their partition counts. A push query
+   * needs no such check, because it has all partitions in one task.
+   */
   readonly hashedTopics?: Map<string, number | undefined>;
   readonly partitionSamples?: ReadonlyMap<string, PartitionSample>;
   /** Called when a table takes an unchanged large value from its previous row. */
   readonly onUnchangedValue?: ((topic: string) => void) | undefined;
   /** The record cache for windows with EMIT FINAL. Push queries have none, because they commit after each row. */
   readonly cacheBytes?: number;
-  /** See `PersistentQuery`. */
+  /** The definitions of the sources that earlier versions of the query have read. Stores can still have their rows. */
   readonly earlierSources?: readonly (readonly DataSource[])[] | undefined;
   readonly log: ProcessingLog;
   /** Returns what is appended to the reason of a late row. */
@@ -43,7 +50,7 @@ export interface TopologyContext {
 /** Called for rows and expressions that could not be read or evaluated. */
 export interface ProcessingLog {
   (problem: ProcessingError): void;
-  /** Whether it throws the error of an expression. A SELECT then passes only those that its result needs. */
+  /** Whether the log throws the error of an expression. A SELECT then passes only the errors that its result needs. */
   readonly failsAtErrors?: boolean;
 }
 
@@ -70,7 +77,7 @@ export function processorNameGenerator(): TopologyContext["nameOf"] {
   };
 }
 
-/** Evaluates an expression, and logs its losses. If it fails without stopping the query, it is logged and null. */
+/** Evaluates an expression, and logs its losses. An error that does not stop the query is logged, and gives NULL. */
 export function evaluateOrLog(expression: PlannedExpression, row: Row, log: ProcessingLog): SqlValue {
   const { evaluate, lossesOf, text } = expression;
   let value: SqlValue = null;
@@ -85,7 +92,7 @@ export function evaluateOrLog(expression: PlannedExpression, row: Row, log: Proc
   return value;
 }
 
-/** The query must not continue without the row for which it is thrown. */
+/** Stops the query, which must not continue without the row that has failed. */
 export class FailedRowError extends Error {}
 
 export function logOrStop(

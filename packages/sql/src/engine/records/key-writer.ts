@@ -1,4 +1,7 @@
-/** Serializes keys, and converts them between formats. */
+/**
+ * Serializes and deserializes the keys of a query's rows, and converts them between formats. Keys pass through a
+ * `streams` topology as bytes, so both sides of a join, and the result's topic, need them in the right format.
+ */
 import { toBufferView } from "@samsa/values";
 import { identityConversion } from "../../common/values/casts.ts";
 import { lossyInsertWarnings } from "../../common/values/insert-losses.ts";

@@ -1,6 +1,7 @@
 /**
- * A view writes a `json` or `jsonb` inline, where JSON's null looks like NULL. So a header of the record lists the
- * fields whose null is a document, as a JSON array of their names.
+ * A view writes a `json` or `jsonb` value inline into its JSON record, where the document `null` looks like SQL's NULL.
+ * So a header of the record lists the fields whose null is a document. For `{"a":null,"b":null}`, the header `["a"]`
+ * means that a is JSON's null and b is SQL's NULL.
  */
 
 import { toBufferView } from "@samsa/values";

@@ -1,6 +1,9 @@
 /**
- * Finds topics that a join expects to have equal keys in the same partition, but that have different partitioners. Any
- * partitioner is valid if both have it. Only a sample of the records is compared.
+ * Warns when a join of two topics misses rows because their producers use different partitioners. A join that does not
+ * repartition expects equal keys in the same partition of both topics. Any partitioner is valid if both have it.
+ *
+ * Each topic has a sample of its keys and their partitions. There is a warning if both samples have one key in
+ * different partitions, or if one topic clearly follows murmur2, Kafka's default, and the other topic does not.
  */
 import { murmur2PartitionForKey } from "@samsa/client/internals";
 import { BoundedMap } from "@samsa/env";
@@ -62,7 +65,7 @@ export class PartitionSample {
     return undefined;
   }
 
-  /** The samples may share no key, for example if another server has its other partition. */
+  /** Whether this topic follows murmur2 and the other does not. This test works even if the samples share no key. */
   #hasMurmur2Unlike(other: PartitionSample): boolean {
     if (this.#hasOtherPartitioner || !other.#hasOtherPartitioner) return false;
     return this.partitionCount ** this.#partitionsByKey.size >= oddsMin;

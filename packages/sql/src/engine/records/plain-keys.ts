@@ -1,4 +1,7 @@
-/** Most producers write a text key without JSON's quotes. A stream or table of the dialect `postgresql` reads both. */
+/**
+ * Most producers write a text key without JSON's quotes: `alice` and not `"alice"`. A stream or table of the dialect
+ * `postgresql` reads both forms, by adding the quotes before the key is decoded as JSON.
+ */
 
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { hasWrappedColumns } from "../../storage/formats/create-format.ts";

@@ -1,4 +1,8 @@
-/** Notes the scale that a record gives each `numeric` without a precision. The value itself does not have it. */
+/**
+ * Notes the *scale*, the number of decimal places, that a record gives each `numeric` column without a precision.
+ * PostgreSQL prints 1.50 as it was written, but the decoded value is the same as that of 1.5. So the scale is taken
+ * from the record: from the JSON's bytes, or from a change event's field while that is decoded.
+ */
 
 import { isPlainObject, isRawJsonNumber } from "@samsa/values";
 import { numericType } from "../../common/values/postgresql-types.ts";
@@ -9,11 +13,11 @@ import { visitNumberFields } from "../../storage/formats/json-scales.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
 
 export interface RecordScales {
-  /** The decoders of this source complete `scales`. */
+  /** The source to decode with. Its decoders fill `scales`. */
   readonly source: DataSource;
-  /** In the order of `scaledColumnsOf`. */
+  /** The scales of the current record, in the order of `scaledColumnsOf`. */
   readonly scales: SqlValue[];
-  /** Precedes the decoding of each record. */
+  /** Must be called before each record is decoded. */
   readonly begin: (value: Uint8Array | null) => void;
 }
 

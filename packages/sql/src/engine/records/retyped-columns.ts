@@ -1,4 +1,8 @@
-/** Finds the columns that ALTER has widened since a view or copy was planned, and the values that no longer fit. */
+/**
+ * Finds the columns that ALTER has widened since a view or a table's copy was planned, such as from integer to bigint.
+ * The view still reads the earlier type, which is right as long as each value fits. So a record can be decoded with
+ * both types, and `keepsValue` tells whether the results agree.
+ */
 
 import { isSameValue } from "../../common/values/comparing.ts";
 import { printPostgresqlType } from "../../common/values/postgresql-types.ts";
@@ -12,11 +16,14 @@ import type { DataSource, SourceColumn } from "../../language/sources/source.ts"
 export interface RetypedColumn {
   readonly column: SourceColumn;
   readonly type: SqlType;
-  /** Its position in a row that is laid out as in `ReadNode`. */
+  /** The column's position in a decoded row. */
   readonly at: number;
 }
 
-/** The values of a database's table have their own check, and its key can be wider before any import. */
+/**
+ * `source` is the planned definition, and `current` today's. For a database's table, only an integer key is returned,
+ * because the database can widen it before any import. Its other columns have their own check.
+ */
 export function retypedColumnsOf(source: DataSource, current: DataSource | undefined): RetypedColumn[] {
   const names = relationOfSource(source, source.name).columns.map(({ name }) => name);
   const typeNow = (column: SourceColumn): SqlType | undefined => {

@@ -1,6 +1,8 @@
 /**
- * Counts the rows that have failed, for as long as they exist. The retraction of a row withdraws the error of its
- * expression, and the next record of a table's key withdraws that of its record. A stream's errors never end.
+ * Counts the rows that have failed, for as long as they exist. Errors are grouped by what was attempted (`doing`), and
+ * end in two ways. The error of an expression ends when its row is retracted, which is reported with a negative count.
+ * The error of a table's unreadable record ends with the next record of the same key, so each such key is remembered.
+ * The errors of a stream never end.
  */
 
 import { hash } from "node:crypto";
@@ -31,7 +33,7 @@ interface KeyedRecord {
   readonly headers: readonly RecordHeader[];
 }
 
-/** The entry with the counts. Each failed key has another one. */
+/** The name of the store's entry with the counts. Each failed key has an entry of its own. */
 export const failuresName = "failed rows";
 const reasonLengthMax = 500;
 
@@ -41,14 +43,14 @@ export class RowFailures {
   readonly #store: FailureStore | undefined;
   /** By what was attempted. */
   readonly #failures: Map<string, Failure>;
-  /** The entries of keys that the store lacks so far. */
+  /** The entries of failed keys that are not saved yet. Undefined is a deletion. */
   readonly #keys = new Map<string, Row | undefined>();
   readonly #normalizers = new Map<DataSource, KeyNormalizer | undefined>();
   #source: DataSource | undefined;
   #record: KeyedRecord | undefined;
   #isSaved = true;
 
-  /** `log` gets all errors too. If it fails at them, it gets only those that remain at a `report`. */
+  /** `log` gets all errors too. A log that throws at errors gets only those that remain when `report` is called. */
   constructor(log: ProcessingLog, nowMs: () => number = () => 0, store?: FailureStore) {
     this.#log = log;
     this.#nowMs = nowMs;
@@ -56,7 +58,7 @@ export class RowFailures {
     this.#failures = new Map(parseFailures(store?.get(failuresName)).map((each) => [each.doing, each]));
   }
 
-  /** Undefined if there are none. */
+  /** The current failures, or undefined if there are none. */
   get current(): FailedRows[] | undefined {
     if (this.#failures.size === 0) return undefined;
     return Array.from(this.#failures.values(), ({ rows: _, topic: __, ...failed }) => failed);
@@ -111,7 +113,10 @@ export class RowFailures {
     this.#isSaved = true;
   }
 
-  /** Returns whether the error is that of another row. A deletion with an unreadable key has no row to delete. */
+  /**
+   * Remembers the current record's key as failed. Returns whether the error counts as a further row. A deletion does
+   * not count, because one with an unreadable key has no row to delete.
+   */
   #markRecord(doing: string): boolean {
     const name = this.#source?.kind === "TABLE" ? this.#nameOfKey() : undefined;
     if (name === undefined) return true;
@@ -124,7 +129,7 @@ export class RowFailures {
     return this.#keys.has(name) ? this.#keys.get(name) : this.#store?.get(name);
   }
 
-  /** A hash, because the keys of a store are short. */
+  /** The entry's name for the current record's key. It is a hash, because the keys of a store must be short. */
   #nameOfKey(): string | undefined {
     const [source, record] = [this.#source, this.#record];
     if (source === undefined || !record?.key) return undefined;

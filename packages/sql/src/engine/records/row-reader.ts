@@ -1,4 +1,12 @@
-/** Decodes a record into a row, laid out as in `ReadNode`. */
+/**
+ * Decodes a record's key, value and headers into a row. The row has this layout:
+ *
+ *     value columns, header and computed columns, ROWTIME, partition, offset, key columns, window start and end
+ *
+ * What else the decoders learn about the record is in `notes`. A *loss* there is the message about a value that did not
+ * arrive unchanged. A *fit* says whether a database's change event has a column with the expected type. Decoders are
+ * compiled once for each value of the header `samsa.types`, in which a writer declares its fields' types.
+ */
 
 import type { RecordOrigin } from "@samsa/client";
 import { messageOf } from "@samsa/env";
@@ -143,7 +151,7 @@ export function createRowReader(source: DataSource, needed?: readonly number[], 
   };
 }
 
-/** Computed columns are among those of the headers. One that fails is noted like a value that cannot be read. */
+/** Computed columns are placed among the header columns. A failure is noted like a value that cannot be read. */
 function computeColumns(
   row: SqlValue[],
   columns: readonly SourceColumn[],
@@ -161,7 +169,7 @@ function computeColumns(
 
 const noHeaders: readonly RecordHeader[] = [];
 
-/** With a schema id and white space. */
+/** The most bytes of a JSON `null`, with a schema id and white space. */
 const jsonNullBytesMax = 32;
 const closingBrace = 0x7d;
 
@@ -176,7 +184,7 @@ interface Decoders {
   readonly key: RowFormat["decode"] | undefined;
   readonly value: RowFormat["decode"];
   readonly hasOtherKey?: boolean;
-  /** For a table, whose record has the header of our connectors. */
+  /** Set for a table's record that has the header `samsa.types` of our connectors. */
   readonly isOfTypedTable?: boolean;
 }
 
@@ -199,7 +207,7 @@ export function memoizeByTypesHeader<Compiled>(
   };
 }
 
-/** The header has a struct for the key, also if that is a bare value. */
+/** Returns the key's type from the header `samsa.types`, which has a struct even if the key is a bare value. */
 export function declaredKeyType(source: DataSource, types: RecordTypes | undefined): Type | undefined {
   const keys = columnsWithRole(source, "key");
   const [field, other] = types?.key?.kind === "struct" ? types.key.fields : [];
@@ -277,7 +285,10 @@ function decodersOf(
 /** Stands for a field that the record lacks, while an older field of its column can have the value. */
 const absent: SqlValue = [];
 
-/** A record has at most one of a column's fields. */
+/**
+ * Reads a column from the field that older records have for it, if the current field is missing. A record has at most
+ * one of a column's fields.
+ */
 function withFormerFields(
   columns: readonly SourceColumn[],
   { missingFields }: DataSource,
@@ -310,7 +321,10 @@ function withFormerFields(
 
 const shownKeyBytesMax = 60;
 
-/** The older dialects refuse a text key without JSON's quotes. The parser's error names neither the key nor its format. */
+/**
+ * Accepts a text key without JSON's quotes in the dialect `postgresql`. The other dialects refuse such a key, and get a
+ * better error here, because the parser's error names neither the key nor its format.
+ */
 function namingTextKeys({ decode }: RowFormat, source: DataSource): RowFormat["decode"] {
   const quoted = createKeyQuoter(source);
   if (quoted !== undefined) return (bytes, row, from, origin) => decode(quoted(bytes), row, from, origin);

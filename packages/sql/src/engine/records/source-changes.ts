@@ -1,6 +1,10 @@
 /**
- * Turns the records of a source into rows and deletions, for all kinds of queries. Whatever cannot be read is reported
- * in the processing log.
+ * Turns the records of a source into rows, deletions and truncations, for all kinds of queries. Whatever cannot be read
+ * is reported in the query's processing log, and so is each *loss*: a value that did not arrive unchanged.
+ *
+ * A source with an `envelope` has the change events of a database, and any other source has plain records. A database's
+ * table can get another primary key, so that its topic has records with *other key* columns than the declared ones. A
+ * connector then replaces those rows, so their errors are withdrawn at the next record with the declared key.
  */
 
 import { messageOf } from "@samsa/env";
@@ -34,7 +38,10 @@ import {
 const truncateHeader = "__samsa.truncate";
 /** Connect adds this header to a truncate record if its topic also has the rows of other tables. */
 const mergedHeader = "__samsa.merged";
-/** Marks a key change. A stored row with the new key is another one, whose deletion was dropped or rewritten. */
+/**
+ * Marks an update that has changed the key. A stored row with the new key is then a different row, whose deletion was
+ * dropped or rewritten, so it must not supply unchanged values.
+ */
 const oldKeyHeader = "__debezium.oldkey";
 
 export const keylessRowWarning = "The record has no key, so it is not a row of the table.";
@@ -63,7 +70,7 @@ export interface PartitionAndTimestamp {
 
 /**
  * Whether a truncate record deletes a row that was read before it. Only timestamps order the records of different
- * partitions, so a row with the same one may be newer, and remains.
+ * partitions, so a row with the same timestamp may be newer, and remains.
  */
 export function isRowDeletedByTruncate(row: PartitionAndTimestamp, truncate: PartitionAndTimestamp): boolean {
   return row.partition === truncate.partition || row.timestamp < truncate.timestamp;
@@ -108,7 +115,7 @@ export function timeColumnsOf(source: DataSource): number[] {
 }
 
 export class SourceChangeDecoder {
-  /** The row of the last change. That of a deletion has the key columns. */
+  /** The row of the last change. For a deletion, it has the key columns. */
   lastRow: Row = [];
   readonly #source: DataSource;
   readonly #time: ReadNode["time"];
@@ -124,7 +131,7 @@ export class SourceChangeDecoder {
   /** Undefined if records keep their keys. */
   readonly #writeKey: ((values: Row) => Uint8Array | null) | undefined;
   readonly #normalizeKey: KeyNormalizer | undefined;
-  /** The errors of the records with another key since the last one with the table's. Only a view can withdraw them. */
+  /** Counts the errors of records with other key columns, so that they can be withdrawn. Only a view can do that. */
   readonly #ofOtherKeys: Record<Outcome, number> | undefined;
   readonly #addLoss = (loss: string): void => void this.#reader.notes.losses.add(loss);
 
@@ -150,7 +157,9 @@ export class SourceChangeDecoder {
       this.#writeKey = this.#keyCount === 0 ? () => null : createKeyWriter(sourceKeyFormatAndColumns(source));
   }
 
-  /** How the last record has the columns that are read. It needs `isWatched`, and a database's new row. */
+  /**
+   * Whether the last record has each read column with its type. Set only with `isWatched`, for a database's new row.
+   */
   get fits(): RowReader["notes"]["fits"] {
     return this.#reader.notes.fits;
   }
@@ -267,7 +276,10 @@ export class SourceChangeDecoder {
     return { key, row };
   }
 
-  /** The guard of a view decides about a value of another type, which a later record can replace. */
+  /**
+   * Whether a needed column could not be read. A value of another type does not count: a later record can replace it,
+   * and the view's check for migrations decides.
+   */
   get #lacksNeededValue(): boolean {
     const { failed, fits } = this.#reader.notes;
     if (failed.length === 0 || fits?.some(({ state }) => state === "unfit")) return false;
@@ -296,7 +308,10 @@ export class SourceChangeDecoder {
     );
   }
 
-  /** Raw keys are those of current rows, so one of them is never skipped silently. */
+  /**
+   * Whether the key is a generated UUID from before the table had key columns. Raw keys belong to current rows, so they
+   * are never skipped silently.
+   */
   #isFormerKey(key: SerializedKey | null): boolean {
     if (!this.#source.hadGeneratedKey || this.#hasRawKeys || key === null) return false;
     return /^"[\da-f-]{36}"$/.test(Buffer.from(keyWithoutWindow(key)).toString());

@@ -1,9 +1,13 @@
-/** Detects that other tables inherit from a database's table than at its import, as when a job creates a child each month. */
+/**
+ * Detects that the set of tables which inherit from a database's table has changed since its import, as when a job
+ * creates a child table each month. A query of the parent would miss the new child's rows. `boundaries` has what the
+ * connectors currently report about their tables.
+ */
 import type { DataSource } from "../../language/sources/source.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { statementNameOf } from "./remedies.ts";
 
-/** Whole sentences with the remedy. Undefined for a table that has only its own rows. */
+/** Returns the reason and its remedy as whole sentences. Undefined if nothing has changed, or nothing is known. */
 export function changedDescendantsReasonOf(
   source: DataSource,
   boundaries: ServiceEpochs["boundaries"],

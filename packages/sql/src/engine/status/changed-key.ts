@@ -1,6 +1,6 @@
 /**
- * Detects that a database's table has got another key than its declaration. Its new records would merge rows here, or
- * match none.
+ * Detects that a database's table has got another primary key than its declaration here has. Its new records would then
+ * merge rows, or match no row. `boundaries` has what the connectors currently report about their tables.
  */
 import type { KeyColumn } from "@samsa/client/internals";
 import type { SqlType } from "../../common/values/sql-type.ts";
@@ -10,7 +10,7 @@ import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { haveSameNames } from "../records/row-reader.ts";
 import { statementNameOf } from "./remedies.ts";
 
-/** Whole sentences with the remedy. Fields are read by their names, so another order is no change. */
+/** Returns the reason and its remedy as whole sentences. Fields are read by name, so another order is no change. */
 export function changedKeyReasonOf(source: DataSource, boundaries: ServiceEpochs["boundaries"]): string | undefined {
   const key = source.kind === "TABLE" && source.envelope ? boundaries.newKeyOf(source.topic) : undefined;
   if (key === undefined) return undefined;
@@ -26,7 +26,10 @@ export function changedKeyReasonOf(source: DataSource, boundaries: ServiceEpochs
     : `The key of ${name} has changed to (${columns.join(", ")}) in the database. Import the table again.`;
 }
 
-/** Whether the declared type cannot read the database's keys. A text reads all, and a wider number has its own check. */
+/**
+ * Whether the declared type cannot read the database's keys. A text reads any key, and a wider number has its own
+ * check.
+ */
 function isOtherKind(declared: SqlType, sqlType: string): boolean {
   if (isExactNumber(declared)) return /^(uuid|text|varchar|char)/.test(sqlType);
   return declared.variant === "uuid" && /^(smallint|integer|bigint)$/.test(sqlType);

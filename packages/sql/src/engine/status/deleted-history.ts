@@ -9,7 +9,7 @@ export const expiredStartNotices = ({ historyStart }: PersistentQuery): string[]
     (topic) => `The first records of ${topic} were deleted before the view began, so it does not include them.`,
   );
 
-/** Only a loss since the former copy is news. */
+/** Warns for each table that gets a new copy, if its topic has lost further records since the former copy began. */
 export function expiredRowNotices(before: Catalogue, after: Catalogue): string[] {
   return tablesWithNewCopies(before, after).flatMap(({ name, topic, stored }) => {
     const known = before.sources.get(name)?.stored?.startOffsets ?? [];

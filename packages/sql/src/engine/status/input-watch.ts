@@ -1,4 +1,10 @@
-/** Raises a doubt when a view's input has lost data silently: tombstones were compacted, or a topic was replaced. */
+/**
+ * Detects that a view's input has lost data silently: compaction has removed deletions before the view read them, or a
+ * topic was replaced. The view then gets a *doubt*: it continues, but a stored reason says that it may be wrong.
+ *
+ * A *checkpoint* here is an entry of the view in the status topic, written about every five minutes. It has the ids of
+ * the view's topics, which change when a topic is replaced, and a time up to which the view has read everything.
+ */
 
 import { type Kafka, KafkaError, type TopicInfo } from "@samsa/client";
 import { Deadline, fetchAvailableEnds } from "@samsa/client/internals";
@@ -33,7 +39,7 @@ export class InputWatch {
     void this.#keepCheckpoints();
   }
 
-  /** Must end before the view reads. */
+  /** Loads the view's status and takes a checkpoint. The view must not read before this call has ended. */
   async start(): Promise<void> {
     const { status, running, kafka, signal } = this.#options;
     try {
@@ -54,17 +60,17 @@ export class InputWatch {
     await this.#options.status.topic.stored();
   }
 
-  /** Any server calls it with metadata that it has just fetched. Never rejects. */
+  /** Looks for replaced topics in metadata that any server has just fetched. Never rejects. */
   async compareIds(topics: readonly TopicInfo[]): Promise<void> {
     const { status, running } = this.#options;
-    // Such a view has the doubts of its tables.
+    // A view that reads the copies of stored tables has the doubts of those tables.
     if (running.view?.copies.length) return;
     const known = status.get("checkpoint")?.topicIds;
     if (topics.some(({ name, id }) => (known?.[name] ?? id) !== id))
       await this.#checkpoint().catch((error: unknown) => this.#warn(error));
   }
 
-  /** For a state that may not follow from its sources, although these have all their records. */
+  /** Raises a doubt about the view's own state. The sources have all their records, so a rebuild ends the doubt. */
   doubt(subject: string, cause: string): void {
     const { status } = this.#options;
     if (status.get(`doubt:${subject}`) === undefined) status.set(`rebuild:${subject}`, true);
@@ -76,7 +82,7 @@ export class InputWatch {
     status.raise(`doubt:${subject}`, `${cause} To compute it again, run ${refreshStatementOf(running.target)}`);
   }
 
-  /** For a source that lacks records, after which a plain REFRESH is refused. */
+  /** Raises a doubt because a source lacks records. A plain REFRESH is refused after that. */
   lostRecords(topic: string, cause: string): void {
     const { status, running } = this.#options;
     if (status.get(`rebuild:${topic}`)) status.set(`rebuild:${topic}`, undefined);
@@ -97,7 +103,7 @@ export class InputWatch {
 
   /**
    * Called when compaction has removed unread records. They were written after the view was last complete, and a
-   * deletion stays for `delete.retention.ms`. So only a view that is further behind can have missed one.
+   * deletion stays for `delete.retention.ms`. So only a view that is further behind can have missed a deletion.
    */
   readonly compacted = ({ topic }: { readonly topic: string }): void => {
     const { sources, status, running } = this.#options;
@@ -145,7 +151,7 @@ export class InputWatch {
 
   async #checkpoint(givenMs = 0): Promise<void> {
     const { kafka, sources, status, running } = this.#options;
-    // A table writes no topic. That of its progress tells whether all topics were replaced.
+    // A stored table's copy writes no topic of rows. Its progress topic tells whether all topics were replaced.
     const own = running.target.stored && running.view ? running.view.tail : running.target;
     const names = [...new Set([...sources, own].map(({ topic }) => topic))];
     const described = await kafka.admin().topics.describe(names, this.#callOptions);

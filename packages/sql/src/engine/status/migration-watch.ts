@@ -1,11 +1,14 @@
 /**
- * Detects that a database no longer has a column as a view reads it. A record also lacks a column that was added after
- * it, so the order decides:
+ * Detects that a database no longer has a column as a view reads it, and then stops the view or marks it as possibly
+ * wrong. Each change event gives a *fit* for each column: `declared`, `converted` from another type, `unfit` for the
+ * declared type, or `missing`. A record also lacks a column that was added after it, so the order decides:
  *
  *     missing ─▶ present              the column is new
  *     present ─▶ missing              it was dropped or renamed
  *     present ─▶ missing ─▶ present   harmless among the records from before the view, where only the end counts, and
  *                                     where the connector has reported the absence (`ReturnedColumns`)
+ *
+ * A *boundary* is a connector's report of its topic's end offsets between two transactions of its database.
  */
 import { coversEnds, Deadline, type SourceBoundary, type TopicEnds } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
@@ -27,19 +30,22 @@ import { ReturnedColumns } from "./returned-columns.ts";
 interface WatchedColumn {
   readonly source: DataSource;
   readonly name: string;
-  /** The newest timestamp of a record that has it; undefined if none is known. */
+  /** The newest timestamp of a record that has the column; undefined if none is known. */
   presentMs: number | undefined;
-  /** The newest timestamp of a record that has it with its declared type. */
+  /** The newest timestamp of a record that has the column with its declared type. */
   declaredMs: number;
-  /** By partition, the offset of the last record that has it. */
+  /** By partition, the offset of the last record that has the column. */
   readonly presentOffsets: number[];
-  /** By partition, the last record that lacks it or does not fit, unless a later one has repaired that. */
+  /** By partition, the last record that lacks the column or does not fit, unless a later record has repaired that. */
   readonly faults: Map<number, Fault>;
 }
 
 type Fault = ColumnFit & RecordPlace;
 
-/** A first result waits at these ends for a connector's snapshot after a migration, and then for the connector's ends. */
+/**
+ * After a migration, a view's first step waits for the connector to read the table again. While `waiting`, `ends` is
+ * where the view stands. Once `ended`, `ends` is the connector's end offsets, which the step must include.
+ */
 type ConnectorSnapshotWait = { readonly name: "waiting" | "ended"; readonly ends: TopicEnds };
 
 /** A PostgreSQL source looks for altered tables every five seconds. */
@@ -99,7 +105,7 @@ export class MigrationWatch implements MigrationGuard {
     status.raise(running.query.stopsAtSchemaChanges ? "stop" : `doubt:${name}`, reason);
   }
 
-  /** Call it for each sample of a consistent view's sources. */
+  /** Must be called whenever the end offsets of a consistent view's sources have been sampled. */
   noteBoundaries(boundaries: ReadonlyMap<string, SourceBoundary>): void {
     const { view, query } = this.#options.running;
     if (view !== undefined && query.stopsAtSchemaChanges) this.#returned.note(boundaries, view.readColumns);
@@ -113,7 +119,9 @@ export class MigrationWatch implements MigrationGuard {
     return name === "waiting" ? !covers(own, ends) : covers(ends, own);
   }
 
-  /** Called when a consistent view has read up to the ends of its first step. Returns whether it may publish that. */
+  /**
+   * Called when a consistent view has read up to the ends of its first step. Returns whether it may publish the step.
+   */
   acceptsFirstStep(ends: TopicEnds): boolean {
     const suspects = [...this.#columns.values()]
       .flat()

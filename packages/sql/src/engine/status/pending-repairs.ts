@@ -1,7 +1,9 @@
 /**
- * Tracks the repairs that a consistent view has not applied yet. A connector ends its report of a difference when its
- * snapshot is in the topic. The view has the wrong rows until one of its steps includes that snapshot, which can take
- * minutes for a large table.
+ * Tracks the repairs that a consistent view has not applied yet. When a connector finds that its topic differs from its
+ * table, it reports a fault and *repairs* the topic with a new snapshot. It ends the report once the snapshot is in the
+ * topic. But the view has wrong rows until one of its steps includes that snapshot, which can take minutes.
+ *
+ * A *boundary* is the connector's latest report for a topic: its end offsets between two transactions, and any fault.
  */
 import { coversEnds, type SourceBoundary, type TopicEnds } from "@samsa/client/internals";
 

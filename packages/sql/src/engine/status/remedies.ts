@@ -1,4 +1,4 @@
-/** Builds the parts of messages that tell a user which statements repair a stopped view, or one in doubt. */
+/** Builds the parts of messages that tell a user which statements repair a view that is stopped or may be wrong. */
 
 import type { FailedRows } from "@samsa/client/internals";
 import { defaultSpelling } from "../../common/parser/names.ts";

@@ -1,7 +1,10 @@
 /**
- * Tracks the columns that a table has lost and got back, as when the reset of a database replays its migrations. The
- * connector then reads the table again. So the records without them are harmless for a step that goes beyond that
- * snapshot.
+ * Tracks the columns that a database's table has lost and got back, as when the reset of a database replays its
+ * migrations. The connector then reads the table again. So the records without these columns are harmless for a view,
+ * as long as its next step goes beyond that snapshot.
+ *
+ * A *boundary* is the connector's latest report for a topic: its end offsets between two transactions, and the columns
+ * that are dropped.
  */
 import { coversEnds, type SourceBoundary, type TopicEnds } from "@samsa/client/internals";
 import { isAmong, type ReadColumn } from "../epochs/read-columns.ts";
@@ -9,7 +12,7 @@ import type { RecordPlace } from "../views/source-decoder.ts";
 
 interface Absence {
   readonly names: ReadonlySet<string>;
-  /** The end offsets of the first boundary with all these columns; undefined until then. */
+  /** The end offsets of the first boundary after all these columns have returned; undefined until then. */
   readonly ends: readonly number[] | undefined;
 }
 

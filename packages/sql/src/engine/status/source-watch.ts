@@ -1,6 +1,8 @@
 /**
- * Stops a view while a connector reports a fault in its tables. Nothing is stored, so the view continues when a table
- * or a column is back.
+ * Turns what the connectors report about a view's tables into the view's problems, and stops the view where it would
+ * become wrong: while a table is not read (a *fault*), has lost a column that the view reads, or has another key.
+ * `boundaries` has the connectors' current reports. Nothing is stored, so the view continues when the table or the
+ * column is back. The copy of a stored table is watched like a view.
  */
 import { type Deadline, isUnread } from "@samsa/client/internals";
 import { createProblem, type Problem, problemIfAny } from "@samsa/health/problems";
@@ -26,7 +28,7 @@ const confirmMsMax = 3000;
 /** A PostgreSQL source looks for altered tables every five seconds, also if no request reaches it. */
 const surveyMsMax = 6000;
 
-/** A copy counts both in the same way. */
+/** A table's copy cannot tell a missing column from values that do not fit, because it counts both in the same way. */
 const badValuesCauseOf = ({ envelope }: DataSource): string =>
   `${envelope === undefined ? "" : `${missingColumnCause}, or `}has values that do not fit its type`;
 
@@ -39,7 +41,10 @@ export class SourceWatch {
   readonly #epochs: ServiceEpochs;
   readonly #running: WatchOptions["running"];
   readonly #topics: readonly string[];
-  /** A stream is a history, which stays true. Other views than consistent ones of `postgresql` continue in doubt. */
+  /**
+   * The topics whose faults stop the view. Streams are not among them, because their history stays true. Only
+   * consistent views of the dialect `postgresql` stop; other views continue with a warning.
+   */
   readonly #stopping: readonly string[];
   readonly #sources: readonly DataSource[];
   /** A stored table stops for another key too, since it would lose or merge its rows. */
@@ -66,7 +71,7 @@ export class SourceWatch {
     return this.#stopping.map((topic) => this.#boundaries.faultOf(topic)).find(isUnread)?.reason ?? this.#columnReason;
   }
 
-  /** Whether the view takes no step, because a table has another key or has lost a column that it reads. */
+  /** Whether the view takes no step, because a table has another key or has lost a column that the view reads. */
   get lacksColumn(): boolean {
     return this.#columnReason !== undefined;
   }

@@ -1,4 +1,8 @@
-/** Builds the warnings of a SELECT whose rows are not known to be current, with their causes. */
+/**
+ * Builds the warnings of a SELECT whose rows are not known to be current, with their causes. A *fresh* read first waits
+ * for the commits before it, and other reads return the rows as they are. A *fault* is a connector's report that it
+ * does not read a table, or that its topic differs from the table.
+ */
 import { isUnread, type SourceFault } from "@samsa/client/internals";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { formatTimestamp } from "../../common/values/time-text.ts";
@@ -26,7 +30,7 @@ export function warningsOfFaults(faults: readonly SourceFault[]): ProcessingErro
   return [{ doing: "waiting for earlier commits", reason: `The rows may not be current. ${missing.join(" ")}` }];
 }
 
-/** Whole sentences; none if this server knows no cause. */
+/** Returns the causes as whole sentences. The list is empty if this server knows no cause. */
 function causesOfStaleness({ completeness, query, target, failure }: TrackedQuery, epochs: ServiceEpochs): string[] {
   const { boundaries, problem } = epochs;
   const topics = completeness.upstreamTopics;
@@ -56,7 +60,10 @@ function viewStalenessOf(running: TrackedQuery, epochs: ServiceEpochs): string |
   return [fact, ...causesOfStaleness(running, epochs)].join(" ");
 }
 
-/** Other faults fail the read. A server without views of the table looks for its connector only in a fresh read. */
+/**
+ * Warns if the connector no longer reads the table; other faults fail the read. A server without views of the table
+ * looks for its connector only in a fresh read.
+ */
 function tableFaultOf(topic: string, { boundaries }: ServiceEpochs): string | undefined {
   const fault = boundaries.faultOf(topic);
   return fault && isUnread(fault) ? `It gets no more changes. ${fault.reason}` : undefined;

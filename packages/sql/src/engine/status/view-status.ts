@@ -1,6 +1,7 @@
 /**
- * One view's entries in the status topic: why it is in doubt or stopped, and which failed rows are acknowledged. All servers share that, and it ends with the
- * view's query.
+ * One view's entries in the status topic, which all servers follow. They say why the view is stopped, why it is *in
+ * doubt* (it continues, but may be wrong), and which of its failed rows a user has acknowledged. They also have what
+ * the view's checks must remember across restarts. The entries end with the view's query.
  */
 import type { FailedRows } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
@@ -14,15 +15,15 @@ import type { StatusTopic } from "./status-topic.ts";
 type OfTopics<Value> = Readonly<Record<string, Value>>;
 
 interface Entries {
-  /** The ends of its databases' topics when it began. */
+  /** The end offsets that the connectors' topics had when the view began. */
   start: { readonly ends?: OfTopics<readonly number[]> };
-  /** It has missed no deletion from before `completeMs`, in the topics with these ids. */
+  /** The view has missed no deletion from before `completeMs`, in the topics with these ids. */
   checkpoint: { readonly completeMs?: number; readonly topicIds?: OfTopics<string> };
   stop: string;
   [ofSubject: `doubt:${string}`]: string;
   /** Set beside a doubt that is only about the view's own state, so that a rebuild ends it without a loss. */
   [ofSubject: `rebuild:${string}`]: true;
-  /** The `raisedMs` of the failed rows. */
+  /** Failed rows that were raised up to this time (`raisedMs`) are acknowledged. */
   [ofAttempt: `acknowledged:${string}`]: number;
   /** The failed rows of a view in stages, which has no steps for them. */
   [ofTask: `failed:${string}`]: Row;
@@ -51,7 +52,7 @@ export class ViewStatus {
     this.#logger = logger;
   }
 
-  /** Their details end with the remedy, and quote no record. */
+  /** The view's stop and doubts. Their details end with the remedy, and quote no record. */
   get problems(): Problem[] {
     const problems: Problem[] = [];
     for (const [name, reason] of this.topic.entriesOf(this.#queryId))
@@ -61,7 +62,7 @@ export class ViewStatus {
     return problems;
   }
 
-  /** Whether it is in doubt, and each of its doubts allows a rebuild. */
+  /** Whether the view is in doubt, and a rebuild would end each of its doubts. */
   get needsRebuild(): boolean {
     const { problems } = this;
     return (
@@ -70,7 +71,7 @@ export class ViewStatus {
     );
   }
 
-  /** Those that are not acknowledged. */
+  /** The failed rows that are not acknowledged. */
   get failedRows(): FailedRows[] {
     const all = [...(this.#failedInLastStep() ?? [])];
     for (const [name, entry] of this.topic.entriesOf(this.#queryId))
@@ -78,7 +79,7 @@ export class ViewStatus {
     return all.filter((failed) => !this.isAcknowledged(failed));
   }
 
-  /** Their details can quote a record. */
+  /** The problems of the failed rows. Their details can quote a record. */
   get rowProblems(): Problem[] {
     return this.failedRows.map((failed) =>
       createProblem("rows-failed", failed.doing, failedRowsReasonOf(failed, this.#queryId)),
@@ -89,7 +90,9 @@ export class ViewStatus {
     return raisedMs <= (this.get(`acknowledged:${doing}`) ?? -1);
   }
 
-  /** For a task of a view in stages. Its failed keys stay in memory, because they can be many. */
+  /**
+   * The store for the failures of one task of a view in stages. Failed keys stay in memory, because they can be many.
+   */
   readonly failuresOf = (task: string): FailureStore => {
     const keys = new Map<string, Row>();
     return {
@@ -110,7 +113,7 @@ export class ViewStatus {
     this.topic.set(this.#queryId, name, value);
   }
 
-  /** The first reason stays. */
+  /** Stops the view or adds a doubt. If the entry exists already, its first reason stays. */
   raise(name: "stop" | `doubt:${string}`, reason: string): void {
     if (this.get(name) !== undefined) return;
     this.#logger.warn(`${this.#queryId} ${name === "stop" ? "is stopped" : "may be wrong"}: ${reason}`);

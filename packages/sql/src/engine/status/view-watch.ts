@@ -1,4 +1,8 @@
-/** Creates the checks that can stop a running view or put it in doubt: of its input, migrations and connectors. */
+/**
+ * Creates the checks that can stop a running view, or put it *in doubt*, which means that it continues but may be
+ * wrong. `input` looks for lost records and replaced topics, `migrations` for records that lack a column, and `sources`
+ * for faults that connectors report. `status` stores the findings of the first two for all servers.
+ */
 
 import type { Kafka } from "@samsa/client";
 import type { Logger } from "@samsa/env";

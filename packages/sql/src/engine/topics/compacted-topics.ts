@@ -1,6 +1,8 @@
 /**
- * A table takes an unchanged large value from its previous row. That row is outdated if compaction has removed a change
- * before the query read it. Transactions leave gaps in the offsets too, so only the topic's settings show the risk.
+ * Warns if a query relies on previous rows in a compacted topic. A database's change event can omit a large value that
+ * has not changed, and a table then takes that value from its previous row. That row is outdated if compaction has
+ * removed a change before the query read it. Transactions leave gaps in the offsets too, so only the topic's settings
+ * show the risk.
  */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { messageOf } from "@samsa/env";
@@ -25,7 +27,7 @@ export function createCompactionCheck(kafka: Kafka, log: ProcessingLog): (topic:
     const nowMs = kafka.cluster.world.clock.monotonicMs();
     if (nowMs < (nextCheckMs.get(topic) ?? nowMs)) return;
     nextCheckMs.set(topic, nowMs + checkIntervalMs);
-    // Only a later placeholder repeats a failed check, and there may be none.
+    // Only a later event with an omitted value repeats a failed check, and there may be no such event.
     await check(topic).catch((error: unknown) => {
       if (KafkaError.is(error) && error.code === "TOPIC_AUTHORIZATION_FAILED") {
         // Brokers log each denial.

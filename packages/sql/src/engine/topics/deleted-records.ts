@@ -1,4 +1,7 @@
-/** The reports of a query whose next records or offsets were deleted, or whose topic was created again. */
+/**
+ * Builds the reports for a query that may have missed or repeated records: its next records or its committed offsets
+ * were deleted, or its topic was created again. The query continues, and the reports go to its processing log.
+ */
 import type { DeletedRecords, Kafka } from "@samsa/client";
 import { findLateStarts, lateStartDetail } from "@samsa/health/problems";
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
@@ -30,7 +33,10 @@ interface RestartedQuery {
   readonly targetTopic: string;
 }
 
-/** Whether starting over on `source` can change the result. Nothing else shows whether the query has run before. */
+/**
+ * For a query without committed offsets: whether starting over on `source` can change the result. Only the offsets of
+ * the topics show whether the query has run before.
+ */
 export async function mayRepeatOrSkipRecords(
   kafka: Kafka,
   { applicationId, query, targetTopic }: RestartedQuery,

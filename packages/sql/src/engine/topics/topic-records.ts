@@ -45,7 +45,7 @@ const partitionCheckIntervalMs = 1000;
 
 interface Partition {
   readonly state: ConsumedPartitionState;
-  /** The end offset when reading started. Records before it are merged by timestamp, so they are waited for. */
+  /** The end offset when reading started. Records before it are merged by timestamp, so the merge waits for them. */
   readonly endOffset: number;
   head: TopicRecord | undefined;
   /** Further records are newer than `endOffset`, and ignored. */

@@ -1,4 +1,8 @@
-/** The settings that a query's own topics need for its records, whatever the defaults of the cluster are. */
+/**
+ * The settings that the topics of views and tables need, whatever the defaults of the cluster are: room for large rows,
+ * any timestamp, and small segments for compaction. Hosted clusters refuse some values, so several functions try a list
+ * of choices, the best first.
+ */
 import type { CallOptions, Kafka } from "@samsa/client";
 import { rowBytesMax } from "../views/stages/change-batches.ts";
 import { smallSegments } from "../views/task/shared-store.ts";
@@ -28,17 +32,20 @@ export function tableTopicSettings(isStored: boolean): Settings[] {
   return [...sizes.map((each) => ({ ...each, ...storedTableLag })), hostedSize];
 }
 
-/** What the group would create. These are part of the topology, which all servers of all releases must agree on. */
+/**
+ * The settings with which the `streams` group would create a changelog. They are part of the topology, which all
+ * servers of all releases must agree on.
+ */
 const declared: Settings = { "cleanup.policy": "compact", "message.timestamp.type": "CreateTime", ...smallSegments };
-/** A record must fit into a segment. */
+/** The limits of a new changelog. A record must fit into a segment. */
 const initial: Settings = { [sizeKey]: String(50 * mebibyte), ...anyTime };
-/** A producer sends no more than that. */
+/** The limits to which a topic can be raised. A producer sends no larger record. */
 const widest: Settings = { [sizeKey]: String(100 * mebibyte), "segment.bytes": String(100 * mebibyte), ...anyTime };
 
 /** The room for headers, as between `rowBytesMax` and Kafka's default limit. */
 const headroom = { bytesMax: 48_588, share: 0.05 };
 
-/** If the cluster refuses it, the group creates the topic with its defaults. */
+/** Creates a view's changelog. If the cluster refuses the settings, the `streams` group creates it with its own. */
 export function createViewChangelog(kafka: Kafka, name: string, options: CallOptions): Promise<void> {
   return createChangelog(kafka, name, [initial], options);
 }

@@ -1,4 +1,8 @@
-/** GROUP BY: one row for each group, or for each window of a group. */
+/**
+ * Builds GROUP BY for a query in ksqlDB's language, as an aggregation of `streams`. The result is a table with one row
+ * for each group, or for each window of a group. Its store has the states of the aggregate functions, and a row is
+ * computed from them when it is passed on or looked up. A *flow* is the stream or table of rows from the node before.
+ */
 import { messageOf } from "@samsa/env";
 import { bytes, hopping, session, type Table, type ValueType } from "@samsa/streams";
 import type { Row } from "../../common/values/sql-value.ts";

@@ -1,4 +1,7 @@
-/** Builds a streams graph from the nodes of a query. */
+/**
+ * Builds the `streams` topology of a query in ksqlDB's language from the nodes of its plan. Each node gets the *flows*
+ * of its inputs, which are streams or tables of rows, and returns its own flow.
+ */
 import { addLateRecordListener } from "@samsa/streams/internals";
 import type { PlanNode } from "../../language/planning/plan-nodes.ts";
 import type { RowStream, RowStreamOrTable } from "../records/flow.ts";
@@ -9,7 +12,7 @@ import { readRows } from "./read-rows.ts";
 import { explodeRows, filterRows, projectRows, rekeyRows } from "./row-nodes.ts";
 
 export function buildTopologyOfNode(node: PlanNode, context: TopologyContext): RowStreamOrTable {
-  // So does ksqlDB for a join without GRACE PERIOD.
+  // An outer join emits a row without a match at once, as ksqlDB does for a join without GRACE PERIOD.
   context.builder.topologyBuilder.emitsUnmatchedAtOnce = true;
   addLateRecordListener(context.builder, (reason) =>
     context.log({

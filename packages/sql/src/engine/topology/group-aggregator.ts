@@ -1,4 +1,7 @@
-/** Runs all aggregate functions of a query on the rows of a group. */
+/**
+ * Runs all aggregate functions of a query in ksqlDB's language on the rows of a group. Errors, and values that a
+ * function could not compute exactly (*losses*), go to the query's processing log.
+ */
 
 import { messageOf } from "@samsa/env";
 import type { Row } from "../../common/values/sql-value.ts";

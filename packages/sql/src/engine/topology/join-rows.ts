@@ -1,4 +1,10 @@
-/** Joins: two rows with the same key become one, with the columns of the left side first. */
+/**
+ * Builds the joins of a query in ksqlDB's language, as joins of `streams`: stream with stream, stream with table, and
+ * table with table. Two rows with the same key become one row, with the columns of the left side first.
+ *
+ * Keys are compared as bytes, so both sides need the same key format, and equal keys in the same partition. A side that
+ * is not repartitioned keeps its producer's partitions, and `partitionedLike` then names its topics.
+ */
 import { delayJoinUntilTableCatchesUp } from "@samsa/streams/internals";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import type { JoinNode, JoinSide } from "../../language/planning/plan-nodes.ts";
@@ -26,7 +32,7 @@ export function joinRows(
   const { node: read, isTable } = node.right;
   const repartitioned =
     isTable && read.type === "read" && hasIrreproducibleKeyBytes(read.source) ? read.source : undefined;
-  // The table has lost the partitions of its producer, which those of the stream may match.
+  // A repartitioned table has lost its producer's partitions, so the stream must be repartitioned too.
   const isKey = node.left.isKey && (repartitioned === undefined || left.window !== undefined);
   const leftStream = keyedAs(key, { ...node.left, isKey }, left, context.log);
   const rowOfKey = (): Row => [];
@@ -48,7 +54,10 @@ export function joinRows(
 
 type Partitioned = Pick<RowStreamOrTable, "partitionedLike">;
 
-/** Topics that are not repartitioned need the partitioner of the other side, which their readers check. */
+/**
+ * Registers the checks that both sides have equal keys in the same partition. Topics that keep their producer's
+ * partitions are compared with each other, or with the hash of a repartitioned side.
+ */
 function copartition(
   { partitionedLike: left }: Partitioned,
   { partitionedLike: right }: Partitioned,
@@ -74,9 +83,7 @@ function joinerOf({ left, right, hasKeyColumn }: JoinNode, log: ProcessingLog): 
   };
 }
 
-/**
- * The key format that both sides are converted to. A side that is already partitioned by its key keeps it if possible.
- */
+/** The key format that both sides are converted to. A side that is already partitioned by its key keeps its format. */
 function sharedKey(
   { left, right }: JoinNode,
   leftFlow: RowStreamOrTable,

@@ -8,15 +8,19 @@ export interface QueryTopology {
   readonly builder: Builder;
   /** Where the rows of the resulting table can be looked up. */
   readonly rows: MaterializedRows | undefined;
-  /** The topics whose keys a join expects in the partition of their hash. The start sets their partition counts. */
+  /**
+   * The topics whose keys a join expects in the partition of their hash. The query's start sets their partition counts.
+   */
   readonly hashedTopics: Map<string, number | undefined>;
-  /** See `TopologyContext`. The query removes a topic that was recreated. */
+  /** Where a stream begins in a topic that is read whole for a table. The query removes a topic that was recreated. */
   readonly firstOffsets: Map<string, readonly number[]>;
-  /** By topic. The start sets the partition counts of those that are joined without repartitioning. */
+  /**
+   * Samples of keys by topic, which show whether topics that are joined without repartitioning are partitioned alike.
+   */
   readonly partitionSamples: ReadonlyMap<string, PartitionSample>;
 }
 
-/** The materialized rows of a query's table, laid out as in `ReadNode`, as if they came from its topic. */
+/** The stored rows of a query's table, with the same layout as rows that are decoded from its topic. */
 export interface MaterializedRows extends Omit<MaterializedStore, "rowOf"> {
   readonly view: View<SerializedKey, Row>;
   /** Returns null if there is no such row. */

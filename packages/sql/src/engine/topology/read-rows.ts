@@ -1,4 +1,8 @@
-/** Decodes the records of a topic into a stream or table of rows. */
+/**
+ * Builds the source node of a query in ksqlDB's language: it decodes the records of a topic into a `streams` stream or
+ * table of rows. Keys normally keep their bytes and partitions. But the bytes of a key with a schema id, or from a
+ * connector, cannot be reproduced. Such keys are written again as JSON (`hasOwnKeys`), and so need a repartition.
+ */
 
 import { keyValueStore, type Stream, type ValueType } from "@samsa/streams";
 import type { SqlType } from "../../common/values/sql-type.ts";
@@ -114,8 +118,9 @@ function rowsOf(records: Records, changeOf: ChangeOf, rowType: ValueType<Row>): 
 const smallKinds: readonly SqlType["kind"][] = ["BOOLEAN", "INT", "BIGINT", "DOUBLE", "DATE", "TIME", "TIMESTAMP"];
 
 /**
- * The rows get new keys, so they are repartitioned before a node that needs equal keys together. A database's table
- * keeps its keys, their partition and large values in a store before that, for updates without them and for TRUNCATE.
+ * Decodes rows whose keys are written again, so they are repartitioned before a node that needs equal keys together.
+ * Before that, a database's table stores each key with its partition and its large values. An update can omit those
+ * values, and a TRUNCATE must find the keys.
  */
 function rekeyedRows(
   records: Records,

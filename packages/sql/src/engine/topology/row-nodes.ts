@@ -1,4 +1,8 @@
-/** Stateless nodes, which work on one row at a time. */
+/**
+ * Builds the stateless nodes of a query in ksqlDB's language: WHERE, the select list, table functions and PARTITION BY.
+ * Each takes a *flow*, which is a `streams` stream or table of rows, and returns a new flow. For a table, the node is
+ * also applied to lookups in the table's store (`rows`), so its result needs no store of its own.
+ */
 
 import { bytes, type ValueType } from "@samsa/streams";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";

@@ -1,4 +1,7 @@
-/** A replaced query keeps its stores and repartition topics, whose rows lack the columns that sources have got since. */
+/**
+ * Lets a query in ksqlDB's language read the stored rows of its earlier versions. A replaced query keeps its stores and
+ * repartition topics, whose rows lack the columns that its sources have got since. Those columns are read as NULL.
+ */
 import type { ValueType } from "@samsa/streams";
 import type { Row } from "../../common/values/sql-value.ts";
 import type { JoinNode, PlanNode, ReadNode } from "../../language/planning/plan-nodes.ts";

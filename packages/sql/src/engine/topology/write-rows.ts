@@ -1,4 +1,6 @@
-/** Writes the result of a query to its topic. */
+/**
+ * Builds the last node of a query in ksqlDB's language, which encodes the result's rows and writes them to its topic.
+ */
 
 import { messageOf } from "@samsa/env";
 import { bytes } from "@samsa/streams";
@@ -15,7 +17,7 @@ import { createKeyConverter, createKeyReader } from "../records/key-writer.ts";
 import { keyWithoutWindow, type RecordHeader, serializedKeyType } from "../records/row-reader.ts";
 
 interface WriteOptions {
-  /** The column with the timestamp of the record; by default it is that of the row. */
+  /** The column with the timestamp of the record. By default the record has the row's own timestamp. */
   readonly time: PlannedExpression | undefined;
   /** Added to each record. */
   readonly header: RecordHeader | undefined;
