@@ -1,9 +1,12 @@
 /**
- * Logs a statement that adds constraints, unless existing rows break them.
+ * Runs a statement that adds constraints, unless existing rows break them. The statement takes effect when it is
+ * *logged*: appended to the service's log of statements.
  *
- * The tables are locked, checked, and stay locked while the statement is logged. A server that takes a fence reads the
- * log to its end, so only one that has taken it in between can have written without the constraints. The fences are
- * therefore confirmed afterwards, and a table with new records is checked again.
+ * The tables are locked and checked, and stay locked while the statement is logged. Another server can only write a
+ * table after it has taken the table's *fence*, and it then reads the log to its end. So only a server that has taken
+ * the fence between the check and the logging can have written without the constraints. The fences are therefore
+ * confirmed afterwards, and a table with new records is checked again. If that check fails, the constraints are
+ * dropped.
  */
 
 import { printIdentifier } from "../../../common/parser/names.ts";
@@ -38,9 +41,9 @@ type Context = WriteContext & { readonly signal: AbortSignal };
 export interface Addition extends Omit<Enforcement, "lease"> {
   readonly before: Catalogue;
   readonly after: Catalogue;
-  /** The rules of the tables that can have rows. */
+  /** The new constraints of the tables that can have rows. */
   readonly rules: readonly TableRules[];
-  /** As other sessions see them. */
+  /** The tables to lock, as other sessions see them. */
   readonly locked: readonly DataSource[];
 }
 
@@ -82,7 +85,7 @@ export function planAddition(
     );
   const { transaction } = stateOfSession(context.session);
   const { sources } = context.state.catalogue;
-  // The rows of such a table are only checked when the statement runs.
+  // The rows of a table that is unusable until COMMIT are only checked when the statement runs.
   const { unusable, newTables } = waitingSourcesOf(transaction?.deferred);
   const isUsable = (name: string): boolean => before.sources.has(name) && !unusable.has(name);
   const existing = (name: string): DataSource[] =>
@@ -95,7 +98,7 @@ export function planAddition(
     existing(name).length > 0 || (newTables.has(name) && isUsable(name)) || outcome.newTopic?.isAdopted === true;
   const tables = Array.from(outcome.catalogue.sources, ([name, table]) => [name, asPlanned(table)] as const);
   const involved = all.flatMap(({ table, foreignKeys }) => [table.name, ...foreignKeys.map(({ parent }) => parent)]);
-  // Outside a transaction, another lease has locked it to fill its new columns.
+  // Outside a transaction, the table is already locked separately to fill its new columns.
   const filled = !transaction && outcome.addedColumns?.filledColumns.length ? all[0]?.table.name : undefined;
   return {
     ...context,
@@ -141,7 +144,7 @@ async function outcomeOf(
   return isMigrated ? applyStatement(statement, catalogue, { ...options, hasRecords: true }) : first;
 }
 
-/** Returns the end offsets of the locked tables. It reads no row if they are still `checked`. */
+/** Locks and checks the tables, and returns their end offsets. If these still equal `checked`, no row is read. */
 export async function lockAndCheck(addition: Addition, checked?: string): Promise<string> {
   const { pending, locked, rules, user } = addition;
   const topics = locked.map(({ topic }) => topic);

@@ -1,4 +1,11 @@
-/** What constraints need at COMMIT: the deferred ones are checked, and so are all if the transaction may have lost its locks. */
+/**
+ * Checks constraints at COMMIT: the deferred constraints, and all constraints if the transaction may have lost its
+ * locks.
+ *
+ * Each write has left *claims*, which say what its rows need of other rows, such as that a parent with the id 7 exists.
+ * These are verified again. A *load* (a large COPY) has no claims, so its table is scanned. A *lease* holds the
+ * transaction's locks, and the *fences* that keep other servers from writing its tables.
+ */
 
 import { sqlStateOf } from "../../../common/parser/sql-state.ts";
 import { type Constraint, hasSameConstraints, isGuarded } from "../../../language/sources/constraints.ts";
@@ -21,7 +28,10 @@ export async function checkDeferred(enforcement: Enforcement): Promise<void> {
   }
 }
 
-/** The lease is new. With `has locks`, another lease still has the locks, and this one only needs the fences. */
+/**
+ * Checks the immediate constraints under a new lease. With `has locks`, another lease still has the locks, and the new
+ * lease only needs the fences.
+ */
 export async function checkAgain(enforcement: Enforcement, need: "needs locks" | "has locks"): Promise<void> {
   const { pending, state } = enforcement;
   const written = [...new Set([...pending.records, ...pending.loads].map(({ source }) => source))].filter(
@@ -52,13 +62,13 @@ export async function checkAgain(enforcement: Enforcement, need: "needs locks" |
 /** After a RESTRICT, a later statement may have brought the parent back with new children. */
 const asNoAction = (claim: Claim): Claim => (claim.kind === "children" ? { ...claim, action: "NO ACTION" } : claim);
 
-/** Without those of the constraints that the transaction has dropped. */
+/** Returns the transaction's claims, except those of constraints that have been dropped. */
 function openClaimsOf({ pending, state }: Enforcement): Claim[] {
   return pending.claims.filter((claim) => {
     const { source } = claim.kind === "unique" ? claim.key : claim.child;
     if (isUncommitted(source)) return true;
     const { uniques = [], foreignKeys = [] } = state.catalogue.sources.get(source.name)?.constraints ?? {};
-    // A renamed one keeps its position in the text of its statement.
+    // A renamed constraint keeps its position in the text of its statement.
     return [...uniques, ...foreignKeys].some(
       ({ name, at }) => name === claim.constraint.name || at === claim.constraint.at,
     );

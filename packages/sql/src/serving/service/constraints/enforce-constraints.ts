@@ -1,11 +1,14 @@
 /**
- * Keeps unique constraints and foreign keys true while a statement writes.
+ * Keeps unique constraints and foreign keys true while a statement writes. A *claim* says what written rows need of
+ * other rows, such as that no other row has their unique value, or that their parent exists.
  *
- * Its records first join the transaction, with the locks of the values that they take or give up. Then the actions of
- * foreign keys add the records of other tables, and then the claims of all are verified.
+ * The statement's records first join the transaction, with locks on the values that they take or give up. Then the
+ * actions of foreign keys, such as CASCADE, add the records of other tables. Then the claims of all records are
+ * verified.
  *
- * Within one owner, the locks keep a claim true. Between two owners the fences do: a writer holds those of both tables
- * of a foreign key, so a writer of the other side must take the fence of the table that this one writes.
+ * The locks keep a claim true among the transactions whose locks one server keeps. Between two servers, the tables'
+ * *fences* do: only the holder of a fence can write its table. A writer *guards* both tables of a foreign key by
+ * holding their fences. So a writer of the other table must take this writer's fence, which fails this writer's commit.
  */
 
 import { runInSlices } from "../../../common/parser/incremental-work.ts";
@@ -35,13 +38,13 @@ export interface Enforcement extends WriteContext {
   readonly signal: AbortSignal;
 }
 
-/** Returns the further locks of the rows. */
+/** Returns the locks on the constraints' values that the rows need beside their own locks. */
 export type ValueLocker = (written: readonly WrittenRow[]) => Promise<readonly string[]>;
 
 /** Adds the plan's records to the transaction. Returns undefined if the statement must be planned again. */
 type AddRecords = (plan: PlannedWrite, lockValues: ValueLocker) => Promise<readonly WrittenRow[] | undefined>;
 
-/** Its catalogue has all tables, because a constraint also holds for those that the user may not see. */
+/** The context has all tables, because a constraint also holds for tables that the user may not see. */
 export function contextOfConstraints({ state, functions, session }: WriteContext): SelectContext {
   const [catalogue, { properties }] = [plannedCatalogueOf(state.catalogue, session), session];
   return {
@@ -121,14 +124,14 @@ async function addWithActions(
 }
 
 const isRestriction = (claim: Claim): boolean => claim.kind === "children" && claim.action === "RESTRICT";
-/** A row that may not go is a better reason than what its actions have caused. */
+/** RESTRICT is verified first, because it explains a failure better than what other actions have caused. */
 const restrictionsFirst = (one: Claim, other: Claim): number =>
   Number(isRestriction(other)) - Number(isRestriction(one));
 
 export const otherTableOf = (claim: Claim): DataSource[] =>
   claim.kind === "unique" ? [] : [claim.kind === "parent" ? claim.parent.source : claim.child.source];
 
-/** The tables that the transaction writes must be fenced before. */
+/** Takes or confirms the fences of tables that a constraint reads. The written tables must be fenced before. */
 export async function guardTables(
   tables: readonly DataSource[],
   { lease, session, signal }: Enforcement,
@@ -143,7 +146,7 @@ export async function lockClaims(claims: readonly Claim[], { lease, session, sig
   if (shared.length > 0) await lease.lock([...new Set(shared.flatMap(locksOf))].sort(), lockWaitOf(session, signal));
 }
 
-/** Rejects with the violation of the first that is false. */
+/** Rejects with the violation of the first claim that is false. */
 export async function verifyClaims(claims: readonly Claim[], enforcement: Enforcement): Promise<void> {
   const { user, pending } = enforcement;
   for (const claim of claims) {

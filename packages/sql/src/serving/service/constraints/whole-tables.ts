@@ -1,4 +1,7 @@
-/** Locks and checks whole tables, where single values would be too many: for new constraints, large loads and TRUNCATE. */
+/**
+ * Locks and checks whole tables, where locks on single values would be too many: for new constraints, for TRUNCATE, and
+ * for a *load* (a large COPY). To *guard* a table is to hold its *fence*, which keeps other servers from writing it.
+ */
 
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { compileLink } from "../../../language/postgresql/constraints/row-keys.ts";
@@ -13,13 +16,13 @@ import { requireUsableSources } from "../sessions/planned-catalogue.ts";
 import { lockWaitOf, type WriteContext } from "../sessions/write-owner.ts";
 import { contextOfConstraints, type Enforcement, guardTables } from "./enforce-constraints.ts";
 
-/** Afterwards no other server had one of the fences while this one had all. */
+/** Guards the tables twice. The second round confirms each fence, so this server has held all of them at one time. */
 export async function guardTogether(tables: readonly DataSource[], enforcement: Enforcement): Promise<void> {
   await guardTables(tables, enforcement);
   if (tables.length > 1) await guardTables(tables, enforcement);
 }
 
-/** It waits for the transactions that have written one of them. */
+/** Guards and locks the tables. This waits for the transactions that have written one of them. */
 export async function lockTables(tables: readonly DataSource[], enforcement: Enforcement): Promise<void> {
   const { lease, session, signal } = enforcement;
   if (tables.length === 0) return;
@@ -43,7 +46,7 @@ export function parentsOf(table: DataSource, context: WriteContext): DataSource[
   return parents;
 }
 
-/** Checks the transaction's large loads of the table against the chosen constraints. Its parents must not change meanwhile. */
+/** Checks the transaction's loads of the table against the chosen constraints. The parent tables must not change. */
 export async function checkLoads(
   table: DataSource,
   isChosen: (constraint: Constraint) => boolean,

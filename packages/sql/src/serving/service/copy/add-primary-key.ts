@@ -1,6 +1,7 @@
 /**
- * ALTER TABLE ADD PRIMARY KEY for a table with rows, as in a dump. One transaction replaces the record of each row by
- * one with its new key, and then the statement is logged.
+ * ALTER TABLE ADD PRIMARY KEY for a table with rows, as in a dump. Until then the records have a generated key. One
+ * transaction replaces each row's record by a record with its new key. Then the statement is *logged*: appended to the
+ * service's log of statements, by which it takes effect.
  *
  * Invariant: the new records are also valid under the old definition, because their values have all columns, and any
  * key can be read as text. So a crash in between loses nothing, and running views stay correct.
@@ -64,7 +65,7 @@ export async function addPrimaryKey<Result>(
   });
 }
 
-/** As in a dump that is one transaction: all rows are its own, so their old records need never be written. */
+/** For a table whose rows are all uncommitted, as in a dump in one transaction. The old records are never written. */
 function rekeyPendingRows<Result>(
   { pending, savepoints }: SessionTransaction,
   change: KeyChange,
@@ -100,7 +101,9 @@ function rekeyPendingRows<Result>(
   });
 }
 
-/** The keys are generated, so a load never has one of an earlier record. */
+/**
+ * Yields the last record of each row. The keys are generated, so a large COPY never repeats an earlier record's key.
+ */
 async function* latestRecords(source: DataSource, pending: PendingWrites): AsyncGenerator<StoredRecord[]> {
   const idOf = keyIdentifier(source);
   for await (const batch of pending.recordsOf(source.topic))

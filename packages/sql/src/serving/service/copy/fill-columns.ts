@@ -1,7 +1,8 @@
 /**
- * New columns whose default differs from row to row, such as `gen_random_uuid()` or a serial one. One transaction adds
- * their fields to the record of each row, and then the statement is logged. The old definition ignores these fields, so
- * a crash in between loses nothing.
+ * Fills new columns whose default differs from row to row, such as `gen_random_uuid()` or a serial number. One
+ * transaction adds their fields to each row's record, so `{"a":1}` becomes `{"a":1,"id":7}`. Then the ALTER TABLE is
+ * appended to the log of statements, and takes effect. The old definition ignores the fields, so a crash in between
+ * loses nothing.
  */
 
 import type { FilledColumn } from "../../../engine/catalogue/catalogue-statement.ts";
@@ -52,7 +53,7 @@ export async function fillColumns(
   });
 }
 
-/** Each call of the function returns the name and the value of the field for one more row. */
+/** Returns a function that gives the field's JSON, such as `"id":7`, for one more row at each call. */
 function fieldWriterOf(
   { column, default: initial }: FilledColumn,
   next: DataSource,

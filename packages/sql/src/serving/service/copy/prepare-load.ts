@@ -1,6 +1,8 @@
 /**
- * COPY FROM. The input is kept on disk until it has ended, so a slow client holds no lock and no open Kafka
- * transaction. A small load is then an INSERT. The records of a large one stay on disk until their commit.
+ * COPY FROM. The input is kept in a spool on disk until it has ended, so a slow client holds no lock and no open Kafka
+ * transaction. A small load then runs as an INSERT. A large load locks its whole table, and its records stay on disk
+ * until their commit. A *guarded* table has constraints that depend on other rows, which are checked for the whole
+ * load.
  */
 
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
@@ -51,7 +53,9 @@ interface Load extends TableAccess {
 
 /** Up to this size of its input, a load locks only its rows. */
 const smallLoadBytesMax = 128 * 1024;
-/** A large load reads the whole table to check its unique constraints, and its parents. */
+/**
+ * The limit for a guarded table is higher, because a large load reads that whole table, and those that it refers to.
+ */
 const smallGuardedLoadBytesMax = 4 * 1024 * 1024;
 const noticesMax = 10;
 
@@ -174,7 +178,7 @@ async function requireUniqueKeys(records: RecordSpool, load: Load): Promise<Kept
 
 async function loadWholeTable(data: Spool, load: Load): Promise<number> {
   const { plan } = load;
-  // Serial numbers are only valid under the fence. Other rows are converted before the table is locked.
+  // Serial numbers are only valid once other writers are kept out. Rows without them are encoded before the lock.
   await using early = numberedColumnsOf(plan).length === 0 ? await encodeAll(data, load, undefined) : undefined;
   return await withWholeTable(load, async ({ lease, commit }) => {
     await using numbered = early === undefined ? await encodeAll(data, load, lease) : undefined;
@@ -184,7 +188,7 @@ async function loadWholeTable(data: Spool, load: Load): Promise<number> {
   });
 }
 
-/** `highest` has the serial columns, whose numbers it raises to those of the rows. */
+/** Encodes the input as records. Raises each serial column's entry in `highest` to the greatest number in the rows. */
 async function encodeAll(
   data: Spool,
   load: Load,

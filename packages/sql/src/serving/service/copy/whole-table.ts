@@ -1,8 +1,10 @@
 /**
  * Writes under the lock of a whole table, for a large COPY, TRUNCATE or ALTER TABLE, whose rows exceed the memory.
  *
- * The lock of the whole table at the owner makes other writers wait. This server then takes an exclusive fence, so
- * the records need not pass through the owner, and the fence keeps them correct if the lock is lost.
+ * The lock is taken at the *owner* of the writes, the one server that keeps all locks, and makes other writers wait.
+ * This server then takes the table's exclusive *fence*, after which the brokers refuse the records of its former
+ * holder. So the records need not pass through the owner, and they stay correct if the lock is lost. A *lease* holds a
+ * transaction's locks and fences at one server.
  */
 
 import { Deadline } from "@samsa/client/internals";
@@ -95,7 +97,10 @@ export async function withLockedTable<Result>(
   }
 }
 
-/** Reads the whole topic, unless this server has done so. It also waits for the open commits of the former owner. */
+/**
+ * Returns the partitions of the rows that are not where their key's hash points. It reads the whole topic, unless this
+ * server has done so, and waits for the open commits of the former owner.
+ */
 export function fetchKeptPartitions(access: TableAccess): Promise<KeptPartitions> {
   return withCurrentRows(access, (options) => keptPartitionsInTopic(access.source, options));
 }

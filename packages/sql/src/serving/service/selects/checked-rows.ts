@@ -1,9 +1,13 @@
-/** Ends the queries that pin no steps when one of their sources is known to be wrong. */
+/**
+ * Fails a query when one of its sources is known to be wrong, which the caller's `checkResult` reports by throwing. A
+ * one-off query is checked before its first row, and a push query (EMIT CHANGES) repeatedly. This file is for the
+ * queries that do not hold their views at fixed steps.
+ */
 
 import { sleep } from "@samsa/env";
 import type { EpochReadOptions } from "../../reads/views/common-epoch.ts";
 
-/** A push query without changes fails after this time. */
+/** The time between two checks of a push query. */
 const checkIntervalMs = 1000;
 
 export async function* checked<Item>(
@@ -14,7 +18,7 @@ export async function* checked<Item>(
   yield* rows;
 }
 
-/** For a push query. */
+/** Runs a push query, and aborts it with the error of the first check that fails. */
 export async function* whileRight<Item, Options extends EpochReadOptions>(
   run: (options: Options) => AsyncIterable<Item>,
   options: Options,

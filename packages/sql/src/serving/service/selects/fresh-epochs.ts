@@ -1,11 +1,14 @@
-/** For `caughtUp`: finds the epoch from which a live query's results have everything that is committed now. */
+/**
+ * Serves a live client's `caughtUp`, which waits until its results include everything that is committed now. This file
+ * waits until the sources are that *fresh*, and returns the epoch that the client's results must reach.
+ */
 import { Deadline } from "@samsa/client/internals";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import type { SqlServiceState } from "../service-state.ts";
 
-/** Returns null without sources. Rejects like a fresh read. */
+/** Returns null without sources. Rejects if the sources do not become fresh in time. */
 export async function awaitFreshEpoch(
   sources: readonly DataSource[],
   { epochs, queries, kafka }: SqlServiceState,

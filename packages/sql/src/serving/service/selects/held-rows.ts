@@ -18,7 +18,7 @@ export interface HeldRowsOptions {
 /** Rows are written and read in pieces of about this size in memory. */
 const pieceBytes = 64 * 1024;
 
-/** The first batch is empty, and comes when `run` has ended. */
+/** Reads `run` to its end and spools its rows, then yields an empty batch, and then yields the rows from the spool. */
 export async function* holdRows(run: StatementRun, { world, directory, account }: HeldRowsOptions): StatementRun {
   await using spool = new Spool(world, directory, "their cursor is closed");
   const slice = new TimeSlice(world.clock, foregroundSliceMs);

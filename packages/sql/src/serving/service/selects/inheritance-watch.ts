@@ -1,4 +1,8 @@
-/** Ends the plans of live queries when an import gives one of their tables other descendants, so that they are planned again. */
+/**
+ * Ends the plans of live queries when the tables that inherit from one of their tables change, so that they are planned
+ * again. A query of an imported parent table (PostgreSQL's INHERITS) also reads its descendants, and its plan lists
+ * them.
+ */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
@@ -9,7 +13,7 @@ export interface WatchedPlan extends Disposable {
 }
 
 export class InheritanceWatch {
-  /** Each has its own signal, because the cleanup of `AbortSignal.any` is quadratic in the dependents of a shared one. */
+  /** Each plan has its own signal, because the cleanup of `AbortSignal.any` is quadratic in a shared signal's users. */
   readonly #plans = new Map<AbortController, readonly DataSource[]>();
   /** By the name of each parent, its descendants as one text. */
   #descendants: ReadonlyMap<string, string> = new Map();

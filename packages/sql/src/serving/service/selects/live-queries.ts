@@ -1,4 +1,13 @@
-/** Serves `samsa/live` for one user: plans and starts each live query, and does so again after any failure. */
+/**
+ * Serves `samsa/live` for one user: plans and starts each live query, and does so again after any failure. A query
+ * follows its sources in one of three ways:
+ *
+ *     LivePlan         it only filters and sorts one view, and is given that view's changed rows
+ *     RerunPlan        it *runs* its SELECT again when a step changes what it has read
+ *     temporary view   a run has read too much, so operators in memory keep the result instead
+ *
+ * Equal queries share their work. A result's *frontier* is the advancing range of epochs at which its rows still hold.
+ */
 
 import { KafkaError } from "@samsa/client";
 import type { SourceFault } from "@samsa/client/internals";
@@ -94,11 +103,11 @@ export class LiveQueries implements LiveSource {
   readonly #slice: TimeSlice;
   readonly #costs: StatementCosts;
   readonly #views: TemporaryViews;
-  /** Those that equal queries share, by their JSON. */
+  /** The running queries that equal subscriptions share, by their JSON. */
   readonly #reruns = new Map<string, RerunQuery>();
   readonly #subscribers = new Map<string, SharedSubscriber>();
   readonly #plans = new RerunPlans();
-  /** The last one that a query was planned with, and its number. */
+  /** The last catalogue that a query was planned with, and its number. */
   #catalogue: { readonly value: Catalogue | undefined; readonly version: number } = { value: undefined, version: 0 };
   #lastPlanning: Promise<unknown> = Promise.resolve();
 
@@ -132,7 +141,7 @@ export class LiveQueries implements LiveSource {
     this.#rerunOptions = { ...this.#options, properties: rerunProperties };
   }
 
-  /** It aborts when the service closes, or the user's login ends. */
+  /** Aborts when the service closes, or the user's login ends. */
   get ended(): AbortSignal {
     return this.#closing.signal;
   }
@@ -236,7 +245,7 @@ export class LiveQueries implements LiveSource {
   ): Promise<void> {
     const [{ signal }, { clock }] = [options, this.#parts.world];
     let last: LiveResult | undefined;
-    /** Set while the listener has rows from before a failure that it has not got. */
+    /** Set while the listener still has rows from before a failure that was not reported to it. */
     let staleTimer: { cancel(): void } | undefined;
     const send = (update: Update): void => {
       staleTimer?.cancel();
@@ -268,7 +277,7 @@ export class LiveQueries implements LiveSource {
           { ...options, signal: AbortSignal.any(ends) },
           {
             publish: (result) => {
-              // Only the verdict that they are right is shared, so that a repaired view is served at once.
+              // Only the verdict that the sources are right is cached, so that a repaired view is served at once.
               const wrong =
                 (this.#check(wrongKey, findWrong) && findWrong()) ??
                 findFailureSince(result.epochs?.[0] ?? Number.POSITIVE_INFINITY, sources, state);
@@ -455,7 +464,7 @@ function classify(error: unknown): Failure {
   if (error instanceof LiveError) return failureOf(error);
   const [state, message] = [sqlStateOf(error), messageOf(error)];
   if (state === "42501") return { error: "denied", message };
-  // These classes are errors of values.
+  // The SQLSTATE classes 21 and 22 are errors of values.
   const isInvalid =
     error instanceof SqlError ||
     error instanceof WrongResultError ||

@@ -1,6 +1,7 @@
 /**
- * Reports the live queries of all servers to one user. Another server is asked by a SELECT with a property, so the
- * request has the user's login. Each row of its response is one JSON text.
+ * Reports the statistics of the live queries of all servers to one user. A *statement* here stands for all live queries
+ * that differ only in their values. Another server is asked by a SELECT with a property, so the request has the user's
+ * login. Each row of its response is one JSON text.
  */
 
 import { Deadline, permittedTopics } from "@samsa/client/internals";
@@ -44,7 +45,7 @@ const byLoad = (one: Omit<LiveStatement, "kind">, other: typeof one): number =>
 export class LiveReports {
   readonly #parts: SqlServiceDependencies;
   readonly #costs: StatementCosts;
-  /** Set during a request. The sources of one DESCRIBE share it. */
+  /** Set while the other servers are being asked, so that the sources of one DESCRIBE share one request. */
   #otherCounts: Promise<OtherServer<SourceCount>[]> | undefined;
 
   constructor(parts: SqlServiceDependencies, costs: StatementCosts) {
@@ -75,7 +76,7 @@ export class LiveReports {
     return others.reduce((sum, [name, count]) => sum + (name === source.name ? count : 0), this.#ownCountOf(source));
   }
 
-  /** The other end of a request to this server. */
+  /** Answers another server's request. */
   async serve(subject: string): Promise<QueryResult> {
     const items = await (subject === "counts" ? this.#ownCounts() : this.#ownQueries());
     async function* rows(): QueryResult["rows"] {
@@ -176,7 +177,10 @@ export class LiveReports {
     }
   }
 
-  /** Every server is in the group of each view and table set, which users cannot join. So their logins may go there. */
+  /**
+   * Finds the other servers among the members of a view's streams group. Every server is in each such group, and users
+   * cannot join it, so it is safe to send users' logins to its members.
+   */
   async #otherServers(deadline: Deadline): Promise<string[]> {
     const { state } = this.#parts;
     const views = [...state.epochs.views.values()].filter(({ isPaused }) => !isPaused);

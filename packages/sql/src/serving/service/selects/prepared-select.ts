@@ -1,4 +1,10 @@
-/** A SELECT that is planned once and runs many times. It is planned again after a change of the catalogue. */
+/**
+ * A SELECT that is planned once and runs many times. It is planned again after a change of the catalogue, the time zone
+ * or the search path. Each run takes a plan for itself, because a plan holds the values of its parameters.
+ *
+ * Expressions are synchronous, so `pg_sleep`, `setval` and `pg_advisory_lock` only note a request in the plan. The run
+ * carries out these requests before it returns the next rows.
+ */
 
 import type { SourceFault } from "@samsa/client/internals";
 import { foregroundSliceMs, sleep, TimeSlice } from "@samsa/env";
@@ -53,7 +59,7 @@ export interface PreparedSelectContext extends WriteContext {
 interface Plan {
   readonly select: PlannedStandardSelect;
   readonly parameters: QueryParameters;
-  /** The service's own, which is one object until it changes. */
+  /** The service's whole catalogue at planning. It stays the same object until a statement changes it. */
   readonly catalogue: Catalogue;
   readonly deferred: SessionTransaction["deferred"];
   readonly timeZone: string | undefined;
@@ -86,7 +92,7 @@ export class PreparedSelect implements PreparedStatement {
   readonly sources: PlannedStandardSelect["sources"];
   readonly #statement: StandardSelect;
   readonly #context: PreparedSelectContext;
-  /** Those that no run has. The last one was used most recently. */
+  /** The plans that no run is using. The last was used most recently. */
   #idle: Plan[];
 
   private constructor(statement: StandardSelect, context: PreparedSelectContext, plan: Plan) {

@@ -1,4 +1,8 @@
-/** Starts a pull or push query in either dialect. */
+/**
+ * Starts a SELECT of the HTTP API: `startSelect` in ksqlDB's dialect, and `startStandardSelect` in PostgreSQL's. A
+ * *pull* query returns the current rows and ends. A *push* query (EMIT CHANGES) keeps sending changes. A *fresh* read
+ * first waits until its sources have everything that was committed before it.
+ */
 
 import type { SourceFault } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";

@@ -1,4 +1,7 @@
-/** The push and pull queries of this server that are currently being read. */
+/**
+ * Registers the queries whose rows a client is reading from this server, so that they can be listed and terminated. A
+ * *push* query (EMIT CHANGES) runs until it is closed, and a *pull* query ends by itself.
+ */
 
 import type { Statement } from "../../../language/statements/statement.ts";
 import type { MemoryAccount } from "../../reads/query-memory.ts";

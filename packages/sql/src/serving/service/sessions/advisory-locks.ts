@@ -1,7 +1,9 @@
 /**
- * The advisory locks of a session, with which migration tools keep out of each other's way.
+ * The advisory locks of a session (`pg_advisory_lock`), with which migration tools keep out of each other's way.
  *
- * Each is a lease at the owner of the writes. A new owner does not know it, so the session's next statement fails then.
+ * One server, the *owner* of the writes, keeps all locks in its memory. Each advisory lock is held there through a
+ * *lease* of its own, so it outlasts transactions. If another server becomes the owner, the lock is lost, and the
+ * session's next statement fails.
  */
 
 import { conditionError, conditionOf } from "../../../common/parser/sql-state.ts";

@@ -1,4 +1,7 @@
-/** Detects that a prepared statement has other result columns after a new plan. Drivers keep their description. */
+/**
+ * Detects that a prepared statement has other result columns after it was planned again. That must be an error, because
+ * a driver keeps the first description of the columns, and would decode the rows wrongly.
+ */
 import { withCondition } from "../../../common/parser/sql-state.ts";
 import { isSameType, type SqlType } from "../../../common/values/sql-type.ts";
 import { oidOfType } from "../../../common/values/type-oids.ts";

@@ -1,8 +1,10 @@
 /**
- * Commits a transaction with large loads, as one Kafka transaction of this server.
+ * Commits a transaction with *loads*: large COPY statements or truncations, whose records wait in a spool.
  *
- * Their records do not pass through another owner, or a shared fence. This server fences the tables instead, while the transaction keeps
- * its locks there. The fences then say nothing about the time before, so the log is searched for conflicts.
+ * Other commits go through the transaction's *lease* at the *owner*, the one server that keeps all locks. Large loads
+ * are written by this server instead, as one Kafka transaction. It takes the tables' exclusive *fences*, which keep
+ * other servers from writing, while the transaction keeps its locks at the owner. A new fence says nothing about the
+ * time before it, so the log is searched for conflicting writes.
  */
 
 import { Deadline } from "@samsa/client/internals";
@@ -17,7 +19,7 @@ import { LocalLease, type WriteLease } from "../../writes/write-lease.ts";
 import { checkAgain, checkDeferred } from "../constraints/commit-checks.ts";
 import { leaseWaitOf, type WriteContext, withOwnLease } from "./write-owner.ts";
 
-/** The tombstones of a small table pass through the owner like any records, so that it keeps its fence. */
+/** Up to this size, as for the tombstones of a small table, records go through the owner, which so keeps its fence. */
 const passedBytesMax = 128 * 1024;
 
 /** `requireValid` throws if a table no longer takes the records. */
@@ -56,7 +58,7 @@ export async function commitLoads(
     }
   }
   if (sizeBytes <= passedBytesMax) {
-    // The lock of a table does not keep out the servers that share it.
+    // The lock of a table does not keep out the servers that write it under a shared fence.
     await requireNoWriteSince(loads, readOptions());
     const all: TableRecord[] = [];
     for await (const batch of batches()) all.push(...batch);

@@ -1,4 +1,10 @@
-/** Makes the changes of a transaction permanent: first its rows, and then the definitions that have waited. A table that one of these creates gets its rows directly after it. */
+/**
+ * Makes the changes of a transaction permanent. Its rows are committed first. Then its *deferred definitions* run: the
+ * statements such as DROP TABLE that have waited for COMMIT, because a rollback could not undo them. If one of them
+ * creates a table, the transaction's rows for that table are written directly afterwards.
+ *
+ * These steps are not atomic together. If a definition fails, the error says what has taken effect.
+ */
 
 import { messageOf } from "@samsa/env";
 import { defaultSpelling } from "../../../common/parser/names.ts";
@@ -33,7 +39,7 @@ export async function commitTransaction(
     transaction.created.clear();
     if (deferred.length > 0) await runDefinitions(deferred, pending, context, notify);
   } catch (error) {
-    // The rows may be committed, and need their columns and constraints.
+    // The rows may be committed, so the columns and constraints that the transaction has added must not be undone.
     if (conditionOf(error) === "transaction_resolution_unknown") transaction.undos.length = 0;
     throw error;
   } finally {
@@ -42,8 +48,9 @@ export async function commitTransaction(
 }
 
 /**
- * The locks stay until the last new constraint holds, because a waiting write could break it. Another server has ended
- * them with the commit, and a definition that writes rows again takes its own.
+ * The locks stay until the last new constraint holds, because a waiting write could break that constraint. They cannot
+ * stay if another server kept them, as it has released them at the commit, or if a definition writes rows and so takes
+ * its own locks.
  */
 async function runDefinitions(
   deferred: readonly DeferredDefinition[],
@@ -72,7 +79,7 @@ async function runDefinitions(
     } catch (cause) {
       const lacking = Array.from(rows.values(), ([record]) => defaultSpelling(record?.source.name ?? "")).join(", ");
       const state = `The transaction's rows are committed${lacking && `, except those of ${lacking}`}, but only ${index} of the ${deferred.length} definitions that waited for COMMIT have run`;
-      // With a violation as its cause, a driver would get only that one's message.
+      // The error has no `cause`, because a driver would then get only the message of a violated constraint.
       throw conditionError("transaction_resolution_unknown", `${state}: ${messageOf(cause)}`);
     }
 }

@@ -1,4 +1,10 @@
-/** Executes BEGIN, COMMIT, ROLLBACK, savepoints, RESET ALL and DISCARD. */
+/**
+ * Executes BEGIN, COMMIT, ROLLBACK, savepoints, RESET ALL and DISCARD.
+ *
+ * A transaction keeps its writes in `pending` until COMMIT. Its definitions either wait in `deferred`, or have run at
+ * once and left an entry in `undos`. A savepoint records how far these lists reached, and the settings. The first
+ * savepoint has no name and stands for BEGIN, so ROLLBACK is a rollback to it.
+ */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";

@@ -1,11 +1,12 @@
 /**
- * Decides which definitions of a transaction wait for its COMMIT. The log of statements has no rollback, so these are:
+ * Decides which definitions (CREATE, ALTER, DROP) of a transaction wait for its COMMIT. A definition takes effect when
+ * it is appended to the service's log of statements, and that log has no rollback. So a definition waits if it:
  *
- * - those that destroy something, unless the transaction has created it;
- * - those that need the transaction's rows in the topic, also a constraint that only these fulfil;
- * - those that depend on one that waits.
+ * - destroys something that the transaction has not created itself;
+ * - needs the transaction's rows in the topic, as a constraint does that holds only with these rows;
+ * - depends on a definition that waits.
  *
- * The others run at once, and a rollback drops what they have added (`undo-additions.ts`).
+ * The other definitions run at once, and a rollback drops what they have added (`undo-additions.ts`).
  */
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
@@ -36,7 +37,7 @@ import {
 } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
-/** These keep the topic of each table that they change. */
+/** The statements that keep the topic of each table that they change. */
 const alterations: readonly CatalogueStatement["type"][] = [
   "alter table",
   "alter type",
@@ -44,7 +45,7 @@ const alterations: readonly CatalogueStatement["type"][] = [
   "drop index",
   "drop source",
 ];
-/** These can read any source. */
+/** The statements that can read any source. */
 const queries: readonly CatalogueStatement["type"][] = [
   "create view",
   "create plain view",
@@ -79,7 +80,7 @@ export async function deferDefinition(
     withCompletedReplacements(outcomeOf(catalogue, keeping !== undefined), catalogue);
   const changed = changedNames(before, outcome.catalogue);
   const { migratedTopic, emptyTopic, rekeyedTable, addedColumns } = outcome;
-  // A foreign key also changes the table that it refers to, but not its definition.
+  // A foreign key also changes the table that it refers to, but not that table's definition.
   const redefined = changed.filter((name) => {
     const [old, next] = [before.sources.get(name), outcome.catalogue.sources.get(name)];
     return old?.declaration === undefined || old.columns !== next?.columns;
@@ -114,7 +115,10 @@ export async function deferDefinition(
   return outcome.message;
 }
 
-/** Its records must be valid in the topic that it gets, so they need no schema and no earlier rows. */
+/**
+ * Returns the table that a waiting CREATE lets the transaction fill, if there is one. Its records must be valid in the
+ * topic that it gets later, so they must need no schema and no earlier rows.
+ */
 async function newTableOf(
   statement: CatalogueStatement,
   { catalogue, newTopic }: StatementOutcome,
@@ -166,7 +170,7 @@ function tryApply<Result>(apply: () => Result): Result | undefined {
   }
 }
 
-/** Whether the statement has the same effect before the deferred ones. */
+/** Whether the statement has the same effect if it runs before the definitions that wait. */
 function isIndependent(
   { type }: CatalogueStatement,
   changed: readonly string[],

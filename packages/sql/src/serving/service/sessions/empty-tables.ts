@@ -1,6 +1,8 @@
 /**
- * TRUNCATE, and DELETE without a condition. Consumers, sinks and views need a tombstone for each row. Those of a large
- * table wait on disk like a large load, under the lock of the whole table.
+ * The entry to executing a write, which treats TRUNCATE and DELETE without a condition specially. Consumers, sinks and
+ * views need a tombstone for each row. A small table is emptied like any DELETE, with a lock for each row. A large
+ * table is locked as a whole, and its tombstones wait in a spool on disk until the commit, as a *load* of the
+ * transaction.
  */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
@@ -57,7 +59,7 @@ export async function executeWriteStatement(
   const { signal, onNotice } = options;
   requireWritableSession(session);
   const plans = [...new Map([plan, ...(plan.others ?? [])].map((each) => [each.source.topic, each]))];
-  // With sorted tables, two such statements do not deadlock.
+  // The tables are locked in sorted order, so two such statements do not deadlock.
   plans.sort(([one], [other]) => (one < other ? -1 : 1));
   const topics = plans.map(([topic]) => topic);
   if (user !== undefined) await requirePermissions(user, { reads: topics, writes: topics });
@@ -84,7 +86,7 @@ export async function executeWriteStatement(
       [...whole].map(({ source }) => source.name),
       plannedCatalogueOf(context.state.catalogue, session),
     );
-    // The commit restarts them too, but later statements of the transaction come before it.
+    // The commit restarts the sequences too, but the transaction's later statements come before the commit.
     if (action.restartsIdentity && isInTransaction)
       for (const { source } of whole) await restartSequencesOf(source, context);
     return { rows: [], tag: action.command === "TRUNCATE" ? "TRUNCATE TABLE" : `DELETE ${count}` };

@@ -1,4 +1,7 @@
-/** The results of SHOW, DESCRIBE and EXPLAIN as rows of texts. */
+/**
+ * Turns the results of SHOW, DESCRIBE and EXPLAIN into rows of texts, for drivers. These statements return an *entity*,
+ * which is the JSON object of the HTTP API.
+ */
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import type { ShowStatement } from "../../../language/statements/show.ts";

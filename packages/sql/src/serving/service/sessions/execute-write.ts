@@ -1,4 +1,14 @@
-/** Executes INSERT, UPDATE and DELETE of the dialect `postgresql`: in the session's transaction, or in one of their own. */
+/**
+ * Executes INSERT, UPDATE and DELETE of the dialect `postgresql`, in the session's transaction or in one of their own.
+ *
+ * A statement first computes its rows: its plan yields requests for rows and serial numbers, which `rowsFor` answers.
+ * It then locks the rows through the transaction's *lease* at the *owner*, the one server that keeps all locks. If a
+ * row has changed in between, ReadOutdated makes the statement run again. Otherwise its records join `pending`, the
+ * transaction's uncommitted writes, which reach Kafka at the commit.
+ *
+ * A *guarded* table has constraints that depend on other rows. A *kept partition* is that of a row whose records are
+ * not where the hash of its key points, and which must stay there.
+ */
 
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { toBufferView } from "@samsa/values";
@@ -57,7 +67,7 @@ import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withOwne
 export interface WriteOptions {
   readonly signal: AbortSignal;
   readonly onNotice?: StatementRunOptions["onNotice"];
-  /** With the newest catalogue. Without it, a new constraint fails the statement. */
+  /** Plans the statement with the newest catalogue. Without this function, a new constraint fails the statement. */
   readonly planAgain?: () => Promise<PlannedWrite>;
   readonly candidates?: Candidates | undefined;
   readonly lockValues?: ValueLocker | undefined;
@@ -218,7 +228,7 @@ async function addRecords(
   const uncommitted = uncommittedTableOf(source, session);
   if (uncommitted?.replacesReadRows && written.length > 0) throw refilledTableError(uncommitted);
   if (!uncommitted && !(await lease.lock(rows, lockWaitOf(session, options.signal)))) throw new ReadOutdated();
-  // A row that it has waited for can have a field that the plan would not write back.
+  // A row that the statement has waited for can have a new field, which this plan would not write back.
   const committed = committedSourceOf(source);
   const now = context.state.catalogue.sources.get(source.name) ?? committed;
   if (now !== committed && now.topic === source.topic && !hasSameConstraints(now, committed)) return undefined;
@@ -267,7 +277,10 @@ async function addRecords(
   return written;
 }
 
-/** Returns none if each row's tombstone is enough. A statement deletes all its rows or none. */
+/**
+ * Finds the older records that deleted rows have in other partitions or with other key bytes, which need tombstones
+ * too. Returns none if one tombstone for each row is enough. A statement deletes either all its rows or none.
+ */
 async function liveRecordsOfDeleted(
   written: readonly WrittenRow[],
   source: DataSource,
@@ -319,7 +332,7 @@ function basisOf(source: DataSource, { ends, reserved }: TargetReads): WriteBasi
   return reserved.every(({ column }) => isChecked(column)) ? (ends ?? "none") : "serial";
 }
 
-/** Another writer has used one of the statement's serial numbers since it got them. */
+/** Whether another writer has used one of the statement's serial numbers since the statement reserved them. */
 function hasReservedNumber(existing: readonly Row[], source: DataSource, { reserved }: TargetReads): boolean {
   return reserved.some(({ column, first, count }) => {
     const index = fieldsOfRow(source).findIndex(({ name }) => name === column);

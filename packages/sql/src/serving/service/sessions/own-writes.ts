@@ -1,4 +1,8 @@
-/** Lets the queries of a session see its writes: those of its open transaction, and through views its commits. */
+/**
+ * Lets the queries of a session see its own writes. Within a transaction, a read of a written table merges in the
+ * uncommitted (pending) records. A view follows only commits, so reading a view of such a table is refused. After a
+ * commit, a read waits until its views are *fresh*, which means that they include that commit.
+ */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
@@ -25,7 +29,7 @@ import { stateOfSession } from "./session-state.ts";
 export interface OwnWritesContext {
   readonly session: Session;
   readonly writer: { readonly tables: TableReader; readonly storedPartitions?: Map<string, number> };
-  /** The service's own, because a user may not see all that a view reads. */
+  /** The service's whole catalogue, because a user may not see all that a view reads. */
   readonly state: Pick<SqlServiceState, "catalogue" | "commits">;
 }
 
@@ -66,7 +70,7 @@ export function awaitOwnWrites(
   // Other sources need not be fresh: their database may be down.
   const isAwaited = (topic: string): boolean =>
     [topic, ...upstreamTopics([{ topic }], state.catalogue)].some((each) => written.has(each));
-  // Each read of such a table waits for the commits of all sessions.
+  // Such a table needs no wait here, because each read of it waits for the commits of all sessions.
   const hasAllCommits = ({ stored, topic }: DataSource): boolean =>
     stored !== undefined && state.commits.follows(topic) && waitsForCommits(session.properties);
   if (!sources.some((source) => isAwaited(source.topic) && !hasAllCommits(source))) return undefined;
@@ -75,8 +79,11 @@ export function awaitOwnWrites(
 }
 
 /**
- * Reads the sources that the transaction has written, the `target` of a write, and own tables by their keys. A write,
- * a SELECT of a written stored table, and one of `all tables` read the stored tables that SQL writes up to the same offsets.
+ * Returns the options with which a query reads current rows instead of a published step. They apply to the sources that
+ * the transaction has written, to the `target` of a write, and to lookups by key in tables that own their topic.
+ *
+ * The stored tables that SQL writes are all read up to the same offsets in a write, in a SELECT of a stored table that
+ * the transaction has written, and with `all tables`.
  */
 export function ownRowsOptions(
   { session, writer, state }: OwnWritesContext,

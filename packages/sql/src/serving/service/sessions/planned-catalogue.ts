@@ -1,9 +1,10 @@
 /**
- * The catalogue as a transaction sees it: with the definitions that wait for its COMMIT.
+ * The catalogue as a transaction sees it: the committed catalogue with the transaction's *deferred* definitions, which
+ * wait for its COMMIT. Other sessions do not see these yet.
  *
  * An altered table keeps the fields of its records, so the transaction can use it with its new columns. It reads the
  * topic then, because the new copy does not exist yet. A new table has only the transaction's rows. A source that needs
- * more, such as a view, is refused.
+ * more, such as a new view, is *unusable* until COMMIT.
  */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
@@ -16,7 +17,7 @@ import type { CatalogueAndQueries } from "../visible-state.ts";
 import { type DeferredDefinition, stateOfSession, type UncommittedTable } from "./session-state.ts";
 
 const planned = new WeakMap<readonly DeferredDefinition[], Readonly<Record<"committed" | "catalogue", Catalogue>>>();
-/** For each planned source, the one that other sessions see. */
+/** For each source that a deferred definition has changed, the source that other sessions see. */
 const origins = new WeakMap<DataSource, DataSource | "unusable">();
 
 /** Throws StatementError if another session has made one of the definitions invalid. */
@@ -43,7 +44,7 @@ export function plannedCatalogueOf(committed: Catalogue, session: Session): Cata
   return catalogue;
 }
 
-/** By their names, as the last of the definitions leaves them. A new table can have become unusable. */
+/** Returns the unusable sources and the new tables by name, after all definitions. A new table can be unusable too. */
 export function waitingSourcesOf(deferred: readonly DeferredDefinition[] = []): {
   readonly unusable: ReadonlySet<string>;
   readonly newTables: ReadonlyMap<string, UncommittedTable>;
@@ -64,7 +65,9 @@ export function uncommittedTableOf({ topic }: DataSource, session: Session): Unc
   return deferred?.find(({ newTable }) => newTable?.topic === topic)?.newTable;
 }
 
-/** COMMIT would drop the former rows before it writes the new ones. A failure in between would lose those that are carried over. */
+/**
+ * COMMIT would drop the old table before it fills the new one. A failure in between would lose the rows carried over.
+ */
 export function refilledTableError({ name }: UncommittedTable): Error {
   return conditionError(
     "feature_not_supported",
@@ -93,14 +96,14 @@ export function changedNames(before: Catalogue, after: Catalogue): string[] {
 }
 
 function plannedSource(source: DataSource, old: DataSource | undefined): DataSource {
-  // Only its indexes differ.
+  // A changed view differs only in its indexes.
   if (old?.view !== undefined) return old;
   const own = { ...source, stored: old?.stored?.id === source.stored?.id ? old?.stored : undefined };
   origins.set(own, old ?? "unusable");
   return own;
 }
 
-/** Its catalogue follows the session's transaction. */
+/** Returns the service's state with a catalogue that follows the session's transaction. */
 export function withPlannedCatalogue(committed: CatalogueAndQueries, session: Session): CatalogueAndQueries {
   return {
     get catalogue() {

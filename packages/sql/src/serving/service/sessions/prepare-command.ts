@@ -1,4 +1,7 @@
-/** Prepares any statement but SELECT for a driver. */
+/**
+ * Prepares any statement but SELECT for a driver: finds the types of its parameters and result columns, and returns the
+ * function that executes it. Each execution ends with PostgreSQL's command *tag*, such as `INSERT 0 3`.
+ */
 
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { postgresqlDialect } from "../../../common/dialects.ts";
@@ -93,7 +96,7 @@ function commandWithTypes(
 const isParameter = (node: ReturnType<typeof allNodes>[number]): boolean =>
   node.type === "call" && parameterIndexOf(node) !== undefined;
 
-/** It shows the plan for the values of each run. */
+/** EXPLAIN with parameters shows the plan for the values of each execution. */
 async function prepareExplain(select: StandardSelect, types: GivenTypes, context: CommandContext): Promise<Command> {
   const { state, user, functions, text, session } = context;
   const explain = async (parameters: QueryParameters): Promise<string> => {
@@ -207,7 +210,7 @@ function executeSet(
   return value === undefined ? "RESET" : "SET";
 }
 
-/** The verb, and for a definition the kind of its object. */
+/** Returns the statement's verb, and for a definition also the kind of its object, as in `CREATE TABLE`. */
 function commandTagOf(text: string): string {
   const words = readTokens(text, postgresqlDialect).filter(
     ({ kind, value }) => kind === "word" && !["OR", "REPLACE", "UNIQUE", "SOURCE", "SINK"].includes(value),

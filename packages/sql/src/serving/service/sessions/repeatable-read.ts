@@ -1,4 +1,8 @@
-/** Gives the SELECTs of a REPEATABLE READ transaction their snapshot. The first one that reads a source takes it. */
+/**
+ * Gives the SELECTs of a REPEATABLE READ transaction one snapshot, which holds the tables and views at fixed steps. The
+ * first SELECT that reads a source takes the snapshot. Before that it waits for the session's own commits, and in a
+ * *fresh* read for everything that was committed before the statement.
+ */
 
 import { fetchHighWatermarks, type SourceFault } from "@samsa/client/internals";
 import { isFreshRead } from "../../../language/settings/settings.ts";
@@ -13,7 +17,7 @@ import { awaitOwnWrites } from "./own-writes.ts";
 import type { SessionTransaction } from "./session-state.ts";
 import { stateOfSession } from "./session-state.ts";
 
-/** Sets `transaction.snapshot`. Returns the faults of a fresh read. */
+/** Sets `transaction.snapshot`. Returns the problems of the sources that the wait of a fresh read has found. */
 export async function admitRepeatableRead(
   transaction: SessionTransaction,
   select: PlannedStandardSelect,
@@ -25,7 +29,7 @@ export async function admitRepeatableRead(
   const { sources } = select;
   let faults: SourceFault[] | undefined;
   if (transaction.snapshot === undefined) {
-    // The snapshot would hold the former copy, which lacks them.
+    // After ADD COLUMN, the snapshot would hold the table's former copy, which lacks the new columns.
     await awaitColumnsOf(select, options);
     const deadline = waitDeadlineOf(options);
     // Later statements cannot wait, so these waits are also for the sources that they may read.

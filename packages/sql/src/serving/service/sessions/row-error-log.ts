@@ -9,7 +9,10 @@ import type { StatementRunOptions } from "../engine.ts";
 /** Whether the statement leaves out the records of this topic that it cannot read. */
 type SkipsRecords = (topic: string) => boolean;
 
-/** An expression that fails ends the statement, as in PostgreSQL, and so does a record. `log` gets the other problems. */
+/**
+ * As in PostgreSQL, a failing expression ends the statement. So does an unreadable record, unless `skips` allows it. A
+ * problem with a `topic` is about a record. `log` gets the problems that do not end the statement.
+ */
 export function failingAtErrors(log: ProcessingLog, skips: SkipsRecords = () => false): ProcessingLog {
   const failing = (problem: Parameters<ProcessingLog>[0]): void => {
     const { cause, topic, rows = 1 } = problem;

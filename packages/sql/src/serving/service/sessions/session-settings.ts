@@ -1,4 +1,7 @@
-/** SET, RESET and SHOW in the dialect `postgresql`. */
+/**
+ * SET, RESET and SHOW in the dialect `postgresql`. A session's settings are its `properties`. SET LOCAL also notes the
+ * earlier value in the transaction's `locals`, from which COMMIT restores it.
+ */
 
 import { isDriverDialect } from "../../../common/dialects.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
@@ -26,7 +29,7 @@ interface SettingChange {
 }
 
 const settingsMax = 300;
-/** Of a refused value. */
+/** How much of a refused value an error quotes. */
 const shownLengthMax = 200;
 const isolationSettings = ["transaction_isolation", "default_transaction_isolation"];
 

@@ -1,4 +1,11 @@
-/** The transaction of a session, and what the session has written. */
+/**
+ * The state that a session keeps between statements: its open transaction, its advisory locks, and the topics that it
+ * has written.
+ *
+ * A transaction's rows stay in `pending` until COMMIT. Its definitions (CREATE, ALTER, DROP) cannot be rolled back once
+ * they are logged. So a definition either waits for COMMIT as a `DeferredDefinition`, or runs at once and leaves an
+ * `Undo`.
+ */
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
@@ -13,22 +20,22 @@ export type Isolation = "read committed" | "repeatable read";
 
 /** A statement that takes effect at COMMIT. */
 export interface DeferredDefinition {
-  /** Has no side effects. */
+  /** Returns the catalogue as it would be after the statement. Has no side effects. */
   readonly apply: (catalogue: Catalogue) => Catalogue;
-  /** Executes it outside the transaction, and returns its warnings. */
+  /** Executes the statement outside the transaction, and returns its warnings. */
   readonly run: (heldLocks: PendingWrites | undefined) => Promise<readonly string[]>;
-  /** The transaction has then locked and checked their tables. */
+  /** If set, the transaction has already locked and checked the constraints' tables. */
   readonly addsConstraints: boolean;
-  /** The names of the sources that cannot be read or written until then. */
+  /** The names of the sources that cannot be read or written until COMMIT. */
   readonly unusable: readonly string[];
-  /** Set if it creates a table that the transaction can use. See `uncommitted-tables.ts`. */
+  /** Set if the statement creates a table that the transaction can already use. See `uncommitted-tables.ts`. */
   readonly newTable?: UncommittedTable | undefined;
 }
 
 export interface UncommittedTable {
   readonly name: string;
   readonly topic: string;
-  /** By the names of its serial columns, the highest numbers that it has given out. */
+  /** The highest number that each serial column has given out, by the column's name. */
   readonly highest: Map<string, bigint>;
   /** The transaction has read rows of a table with that name, and has then dropped the table. */
   readonly replacesReadRows: boolean;
@@ -36,9 +43,9 @@ export interface UncommittedTable {
 
 /** Takes back something that a definition has added at once. */
 export interface Undo {
-  /** That of its table, view or type. */
+  /** The name of the table, view or type. */
   readonly name: string;
-  /** Never rejects, but returns a notice if the addition stays. It takes its locks beside those that are held. */
+  /** Never rejects, but returns a notice if the addition stays. It adds its own locks to `heldLocks`, if given. */
   readonly run: (heldLocks: PendingWrites | undefined) => Promise<string | undefined>;
 }
 
@@ -63,23 +70,23 @@ export interface SessionTransaction {
   readonly pending: PendingWrites;
   /** The oldest comes first. */
   readonly savepoints: Savepoint[];
-  /** The settings of SET LOCAL, with their values after the commit. */
+  /** The settings that SET LOCAL has changed, with the values that they get back at the commit. */
   locals: Map<string, string | undefined>;
   /** The oldest comes first. */
   readonly undos: Undo[];
-  /** In their order; undefined if there is none. */
+  /** The definitions that wait for COMMIT, in their order; undefined if there is none. */
   deferred: readonly DeferredDefinition[] | undefined;
-  /** The names of what it has created since its last savepoint. */
+  /** The names of the objects that the transaction has created since its last savepoint. */
   readonly created: Set<string>;
-  /** The topics whose rows it has returned or copied, also before a rollback to a savepoint. */
+  /** The topics whose rows the transaction has returned or copied, even before a rollback to a savepoint. */
   readonly readTopics: Set<string>;
 }
 
 interface SessionState {
   transaction: SessionTransaction | undefined;
-  /** The topics of all its commits. */
+  /** The topics of all commits of the session. */
   readonly written: Set<string>;
-  /** The lists of sources that are known to include its last commit. */
+  /** The lists of sources that are known to include the session's last commit, so that a read need not wait again. */
   readonly freshSources: Set<string>;
   readonly notices: RepeatedNotices;
   readonly advisoryLocks: AdvisoryLocks;
@@ -125,12 +132,12 @@ export function failTransaction(session: Session): void {
 export async function endSession(session: Session): Promise<void> {
   const { transaction, advisoryLocks } = stateOfSession(session);
   discardTransaction(session);
-  // The next migration waits for such a lock, and must not find the tables of this one.
+  // The advisory locks go last. The next migration waits for them, and must not find the tables of this migration.
   if (transaction?.undos.length) await undoAdditions(transaction, 0);
   advisoryLocks.unlockAll();
 }
 
-/** Keeps the first `kept`, and returns the notices. */
+/** Runs all undos but the first `kept`, newest first, and returns their notices. */
 export async function undoAdditions(
   { undos }: SessionTransaction,
   kept: number,

@@ -1,4 +1,7 @@
-/** Runs a SELECT of the HTTP API within an open transaction. It takes the way of a driver, which knows its writes. */
+/**
+ * Runs a SELECT of the HTTP API within an open transaction. The SELECT runs as a prepared statement, as for a driver,
+ * because that path sees the transaction's uncommitted writes. This file adapts the rows to the API's result.
+ */
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { formatPostgresqlType } from "../../../common/values/postgresql-types.ts";

@@ -1,4 +1,7 @@
-/** The rows of a table whose CREATE waits for COMMIT. They stay in the transaction until that statement has run. */
+/**
+ * Writes the rows that a transaction has inserted into a table whose CREATE had to wait for COMMIT. That table had no
+ * topic, so the rows stayed in the transaction, and are committed separately once the CREATE has run.
+ */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { hasRecords } from "../../../engine/topics/topic-records.ts";
@@ -14,8 +17,9 @@ import { type WriteContext, withOwner } from "./write-owner.ts";
 const recordsPerBlock = 1000;
 
 /**
- * The table exists now, and `records` has the last one of each row. Other sessions have had a moment to write to it, or
- * to delete its parents, so it is written like a large load. The context's session has no transaction.
+ * `records` has the last record of each row. Other sessions have had a moment to write to the new table, or to delete
+ * the rows that it refers to. So the whole table is locked and checked, as for a large COPY. The context's session must
+ * have no transaction.
  */
 export async function commitUncommittedRows(
   source: DataSource,

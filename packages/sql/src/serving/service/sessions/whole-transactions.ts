@@ -1,4 +1,8 @@
-/** Runs the transactions of one HTTP request or embedded call, and retries them after a conflict. */
+/**
+ * Runs the transactions of one HTTP request or embedded call. Such a session ends with its request, so the text must
+ * contain whole transactions. A transaction that only writes has returned nothing before its COMMIT, so it is retried
+ * after a conflict with another server.
+ */
 
 import { SqlError } from "../../../common/parser/sql-error.ts";
 import { sessionDialectOf, waitTimeoutOf } from "../../../language/settings/settings.ts";
@@ -29,12 +33,12 @@ const implied = (command: "BEGIN" | "COMMIT"): SessionControl => ({
 });
 const [impliedBegin, impliedCommit] = [implied("BEGIN"), implied("COMMIT")];
 
-/** The text lacks such a statement, so it has no result. */
+/** Whether the statement is a BEGIN or COMMIT that was added to the text, and so has no result. */
 export const isImplied = (statement: Statement): boolean => statement === impliedBegin || statement === impliedCommit;
 
 /**
- * As in PostgreSQL, the statements outside BEGIN … COMMIT are a transaction too. Throws if the text has only one half
- * of a transaction, because its session ends with it.
+ * Adds BEGIN and COMMIT around the statements outside a transaction, which form one as in PostgreSQL. Throws if the
+ * text has only one half of a transaction, because the session ends with the text.
  */
 export function withWholeTransactions(
   {

@@ -1,7 +1,7 @@
 /**
- * A transaction can write values that only a waiting new type of their column has. Readers would take them for values
- * of the earlier type, as 0 for 0.5. So COMMIT widens such columns before it writes the rows. That loses nothing if the
- * commit then fails.
+ * A transaction can change a column's type, and then write values that only the new type has. If that ALTER TABLE waits
+ * for COMMIT, it runs after the rows are written. Readers would meanwhile take 0.5 for an integer, and read 0. So
+ * COMMIT widens such columns before it writes the rows. That loses nothing if the commit then fails.
  */
 
 import { messageOf } from "@samsa/env";

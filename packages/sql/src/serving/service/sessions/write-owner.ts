@@ -1,4 +1,9 @@
-/** Runs a transaction's work at the server that owns the writes, and takes its locks again if that server changes. */
+/**
+ * Runs a transaction's work with its *lease*, which holds its locks at the *owner* of the writes: the one server that
+ * keeps all locks, whichever servers have the tables' copies. If another server becomes the owner, the locks are lost.
+ * The transaction then opens a new lease, and at its commit locks its rows again and checks that nobody has written
+ * them.
+ */
 
 import { Deadline } from "@samsa/client/internals";
 import { durationSettingMs } from "../../../language/settings/postgresql-settings.ts";
@@ -15,7 +20,7 @@ import type { Session } from "../engine.ts";
 
 export interface WriteContext extends SqlServiceDependencies {
   readonly session: Session;
-  /** Those of the transaction whose COMMIT runs this definition. It has no records any more. */
+  /** The transaction whose COMMIT runs this definition. It still has its locks, but no records any more. */
   readonly heldLocks?: PendingWrites | undefined;
 }
 
@@ -27,7 +32,10 @@ export function lockWaitOf({ properties }: Session, signal: AbortSignal): LeaseW
   return { timeoutMs: durationSettingMs(properties, "lock_timeout") || waitTimeoutOf(properties), signal };
 }
 
-/** Calls `work` with the transaction's lease, and again as `retryWrite` does. `isOwned` is false if it writes only streams. */
+/**
+ * Calls `work` with the transaction's lease, and again after OwnerChanged or ReadOutdated. `isOwned` is false if the
+ * work writes only streams, which need no owner.
+ */
 export function withOwner<Result>(
   pending: PendingWrites,
   isOwned: boolean,
@@ -64,7 +72,7 @@ export function withOwnLease<Result>(
   });
 }
 
-/** Takes the locks of the transaction at a new owner, and rejects if another one has used the time without them. */
+/** Takes the transaction's locks at a new owner. Rejects if another transaction has written its rows meanwhile. */
 export async function resumeTransaction(
   { records, loads, sources, latest }: PendingWrites,
   lease: WriteLease,
