@@ -133,7 +133,8 @@ export class RunQueues<Point> {
       const { costMs, durationMs } = meter;
       const isPaced = typeof name === "number" || name === "clock";
       const paused = classOf(costMs) || (name === "clock" ? name : undefined);
-      // The cost can be far above the real time. In a queue without pauses, a long time is more likely a stall of the process.
+      // The cost can be far above the real time. In a queue without pauses, a long time is more likely a stall of the
+      // process.
       const workMs = isPaced ? durationMs : Math.min(costMs, durationMs);
       if (paused !== undefined) {
         const [nowMs, endMs] = [clock.monotonicMs(), this.#pauseEnds.get(paused) ?? 0];

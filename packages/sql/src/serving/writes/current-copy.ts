@@ -47,8 +47,8 @@ export const hasCurrentCopy = (source: DataSource): boolean =>
   source.stored !== undefined && !hasIrreproducibleKeyBytes(source);
 
 /**
- * Returns undefined if the rows must come from the topic. The step need not be the newest one, so a server that has lost
- * the task without knowing it still gets the current rows.
+ * Returns undefined if the rows must come from the topic. The step need not be the newest one, so a server that has
+ * lost the task without knowing it still gets the current rows.
  */
 export async function openCurrentCopy<Taken>(
   source: DataSource,

@@ -52,7 +52,7 @@ export interface PendingLoad {
     /** Reads only the records of these keys, by their ids. */
     find(ids: KeyIds): LoadedBatches;
   };
-  /** The end offsets of the table when its keys were checked or its serial numbers taken. Undefined if it has neither. */
+  /** The table's end offsets when the load's keys were checked or its serial numbers taken; otherwise undefined. */
   readonly ends: readonly number[] | undefined;
   /** The highest loaded value of each serial column, by the column's name. */
   readonly highest: ReadonlyMap<string, bigint>;

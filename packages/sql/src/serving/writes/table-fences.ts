@@ -38,7 +38,7 @@ interface TableEntry {
 const fenceTimeoutMs = 60_000;
 /** A server waits this long before it takes a table back, so that the other one gets its writes done. */
 const backoffMs = { min: 50, max: 250 };
-/** The wait doubles with each unused fence. Otherwise two servers of a slow cluster would interrupt each other for ever. */
+/** The wait doubles with each unused fence, or two servers of a slow cluster would interrupt each other for ever. */
 const doublingsMax = 4;
 const contentionMsMax = 10_000;
 /**
@@ -110,8 +110,8 @@ export class TableFences {
   }
 
   /**
-   * Whether the fence was still held at some time after this server took its other fences, and after its last statement.
-   * A holder that only reads the table would not notice its loss otherwise.
+   * Whether the fence was still held at some time after this server took its other fences, and after the last change of
+   * the catalogue that it knows. A holder that only reads the table would not notice the fence's loss otherwise.
    */
   async confirm(topic: string, fence: TopicFence, deadline: Deadline): Promise<boolean> {
     const progress = this.#acquiredCount + this.#statements.lastStatement();

@@ -55,8 +55,8 @@ export class TableTail {
   }
 
   /**
-   * Calls `take` with everything after the step, up to `ownEnds` or else the topic's end. Returns undefined if that is too
-   * much, or if the step is not one of the present topic.
+   * Calls `take` with everything after the step, up to `ownEnds` or else the topic's end. Returns undefined if that is
+   * too much, or if the step is not one of the present topic.
    */
   async read<Taken>(
     step: ViewProgress,

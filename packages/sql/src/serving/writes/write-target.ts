@@ -44,7 +44,10 @@ export type WriteRequest =
   | { readonly type: "retire"; readonly column: string; readonly highest: bigint }
   | { readonly type: "numbers"; readonly column: string; readonly count: number; readonly above: bigint };
 
-/** A write does no I/O. It yields what it needs, and its caller resumes it with the rows. It yields undefined now and then during long work. */
+/**
+ * A write does no I/O. It yields what it needs, and its caller resumes it with the rows. It yields undefined now and
+ * then during long work.
+ */
 export type WriteWork<Result> = Generator<WriteRequest | undefined, Result, readonly Row[]>;
 
 /** The record from which a changed row was read. */

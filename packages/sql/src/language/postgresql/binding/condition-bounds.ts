@@ -254,7 +254,8 @@ export function constantOperand(node: Expression, bind: Bind): CompiledExpressio
   if (value === undefined || value.isLiteral) return value;
   if (node.type === "array" && isLongPlainList(node.items) && node.items.some(isParameter)) return value;
   const parts = allNodes(node);
-  // Any other constant would be a literal, unless it fails. A column here is constant, or in a branch that is not taken.
+  // Any other constant would be a literal, unless it fails. A column here is constant, or in a branch that is not
+  // taken.
   const isComputedLate = parts.some((part) =>
     part.type === "call" ? isOfRun(part) : part.type === "column" || part.type === "subquery",
   );

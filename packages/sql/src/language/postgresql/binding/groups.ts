@@ -54,7 +54,7 @@ interface GroupKey {
   readonly column: Column;
 }
 
-/** Afterwards the binder's relation has a row for each group. For a `citext` among the keys, the sets have its lower case. */
+/** Afterwards the binder's relation has a row for each group. For a `citext` key, the sets have its lower case. */
 export function bindGroups(
   sets: GroupingSets,
   calls: readonly FunctionCall[],

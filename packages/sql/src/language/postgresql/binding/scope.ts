@@ -95,7 +95,7 @@ export interface BindContext {
   readonly outer: readonly (readonly Field[])[];
 }
 
-/** Case only decides between names that are otherwise equal, because PostgreSQL folds to lower case and ksqlDB to upper. */
+/** Case only decides between otherwise equal names, because PostgreSQL folds to lower case and ksqlDB to upper. */
 export function matchingName<Item extends { readonly name: string }>(
   items: readonly Item[],
   { name, written, token }: Omit<Identifier, "at">,

@@ -1,4 +1,4 @@
-/** Binds a table of `pg_catalog` or `information_schema` in FROM. Its rows are part of the plan, like those of VALUES. */
+/** Binds a table of `pg_catalog` or `information_schema` in FROM. Its rows are part of the plan, as with VALUES. */
 
 import type { NamedTable } from "../../../common/parser/query-tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";

@@ -8,7 +8,10 @@ import { type Column, distinctColumns, isEquality, isSubset } from "./scalar.ts"
 
 type Columns = readonly Column[];
 
-/** The columns that a join above compares with `=`, so rows with NULL in them do not count. Undefined to ignore constraints. */
+/**
+ * The columns that a join above compares with `=`, so rows with NULL in them do not count. Undefined to ignore
+ * constraints.
+ */
 type Matched = Columns | undefined;
 
 /**

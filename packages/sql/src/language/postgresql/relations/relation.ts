@@ -1,7 +1,7 @@
 /**
- * The plan of a query in PostgreSQL's dialect: a tree of a few relational operators. Each node also has *facts*, which
- * say what is known of its rows. A `Scalar` is an expression over the columns of one row. The *watermark* is the
- * progress of event time, and a row is *late* if it arrives behind the watermark.
+ * The plan of a query in standard SQL: a tree of a few relational operators. Each node also has *facts*, which say what
+ * is known of its rows. A `Scalar` is an expression over the columns of one row. The *watermark* is the progress of
+ * event time, and a row is *late* if it arrives behind the watermark.
  */
 
 import type { SortOrder } from "../../../storage/stores/sort-keys.ts";

@@ -1,6 +1,6 @@
 /**
- * The parts of a condition that have only literals and parameters are computed first, so that an optional filter can use
- * an index. This rule is for one-off SELECTs. Their plan then serves only the values that take the same branches.
+ * The parts of a condition that have only literals and parameters are computed first, so that an optional filter can
+ * use an index. This rule is for one-off SELECTs. Their plan then serves only the values that take the same branches.
  *
  *     WHERE $1 IS NULL OR team = $1                                ─▶      WHERE team = $1
  *     WHERE CASE WHEN $1 = 'all' THEN TRUE ELSE team = $2 END      ─▶      WHERE team = $2

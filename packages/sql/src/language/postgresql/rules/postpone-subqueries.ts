@@ -1,6 +1,7 @@
 /**
  * A join that adds columns to each row moves above a top-N that does not read them. So the subqueries of a select list
- * are computed only for the rows of the result. This rule is for one-off SELECTs: a view would store both inputs anyway.
+ * are computed only for the rows of the result. This rule is for one-off SELECTs: a view would store both inputs
+ * anyway.
  *
  *     TOP 50 ORDER BY i.modified              LEFT JOIN ON c.issue = i.id
  *       LEFT JOIN ON c.issue = i.id    ─▶       TOP 50 ORDER BY i.modified

@@ -1,14 +1,18 @@
-/** What `GET /samsa/live/queries` and `GET /samsa/live/statements` return. Nothing in it has a query's values. */
+/**
+ * The types of what `GET /samsa/live/queries` and `GET /samsa/live/statements` return. Other users can read these
+ * reports, so nothing in them has a query's values. A *run* is one execution of a live query's SELECT. A *temporary
+ * view* replaces the runs of a query that reads too much, and keeps its result in memory.
+ */
 import type { ProblemCode } from "@samsa/health/problems";
 
 /** The live queries of one server that differ only in their values. */
 export interface LiveStatement {
-  /** It has `?` for each value and literal, and no comments. */
+  /** The query's text, with `?` for each value and literal, and without comments. */
   readonly text: string;
-  /** `rows`: it takes the changed rows of one view, and needs no runs. `runs`: it runs again when a step touches it. */
+  /** A `rows` query takes the changed rows of one view. A `runs` query runs again when rows that it has read change. */
   readonly kind: "rows" | "runs";
   readonly subscribers: number;
-  /** The temporary views that have replaced the runs of some of them, and their memory. Each update counts as a run. */
+  /** The number and memory of the temporary views that serve these queries. Each update of a view counts as a run. */
   readonly temporaryViews: number;
   readonly temporaryViewBytes: number;
   readonly runs: number;
@@ -17,21 +21,21 @@ export interface LiveStatement {
   readonly rowsRead: number;
   /** The share of the server's time that its runs have taken in about the last minute. */
   readonly load: number;
-  /** How often one of them has exceeded a limit. */
+  /** How often one of these queries has exceeded a limit. */
   readonly refusals: number;
-  /** The statements that create the indexes with which it would read fewer rows. */
+  /** The CREATE INDEX statements after which the queries would read fewer rows. */
   readonly advice: readonly string[];
 }
 
 /** A statement with its measurements. Its `subscribers` include those that are loading or have failed. */
 export interface MeasuredStatement extends Omit<LiveStatement, "kind"> {
-  /** An `unplanned` one is invalid, or cannot be live. */
+  /** An `unplanned` statement is invalid, or cannot be live. */
   readonly kind: LiveStatement["kind"] | "unplanned";
-  /** Its names in handlers. */
+  /** The names under which the application's handlers serve the statement. */
   readonly names: readonly string[];
   /** The state of the subscriber that is worst off. `closed` means that there is no subscriber. */
   readonly state: "failed" | "loading" | "live" | "closed";
-  /** For how long it has had this state. */
+  /** For how long the statement has had this state. */
   readonly stateMs: number;
   /** The subscribers in this state. */
   readonly stateSubscribers: number;
@@ -54,7 +58,7 @@ export interface Spread {
   readonly max: number;
 }
 
-/** Its inputs follow it, with the next depth. */
+/** One node of a plan. The node's inputs follow it in the list, with the next depth. */
 export interface PlanStep {
   readonly depth: number;
   readonly text: string;
@@ -63,16 +67,16 @@ export interface PlanStep {
 
 export interface SourceState {
   readonly name: string;
-  /** Whether it is the copy of a database's table. */
+  /** Whether the source is imported from a database's table. */
   readonly isImported: boolean;
-  /** How long ago it was complete; null during its first read. */
+  /** How long ago the source was complete; null during its first read. */
   readonly behindMs: number | null;
   readonly warning: ProblemCode | null;
 }
 
 export interface MeasuredSource extends SourceState {
   readonly rowsRead: Spread | null;
-  /** Whether it has an index that the last run lacked. */
+  /** Whether the source has an index that the last run lacked. */
   readonly hasNewIndex: boolean;
 }
 
@@ -94,7 +98,7 @@ export interface Finding {
 }
 
 export interface ReportedStatement extends MeasuredStatement {
-  /** Its `host:port`; null if it has none. */
+  /** The server's `host:port`; null if it has none. */
   readonly server: string | null;
   readonly findings: readonly Finding[];
 }

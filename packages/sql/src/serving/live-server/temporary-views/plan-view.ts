@@ -25,7 +25,7 @@ import { parseSelect } from "../parse-select.ts";
 import type { PlanningContext } from "../rerun-plans.ts";
 
 export interface ViewPlan {
-  /** The SELECT, with the view's nodes as its `root`. Their rows have the fields, the taints, and the values of `order`. */
+  /** The SELECT, with the view's nodes as its `root`. A row has the fields, the taints, and the values of `order`. */
   readonly select: PlannedStandardSelect;
   /** The expressions whose errors the plan carries as values. */
   readonly carried: ReadonlySet<string>;

@@ -80,7 +80,7 @@ interface PlannedQuery {
 
 const queriesMax = 50_000;
 const retryMs = { first: 100, max: 5000, refused: 30_000, wrong: 2000, costly: 5000 };
-/** Thousands of queries start together after a restart, and share their checks of permissions and views for this time. */
+/** How long checks of permissions and views are cached, because thousands of queries start together after a restart. */
 const checkValidMs = 1000;
 const properties: ReadonlyMap<string, string> = new Map([[dialectSetting, "postgresql"]]);
 /** A run that waits for a view holds up other runs, so its query fails and is tried again instead. */

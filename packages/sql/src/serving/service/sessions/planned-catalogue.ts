@@ -75,7 +75,7 @@ export function refilledTableError({ name }: UncommittedTable): Error {
   );
 }
 
-/** COMMIT deletes rows before it creates and fills a table, so a failure in between would lose the rows that move there. */
+/** COMMIT deletes rows before it creates and fills a table, so a failure in between would lose the moved rows. */
 export function requireNoMoveToUncommitted(emptied: readonly DataSource[], session: Session): void {
   const { transaction } = stateOfSession(session);
   const origin = emptied.find((source) => !isUncommitted(source) && transaction?.readTopics.has(source.topic));
