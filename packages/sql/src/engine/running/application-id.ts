@@ -1,10 +1,13 @@
-/** The application id of a query, which is the name of its group and the prefix of its internal topics. */
+/**
+ * Names the `streams` application of a query, and lets its group start without delay. The application id is the name of
+ * the query's group and the prefix of its internal topics.
+ */
 import type { Kafka } from "@samsa/client";
 import type { Logger } from "@samsa/env";
 
 /**
- * Query ids may have any character, topic names may not, so others are escaped. `-` is escaped too: it separates the id
- * from the rest of a topic name, so the topics of two queries cannot be confused.
+ * A query id may have any character, but a topic name may not, so other characters are escaped. `-` is escaped too: it
+ * separates the id from the rest of a topic name, so the topics of two queries cannot be confused.
  */
 export function applicationIdOf(prefix: string, queryId: string): string {
   const written = queryId.replaceAll(/[^a-zA-Z0-9_]/gu, (character) => `.${character.codePointAt(0)?.toString(16)}.`);

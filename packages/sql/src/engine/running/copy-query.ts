@@ -1,4 +1,7 @@
-/** Wraps the copy of a stored table as a persistent query, so that it has the status and the problems of one. */
+/**
+ * Wraps the copy of a stored table as a persistent query, so that it runs, and has a status and problems, like any
+ * other query. Its plan only scans the table, and it is a *keeper*: a query that stores rows but writes no topic.
+ */
 
 import { Twins } from "../../language/postgresql/relations/twins.ts";
 import { postgresqlVersion } from "../../language/settings/statement-version.ts";
@@ -7,7 +10,7 @@ import { printSourceDefinition } from "../../language/statements/print-source.ts
 import { createPersistentQuery } from "../catalogue/new-query.ts";
 import type { PersistentQuery, PlannedView } from "../catalogue/persistent-query.ts";
 
-/** It is not in the catalogue, so no statement can pause or terminate it, and it keeps nobody from dropping the table. */
+/** The query is not in the catalogue, so no statement can pause or terminate it, and it does not prevent DROP TABLE. */
 export function queryOfCopy(source: StoredTable): PersistentQuery {
   const plan: PlannedView = {
     relation: { type: "scan", source, columns: [], keys: [[]], constraints: [], isAppendOnly: false, times: new Map() },

@@ -7,7 +7,7 @@ import { createProblem, type Problem } from "@samsa/health/problems";
 
 /** The longest delay of a restart after such a failure, so that it soon finds new room. */
 const restartMsMax = 15_000;
-/** It covers that delay, and the next write of the state. */
+/** How long a failure is reported. This time covers the delay of the restart, and the next write of the state. */
 export const diskFailureMs = 45_000;
 /** A disk with less is full. */
 const usableBytesMin = 1024 * 1024;

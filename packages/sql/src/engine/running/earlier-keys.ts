@@ -1,4 +1,8 @@
-/** Samples the keys of a joined table from its topic, because a restarted query has its rows and does not read them. */
+/**
+ * Helps to detect a join of two topics whose producers put equal keys into different partitions. That check compares
+ * samples of the keys that the query reads. But a restarted query has its table's rows in its store, and does not read
+ * them again. So this file samples the last records of the table's topic instead.
+ */
 import type { Kafka } from "@samsa/client";
 import type { PartitionSample } from "../records/partition-samples.ts";
 import { readTopicRecords } from "../topics/topic-records.ts";

@@ -1,10 +1,11 @@
 /**
- * Lets the copies of an import's new tables start together, when its statements have stopped coming. Each start costs
- * the table set a commit and a new assignment of all its partitions, and an index is cheapest in a copy's first load.
+ * Lets the copies of an import's new tables start together, once the import's statements have stopped coming. The
+ * copies share one task, in which each start costs a commit and a new assignment of all partitions. Waiting also lets
+ * an index be built in a copy's first load, where it is cheapest.
  */
 import type { Clock, Timer } from "@samsa/env";
 
-/** Each statement is a record in the log, so an import's next one follows after a few round trips. */
+/** The pause that ends an import. Its statements are records in a log, so each follows after a few round trips. */
 const quietMs = 250;
 
 export class ImportPause {

@@ -44,7 +44,7 @@ export class PermissionWatcher {
       const authorize = ofAuthors.length === 0 ? () => undefined : await readRules(kafka);
       for (const running of ofAuthors) running.checkAccess(authorize);
     } catch (error) {
-      // Not critical: without the cluster, the queries cannot continue either.
+      // This failure is not critical, because the queries cannot continue without the cluster either.
       logger.warn("Could not read the permissions of the queries' authors", { error });
     }
     this.#checkLater();

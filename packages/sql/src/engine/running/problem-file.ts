@@ -1,4 +1,7 @@
-/** Keeps a query's problems beside its state, so that they outlast a restart of the server. */
+/**
+ * Keeps a query's problems in a JSON file beside its state, so that they outlast a restart of the server. `#owner` says
+ * whose problems they are: the cluster, and the text of the query.
+ */
 import { type FileSystem, type Logger, messageOf } from "@samsa/env";
 import { createProblem, isProblemCode, type Problem } from "@samsa/health/problems";
 
@@ -22,7 +25,10 @@ export class ProblemFile {
     return this.#writing;
   }
 
-  /** A query of another cluster can have had the same id and directory. Another `statement` is the remedy of `row-errors`. */
+  /**
+   * Ignores the problems of another cluster's query, which can have had the same id and directory. Also ignores the
+   * errors in rows if the statement has changed, because that is their remedy.
+   */
   async read(clusterId: string | null, statement: string): Promise<Problem[]> {
     this.#owner = { clusterId, statement };
     try {

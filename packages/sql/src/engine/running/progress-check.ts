@@ -1,4 +1,7 @@
-/** Detects a query that stands still. A lag alone does not show that, because it stays level under a steady load. */
+/**
+ * Detects a query that stands still. A lag alone does not show that, because it stays level under a steady load. So the
+ * query is sampled regularly, and a reason to wait is reported once it has lasted with the same position.
+ */
 import { stalledMsMin } from "@samsa/health/problems";
 import type { Application } from "@samsa/streams";
 
@@ -9,10 +12,10 @@ type SampledApplication = Pick<Application, "state" | "taskPositions"> & Partial
 
 export class ProgressCheck {
   #problem: string | undefined;
-  /** What waits now, each with its position and since when it has that. */
+  /** The current reasons to wait, each with a position and the time since which that position has not moved. */
   #waiting = new Map<string, { readonly position: number; readonly sinceMs: number }>();
 
-  /** `application`: undefined while the query has failed. `awaitsEpoch`: its records may not be read yet. */
+  /** `application` is undefined while the query has failed. With `awaitsEpoch`, a lag is no reason for a report. */
   sample(application: SampledApplication | undefined, nowMs: number, awaitsEpoch = false): void {
     const earlier = this.#waiting;
     this.#waiting = new Map();

@@ -94,7 +94,7 @@ export class QueryCleanup {
     await configs.alter([{ type: "group", name: applicationId, remove: initialRebalanceDelayConfigs }]);
   }
 
-  /** Returns the application id of an internal topic; the name itself for any other topic. */
+  /** Returns the id of the application that an internal topic belongs to. Any other topic gives its own name. */
   #ownerOf(topic: string): string {
     const { prefix, isInUse } = this.#options;
     return topic.startsWith(prefix) && !isInUse(topic) ? topic.slice(0, topic.indexOf("-", prefix.length)) : topic;

@@ -1,4 +1,11 @@
-/** Tells how current a query's result is: up to which time it has all that the original sources had committed. */
+/**
+ * Tells how current a query's result is. Its *complete time* (`completeMs`) is the time up to which the result has
+ * everything that the original sources had committed, also through the queries and connectors before it.
+ *
+ * A consistent view knows that time from its steps. Any other query needs a *probe*, which notes the end offsets of the
+ * sources and then waits until the query's group has committed them. A *boundary* is a connector's report of its
+ * topics' end offsets between two transactions of its database.
+ */
 import {
   type Completeness,
   CompletenessProbe,
@@ -32,7 +39,7 @@ export class QueryCompleteness {
       );
       const [{ completeMs }, ...others] = await Promise.all([this.#fetch(this.inputs), ...ofWriters]);
       const { tableSet, view } = running;
-      // The group of a table set has no offsets of its members.
+      // The group of stored tables that share a task commits no offsets for them, so the probe waits for a step.
       const isRead = (): true | undefined => (view?.completeMs ?? 0) >= completeMs || undefined;
       if (tableSet && !(await epochs.until(isRead, new Deadline(epochs.kafka.cluster.world.clock, staleMsMin, signal))))
         throw new Error(`${running.query.id} has not caught up.`);
@@ -55,7 +62,7 @@ export class QueryCompleteness {
     return view.completeMs || undefined;
   }
 
-  /** It waits for nothing, and is 0 if no time is known. */
+  /** The last known complete time, without waiting. It is 0 if no time is known. */
   get lastCompleteMs(): number {
     return this.#needsProbes ? this.#probe.peek().completeMs : (this.#running.view?.completeMs ?? 0);
   }
@@ -65,7 +72,10 @@ export class QueryCompleteness {
     if (this.#needsProbes) this.#probe.peek();
   }
 
-  /** Whether that time stands still, or is older than different clocks can explain. A first read has no rows to be stale. */
+  /**
+   * Whether the complete time stands still, or is older than different clocks can explain. A view without a step has no
+   * rows that could be stale.
+   */
   get isStale(): boolean {
     const { view } = this.#running;
     const { clock } = this.#epochs.kafka.cluster.world;
@@ -84,7 +94,9 @@ export class QueryCompleteness {
     return isMeasured && ageMs > limitMs + clockSkewMsMax;
   }
 
-  /** Only its group tells how far a query in stages is, also one on the way. */
+  /**
+   * Whether this query, or a query that writes one of its sources, has no steps. Only its group tells how far it is.
+   */
   get #needsProbes(): boolean {
     const { view } = this.#running;
     if (view === undefined) return true;
@@ -94,7 +106,7 @@ export class QueryCompleteness {
     return false;
   }
 
-  /** The topics that it reads, also through other queries. */
+  /** The topics that the query reads, directly or through other queries. */
   get upstreamTopics(): string[] {
     const topics = new Set(this.inputs);
     for (const topic of topics)

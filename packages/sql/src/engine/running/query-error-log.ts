@@ -1,6 +1,8 @@
 /**
- * Errors in single rows of a query, which are skipped or changed while the query continues. The last ones are kept for
- * EXPLAIN. Logging is rate-limited, since a topic may have a million invalid rows.
+ * Collects the errors in single rows of a query, which are skipped or changed while the query continues. An error is
+ * logged, with a rate limit, since a topic may have a million invalid rows. The last errors are kept for EXPLAIN. Each
+ * kind of error also becomes a *problem* of the query's health, which stays until a user acknowledges it, or until a
+ * view withdraws all its rows by reporting a negative count.
  */
 import type { Clock, Logger } from "@samsa/env";
 import { canAcknowledge, createProblem, type Problem, type ProblemFilter, problemKey } from "@samsa/health/problems";
@@ -45,7 +47,10 @@ export class QueryErrorLog {
   #last: readonly RecordedQueryError[] = [];
   /** By `problemKey`, each with its first reason. The subject is the attempted operation. */
   readonly #problems = new Map<string, Problem>();
-  /** The rows that have each problem. Those of an earlier run are unknown, so only an acknowledgement ends it. */
+  /**
+   * The number of rows with each problem. It is infinite for a problem from before a restart, whose rows are unknown,
+   * so that only an acknowledgement ends it.
+   */
   readonly #rows = new Map<string, number>();
   readonly #inherited: string[] = [];
   #count = 0;
@@ -87,7 +92,7 @@ export class QueryErrorLog {
     return ended;
   }
 
-  /** Adds the problems of an earlier run, and passes all problems to `store` whenever they change. */
+  /** Adds the problems from before a restart, and passes all problems to `store` whenever they change. */
   restore(earlier: readonly Problem[], store: (problems: readonly Problem[]) => void): void {
     const hasNew = this.#problems.size > 0;
     for (const problem of earlier) this.#problems.set(problemKey(problem), problem);
@@ -102,7 +107,7 @@ export class QueryErrorLog {
     for (const warning of this.#inherited) listener(warning);
   }
 
-  /** Adds a problem of a query whose result this one reads. That query has logged it. */
+  /** Adds a problem of another query whose result this query reads. The other query has logged it already. */
   inherit({ doing, reason }: ProcessingError): void {
     this.#count++;
     this.#keep({ doing, reason });

@@ -1,4 +1,8 @@
-/** The graph of a persistent query: from its source topics to its result topic. */
+/**
+ * Builds the `streams` topology of a persistent query, from its source topics to its result topic. A relational plan
+ * becomes a view in stages. A plan in ksqlDB's language is built node by node. A *keeper* is a query that only stores
+ * the rows of a table for lookups, and writes no topic.
+ */
 
 import { Builder } from "@samsa/streams";
 import { isTypesHeaderEnabled, lateRowsTopicOf, watermarksSetting } from "../../language/settings/settings.ts";
@@ -20,7 +24,7 @@ import type { MigrationGuard } from "../views/source-decoder.ts";
 import type { ViewHost } from "../views/stages/stage-operator.ts";
 import { buildViewTopology } from "../views/stages/view-graph.ts";
 
-/** Of each query. */
+/** The size of each query's record cache. */
 const cacheBytes = 4 * 1024 * 1024;
 
 export function buildQueryTopology(
@@ -106,7 +110,10 @@ function keptRows(
   };
 }
 
-/** A result without a key may still need keys inside the graph, of any type. Keys with a schema get it at the end. */
+/**
+ * The format of keys inside the topology. A result without a key may still need keys there, of any type. Keys with a
+ * schema are JSON until the result is written.
+ */
 function innerKeyFormat(target: DataSource, inheritsKeyFormat: boolean): TopologyContext["keyFormat"] {
   const { keyFormat } = target;
   const hasNone = inheritsKeyFormat ? columnsWithRole(target, "key").length === 0 : keyFormat.name === "NONE";

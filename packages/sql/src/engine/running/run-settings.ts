@@ -1,4 +1,4 @@
-/** Converts the properties of a session to options of a streams application. */
+/** Converts the settings that a query has from its session to the options of its `streams` application. */
 import type { InternalRunOptions } from "@samsa/streams/internals";
 import { settingValueOf } from "../../language/settings/settings.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
@@ -8,8 +8,8 @@ import { viewTransactionTimeoutMs } from "../views/commit-work.ts";
 const viewBacklogCommitIntervalMs = 1000;
 
 /**
- * A server checks the permissions, offsets and replacements of its queries itself. Their steps call no services, and
- * their commits follow `commit.interval.ms` or the epochs.
+ * A server checks the permissions, offsets and replacements of its queries itself. Their processors call no outside
+ * services, and their commits follow `commit.interval.ms` or the epochs.
  */
 const queryOptions = { checksStart: false, holdsResults: false, commitsAfterPause: false } as const;
 
@@ -30,7 +30,7 @@ export function toStreamsRunOptions(
   };
 }
 
-/** A repeated retraction would corrupt the state of a view. */
+/** A view always runs exactly once, because a change that is applied twice would corrupt its state. */
 export function viewRunOptions(commitIntervalMs: number = viewBacklogCommitIntervalMs): Partial<InternalRunOptions> {
   return {
     ...queryOptions,

@@ -1,6 +1,11 @@
 /**
- * A running persistent query: a streams application that is restarted after a failure. The copy of a stored table joins
- * the application of its table set instead, and so does a view that shares its task.
+ * Runs one persistent query on this server: checks what it needs, starts it as a `streams` application, restarts it
+ * after a failure, and collects its problems. The copy of a stored table has no application of its own. It joins that
+ * of its *table set*, the stored tables that share one task, and so does a view over stored tables.
+ *
+ * When a view is replaced, its old version *retires*: it stops writing, but still answers reads. It is *sealed* once it
+ * can no longer write, so that the new version may take over the topic. A *keeper* is a query that only stores the rows
+ * of a table, and writes no topic. A *doubt* is a reason why a view that continues may be wrong.
  */
 
 import type { CompressionName, Kafka, KafkaOptions } from "@samsa/client";
@@ -74,7 +79,7 @@ export interface QueryEnvironment {
   readonly stateDirectory: string;
   /** Replaces the directory in simulations, where LMDB cannot run. */
   readonly openStorage?: ((applicationId: string) => StateStorage) | undefined;
-  /** `host:port` at which other servers request rows from this one. */
+  /** `host:port` at which other servers request rows from this server. */
   readonly endpoint: string | undefined;
   /** The same for consistent views. A server has one by default, because their indexes are only in the store. */
   readonly viewEndpoint?: string | undefined;
@@ -90,7 +95,7 @@ export const restartMs: { readonly min: number; readonly max: number } = { min: 
  */
 export const startTimeoutMs = 10_000;
 
-/** `count` includes this one. A passing failure of the cluster is none of the query. */
+/** `count` includes this failure. A passing failure of the cluster does not count as the query's own. */
 export const isRepeatedFailure = (error: unknown, count: number): boolean =>
   count > 1 && !(KafkaError.is(error) && (error.retriable || error.code === "TIMED_OUT"));
 
@@ -99,7 +104,9 @@ const settingsDelayMs = 250;
 
 /** A retiring view that is not sealed after this time leaves its group, which also lets the next version write. */
 const sealWaitMs = 5000;
-/** It first works on for the SELECTs that only it can answer. Later ones wait for the switch. */
+/**
+ * How long a retiring view keeps working, for the SELECTs that only it can answer. Later SELECTs wait for the switch.
+ */
 const retirementGraceMs = 500;
 
 export class RunningQuery implements TrackedQuery {
@@ -112,7 +119,7 @@ export class RunningQuery implements TrackedQuery {
   readonly tableSet: TableSet | undefined;
   readonly problems: QueryErrorLog;
   readonly completeness: QueryCompleteness;
-  /** The members of a table set share one. */
+  /** The members of a table set share this object. */
   readonly diskFailure: DiskFailure;
   /** True if the query is not new, so that its group should have offsets. */
   expectsOffsets = false;
@@ -262,7 +269,7 @@ export class RunningQuery implements TrackedQuery {
     });
   }
 
-  /** Those on this server, the worst first. */
+  /** The query's problems on this server, the worst first. */
   listProblems(): Problem[] {
     return mergeProblems([
       ...problemIfAny("query-failed", "", [this.failure?.reason]),
@@ -333,8 +340,8 @@ export class RunningQuery implements TrackedQuery {
   }
 
   /**
-   * Leaves the query's group, and joins it again when `wait` has ended. It gets a new process id, because the ids break
-   * ties for a free task. With the same ones, two servers could pass a view back and forth for ever.
+   * Leaves the query's group, and joins it again when `wait` has ended. The application gets a new process id, because
+   * these ids break ties for a free task. With fixed ids, two servers could pass a view back and forth for ever.
    */
   async leaveUntil(wait: () => Promise<void>): Promise<void> {
     const application = this.#application;
@@ -393,7 +400,7 @@ export class RunningQuery implements TrackedQuery {
     return author && authorize(author, topicsAccessedByQuery(this.#query, this.target));
   }
 
-  /** What is written has the newest schema of its topic. */
+  /** Fetches the newest schemas of the result's topic, with which the query writes. */
   async #readySchema(): Promise<void> {
     if (this.#query.isKeeper !== true) await fetchWriterSchemas(this.target);
   }
@@ -525,7 +532,7 @@ export class RunningQuery implements TrackedQuery {
     logger.debug(`${this.#query.id} is ${this.state}`);
   }
 
-  /** Undefined for other topics than that of its view. */
+  /** The compression of the view's own topic. Undefined for any other topic. */
   compressionOf(topic: string): CompressionName | undefined {
     return topic === this.target.topic ? this.target.view?.compression : undefined;
   }
@@ -545,7 +552,7 @@ export class RunningQuery implements TrackedQuery {
     };
   }
 
-  /** Each server looks for the topic, so that all report if it is missing. */
+  /** Each server looks for the topic, so that all servers report if it is missing. */
   async #join(tableSet: TableSet): Promise<void> {
     const { admin } = this.#environment;
     const options = { timeoutMs: startTimeoutMs, signal: this.closing };

@@ -1,12 +1,13 @@
 /**
- * Runs the copies of the catalogue's stored tables, and decides which one of each table is read. All servers decide that
- * from the steps in the progress topic, so it needs no statement.
+ * Runs the copies of the catalogue's stored tables, and decides which copy of each table is read. All servers decide
+ * that from the steps in the progress topic, so the switch needs no statement:
  *
- *     new table         reads wait           ─▶ its copy has a step
- *     converted table   its topic is read    ─▶ its copy has caught up with the topic
- *     changed table     a former copy is read ─▶ its copy has caught up with that one, which is then removed
+ *     new table         reads wait              until its copy has a step
+ *     converted table   its topic is read       until its copy has caught up with the topic
+ *     changed table     a former copy is read   until the new copy has caught up; the former copy is then removed
  *
- * A copy also runs while a view shares its task, even if its table has another one or none.
+ * Copies run in *table sets*, each of which is one task. A *converted* table was in use before it had a copy in its
+ * set. A copy also runs as long as a view in its task reads it, even if its table has a newer copy or is gone.
  */
 
 import { coversEnds, Deadline } from "@samsa/client/internals";
@@ -43,7 +44,7 @@ export class StoredTables {
   /** By their ids. */
   readonly #copies = new Map<string, RunningQuery>();
   readonly #draining = new Set<RunningQuery>();
-  /** The tables whose topics are read. */
+  /** The converted tables that are still read from their topics. */
   readonly #converting = new Set<string>();
   /** The ids of the copies that have taken over the reads of their tables. */
   readonly #wasRead = new Set<string>();
@@ -61,18 +62,18 @@ export class StoredTables {
     this.#importPause = new ImportPause(options.environment.world.clock);
   }
 
-  /** By their ids. A table has two while it is built again. */
+  /** The copies by their ids. A table has two copies while it is built again. */
   get copies(): ReadonlyMap<string, RunningQuery> {
     return this.#copies;
   }
 
-  /** Returns the copy that is read, or else the one that is built. */
+  /** Returns the copy that is read, or else the copy that is being built. */
   copyOf(source: DataSource): RunningQuery | undefined {
     const { stored } = source;
     return stored && this.#copies.get(this.#options.environment.epochs.viewOf(source)?.running.query.id ?? stored.id);
   }
 
-  /** Resolves when reads use the newest copy of the table. Returns the reason if they do not yet, and have waited enough. */
+  /** Resolves when reads use the table's newest copy. After the deadline or a failure, returns why they do not yet. */
   async awaitCopy(name: string, deadline: Deadline): Promise<string | undefined> {
     const { epochs } = this.#options.environment;
     const isRead = (): boolean => {
@@ -154,13 +155,16 @@ export class StoredTables {
     epochs.notify();
   }
 
-  /** Returns the version whose copy is read; undefined if none has a step. It never returns to an older one. */
+  /**
+   * Returns the table's version whose copy is read, or undefined if no copy has a step. It never goes back to an older
+   * version.
+   */
   #publishedVersionOf(table: StoredTable, { progress }: TableSet): StoredTable | undefined {
     let found: { readonly version: StoredTable; readonly last: LoggedStep } | undefined;
     for (const version of [table, ...table.stored.formers].reverse()) {
       const { id } = version.stored;
       const last = progress.lastStepOf(id);
-      // Only a copy that is read has unlisted steps, and its last record can then be behind that of a former one.
+      // Only a copy that is read takes steps without a record. Its last record can then be behind a former copy's.
       const wasRead = this.#wasRead.has(id) || last?.progress.hasUnlistedSteps;
       if (last !== undefined && (found === undefined || wasRead || !isBehind(last, found.last)))
         found = { version, last };
@@ -222,7 +226,7 @@ export class StoredTables {
     do await sleep(world.clock, drainMs.poll, { signal });
     while (!deadline.hasEnded && view?.reads.size);
     this.#draining.delete(running);
-    // A step that was on its way can have made it the one that is read.
+    // A step that was on its way can have made this copy the one that is read.
     if (!signal.aborted && epochs.viewOf(target) !== view && !this.#shared.has(running.query.id)) this.#end(running);
   }
 
@@ -250,7 +254,7 @@ function isBehind({ progress: own }: LoggedStep, { progress: other }: LoggedStep
   return own.topicId === other.topicId && !coversEnds(own.ends, other.ends);
 }
 
-/** The first step ends where the topic did when it began. The second one has what was written meanwhile. */
+/** The first step ends where the topic ended when the load began. The second step has what was written meanwhile. */
 function hasCaughtUp(view: TrackedView): boolean {
   const last = view.steps.at(-1);
   return last !== undefined && (last.step > 1 || view.isNewest(last));

@@ -1,4 +1,9 @@
-/** Runs and restarts the streams application of a table set. Its one task has the copies and their views. */
+/**
+ * Runs and restarts the `streams` application of a *table set*: the stored tables that share one task. The *members* of
+ * that task are the tables' copies and the views over them. Members join and leave while the application runs, and a
+ * member that fails leaves without stopping the others. Every server runs the application, and the group gives the task
+ * to one of them.
+ */
 
 import { Deadline } from "@samsa/client/internals";
 import { backoffMs, messageOf, sleep } from "@samsa/env";
@@ -39,7 +44,10 @@ export interface TableSetOptions extends TableSetProgressListener, Pick<SharedTa
   readonly versions: ViewVersionLog;
 }
 
-/** A view that cannot run must still be sealed, so that its next version can write. */
+/**
+ * The processor of a view that is being replaced and cannot run. The view must still be *sealed*, which ends its writes
+ * for good, so that its next version can write.
+ */
 const noWork: WholeTaskProcessor = {
   hasWork: false,
   process: () => false,
@@ -48,7 +56,7 @@ const noWork: WholeTaskProcessor = {
   close: () => {},
 };
 
-/** No record tells that a view has left which has never committed. */
+/** The longest wait for a member to leave. If a view has never committed, no record tells that it has left. */
 const leavingMsMax = 3000;
 
 export class TableSet {
@@ -57,7 +65,7 @@ export class TableSet {
   readonly started: Promise<void>;
   application: Application | undefined;
   failure: QueryFailure | undefined;
-  /** The last failure if it was a repeated one. It stays after a restart. */
+  /** The last failure if it was not the first in a row. It stays after a restart. */
   repeatedFailure: QueryFailure | undefined;
   readonly diskFailure: DiskFailure;
   readonly applicationId: string;
@@ -92,7 +100,7 @@ export class TableSet {
     this.#joined.get(running)?.failed(error);
   }
 
-  /** The copy or view has left when `failed` is called. */
+  /** Adds a copy or a view as a member. If the member fails, it leaves, and then `failed` is called. */
   join(running: RunningQuery, failed: (error: unknown) => void): void {
     const { topic, stored } = running.target;
     const [{ id }, view] = [running.query, running.view as TrackedView];
@@ -220,7 +228,7 @@ export class TableSet {
     return this.#task?.isAlone === true;
   }
 
-  /** The steps of the former owner tell which copies are obsolete. */
+  /** Opens the task on this server. The steps of the task's former owner tell which copies are obsolete. */
   async #openTask(context: WholeTaskContext): Promise<SharedTask> {
     const { tail, lease } = this.progress;
     const { isObsolete, copyIds } = this.#options;
@@ -237,7 +245,10 @@ export class TableSet {
     return this.#task;
   }
 
-  /** A topic that refuses a record fails the whole transaction. Only the message tells which one it was. */
+  /**
+   * Returns the views whose topics an error names. A topic that refuses a record fails the whole transaction, and only
+   * the message tells which topic it was.
+   */
   #viewsNamedBy(message: string): RunningQuery[] {
     const names = new Set(Array.from(message.matchAll(/(?:topic|for|of|to) "?([\w.-]*\w)/g), ([, name = ""]) => name));
     const isNamed = (topic = ""): boolean => names.has(topic) || names.has(`${topic}-0`);

@@ -1,4 +1,6 @@
-/** What a query of streams does with a record that does not fit its columns. */
+/**
+ * Decides whether a query that writes a stream stops at a record that does not fit its columns, or skips the record.
+ */
 import { messageOf } from "@samsa/env";
 import { badRecordsSetting, skipsBadRecords } from "../../language/settings/settings.ts";
 import { versionOf } from "../../language/settings/statement-version.ts";

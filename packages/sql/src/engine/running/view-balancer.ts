@@ -1,6 +1,7 @@
 /**
- * Spreads the consistent views over the servers. Each view is its own group, whose one task stays with the member that
- * came first. So a server with more than its share leaves some groups until another member has their task.
+ * Spreads the consistent views over the servers. Each view has its own `streams` group, of which all servers are
+ * members. The view's one task stays with the member that came first, so the first server would own all views. A server
+ * with more than its share therefore leaves some groups until another member has taken their tasks.
  */
 import type { Kafka } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
@@ -60,14 +61,15 @@ async function findSurplus(options: ViewBalancerOptions): Promise<RunningQuery[]
 }
 
 /**
- * A group gives a free task to the member with the fewest, and also counts the empty tasks of a view's sources. A server
- * with many of these would never get a view. So one with too few views joins such a group again.
+ * A group gives a free task to the member with the fewest tasks, and also counts the tasks of a view's sources, which
+ * do nothing. A server with many such tasks would never get a view. So a server with too few views gives them up by
+ * joining the group again.
  */
 async function dropEmptyTasks(options: ViewBalancerOptions): Promise<void> {
   const views = movableViewsOf(options);
   const others = views.filter(({ view }) => view?.task === undefined);
   const hasTooFew = (servers: number): boolean => views.length - others.length < Math.floor(views.length / servers);
-  // With two servers, a free task can only go to the other one.
+  // With two servers, a free task can only go to the other server.
   if (!hasTooFew(3)) return;
   for (const running of others) {
     const ownCount = (): number => (running.tasks.length === 0 && running.application?.tasks.length) || 0;

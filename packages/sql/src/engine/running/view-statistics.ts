@@ -1,4 +1,8 @@
-/** What DESCRIBE shows of a materialized view: how far it has read, and the sizes of its state. */
+/**
+ * What DESCRIBE shows of a materialized view or a stored table: how far it has read, and the sizes of its state. A view
+ * with its own application is measured by its group's offsets. Stored tables and the views over them share one task (a
+ * *table set*), and are measured by their steps and by `longWork`, their report of a load in progress.
+ */
 
 import type { Kafka } from "@samsa/client";
 import { completenessWaitMs, eventTimeOfOffset } from "@samsa/client/internals";
@@ -86,7 +90,7 @@ function readLine(name: string, all: number, left: number): string {
 const timeLines = (subject: string, seconds: number | undefined): string[] =>
   seconds === undefined ? [] : [`time left for ${subject}: about ${readableDuration(1000 * seconds)}`];
 
-/** A view has nothing to read before its tables have their rows and its indexes. */
+/** For a view over stored tables. It has nothing to read before its tables have their rows and its indexes. */
 async function sharedProgressLines({ view, longWork }: TrackedQuery, kafka: Kafka): Promise<string[]> {
   const { copies = [], steps = [] } = view ?? {};
   const last = steps.at(-1);

@@ -1,4 +1,8 @@
-/** Makes a view's work before a commit yield to the event loop, and aborts it at a stop or a timeout. */
+/**
+ * Paces the work that a view does before a commit. That work is a generator, and its caller calls `afterYield` after
+ * each yield. The work pauses when its time slice is over, so that the event loop can run, or when the producer has no
+ * room. It is aborted if the view stops, or if its transaction would time out.
+ */
 import { type Clock, foregroundSliceMs, TimeSlice } from "@samsa/env";
 import type { ProcessingLog } from "../records/graph-context.ts";
 
@@ -19,7 +23,7 @@ const closingMsMax = 250;
 const tooLong = `The results of one commit take more than ${viewTransactionTimeoutMs / 1000} s, which is the timeout of its transaction. Check the conditions of the view's joins. With TASKS = 1 a join can take any time.`;
 
 export class CommitWork {
-  /** Without the waits for the brokers, as of the last pause. */
+  /** The time of the work up to its last pause, without the waits for the brokers. */
   elapsedMs = 0;
   readonly #options: CommitWorkOptions;
   readonly #slice: TimeSlice;

@@ -1,4 +1,11 @@
-/** Decodes each record of a source once, and passes it to all scans of that source. */
+/**
+ * Decodes each record of a view's source once, and passes it to all *scans* of that source. A scan is the node through
+ * which the source enters the view's dataflow, and it takes only the columns that it needs. A stream's scan gets a row
+ * to insert (weight 1). A table's scan gets a `TableRecord`, from which a later operator makes changes.
+ *
+ * A `MigrationGuard` can stop the view before a record that no longer has the planned columns. It gets the record's
+ * *fits*, which say for each column whether a database's change event has it with the expected type.
+ */
 
 import { messageOf } from "@samsa/env";
 import type { ExtractedRecord } from "@samsa/streams/internals";
@@ -32,7 +39,9 @@ export type SourceDecoder = (record: DecoderRecord, origin: DecoderOrigin) => vo
 export interface DecoderOrigin {
   readonly partition: number;
   readonly offset: number;
-  /** From `createTimeExtractor`. Its row lacks the position, and is null if the record is skipped. */
+  /**
+   * Set if `createTimeExtractor` has decoded the record. The row lacks the position, and is null for a skipped record.
+   */
   readonly decoded?: DecodedRecord | undefined;
 }
 
@@ -40,9 +49,9 @@ interface DecodedRecord {
   readonly source: DataSource;
   readonly row: SqlValue[] | null;
   readonly fits: readonly ColumnFit[] | undefined;
-  /** Why it cannot be read. That counts only at its turn. */
+  /** Why the record cannot be read. The error is only logged when the record is processed. */
   readonly error: ProcessingError | undefined;
-  /** The record's own, which the time of its row replaces. */
+  /** The record's own timestamp, which the time of its row replaces. */
   readonly timestamp: number;
 }
 
@@ -86,7 +95,10 @@ function decoderOf(
   );
 }
 
-/** The time of a stream's record is needed before its turn, so its row is decoded then, and is kept for the decoder. */
+/**
+ * The event time of a stream's record is needed before the record is processed. So its row is decoded then, and is kept
+ * in `decoded`.
+ */
 export function createTimeExtractor(
   source: DataSource,
   scans: readonly ScanNode[],
@@ -179,13 +191,16 @@ export function createSourceDecoder(
 }
 
 interface Widening {
-  /** It has the new types of the columns that the view does not read, so that these cost no row. */
+  /** Decodes with the new types of the columns that the view does not read, so that their values cost no row. */
   readonly decoder: SourceChangeDecoder | undefined;
-  /** Stops the view if only the wider type has a value that it reads. `row` is undefined for a skipped record. */
+  /** Stops the view if a value that it reads fits only the wider type. `row` is undefined for a skipped record. */
   check(record: SourceRecord, origin: DecoderOrigin, row: Row | undefined): void;
 }
 
-/** The function returns undefined while the table has the types of the plan. `observed` notes the scales of `source`. */
+/**
+ * Follows ALTER, which can widen a column after the view was planned. The function returns undefined while the table
+ * has the planned types. `observed` is `source` with decoders that note the decimal places of its numerics.
+ */
 function followWidening(
   source: DataSource,
   observed: DataSource,

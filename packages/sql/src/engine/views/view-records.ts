@@ -1,4 +1,8 @@
-/** The records of a view's topic, in JSON. The value has all fields, also those of the key. */
+/**
+ * Encodes the changes of a view as the records of its topic, in JSON. The value has all fields, including those of the
+ * key. A retracted row (a negative weight) becomes a deletion. A view whose unique key is not among its columns gets a
+ * *generated key*, which is a text from the key's values, such as "0:17" for a partition and an offset.
+ */
 
 import { nullKeyHeaderName, printTypesHeader, toBufferView, typesHeaderName } from "@samsa/values";
 import type { StructField } from "../../common/values/sql-type.ts";
@@ -30,7 +34,7 @@ export interface ViewRecordFormat {
   readonly keyOf: (row: Row) => Buffer;
   readonly valueOf: (row: Row) => Buffer;
   readonly headersOf: (row: Row) => readonly RecordHeader[];
-  /** `nullDocuments` is the value of that header. */
+  /** `nullDocuments` is the value of the header that lists the JSON columns whose null is a document and not NULL. */
   readonly headersFor: (hasNullKey: boolean, nullDocuments: string | undefined) => readonly RecordHeader[];
 }
 
@@ -73,7 +77,7 @@ export function viewRecordFormat(
   };
   return {
     keyValuesOf,
-    // A compacted topic needs a key, so that of the NULL group is the text `null`.
+    // A compacted topic needs a key, so the key of the NULL group is the text `null`.
     keyOf: encoder(keys.length === 1 ? writeSingleKey : jsonFieldsByteWriter(keys, keyIndexes)),
     valueOf: encoder(withScales(jsonFieldsByteWriter(values, [...values.keys()]), view)),
     headersFor,
@@ -82,7 +86,7 @@ export function viewRecordFormat(
   };
 }
 
-/** A row that is too large becomes a deletion. Returns undefined if even its key is. */
+/** A row that is too large becomes a deletion. Returns undefined if even the key is too large. */
 export function encodeViewRecord(
   format: ViewRecordFormat,
   row: Row,

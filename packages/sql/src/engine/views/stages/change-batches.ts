@@ -1,6 +1,11 @@
 /**
- * The records of a view's repartition topics. Each has many changes for one partition: the version of `row-bytes.ts`, and
- * as its values the number of the receiving inlet, and then each weight with its row.
+ * Writes and reads the records of the repartition topics between the stages of a view. A record has many changes for
+ * one partition. A change is a row with a weight: 1 inserts the row, and -1 retracts it.
+ *
+ *     version byte, inlet, weight, row, weight, row, …
+ *
+ * The values have the binary format of `row-bytes.ts`. The *inlet* is the number of the receiving stage's input, such
+ * as the side of a join.
  */
 import { murmur2PartitionForKey } from "@samsa/client/internals";
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -21,7 +26,7 @@ export interface ChangeBatch {
 
 export interface BatchingOptions {
   readonly inlet: number;
-  /** Then no changes cancel out, so rows are encoded at once. */
+  /** Set if there are no retractions. No changes cancel out then, so rows are encoded at once. */
   readonly isAppendOnly: boolean;
   readonly send: (batch: ChangeBatch) => void;
 }

@@ -1,6 +1,9 @@
 /**
- * One task of a view's stage. Its operators buffer the changes of all records, and process them before the commit. So a
- * busy key is read and written once in each commit, and a failure of a store ends the transaction.
+ * One task of a view in stages. A *stage* is the part of the view's operators between two repartitions. It reads a
+ * source's topic, or batches of changes from earlier stages, and writes to later stages or to the view's topic.
+ *
+ * The operators (the `Circuit`) buffer the changes of all records, and process them in a *flush* before the commit. So
+ * a busy key is read and written once in each commit, and a failure of a store ends the transaction.
  */
 
 import type { Operator, OperatorContext, StreamRecord } from "@samsa/streams/internals";
@@ -45,7 +48,7 @@ export interface ViewParts extends ViewHost {
 /** A task that has buffered this much commits early. */
 const bufferBytesMax = 8 * 1024 * 1024;
 
-/** The sink of a stage to another one, or without one to the view's topic. */
+/** The name of the sink from a stage to the stage `to`, or to the view's topic if `to` is undefined. */
 export function sinkName(from: Stage, to: Stage | undefined): string {
   return `${from.name}-to-${to?.name ?? "view"}`;
 }
@@ -63,7 +66,7 @@ export class StageOperator implements Operator {
   #needsFlush = true;
   #flush: { readonly work: Work; readonly pacing: CommitWork } | undefined;
   #watermarkMs: number | undefined;
-  /** The last reading of the clock, which a backlog does not need for each row. */
+  /** The last reading of the clock. Old records need no new reading for each row. */
   #nowMs = 0;
 
   constructor(stage: Stage, parts: ViewParts, context: OperatorContext) {
@@ -124,7 +127,7 @@ export class StageOperator implements Operator {
     this.#needsFlush = true;
   }
 
-  /** After a pause it is called again. */
+  /** Flushes the operators. A long flush holds the task and pauses, and this method is then called again. */
   beforeCommit(): void {
     if (this.#parts.nowMs !== undefined && this.#flush === undefined) {
       this.#circuit.nowMs = this.#parts.nowMs();

@@ -1,4 +1,8 @@
-/** Splits a view's nodes at their repartitions. Each stage is a sub-topology that reads one topic. */
+/**
+ * Splits a view's dataflow at its repartitions into *stages*. Each stage becomes a sub-topology that reads one topic.
+ * `SELECT k, count(*) FROM s GROUP BY k` has two stages: `source-1` reads s and combines its rows, and `stage-1` reads
+ * the repartition topic and stores the counts. The root is a repartition too, which stands for the view's topic.
+ */
 import { allNodes, type DataflowNode, type RepartitionNode, type ScanNode } from "../../dataflow/nodes.ts";
 
 export interface Stage {
@@ -10,7 +14,7 @@ export interface Stage {
   readonly nodes: DataflowNode[];
 }
 
-/** The stages of sources come first, and each other one after those that write to it. */
+/** The stages of sources come first. Each other stage comes after the stages that write to it. */
 export function stagesOf(root: RepartitionNode): Stage[] {
   const ofSources = new Map<string, Stage>();
   const others: Stage[] = [];

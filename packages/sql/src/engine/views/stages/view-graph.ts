@@ -1,5 +1,6 @@
 /**
- * The topology of a materialized view: a source, a processor and some sinks for each stage.
+ * Builds the `streams` topology of a view in stages. A *stage* is the part of the view's operators between two
+ * repartitions, and gets a source, a processor, and a sink for each topic that it writes.
  *
  * The tasks of sources keep no state. So a view depends neither on the producers' partitioner nor on the number of
  * partitions. That is why even a source with one partition is repartitioned: it may get more.
@@ -80,7 +81,7 @@ export function buildViewTopology(
   return viewTopologyOf(builder, rows);
 }
 
-/** Undefined stands for the view's topic. */
+/** Returns the stages that this stage writes to. Undefined stands for the view's topic. */
 function receiversOf(stage: Stage, stages: readonly Stage[]): Set<Stage | undefined> {
   const receivers = stage.outlets.map(({ to }) => stages.find(({ nodes }) => nodes.includes(to)));
   // The stage of VALUES gets no rows, but brokers create only repartition topics that have a writer.

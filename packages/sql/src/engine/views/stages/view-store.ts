@@ -1,4 +1,8 @@
-/** An operator's state as a store of `streams`, which has its changelog and answers lookups. */
+/**
+ * Wraps an operator's state in a view in stages as a store of `streams`, which gives it a changelog and forwards
+ * lookups to it. The state is kept in *pages*, each with the entries of one range of keys. Lookups read only the saved
+ * pages, and so do not disturb the operator.
+ */
 
 import { bytes, type ValueAndTimestamp } from "@samsa/streams";
 import type { StoreContext, StoreDefinition, StoreRows } from "@samsa/streams/internals";
@@ -9,7 +13,7 @@ import { PagedStore } from "../../../storage/stores/paged-store.ts";
 import { afterAllKeys } from "../../../storage/stores/sort-keys.ts";
 import { currentResult } from "../../dataflow/operators/result-rows.ts";
 
-/** Has the members that a `Reader` uses. Only the store of a view's result is read. */
+/** Has the members that a `Reader` of `streams` uses. Only the store of a view's result is ever looked up. */
 export class ViewStore {
   readonly state: OperatorStore;
   readonly #rows: StoreRows;

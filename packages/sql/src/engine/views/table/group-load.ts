@@ -1,13 +1,16 @@
 /**
- * The load of a view that groups the rows of stored tables. Each slice of it would update most groups again, in random
- * order. So the partial results go to a sorter, and in the end each group and its row are written once, in order.
+ * Speeds up the first load of a view that groups the rows of stored tables. A load takes many transactions, and each
+ * would update most groups again, in random order. So the aggregate's input, which is partial results, goes to an
+ * external sort instead. Each group and its result row are then written once, in the order of their keys.
  *
  *     reading ◀─▶ storing ─▶ done
  *
- * The view stores its passage only at the end of a round, so a restart repeats one. Its stores write only their new blocks
- * meanwhile, and all else in the round's last transaction. So after a restart they are as before it, and reuse the blocks' ids.
+ * One cycle of reading and storing is a *round*. The view stores its position in the tables (its *passage*) only at the
+ * end of a round, so a restart repeats that round. For this to be right, the stores must then be as before the round.
+ * So while storing, they write only new blocks of entries, which nothing refers to yet and whose ids a restart reuses.
+ * All their other writes are *held* until the round's last transaction.
  *
- * If the first slice has few groups, they are stored at once, and the view continues without this.
+ * If the first transaction finds few groups, they are stored at once, and the view loads in the usual way.
  */
 
 import { bulkLoad, type EntrySorter, type SortedEntries } from "../../../storage/stores/lsm/entry-sorter.ts";
@@ -27,16 +30,21 @@ type LoadState =
 interface HeldWrites {
   /** The last write of each held row. */
   readonly writes: Map<string, () => void>;
-  /** The blocks before this one belong to earlier rounds. */
+  /** The key of the round's first block. Blocks with lower keys belong to earlier rounds. */
   firstBlockKey: Buffer | undefined;
 }
 
-/** Of `bulkLoad.sliceBytes`, which makes about 2,000 groups. */
+/**
+ * Groups are few if their partial results fill at most this share of the sorter's buffer, which is about 2,000 groups.
+ */
 const fewGroupsShare = 1 / 64;
-/** The same for a run. Many views load in turns, and each keeps its unsorted results in memory. A turn is that much shorter too. */
+/**
+ * The share of the sorter's buffer at which it is spilled to disk. Many views load in turns, and each keeps its
+ * unsorted results in memory. A view's turn also counts only this share towards the end of its round.
+ */
 const runShare = 1 / 4;
 
-/** Returns the aggregate of a view with a result, if that is its only other operator with a store. */
+/** Returns the view's aggregate, if that and the view's result are its only operators with a store. */
 export function onlyAggregateOf(root: DataflowNode): OperatorNode | undefined {
   const [first, ...others] = allNodes(root).filter((node) => node.type === "operator" && node.state !== undefined);
   return first?.type === "operator" && first.groupColumns !== undefined && others.length === 1 ? first : undefined;
@@ -83,7 +91,9 @@ export class GroupLoad {
     };
   }
 
-  /** Returns what takes the place of an `LsmStore`'s storage. That reads only blocks after it was opened. */
+  /**
+   * Wraps the storage of an `LsmStore` to hold writes back. Once open, that store reads only blocks, so it misses none.
+   */
   wrapStorage({ rows, writeChange }: PageStorage): PageStorage {
     const held: HeldWrites = { writes: new Map(), firstBlockKey: undefined };
     const run = (kind: string, key: Buffer, isDeletion: boolean, write: () => void): void => {
@@ -127,7 +137,7 @@ export class GroupLoad {
     }
   }
 
-  /** Before the first row, it lets the view load without this. */
+  /** Lets the view load in the usual way. It may only be called before the first row. */
   end(): void {
     this.#state = { name: "done" };
     this.close();

@@ -1,21 +1,24 @@
 /**
- * Caches the entries that the views of a table set have looked up in each step of a table. These never change, so one
- * view decodes them for all. A full cache keeps what it has: with random keys, replacing entries would only make
- * garbage.
+ * Caches the entries that views have looked up in one stored table, for each of the table's steps. The entries of a
+ * step never change, so one view decodes them for all views in the task. A *path* is the key or index by which they
+ * were looked up. A full cache keeps what it has: with random keys, replacing entries would only make garbage.
  */
 import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
 
-/** Null stands for more than one lookup reads at once. */
+/** Null means that the key has more entries than one lookup reads at once. */
 export type FoundEntries = readonly Row[] | null;
 
 interface StepLookups {
-  /** By the name of their path, and the id of their key. One joined text would cost as much as the lookup. */
+  /**
+   * By the name of their path, and then by the id of their key. Joining both into one text would cost as much as a
+   * lookup.
+   */
   readonly found: Map<string, Map<unknown, FoundEntries>>;
   bytes: number;
 }
 
-/** So a long load leaves room for the steps of other views. */
+/** The limit for one step is lower, so that a long load leaves room for the steps of other views. */
 const bytesMax = { step: 16 * 1024 * 1024, all: 24 * 1024 * 1024 };
 
 export class LookupCache {

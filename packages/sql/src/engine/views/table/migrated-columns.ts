@@ -1,4 +1,8 @@
-/** Tells if a migration explains a copy's bad values. A view stops at those, and leaves out the rows with others. */
+/**
+ * Tells whether a migration explains the *bad values* in a stored table's copy. A bad value did not fit its column, and
+ * is stored as NULL. If the column has changed in the database or was widened by ALTER, a view that reads it stops.
+ * With any other bad value, the view only leaves out the row.
+ */
 
 import { columnNameIn } from "../../../language/sources/record-fields.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
@@ -10,7 +14,10 @@ import type { BadValues } from "../task/barriers.ts";
 /** A view has met a value that its column could not have when the view was planned. A restart would meet it again. */
 export class WiderValueError extends Error {}
 
-/** The result has the names of the copy, which can be from before a rename. */
+/**
+ * Returns the columns with bad values that the scans read. They have the copy's names, which can be from before a
+ * rename.
+ */
 export function badColumnsReadBy(scans: readonly ScanNode[], copy: DataSource, badValues: BadValues = []): string[] {
   const isRead = (name: string): boolean =>
     scans.some(

@@ -1,6 +1,7 @@
 /**
- * Finds the columns that a database's table has lost. A record also lacks a column that was added after it, so only an
- * earlier record of its partition shows that.
+ * Finds the columns that a database's table has lost, for a stored table's copy. A record also lacks a column that was
+ * added after it. So a column is lost only if an earlier record of the same partition had it. A record's *fits* say for
+ * each column whether the record has it. What was seen is stored with the copy's positions.
  */
 
 import type { ColumnFit } from "../../../storage/formats/column-fits.ts";
@@ -10,10 +11,10 @@ const seenKey = "seen columns";
 
 export class SeenColumns {
   readonly #positions: StoredPositions;
-  /** Each is a partition and a name. */
+  /** The columns that each partition has had, as "<partition> <name>". */
   readonly #seen: Set<string>;
   #savedCount: number;
-  /** Most records have the fields of the one before. */
+  /** The last result, because most records have the same fields as the previous record. */
   #last: { readonly fits: readonly ColumnFit[]; readonly partition: number; readonly lost: string[] } | undefined;
 
   constructor(positions: StoredPositions) {

@@ -1,6 +1,10 @@
 /**
- * Decodes the records of a stored table. A value that does not fit or is lost is NULL, and its row remembers the column.
- * So does the row of a value that no type here has, such as the numeric NaN.
+ * Decodes the records of a stored table for its copy. One column never costs the row: a *bad value* is stored as NULL,
+ * and the row remembers that column, so that only reads of the column fail. A value is bad if it does not fit its type,
+ * if no type here has it (as the numeric NaN), or if the database has lost its column.
+ *
+ * The emitted row has the table's columns, the record's offset, the decimal places of its numerics (*scales*), and the
+ * positions of its bad columns or null.
  */
 
 import { BoundedMap } from "@samsa/env";
@@ -26,7 +30,7 @@ import { outdatedPositionOf } from "./table-rows.ts";
 interface DecodedRecord {
   readonly change: RowChange;
   readonly row: Row;
-  /** The names of the columns with a bad value, and of those that the database has lost. */
+  /** The names of the columns with a bad value, and of the columns that the database has lost. */
   readonly bad: readonly string[];
   /** Set if the row of a database lacks the field of a column. */
   readonly lacksColumn?: boolean | undefined;
@@ -72,7 +76,7 @@ export function createTableDecoder(
   };
 }
 
-/** A computed column can depend on any other. */
+/** Returns the positions of the bad columns, and of all computed columns, because these can depend on any column. */
 function positionsOf(bad: readonly string[], { columns }: DataSource): number[] {
   return columns.flatMap(({ name, role }, index) => (role === "computed" || bad.includes(name) ? index : []));
 }
@@ -136,15 +140,16 @@ function createDecoder(
     if (decoders.table?.columns !== currentTable()?.columns) decoders = decodersOf(currentTable());
     const [decoded, { checked, wide }] = [decode(record, origin), decoders];
     if (decoded === undefined || wide?.changeOf(record, origin) === undefined) return decoded;
-    // The earlier type would change a value of the wider one, as 0.5 to 0.
+    // The earlier type would change a value of the wider type, as 0.5 to 0.
     const changed = checked.filter((each) => !keepsValue(each, decoded.row, wide.lastRow));
     return { ...decoded, bad: [...decoded.bad, ...changed.map(({ column }) => column.name)] };
   };
 }
 
 /**
- * The formats of other topics refuse a whole record. So it is read again with some columns under names that no field
- * has. The function returns undefined if it is invalid even without all of them.
+ * Finds the bad columns of a record that is no change event. Its format refuses the whole record for one bad value. So
+ * the record is read again for each column, with all other columns hidden under names that no field has. The function
+ * returns undefined if the record is invalid even without any value column.
  */
 function createSalvage(
   source: DataSource,

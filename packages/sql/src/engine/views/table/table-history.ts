@@ -1,10 +1,14 @@
 /**
- * Keeps the old row versions of a stored table (MVCC), for the views that share its task. It has the old entry of each
- * changed row and index entry, under its key and the step that has replaced it. So a table never waits for a view.
+ * Keeps the old versions of a stored table's rows and index entries (MVCC) for the *readers*, which are the views that
+ * share its task. So a view can read an earlier step, and the table never waits for a view.
  *
- * Each view pins the steps that it reads. Usually all take a step in the table's own transaction, and then nothing is
- * stored. A view that stays behind keeps one old entry of each key for each pin. The steps between the pins are kept only
- * for views that are running, and within `recentSteps`.
+ * An old entry is stored under its key and the step that has replaced it. If step 5 changes row k from a to b, the
+ * history gets (k, 5) → a. A read of k at step 4 takes the first old entry with a later step, and finds a. A read at
+ * step 5 finds no such entry, and takes the current row.
+ *
+ * Each view *pins* the steps that it reads. Usually all views take a step in the table's own transaction, and then
+ * nothing is stored. For a view that stays behind, a *sweep* keeps one old entry of each key for each pin. The steps
+ * between the pins are kept only for views that are running, and within `recentSteps`.
  */
 
 import { areSameEnds } from "@samsa/client/internals";
@@ -49,13 +53,16 @@ export interface KeyPath {
 export type RowChange = readonly [key: string, before: Row | undefined, after: Row | undefined];
 type OldEntry = readonly [step: number, entry: Row | null];
 
-/** A view can go to one of these, so they cover a long step of another table. Beyond that it waits for a later one. */
+/**
+ * How many recent steps stay readable. They cover a long step of another table. A view that needs an older step waits
+ * for a later one.
+ */
 export const recentSteps = { countMax: 600, bytesMax: 32 * 1024 * 1024 };
-/** Beyond that, a view finds the changed rows by a scan of the history. */
+/** The most changed keys that are listed in memory. Beyond that, a view finds changed rows by a scan of the history. */
 const changedKeysMax = 32_768;
 const cachedChangesBytesMax = 24 * 1024 * 1024;
 const partBytesMax = 2 * 1024 * 1024;
-/** The entries that a commit examines beside twice those that it has added. */
+/** A commit sweeps this many entries, plus twice as many as it has added. */
 const sweptMin = 16;
 const pinsKey = "pins";
 
@@ -67,14 +74,14 @@ export class TableHistory {
   /** The readers whose work continues in a later commit. */
   readonly #unfinished = new Set<string>();
   readonly #lookups = new LookupCache();
-  /** What the views have read of `changes`. */
+  /** Caches the results of `changes`, because several views usually read the same changes. */
   readonly #changes = new Map<string, Part<RowChange>>();
   #changesBytes = 0;
   #wasRead = false;
   #readers: readonly string[] = [];
-  /** Those that can still be read. The oldest comes first. */
+  /** The steps that can still be read. The oldest comes first. */
   #steps: (TableStep & { readonly bytesBefore: number })[] = [];
-  /** The bytes of all old entries so far, also of the swept ones. */
+  /** The bytes of all old entries so far, including the entries that were swept. */
   #addedBytes = 0;
   /** No later step has changed anything. */
   #changedStep: number;
@@ -244,7 +251,10 @@ export class TableHistory {
     this.#steps.splice(0, kept < 0 ? this.#steps.length - 1 : kept);
   }
 
-  /** An entry shows the steps from the one that has written it to the one before its own. */
+  /**
+   * Deletes some old entries that no pin or recent step needs. An old entry is valid from the step that wrote it up to
+   * the step before its own, which replaced it.
+   */
   #sweep(pins: readonly number[]): void {
     const oldest = this.#steps[0]?.step ?? this.#changedStep - 1;
     let left = sweptMin + 2 * this.#addedCount;

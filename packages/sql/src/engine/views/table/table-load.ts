@@ -1,15 +1,15 @@
 /**
- * The first step of a stored table, as a bulk load. Its records go to a sorter, and when all are read they are stored as
- * whole runs. So each row is written once, in whatever order the keys arrive.
+ * The first step of a stored table, as a bulk load. The table's records go to an external sort, and are then stored as
+ * whole blocks of sorted rows. So each row is written once, in whatever order the keys arrive.
  *
  *     reading ◀─▶ storing ─▶ indexing ─▶ done
  *
- * The table stores its positions only at the end of a round, so a restart repeats the records of one. The store can have some
- * of their rows then, which the same or later records replace.
+ * One cycle of reading and storing is a *round*. The table stores its offsets only at the end of a round, so a restart
+ * repeats that round's records. The store can have some of their rows then, which the same or later records replace.
  *
- * It stores only a key's plain row by itself. All other records go to the table's operator, such as those of a key in several
- * partitions. So does everything from a TRUNCATE on, and the rest of a topic with many records for each key, whose sort would
- * need far more disk than its rows.
+ * The load itself stores only *plain* rows: whole rows without a bad value, whose key is in one partition. All other
+ * records go to the table's usual operator. So does everything from a TRUNCATE on, and the rest of a topic with many
+ * records for each key, whose sort would need far more disk than its rows.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -30,16 +30,16 @@ type LoadState =
   | { readonly name: "storing"; readonly sorted: SortedEntries; readonly isLast: boolean };
 
 /**
- * The tag of a sorted record is its partition and its kind. A `plain` one is a `TableEntry` already, and the others are
- * a `TableRecord`. A `partial` one needs the key's previous row.
+ * The tag of a sorted record has its partition and its kind. A `plain` record is already a `TableEntry`, as the store
+ * has it. The other kinds are a `TableRecord` for the operator, and a `partial` record needs the key's previous row.
  */
 const kinds = { plain: 0, whole: 1, partial: 2 } as const;
 const kindBits = 2;
 const kindOf = (tag: number): number => tag & (2 ** kindBits - 1);
 const entriesPerYield = 64;
-/** A sort of more than `slicesMin` ends early if it has more records for each key. */
+/** A sort of more than `slicesMin` buffers ends early if it has more than `recordsPerKeyMax` records for each key. */
 const updates = { slicesMin: 8, recordsPerKeyMax: 3 };
-/** The keys whose hash begins with so many zeros are a sample of all. */
+/** The keys whose hash begins with this many zero bits are a sample, from which the number of keys is estimated. */
 const sampleBits = 10;
 
 /** Whether a first step that has stored positions can continue in bulk. Stored blocks would bypass indexes and a TRUNCATE. */
@@ -47,7 +47,7 @@ export const canContinueLoad = (rows: ResultStore): boolean =>
   rows.size > 0 && rows.indexes.isEmpty && !rows.has(truncateKey);
 
 export class TableLoad {
-  /** The records that it has read, and the rows from before a restart. */
+  /** The number of records that the load has read, plus the rows from before a restart. */
   recordCount = 0;
   readonly #rows: ResultStore;
   readonly #circuit: Circuit;
@@ -88,7 +88,7 @@ export class TableLoad {
     return this.#state.name === "done";
   }
 
-  /** Whether it has all its records, and writes rows or indexes. */
+  /** Whether the load has all records of its round, and writes rows or indexes. */
   get isWriting(): boolean {
     return this.#state.name === "storing" || this.#state.name === "indexing";
   }
@@ -142,13 +142,13 @@ export class TableLoad {
   *advance(hasAllRecords: boolean): Work {
     const rows = this.#rows;
     if (this.#state.name === "reading") {
-      // It can have a part of the rows from before a restart, for which no index must be built.
+      // The store can have a part of the rows from before a restart, for which no index must be built.
       if (this.#earlier === undefined && rows.size > 0) this.#clear();
       const isLast = hasAllRecords || this.#truncation !== undefined || this.#hasManyUpdates;
       if (!isLast && !this.#sorter.isRoundOver) return yield* this.#spillIfFull();
       this.#state = { name: "storing", sorted: yield* this.#sorter.finish(), isLast };
       if (this.#earlier === undefined) this.#clear();
-      // The memtable would hide the blocks.
+      // Older changes in the store's memory would hide the new blocks, so they are written out first.
       else yield* rows.flush();
     }
     if (this.#state.name === "storing") {
@@ -234,7 +234,7 @@ export class TableLoad {
   }
 }
 
-/** A later row of that partition replaces such versions, and changes nothing else in the store. */
+/** Whether a later row from this partition simply replaces these versions, and changes nothing else in the store. */
 function isPlainRowOf([version, ...others]: readonly Version[], partition: number): boolean {
   const [own, , row = null] = version ?? [];
   return others.length === 0 && own === partition && row !== null && badColumnsOf(row) === null;

@@ -1,10 +1,15 @@
 /**
- * Passes the changes of stored tables to a view in their task. A *passage* takes it from one step of each table to a later one, and
- * can span any number of transactions. The uses of the tables move one after the other, each in the order of its keys:
+ * Passes the changes of stored tables to a view that shares their task. A *passage* takes the view from one step of
+ * each table (`from`) to a later step (`to`), and can span any number of transactions. Its goal is a *barrier*: the end
+ * offsets of the view's tables in one epoch. Each table's history keeps the steps that the view has *pinned*.
  *
- *     earlier uses: `to`        the current use: `to` before the cursor, and `from` after it        later uses: `from`
+ * A *use* is one occurrence of a table in the query, so a self-join has two. The uses move one after the other, each in
+ * *chunks* of changes in the order of its keys. Lookups see the uses at these steps, so no pair counts twice:
  *
- * The first passage is the load. All uses are at `to` then, and only the leftmost table of each tree is scanned.
+ *     earlier uses: `to`     the current use: `to` before the cursor, `from` after it     later uses: `from`
+ *
+ * The first passage is the load. All uses are at `to` then, and only the leftmost table of each tree of joins is
+ * scanned. A changed row is emitted as a retraction (weight -1) and an insertion (weight 1).
  */
 
 import assert from "node:assert";
@@ -65,11 +70,14 @@ interface Use {
   readonly loadPrefix: string | undefined;
   /** Returns undefined if a column has a bad value. */
   readonly rowOf: (entry: Row) => Row | undefined;
-  /** For an entry that only `rowOf` gets. */
+  /** Decodes only the columns that this use reads, so the entry may only be passed to `rowOf`. */
   readonly decode: DecodeValue;
 }
 
-/** While the results of the changes before `chunkEnd` are emitted, `emitted` counts them. */
+/**
+ * The stored position of a passage. The current chunk has the keys from `cursor` to `chunkEnd`. `emitted` counts its
+ * results so far, which a restart skips.
+ */
 interface Passage {
   from: readonly number[] | null;
   to: readonly (readonly [step: number, ends: readonly number[]])[];
@@ -97,7 +105,7 @@ export class TableReader {
   readonly #tables: StoredTable[] = [];
   readonly #uses = new Map<TableUse, Use>();
   readonly #lookups: TableLookup[] = [];
-  /** A load makes these in the order of their keys, and each once. So caching them would not pay. */
+  /** A load makes these lookups in the order of their keys, and each lookup once. So caching them would not pay. */
   readonly #orderedLookups = new Set<TableLookup>();
   #passage: Passage | undefined;
   #histories: readonly TableHistory[] = [];
@@ -138,14 +146,14 @@ export class TableReader {
     return this.#tables.every(({ stored }) => this.#shared.historyOf(stored.id)?.hasSteps);
   }
 
-  /** The rows that the load has read, and about how many it must. */
+  /** The number of rows that the load has read, and about how many it must read in all. */
   get loadedRows(): readonly [read: number, all: number] {
     const scanned = [...this.#uses.values()].filter(({ loadPrefix }) => loadPrefix !== undefined);
     const all = scanned.reduce((sum, { table }) => sum + (this.#histories[table]?.rows.size ?? 0), 0);
     return [this.#passage?.readRows ?? 0, all];
   }
 
-  /** Whether it has read its tables up to the barrier. */
+  /** Whether the view has read its tables up to the barrier. */
   isAt({ sources }: Barrier): boolean {
     const fits = ({ topic }: StoredTable, at: number): boolean =>
       this.#passage !== undefined && areSameEnds(this.#passage.to[at]?.[1] ?? [], sources.get(topic));
@@ -276,7 +284,7 @@ export class TableReader {
     }
   }
 
-  /** After a restart it reads the same changes again. */
+  /** Reads the next chunk and fixes its end in the passage, so that a restart reads the same changes again. */
   #readChunk(use: Use, passage: Passage, end: string): TimedChange[] {
     const history = this.#histories[use.table] as TableHistory;
     const [from, [to]] = [passage.from?.[use.table], passage.to[use.table] as Passage["to"][number]];
@@ -366,7 +374,7 @@ export class TableReader {
       [first, split < end ? split : end, to],
       [split > first ? split : first, end, from],
     ] as const;
-    // The first range of each order is the one that a bulk INSERT or DELETE has left rows in.
+    // The range that comes first is the one in which a bulk INSERT or DELETE has left rows.
     return this.#scan(use, moment === "before" ? ranges : ranges.toReversed());
   }
 

@@ -1,9 +1,14 @@
 /**
- * How a stored table keeps its rows. It has one store, which is both the state of `latestRowsOperator` and the result.
- * Beside the rows and indexes of `result-indexes.ts`, that has:
+ * How a stored table's copy keeps its rows. One store is both the result that SELECTs read, and the state of
+ * `latestRowsOperator`, which turns records into changes. That operator needs a key's *versions*: its last record in
+ * each partition. So `TableRows` converts between versions and entries. Beside the indexes, the store has:
  *
- *     3  the key's columns      the versions of a key whose last one is a deletion
- *     4                         the number of bad values in each column
+ *     key                      value
+ *     0, the key's columns     a `TableEntry`: the current row, and any older versions
+ *     3, the key's columns     the versions of a key whose last version is a deletion
+ *     4                        the number of bad values in each column
+ *
+ * A *bad value* did not fit its column, and is stored as NULL.
  */
 
 import { newRow } from "../../../common/values/new-row.ts";
@@ -17,8 +22,8 @@ import type { Version, VersionStore } from "../../dataflow/operators/latest-rows
 import { rowsPrefix } from "../task/result-indexes.ts";
 
 /**
- * It begins and ends like the entry of a view. The row has the table's columns, the record's offset, the scales of
- * `scaledColumnsOf`, and the positions of the columns with a bad value or null.
+ * Like the entry of a view, it begins with the timestamp and ends with the row. The row has the table's columns, the
+ * record's offset, the decimal places of its numerics, and the positions of the columns with a bad value or null.
  */
 export type TableEntry = readonly [timestamp: number, partition: number, older: readonly Version[] | null, row: Row];
 
@@ -27,14 +32,19 @@ const badCountsKey = "\x04";
 
 export const badColumnsOf = (row: Row): readonly number[] | null => row.at(-1) as readonly number[] | null;
 
-/** A row that lacks a column, and has an error for that, lists this as a bad column, and so is counted. No column has that position. */
+/**
+ * A position that no column has. A row that has an error because it lacks a column lists this position among its bad
+ * columns, so that such rows are counted.
+ */
 export const outdatedPositionOf = ({ columns }: Pick<DataSource, "columns">): number => columns.length + 1;
 
-/** By the position of the column. */
+/** The number of bad values, by the position of the column. */
 export const badCountsIn = (store: Pick<OperatorStore, "get">): readonly number[] =>
   (store.get(badCountsKey) ?? []) as readonly number[];
 
-/** Its entries have these columns and the bad ones' positions, but no older versions. Each is valid until the next call. */
+/**
+ * Decodes only these columns and the list of bad columns, and no older versions. An entry is valid until the next call.
+ */
 export function decoderOfColumns(positions: readonly number[]): DecodeValue {
   const isRead = Array.from({ length: Math.max(0, ...positions) + 1 }, (_, at) => positions.includes(at));
   const entry = newRow(4);

@@ -1,4 +1,8 @@
-/** Builds the one-operator dataflow of a stored table, and the streams topology of its table set. */
+/**
+ * Builds the dataflow of a stored table's copy, which is a scan and one operator that keeps each key's latest row. Also
+ * builds the `streams` topology of a *table set*, the stored tables that share one task. That topology only gives the
+ * group one task with one store. The task reads the tables' topics itself, so the processor never runs.
+ */
 
 import { Builder, bytes } from "@samsa/streams";
 import { relationOfSource } from "../../../language/planning/read-source.ts";
@@ -12,7 +16,7 @@ import { memberStoreDefinition, sharedStoreName, smallSegments } from "../task/s
 import { type buildWholeTopology, unreachable } from "../task/whole-topology.ts";
 import { TableRows } from "./table-rows.ts";
 
-/** It names no table, so it stays the same while these come and go. */
+/** The topology names no table, so it stays the same while tables come and go. */
 export function buildTableSetTopology(progressTopic: string): Builder {
   const builder = new Builder({ watermarks: false });
   const topology = builder.topologyBuilder;
