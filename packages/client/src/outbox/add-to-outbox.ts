@@ -75,8 +75,8 @@ export async function addToOutbox<Value = unknown, Input = never, Key = string>(
   transaction: DatabaseTransaction,
   message: OutboxJob<Value, Input> | OutboxEvent<Key, Value>,
 ): Promise<string> {
-  checkOption("addToOutbox", "transaction", transaction, requiredRule(objectRule));
   checkCall(functions.addToOutbox, [transaction, message]);
+  checkOption("addToOutbox", "transaction", transaction, requiredRule(objectRule));
   const { kind, topic, types, key, delayMs = 0 } = readMessage(message as OutboxJob | OutboxEvent);
   const encode = (part: "key" | "value", given: unknown): string | null => {
     const what = (): string => `the ${part} of ${kind === "job" ? "a job" : "an event"} for ${topic}`;
