@@ -1,7 +1,9 @@
 /** The role with which Samsa reads an application's PostgreSQL database, and the statements that create it. */
-import { createHash, createHmac, pbkdf2Sync, randomBytes } from "node:crypto";
+import assert from "node:assert";
+import { pbkdf2Sync, randomBytes } from "node:crypto";
 import { outboxStatements } from "@samsa/client/internals";
 import { StartError } from "@samsa/commands/calling";
+import { deriveScramKeys, scramHashes } from "@samsa/metadata";
 
 export interface ApplicationDatabase {
   /** Without a password. */
@@ -53,8 +55,10 @@ RESET ROLE;
 /** The form in which PostgreSQL stores a password. So neither the terminal nor the database's log gets the password. */
 function scramVerifierOf(password: string): string {
   const salt = randomBytes(16);
-  const salted = pbkdf2Sync(password, salt, iterations, 32, "sha256");
-  const keyOf = (purpose: string): Buffer => createHmac("sha256", salted).update(purpose).digest();
-  const storedKey = createHash("sha256").update(keyOf("Client Key")).digest("base64");
-  return `SCRAM-SHA-256$${iterations}:${salt.toString("base64")}$${storedKey}:${keyOf("Server Key").toString("base64")}`;
+  const hash = [...scramHashes.values()].find(({ name }) => name === "SCRAM-SHA-256") ?? assert.fail("no SHA-256");
+  const { storedKey, serverKey } = deriveScramKeys(
+    hash,
+    pbkdf2Sync(password, salt, iterations, hash.bytes, hash.digest),
+  );
+  return `${hash.name}$${iterations}:${salt.toString("base64")}$${storedKey.toString("base64")}:${serverKey.toString("base64")}`;
 }
