@@ -114,12 +114,23 @@ async function runKsqlStatement(...[service, text, inputs]: Parameters<Runtime>)
     if (read.includes(topic)) driver.topic(topic, raw).send({ key: bytesOf(key), value: bytesOf(value), timestamp });
   const written = driver.topics.map((topic) => [
     topic,
-    driver.read(topic, raw).map(({ key, value, timestamp, headers }) => [key, value, timestamp, headers]),
+    driver
+      .read(topic, raw)
+      .map(({ key, value, timestamp, headers }) => [key, value, timestamp, headers.map(withoutSourceLocation)]),
   ]);
   const names = [query.id, steps.map(({ kind, name }) => [kind, name]), [...stores.keys()], [...repartitionTopics]];
   const { storedBytes } = driver;
   await driver.close();
   return [digestOf(names), [written, storedBytes]];
+}
+
+/** A late row names its step as `outerJoin (join-rows.ts:150)`, and any edit of that file moves the line. */
+function withoutSourceLocation<Header extends { readonly key: string; readonly value: unknown }>(
+  header: Header,
+): Header {
+  return header.key === "samsa.late.step"
+    ? { ...header, value: String(header.value).replace(/ \(.+:\d+\)$/, "") }
+    : header;
 }
 
 function declarationOf({ name, kind, topic, columns, keyFormat, valueFormat, window }: DataSource): unknown[] {
