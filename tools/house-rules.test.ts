@@ -270,6 +270,11 @@ test("quick tests do not measure real time", () => {
   assert.deepEqual(filesWith(measured, filesOfTier("quick")), [], "count the work, or move the test to a slow file");
 });
 
+test("no page has the markers of a merge conflict", () => {
+  const pages = glob(["*.md", "docs/**/*.md", "{packages,tests,examples}/*/*.md", "bench/**/*.md"], { cwd: root });
+  assert.deepEqual(filesWith(/^(<{7}|>{7}) /m, pages), []);
+});
+
 /** The anchors that GitHub generates for headings, and those of moved sections. */
 function anchorsOf(page: string): Set<string> {
   const headings = [...page.matchAll(/^#+ (.+)$/gm)].map(([, heading]) => heading ?? "");
