@@ -5,6 +5,7 @@ import type { InternalSourceContext } from "../../../connector/internal-source-c
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { ColumnExclusions } from "../../debezium/exclusions/column-exclusions.ts";
 import { PublishedDefinitions } from "../../debezium/published-definitions.ts";
+import { type FormerColumnNames, RenamedColumns } from "../../debezium/renamed-columns.ts";
 import { parseMessageKeyColumns } from "../../debezium/table-names.ts";
 import type { TableName } from "../catalog/table-catalog.ts";
 import type { PostgresAddress } from "../connections/address.ts";
@@ -21,7 +22,6 @@ import type { ValueHandlingModes } from "../values/codec.ts";
 import type { BlockingTransactionWatch } from "./blocking-transactions.ts";
 import { WalChangeReader } from "./change-reader.ts";
 import { PendingChangeBuffer } from "./pending-changes.ts";
-import { type FormerColumnNames, RenamedColumns } from "./renamed-columns.ts";
 import { reselectMissingColumns } from "./reselect.ts";
 import { SurveyedDefinitions } from "./surveyed-definitions.ts";
 import { TableDiscovery } from "./table-discovery.ts";

@@ -21,6 +21,7 @@ import type { ColumnExclusions } from "../../debezium/exclusions/column-exclusio
 import { RenamedTables } from "../../debezium/exclusions/renamed-tables.ts";
 import { WithdrawnColumns } from "../../debezium/exclusions/withdrawn-columns.ts";
 import { listTablesBeforeReset, SnapshottedTables } from "../../debezium/known-tables.ts";
+import type { RenamedColumns, SurveyedRenames } from "../../debezium/renamed-columns.ts";
 import { ReplacedRows } from "../../debezium/replaced-rows.ts";
 import { droppedSnapshotRequestProblem, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
 import { ignoredKeyColumnCheck, parseMessageKeyColumns, sharedTopicProblems } from "../../debezium/table-names.ts";
@@ -73,7 +74,6 @@ import {
   unpublishedOperationWarnings,
 } from "../table-problems.ts";
 import { EnumLabels } from "./enum-labels.ts";
-import { type RenamedColumns, type SurveyedRenames, valueColumnTest } from "./renamed-columns.ts";
 import type { TableIdentities } from "./survey-schedule.ts";
 import type { SurveyedDefinitions } from "./surveyed-definitions.ts";
 import {
@@ -90,6 +90,7 @@ import {
   tableFingerprintOf,
 } from "./table-fingerprints.ts";
 import type { TablesInSnapshot } from "./tables-in-snapshot.ts";
+import { valueColumnTest } from "./value-columns.ts";
 
 /** So many tables are remembered that are no longer read. */
 const formerTablesMax = 1000;

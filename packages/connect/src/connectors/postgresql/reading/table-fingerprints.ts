@@ -1,4 +1,5 @@
 /** What is stored about a table, to find out later whether its topic still has all its rows. */
+import type { FormerNames } from "../../debezium/renamed-columns.ts";
 import type { CatalogColumn, CatalogRelation, PostgresTableInfo, TablePartition } from "../catalog/table-catalog.ts";
 import type { TypeVersion } from "../catalog/type-catalog.ts";
 import type { PublicationVersion } from "../replication/publication.ts";
@@ -11,9 +12,6 @@ type ColumnMark = readonly [
   typeModifier: number,
   version: string | null,
 ];
-
-/** The names that a column had before, the oldest first. */
-export type FormerNames = readonly [position: number, names: readonly string[]];
 
 export interface TableFingerprint {
   readonly id: number;

@@ -5,19 +5,22 @@
  * Invariant: each name of a column with former names has belonged to no other column of its table. When a migration
  * breaks that, as a swap does, the column loses its former names, and the table gets a snapshot.
  */
-import { memoize } from "../../../connector/memoize.ts";
-import type { ReadersByName } from "../../../connector/rows/former-names.ts";
-import { type CatalogColumn, formatTableName, type TableName } from "../catalog/table-catalog.ts";
-import type { TableMappingSettings } from "../records/table-mapping.ts";
-import type { PublicationEntry } from "../replication/publication.ts";
-import type { FormerNames, SnapshotCause, TableFingerprint } from "./table-fingerprints.ts";
+import { memoize } from "../../connector/memoize.ts";
+import type { ReadersByName } from "../../connector/rows/former-names.ts";
 
 /** Each record of a table has all former names of its columns. */
 const formerNamesMax = 8;
 /** About a minute, because a search costs a request for each group of the cluster. */
 const surveysPerGroupSearch = 12;
 
-type NamedColumn = Pick<CatalogColumn, "name" | "position" | "isPrimaryKey" | "isInIdentityIndex">;
+/** The names that a column had before, the oldest first. */
+export type FormerNames = readonly [position: number, names: readonly string[]];
+
+interface NamedColumn {
+  readonly name: string;
+  /** It survives a rename, and no other column of the table ever gets it. */
+  readonly position: number;
+}
 
 export interface RenamedTable {
   readonly name: string;
@@ -27,21 +30,18 @@ export interface RenamedTable {
   isValue(column: NamedColumn): boolean;
 }
 
-/** A table with `message.key.columns` has no such column, because that setting goes by names too. */
-export function valueColumnTest(
-  table: TableName & { readonly published: PublicationEntry | undefined },
-  { isIncluded, keyColumnsOf }: Pick<TableMappingSettings, "isIncluded" | "keyColumnsOf">,
-): RenamedTable["isValue"] {
-  const tableName = formatTableName(table);
-  return ({ name, isPrimaryKey, isInIdentityIndex }) =>
-    !isPrimaryKey &&
-    !isInIdentityIndex &&
-    keyColumnsOf(tableName) === undefined &&
-    isIncluded(tableName, name) &&
-    (table.published?.columns?.includes(name) ?? true);
+/** What a source has stored about a table. */
+interface Earlier {
+  readonly id: number;
+  /** Also those that were dropped. */
+  readonly columns: readonly (readonly [position: number, name: string, ...unknown[]])[];
+  /** The positions of the key's columns. */
+  readonly key: readonly number[];
+  /** The positions of the columns that records do not have. */
+  readonly omitted?: readonly number[];
+  readonly formerNames?: readonly FormerNames[];
+  readonly hasRowsWithFormerNames?: true;
 }
-
-type Earlier = Pick<TableFingerprint, "id" | "columns" | "key" | "omitted" | "formerNames" | "hasRowsWithFormerNames">;
 
 /** A dropped column keeps its entry, so that a new column with one of its names is noticed. */
 export function findFormerNames(earlier: Earlier | undefined, { id, columns, isValue }: RenamedTable): FormerNames[] {
@@ -72,7 +72,8 @@ export function findFormerNames(earlier: Earlier | undefined, { id, columns, isV
 
 export interface SurveyedRenames {
   readonly formerNames: readonly FormerNames[];
-  readonly cause: SnapshotCause | undefined;
+  /** Why the table needs a snapshot of these columns. */
+  readonly cause: { readonly reason: string; readonly columns: readonly string[] } | undefined;
   /** It holds unless the table gets a snapshot. */
   readonly hasRowsWithFormerNames: boolean;
 }

@@ -1,8 +1,8 @@
 /** Which renames keep their rows, and which need a snapshot. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { TableFingerprint } from "../postgresql/reading/table-fingerprints.ts";
 import { RenamedColumns } from "./renamed-columns.ts";
-import type { TableFingerprint } from "./table-fingerprints.ts";
 
 /** A table whose first column is its key. `alter` takes the names by position, with `-` for a dropped column. */
 function openTable(first: string) {
