@@ -119,14 +119,24 @@ cases.set("postgresql-sink refuses a truncate record while another partition has
   await shop.untilCopied("items");
 });
 
+cases.set("a PostgreSQL table with a deferrable key is not published, so its first update works", async (create) => {
+  const shop = await create(items);
+  await shop.configure();
+  await shop.operations("items", "r2");
+  await shop.sql.unsafe("CREATE TABLE ranks (id int PRIMARY KEY DEFERRABLE); INSERT INTO ranks VALUES (1)");
+  await shop.untilStatus(/public.ranks has no replica identity.*REPLICA IDENTITY FULL/);
+  await shop.sql.unsafe("UPDATE ranks SET id = 2; ALTER TABLE ranks REPLICA IDENTITY FULL");
+  await shop.operations("ranks", "r2");
+});
+
 cases.set(
   "a PostgreSQL replica identity without the key permits inserts, and a deletion gets no invented key",
   async (create) => {
     const shop = await create(`${items}; ALTER TABLE items ALTER v SET NOT NULL, ADD CONSTRAINT by_v UNIQUE (v);
-    ALTER TABLE items REPLICA IDENTITY USING INDEX by_v; CREATE TABLE deferred (id int PRIMARY KEY DEFERRABLE)`);
+    ALTER TABLE items REPLICA IDENTITY USING INDEX by_v`);
     await shop.configure();
     await shop.operations("items", "r2");
-    await shop.sql.unsafe("INSERT INTO items VALUES (3, 'c'); INSERT INTO deferred VALUES (1)");
+    await shop.sql.unsafe("INSERT INTO items VALUES (3, 'c')");
     await shop.operations("items", "c3");
     assert.doesNotMatch(await shop.status(), /trace/);
     await shop.sql.unsafe("UPDATE items SET v = 'd' WHERE id = 3; DELETE FROM items WHERE id = 1");

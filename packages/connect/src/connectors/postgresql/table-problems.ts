@@ -36,7 +36,7 @@ export function replicaIdentityProblem(
 ): string | undefined {
   const { withoutIdentity, partitions } = table;
   if (withoutIdentity !== undefined)
-    return `${formatTableName(withoutIdentity)} has no ${table.hasImmediatePrimaryKey ? "replica identity" : "primary key"}, so its updates and deletes would fail: ${replicaIdentityStatementOf(table, withoutIdentity)}`;
+    return `${formatTableName(withoutIdentity)} has no ${table.hasPrimaryKey ? "replica identity" : "primary key"}, so its updates and deletes would fail: ${replicaIdentityStatementOf(table, withoutIdentity)}`;
   const isInsertOnly = [table, ...partitions].every((each) => each.isInsertOnly);
   return isInsertOnly ? undefined : generatedIdentityProblems(table, publication)[0];
 }
@@ -184,8 +184,6 @@ export function unpublishableTableProblem(
 ): string | undefined {
   const name = settings["publication.name"];
   const statement = `ALTER PUBLICATION ${quoteIdentifier(name)} ADD TABLE ${quoteTableName(table)}`;
-  if (settings["slot.temporary"] && table.lacksIdentity)
-    return `${formatTableName(table)} has a deferrable key or a partition without one, so its updates and deletes would fail: ALTER TABLE … REPLICA IDENTITY FULL, for it or its partitions`;
   // An entry for the table would override those of its partitions.
   if (publication?.isViaRoot && publication.restrictsPartitions(table))
     return `a partition of ${formatTableName(table)} is not in the publication ${name}, and others have row filters or column lists: add it with ALTER PUBLICATION`;

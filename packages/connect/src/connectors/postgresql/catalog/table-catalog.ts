@@ -45,12 +45,11 @@ export interface PostgresTableInfo extends CatalogRelation {
   readonly partitionsWithoutWal: readonly TableName[];
   /** The table or a partition whose old rows PostgreSQL cannot identify. Its updates fail once it is published. */
   readonly withoutIdentity: TableName | undefined;
-  /** Unlike `withoutIdentity`, it is also true if that table has only had inserts so far. */
-  readonly lacksIdentity: boolean;
   /** `relreplident`: the default, an index, full, or nothing. */
   readonly identity: "d" | "i" | "f" | "n";
   /** Whether an index is its replica identity. A deferrable primary key is none. */
   readonly hasKey: boolean;
+  readonly hasPrimaryKey: boolean;
   readonly hasImmediatePrimaryKey: boolean;
   /** For a table without a primary key: a unique index that can be its replica identity, or else its parent's key. */
   readonly possibleKey: { readonly index: string | null; readonly columns: readonly string[] } | null;
@@ -158,11 +157,10 @@ const deniedColumns = `CASE WHEN NOT c.relispartition AND NOT has_table_privileg
       FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped
        AND NOT has_column_privilege(c.oid, attnum, 'SELECT')) END`;
 
-interface RelationRow extends Omit<PostgresTableInfo, "partitions" | "withoutIdentity" | "lacksIdentity"> {
+interface RelationRow extends Omit<PostgresTableInfo, "partitions" | "withoutIdentity"> {
   /** Also null for a partition that is being detached. */
   readonly parentId: number | null;
   readonly hasWal: boolean;
-  readonly hasPrimaryKey: boolean;
 }
 
 /** All tables of applications. The rows of partitions come under the name of the partitioned table. */
@@ -181,7 +179,7 @@ export async function listTables(database: Queries): Promise<PostgresTableInfo[]
             EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate) AS "hasImmediatePrimaryKey",
             EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND CASE c.relreplident WHEN 'i' THEN indisreplident
                       WHEN 'n' THEN false WHEN 'f' THEN indisprimary ELSE indisprimary AND indimmediate END) AS "hasKey",
-            EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary) AND c.relreplident = 'd' AS "hasPrimaryKey",
+            EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary) AS "hasPrimaryKey",
             pg_stat_get_tuples_updated(c.oid) + pg_stat_get_tuples_deleted(c.oid) = 0 AS "isInsertOnly",
             has_table_privilege(c.oid, 'SELECT') AND has_schema_privilege(n.oid, 'USAGE') AS "isReadable",
             ${deniedColumns} AS "deniedColumns", has_schema_privilege(n.oid, 'USAGE') AS "hasSchemaUsage",
@@ -206,17 +204,8 @@ export async function listTables(database: Queries): Promise<PostgresTableInfo[]
     const partitions = leaves.filter(({ hasWal }) => hasWal);
     const withRows = table.isPartitioned ? partitions : [table];
     // The key of one partition does not identify a row of the whole table.
-    const unidentified = withRows.filter(({ identity, hasKey }) => identity !== "f" && !(hasKey && table.hasKey));
-    // Inserts need no identity. A table that declares one is only refused if it is known to get other changes.
-    const isDeclared = table.identity === "f" || table.hasKey || table.hasPrimaryKey;
-    const withoutIdentity = unidentified.find(({ isInsertOnly }) => !(isDeclared && isInsertOnly));
-    return {
-      ...table,
-      partitions,
-      partitionsWithoutWal: leaves.filter(({ hasWal }) => !hasWal),
-      lacksIdentity: unidentified.length > 0,
-      withoutIdentity,
-    };
+    const withoutIdentity = withRows.find(({ identity, hasKey }) => identity !== "f" && !(hasKey && table.hasKey));
+    return { ...table, partitions, partitionsWithoutWal: leaves.filter(({ hasWal }) => !hasWal), withoutIdentity };
   });
 }
 

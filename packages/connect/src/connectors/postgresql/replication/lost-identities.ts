@@ -10,8 +10,8 @@ import { addsTablesToPublication } from "../settings.ts";
 import { type PublicationContext, publishesOnlyInserts } from "../table-problems.ts";
 import type { Publication } from "./publication.ts";
 
-export const hasLostIndex = ({ identity, isPartitioned, lacksIdentity }: PostgresTableInfo): boolean =>
-  identity === "i" && lacksIdentity && !isPartitioned;
+export const hasLostIndex = ({ identity, isPartitioned, withoutIdentity }: PostgresTableInfo): boolean =>
+  identity === "i" && withoutIdentity !== undefined && !isPartitioned;
 
 /** Returns whether the publication has changed. */
 export async function unpublishLostIdentities(
@@ -23,7 +23,8 @@ export async function unpublishLostIdentities(
   if (!addsTablesToPublication(settings) || !state?.isOwned || publishesOnlyInserts(state)) return false;
   const isTemporary = settings["slot.temporary"];
   const lost = tables.filter(
-    (table) => table.lacksIdentity && (isTemporary || hasLostIndex(table)) && table.isOwned && state.listsWhole(table),
+    (table) =>
+      table.withoutIdentity && (isTemporary || hasLostIndex(table)) && table.isOwned && state.listsWhole(table),
   );
   if (lost.length === 0) return false;
   const isOwn = await (isTemporary ? publication.isTemporary(connector) : publication.isCreatedBy(connector));
