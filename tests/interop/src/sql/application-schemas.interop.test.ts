@@ -153,6 +153,23 @@ test("the reads of a parent and its views fail from a new child until they have 
   await assert.rejects(read("SELECT * FROM payments"), /later no longer inherits from payments/);
 });
 
+test("the reads of a table and its views fail from its first child, unless the import asks for its own rows", async () => {
+  await database.unsafe("CREATE TABLE fees (id int PRIMARY KEY); INSERT INTO fees VALUES (1)");
+  await importAgain();
+  await servers.execute(`${dialect} CREATE MATERIALIZED VIEW fee_sum AS SELECT sum(id) FROM fees;`);
+  await assertSame("SELECT * FROM fee_sum", "SELECT sum(id) FROM fees");
+  await database.unsafe("CREATE TABLE new_fees (PRIMARY KEY (id)) INHERITS (fees); INSERT INTO new_fees VALUES (2)");
+  for (const table of ["fees", "fee_sum"])
+    await assert.rejects(read(`SELECT * FROM ${table}`), /new_fees now inherits from fees .* Import the tables/);
+  await importAgain();
+  await assertSame("SELECT * FROM fees");
+  await assert.rejects(read("SELECT * FROM fee_sum"), /Run REFRESH MATERIALIZED VIEW fee_sum/);
+  await servers.execute(
+    `${dialect} IMPORT FOREIGN SCHEMA public LIMIT TO (fees) FROM SERVER bank OPTIONS (inheritance 'false');`,
+  );
+  await assertSame("SELECT * FROM fees", "SELECT * FROM ONLY fees");
+});
+
 test("a view or a write is refused if search_path gives one of its tables another schema", async () => {
   const inAuth = (statement: string) => servers.execute(`${dialect} SET search_path = auth, public; ${statement};`);
   await inAuth("CREATE TABLE ids (id int PRIMARY KEY)");

@@ -62,6 +62,9 @@ export function defineSource(
   if (valueFormat === undefined)
     throw new StatementError(name, `${name.name} needs a format: add VALUE_FORMAT = 'JSON', or another one, to WITH.`);
   const hasKey = columns.some(({ role }) => role === "key");
+  const isWatched = kind === "TABLE" && envelope === "DEBEZIUM" && versionOf(context).watchesFirstChild;
+  // An empty INHERITED_BY asks for the table's own rows, whatever inherits from it.
+  const inheritedBy = given.inheritedBy?.length === 0 ? undefined : (given.inheritedBy ?? (isWatched ? [] : undefined));
   const plain: DataSource = {
     name: name.name,
     kind,
@@ -83,7 +86,7 @@ export function defineSource(
     ...timestampColumnOf(properties),
     ...(ownsTopic && { ownsTopic }),
     ...(given.omittedColumns && { omittedColumns: given.omittedColumns }),
-    ...(given.inheritedBy && { inheritedBy: given.inheritedBy }),
+    ...(inheritedBy && { inheritedBy }),
     ...(given.keepsScales && { keepsScales: true }),
     ...((given.database ?? given.collations) && { database: { collation: "C", ...given.database } }),
     ...(given.collations && {

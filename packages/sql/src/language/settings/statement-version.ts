@@ -55,6 +55,8 @@ const version1 = {
   storesTables: false,
   /** A new view, and a new table or stream in JSON, keep the trailing zeros of each `numeric`. */
   keepsScales: false,
+  /** The reads of a database's table fail when the table gets its first child by INHERITS, until the next import. */
+  watchesFirstChild: false,
   /** Otherwise a `timestamptz` literal of a plain view has the zone of each reader. */
   addsLiteralOffsets: false,
   /** A header of a view's records tells JSON's null from NULL. */
@@ -109,6 +111,7 @@ const version6: StatementVersion = {
   ...version4,
   storesTables: true,
   keepsScales: true,
+  watchesFirstChild: true,
   addsLiteralOffsets: true,
   marksNullDocuments: true,
   queryDefaults: { "auto.offset.reset": "earliest" },

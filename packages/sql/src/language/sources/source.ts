@@ -36,7 +36,10 @@ export interface DataSource {
   readonly formerColumns?: FormerColumns | undefined;
   /** The names in OMIT_COLUMNS, in upper case. */
   readonly omittedColumns?: readonly string[];
-  /** The topics of the tables that inherit from it in its database, at any depth. A standard query has their rows too. */
+  /**
+   * The topics of the tables that inherit from it in its database, at any depth. A query in PostgreSQL's dialect reads
+   * their rows too. Undefined if the table stands for its own rows only, so that a new child makes no result wrong.
+   */
   readonly inheritedBy?: readonly string[];
   /** DATABASE_SETTINGS. A view has those of its sources. */
   readonly database?: DatabaseSettings;

@@ -108,7 +108,7 @@ function bindInCatalogue(node: NamedTable, context: BindContext): BoundTable {
 
 function bindSourceOrParent(node: NamedTable, context: BindContext): BoundTable {
   const source = findSourceIgnoringCase(node.name, context.plan);
-  return source.inheritedBy && !node.isOnly
+  return source.inheritedBy?.length && !node.isOnly
     ? bindWithDescendants(source, node, context)
     : bindSource(node.name, context);
 }

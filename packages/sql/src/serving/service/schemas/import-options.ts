@@ -99,5 +99,9 @@ export function importedPropertiesOf(
     [table, ...ancestors].some((each) => qualifiedNamesOf(each, column).some((name) => given.includes(name)));
   const names = table.columns.map(({ name }) => name).filter(isOmitted);
   const withOmitted = omitted ? withList(kept, "OMIT_COLUMNS", names) : kept;
+  if (!statement.inherits && table.inherited_by !== undefined)
+    return withProperties(withOmitted, [
+      { name: { name: "INHERITED_BY", at }, value: { type: "text", value: "", at }, at },
+    ]);
   return withList(withOmitted, "INHERITED_BY", inheritedTopicsOf(table, statement));
 }

@@ -28,7 +28,7 @@ export class InheritanceWatch {
   }
 
   notify({ sources }: Catalogue): void {
-    const parents = [...sources.values()].filter(({ inheritedBy }) => inheritedBy !== undefined);
+    const parents = [...sources.values()].filter(({ inheritedBy }) => inheritedBy?.length);
     const descendants = new Map(parents.map(({ name, inheritedBy }) => [name, String(inheritedBy)]));
     if (String([...descendants]) === String([...this.#descendants])) return;
     this.#descendants = descendants;
