@@ -1,5 +1,6 @@
 /** Creates the missing topics of new streams, tables and queries, and checks that existing ones match. */
 import { type Kafka, KafkaError } from "@samsa/client";
+import { Deadline } from "@samsa/client/internals";
 import { checkTopics } from "@samsa/streams";
 import type { SourceTopic } from "../../../engine/catalogue/catalogue-statement.ts";
 import { sourcesReadByPlan } from "../../../engine/catalogue/new-query.ts";
@@ -8,6 +9,9 @@ import { buildQueryTopology } from "../../../engine/running/query-graph.ts";
 import { isRefusedSetting, tableTopicSettings } from "../../../engine/topics/topic-settings.ts";
 import { autoOffsetResetSetting } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
+
+const newTopicTimeoutMs = 10_000;
+const newTopicPollMs = 20;
 
 /** Rejects with an Error whose message is shown to the user. */
 export async function ensureTopic(
@@ -47,6 +51,10 @@ export async function ensureTopic(
   }
   // Another server of the service may have created it first.
   if (error !== undefined && error.code !== "TOPIC_ALREADY_EXISTS") throw error;
+  // A broker of Apache Kafka learns of the topic only after the controller has responded. The next statement needs it.
+  const deadline = new Deadline(kafka.cluster.world.clock, newTopicTimeoutMs);
+  while (!deadline.isOver && (await topics.describe([name]))[0]?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION")
+    await deadline.sleep(newTopicPollMs);
 }
 
 export async function partitionsOf(kafka: Kafka, topic: string): Promise<number> {
