@@ -1,5 +1,5 @@
 /** Traverses expressions, but not the queries inside them. */
-import type { Expression } from "./expression-tree.ts";
+import type { Expression, FunctionCall } from "./expression-tree.ts";
 
 /** Returns the expression with some parts replaced. `replace` is called for the outermost parts first. */
 export function replaceSubexpressions(
@@ -63,4 +63,40 @@ function visitIn(part: unknown, visitor: (part: Expression) => boolean | undefin
       const value = part[key as keyof typeof part];
       if (hasParts(key, value)) visitIn(value, visitor);
     }
+}
+
+/** Returns the expression and all its parts, the outermost first. */
+export function subexpressionsOf(expression: Expression): Expression[] {
+  const parts: Expression[] = [];
+  visitExpression(expression, (part) => void parts.push(part));
+  return parts;
+}
+
+/** Whether the expression or one of its parts passes the test. */
+export function hasSubexpression(expression: Expression, test: (part: Expression) => boolean): boolean {
+  let isFound = false;
+  visitExpression(expression, (part) => {
+    isFound ||= test(part);
+    return !isFound;
+  });
+  return isFound;
+}
+
+/** Returns the calls that pass the test, without those inside such a call. */
+export function findOutermostCalls(
+  expressions: readonly Expression[],
+  test: (call: FunctionCall) => boolean,
+): FunctionCall[] {
+  const calls: FunctionCall[] = [];
+  visitIn(expressions, (part) => {
+    if (part.type !== "call" || !test(part)) return true;
+    calls.push(part);
+    return false;
+  });
+  return calls;
+}
+
+/** `COUNT(*)` has no arguments. */
+export function argumentsOf({ arguments: given }: FunctionCall): readonly Expression[] {
+  return given === "*" ? [] : given;
 }

@@ -58,7 +58,7 @@ export function compileArithmetic(
       `NULL is not allowed as an operand of ${operator}, because the result would always be NULL.`,
     );
   if (operator === "+" && leftType.kind === "VARCHAR" && rightType.kind === "VARCHAR") {
-    return operation(varcharType, left, right, (one: string, other: string) => checkValueSize(one + other));
+    return binaryOperation(varcharType, left, right, (one: string, other: string) => checkValueSize(one + other));
   }
   if (!isNumericType(leftType) || !isNumericType(rightType)) {
     throw new StatementError(
@@ -68,7 +68,7 @@ export function compileArithmetic(
   }
   const [leftDecimal, rightDecimal] = [asDecimalType(leftType), asDecimalType(rightType)];
   if (leftDecimal === undefined || rightDecimal === undefined) {
-    return operation(
+    return binaryOperation(
       doubleType,
       coerceToType(left, doubleType, node),
       coerceToType(right, doubleType, node),
@@ -77,14 +77,19 @@ export function compileArithmetic(
   }
   if (leftType.kind === "DECIMAL" || rightType.kind === "DECIMAL") {
     const { type, calculate } = decimalOperation(node, operator, leftDecimal, rightDecimal);
-    return operation(type, coerceToType(left, leftDecimal, node), coerceToType(right, rightDecimal, node), calculate);
+    return binaryOperation(
+      type,
+      coerceToType(left, leftDecimal, node),
+      coerceToType(right, rightDecimal, node),
+      calculate,
+    );
   }
   return leftType.kind === "INT" && rightType.kind === "INT"
-    ? operation(intType, left, right, dividing(operator, intOperators[operator]))
-    : operation(bigintType, left, right, dividing<BigintValue>(operator, bigintOperators[operator]));
+    ? binaryOperation(intType, left, right, refusingZeroDivisor(operator, intOperators[operator]))
+    : binaryOperation(bigintType, left, right, refusingZeroDivisor<BigintValue>(operator, bigintOperators[operator]));
 }
 
-function operation<Value extends SqlValue>(
+function binaryOperation<Value extends SqlValue>(
   type: SqlType,
   left: CompiledExpression,
   right: CompiledExpression,
@@ -99,7 +104,7 @@ function operation<Value extends SqlValue>(
 }
 
 /** Only DOUBLE can be divided by zero. */
-function dividing<Value>(operator: Operator, calculate: Operation<Value>): Operation<Value> {
+function refusingZeroDivisor<Value>(operator: Operator, calculate: Operation<Value>): Operation<Value> {
   if (operator !== "/" && operator !== "%") return calculate;
   return (left, right) => {
     if (right === 0 || right === 0n) throw new Error("Division by zero.");
@@ -124,34 +129,32 @@ function decimalOperation(
   switch (operator) {
     case "+":
     case "-": {
-      const type = decimal(node, Math.max(...wholes) + widerScale + 1, widerScale);
+      const type = checkedDecimalType(node, Math.max(...wholes) + widerScale + 1, widerScale);
       return { type, calculate: align(operator === "+" ? (one, other) => one + other : (one, other) => one - other) };
     }
     case "*": {
-      const type = decimal(node, left.precision + right.precision + 1, left.scale + right.scale);
+      const type = checkedDecimalType(node, left.precision + right.precision + 1, left.scale + right.scale);
       return { type, calculate: (one, other) => one * other };
     }
     case "/": {
       const scale = Math.max(6, left.scale + right.precision + 1);
-      const type = decimal(node, left.precision - left.scale + right.scale + scale, scale);
+      const type = checkedDecimalType(node, left.precision - left.scale + right.scale + scale, scale);
       const factor = powerOfTen(scale + right.scale - left.scale);
-      return { type, calculate: dividing(operator, (one, other) => divideRounded(one * factor, other, "half up")) };
-    }
-    case "%": {
-      const type = decimal(node, Math.min(...wholes) + widerScale, widerScale);
       return {
         type,
-        calculate: dividing(
-          operator,
-          align((one, other) => one % other),
-        ),
+        calculate: refusingZeroDivisor(operator, (one, other) => divideRounded(one * factor, other, "half up")),
       };
+    }
+    case "%": {
+      const type = checkedDecimalType(node, Math.min(...wholes) + widerScale, widerScale);
+      const remainder = align((one, other) => one % other);
+      return { type, calculate: refusingZeroDivisor(operator, remainder) };
     }
   }
 }
 
 /** Each operation adds digits, so a long product could otherwise get a precision that takes forever to calculate. */
-function decimal(node: InfixExpression, precision: number, scale: number): SqlType {
+function checkedDecimalType(node: InfixExpression, precision: number, scale: number): SqlType {
   if (precision > decimalPrecisionMax) {
     throw new StatementError(
       node,

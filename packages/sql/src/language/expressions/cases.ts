@@ -1,29 +1,21 @@
 /** CASE: the first branch whose condition is true. The other branches are not evaluated. */
+
 import type { CaseExpression } from "../../common/parser/expression-tree.ts";
-import { StatementError } from "../../common/statement-error.ts";
 import { createCachedOperand } from "./cached-operand.ts";
-import { coerceToType, commonTypeOfValues } from "./coerce.ts";
+import { coerceToCommonType } from "./coerce.ts";
 import { compileComparison } from "./comparisons.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
+import type { ExpressionCompiler } from "./compiler.ts";
 import { compileCondition } from "./logic.ts";
+import { withNullOperandReporting } from "./null-operands.ts";
 
-export interface CompiledCase {
-  readonly subject: CompiledExpression | undefined;
-  readonly whens: readonly CompiledExpression[];
-  readonly results: readonly CompiledExpression[];
-  readonly otherwise: CompiledExpression | undefined;
-}
-
-export function compileCase(
-  node: CaseExpression,
-  { subject, whens, results, otherwise }: CompiledCase,
-): CompiledExpression {
-  const all = [...results, otherwise ?? compiledLiteral(null, null)];
+export function compileCase(node: CaseExpression, compiler: ExpressionCompiler): CompiledExpression {
+  const subject = node.subject && withNullOperandReporting(compiler.compile(node.subject));
+  const whens = node.branches.map(({ when }) => withNullOperandReporting(compiler.compile(when)));
+  const results = node.branches.map(({ result }) => compiler.compile(result));
+  const otherwise = node.otherwise ? compiler.compile(node.otherwise) : compiledLiteral(null, null);
   const nodes = [...node.branches.map(({ result }) => result), node.otherwise ?? node];
-  const type = commonTypeOfValues(all, nodes);
-  if (type === null)
-    throw new StatementError(node, "All branches are NULL, so their type is unknown. Use CAST(NULL AS …).");
-  const values = all.map((value, index) => coerceToType(value, type, nodes[index] ?? node));
+  const { type, values } = coerceToCommonType(node, "branches", [...results, otherwise], nodes);
   const cachedSubject = subject && createCachedOperand(subject);
   const conditions = whens.map((when, index) => {
     const whenNode = node.branches[index]?.when ?? node;
@@ -36,6 +28,7 @@ export function compileCase(
     evaluate: (row) => {
       cachedSubject?.take(row);
       const found = conditions.findIndex(({ evaluate }) => evaluate(row) === true);
+      // Without a match, -1 selects the result of ELSE.
       return values.at(found)?.evaluate(row) ?? null;
     },
   };

@@ -129,6 +129,21 @@ export function commonTypeOfValues(
   return common;
 }
 
+/** Converts all values to one type. `what` names them in an error, as in "All keys are NULL". */
+export function coerceToCommonType(
+  node: SyntaxNode,
+  what: string,
+  values: readonly CompiledExpression[],
+  nodes: readonly SyntaxNode[],
+): { readonly type: SqlType; readonly values: readonly CompiledExpression[] } {
+  const type = commonTypeOfValues(values, nodes);
+  if (type === null) {
+    const reason = values.length === 0 ? `There are no ${what}` : `All ${what} are NULL`;
+    throw new StatementError(node, `${reason}, so their type is unknown. Use CAST(NULL AS …).`);
+  }
+  return { type, values: values.map((value, index) => coerceToType(value, type, nodes[index] ?? node)) };
+}
+
 /** Returns undefined if the two have no common type. */
 export function commonSupertype(common: SqlType | null, value: CompiledExpression): SqlType | null | undefined {
   if (common === null || value.type === null) return common ?? value.type;
@@ -138,7 +153,7 @@ export function commonSupertype(common: SqlType | null, value: CompiledExpressio
   return findCast(value.type, common, castOfLiteral) && common;
 }
 
-/** The type of the number in the text. If it is not a number, `coerce` reports that. */
+/** The type of the number in the text. If it is not a number, `coerceToType` reports that. */
 function typeOfText({ evaluate }: CompiledExpression): SqlType {
   const text = String(evaluate([]));
   const decimal = parseDecimal(text);

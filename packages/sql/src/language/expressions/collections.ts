@@ -8,55 +8,32 @@ import type {
   SubscriptExpression,
 } from "../../common/parser/expression-tree.ts";
 import { findClosestName } from "../../common/parser/nearest-name.ts";
-import type { SyntaxNode } from "../../common/parser/tree.ts";
+import type { Identifier } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { createSqlMap, findEqualMapKey } from "../../common/values/maps.ts";
-import { bigintType, formatSqlType, type SqlType } from "../../common/values/sql-type.ts";
+import { bigintType, formatSqlType, type SqlType, type StructField } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { reportValueLoss } from "../../common/values/value-losses.ts";
-import { coerceToType, commonTypeOfValues } from "./coerce.ts";
+import { coerceToCommonType, coerceToType } from "./coerce.ts";
 import { type CompiledExpression, composeExpression } from "./compiled.ts";
+import type { ExpressionCompiler } from "./compiler.ts";
 
-export function compileArray(node: ArrayConstructor, items: readonly CompiledExpression[]): CompiledExpression {
-  const { type, values } = alike(node, "items", items, node.items);
+export function compileArray(node: ArrayConstructor, compiler: ExpressionCompiler): CompiledExpression {
+  const items = node.items.map((item) => compiler.compile(item));
+  const { type, values } = coerceToCommonType(node, "items", items, node.items);
   return composeExpression({ kind: "ARRAY", items: type }, values, (row) =>
     values.map(({ evaluate }) => evaluate(row)),
   );
 }
 
-/** Converts all to one type. */
-function alike(
-  node: SyntaxNode,
-  what: string,
-  values: readonly CompiledExpression[],
-  nodes: readonly SyntaxNode[],
-): { readonly type: SqlType; readonly values: readonly CompiledExpression[] } {
-  const type = commonTypeOfValues(values, nodes);
-  if (type === null) {
-    const reason = values.length === 0 ? `There are no ${what}` : `All ${what} are NULL`;
-    throw new StatementError(node, `${reason}, so their type is unknown. Use CAST(NULL AS …).`);
-  }
-  return { type, values: values.map((value, index) => coerceToType(value, type, nodes[index] ?? node)) };
-}
-
 /** A NULL key becomes the text `null`, as in ksqlDB. */
-export function compileMap(
-  node: MapConstructor,
-  keys: readonly CompiledExpression[],
-  items: readonly CompiledExpression[],
-): CompiledExpression {
-  const key = alike(
-    node,
-    "keys",
-    keys,
-    node.entries.map((entry) => entry.key),
-  );
-  const item = alike(
-    node,
-    "values",
-    items,
-    node.entries.map((entry) => entry.value),
-  );
+export function compileMap(node: MapConstructor, compiler: ExpressionCompiler): CompiledExpression {
+  const keyNodes = node.entries.map(({ key }) => key);
+  const itemNodes = node.entries.map(({ value }) => value);
+  const keys = keyNodes.map((part) => compiler.compile(part));
+  const items = itemNodes.map((part) => compiler.compile(part));
+  const key = coerceToCommonType(node, "keys", keys, keyNodes);
+  const item = coerceToCommonType(node, "values", items, itemNodes);
   const nullKey = (): SqlValue => {
     if (key.type.kind !== "VARCHAR") return null;
     reportValueLoss("A key of the MAP is NULL, so it is the text 'null'.");
@@ -69,7 +46,8 @@ export function compileMap(
   );
 }
 
-export function compileStruct(node: StructConstructor, values: readonly CompiledExpression[]): CompiledExpression {
+export function compileStruct(node: StructConstructor, compiler: ExpressionCompiler): CompiledExpression {
+  const values = node.fields.map(({ value }) => compiler.compile(value));
   const fields = node.fields.map((field, index) => {
     const type = values[index]?.type ?? null;
     if (type === null) throw new StatementError(field, "The type of this NULL is unknown. Use CAST(NULL AS …).");
@@ -88,17 +66,9 @@ export function compileStructFieldAccess(node: StructFieldAccess, struct: Compil
       `-> accesses a field of a STRUCT, but this is ${type === null ? "NULL" : formatSqlType(type)}.`,
     );
   }
-  const { name } = node.name;
-  const index = type.fields.findIndex((field) => field.name === name);
+  const index = type.fields.findIndex(({ name }) => name === node.name.name);
   const field = type.fields[index];
-  if (field === undefined)
-    throw new StatementError(
-      node.name,
-      unknownField(
-        name,
-        type.fields.map((each) => each.name),
-      ),
-    );
+  if (field === undefined) throw unknownFieldError(node.name, type.fields);
   return {
     type: field.type,
     evaluate: (row) => {
@@ -108,9 +78,11 @@ export function compileStructFieldAccess(node: StructFieldAccess, struct: Compil
   };
 }
 
-function unknownField(name: string, names: readonly string[]): string {
-  const nearest = findClosestName(name, names);
-  return `Field ${name} does not exist. ${nearest === undefined ? `Expected one of ${names.join(", ")}` : `Did you mean ${nearest}?`}`;
+function unknownFieldError(field: Identifier, fields: readonly StructField[]): StatementError {
+  const names = fields.map(({ name }) => name);
+  const nearest = findClosestName(field.name, names);
+  const hint = nearest === undefined ? `Expected one of ${names.join(", ")}` : `Did you mean ${nearest}?`;
+  return new StatementError(field, `Field ${field.name} does not exist. ${hint}`);
 }
 
 export function compileSubscript(

@@ -46,7 +46,7 @@ export function compileComparison(
   one: ComparisonOperand,
   other: ComparisonOperand,
 ): CompiledExpression {
-  const { left, right, type } = aligned(node, one, other);
+  const { left, right, type } = inComparedType(node, one, other);
   const test = testOf(node, operator, type);
   return {
     type: booleanType,
@@ -75,19 +75,19 @@ export function compileIsDistinct(
   one: ComparisonOperand,
   other: ComparisonOperand,
 ): CompiledExpression {
-  const { left, right } = aligned(node, one, other, "NULL too");
+  const { left, right } = inComparedType(node, one, other, "NULL too");
   return { type: booleanType, evaluate: (row) => !isSameValue(left.evaluate(row), right.evaluate(row)) };
 }
 
 /** Converts both sides to one type. */
-function aligned(
+function inComparedType(
   node: SyntaxNode,
   left: ComparisonOperand,
   right: ComparisonOperand,
   allowed?: "NULL too",
 ): { readonly left: CompiledExpression; readonly right: CompiledExpression; readonly type: SqlType } {
   const type = comparedType(left, right);
-  if (type !== undefined) return { left: as(left, type), right: as(right, type), type };
+  if (type !== undefined) return { left: convertOperand(left, type), right: convertOperand(right, type), type };
   const known = left.value.type ?? right.value.type;
   if (left.value.type !== null && right.value.type !== null) {
     const types = `${formatSqlType(left.value.type)} and ${formatSqlType(right.value.type)}`;
@@ -97,8 +97,8 @@ function aligned(
   return { left: left.value, right: right.value, type: known ?? booleanType };
 }
 
-function as({ node, value }: ComparisonOperand, type: SqlType): CompiledExpression {
-  if (value.type?.kind === "VARCHAR" && type.kind === "BIGINT") return momentOf(node, value);
+function convertOperand({ node, value }: ComparisonOperand, type: SqlType): CompiledExpression {
+  if (value.type?.kind === "VARCHAR" && type.kind === "BIGINT") return msOfTimestampLiteral(node, value);
   const cast = value.type !== null && isMoment(type) && !value.isLiteral ? findCast(value.type, type) : undefined;
   return cast === undefined ? coerceToType(value, type, node) : withConversion(value, type, cast);
 }
@@ -125,7 +125,7 @@ function isTextLiteral({ node }: ComparisonOperand): boolean {
   return node.type === "text";
 }
 
-function momentOf(node: SyntaxNode, { evaluate }: CompiledExpression): CompiledExpression {
+function msOfTimestampLiteral(node: SyntaxNode, { evaluate }: CompiledExpression): CompiledExpression {
   try {
     return compiledLiteral(bigintType, parseTimestamp(evaluate([]) as string));
   } catch (error) {
@@ -161,10 +161,11 @@ export function compileIn(
   if (value.type === null || type === null) throw new StatementError(node.value, "IN never matches NULL. Use IS NULL.");
   const subject = coerceToType(value, type, node.value);
   const items = list.map((item, index) => coerceToType(item, type, node.list[index] ?? node));
-  return { type: booleanType, evaluate: isConstant(items, type) ? inSet(subject, items) : inList(subject, items) };
+  return { type: booleanType, evaluate: fitsSet(items, type) ? inSet(subject, items) : inList(subject, items) };
 }
 
-function isConstant(items: readonly CompiledExpression[], type: SqlType): boolean {
+/** Whether the items are constants that a JavaScript Set compares correctly. */
+function fitsSet(items: readonly CompiledExpression[], type: SqlType): boolean {
   const isPlain = isNumericType(type) || isMoment(type) || type.kind === "VARCHAR" || type.kind === "BOOLEAN";
   if (!isPlain || !items.every((item) => item.isLiteral)) return false;
   // An item that overflows is evaluated for each row, which reports it.

@@ -13,6 +13,7 @@
  */
 
 import type {
+  CastExpression,
   ColumnReference,
   Expression,
   InfixExpression,
@@ -20,7 +21,7 @@ import type {
 } from "../../common/parser/expression-tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { findCast } from "../../common/values/casts.ts";
-import { formatSqlType, varcharType } from "../../common/values/sql-type.ts";
+import { booleanType, formatSqlType } from "../../common/values/sql-type.ts";
 import { compileArithmetic, compileUnarySign } from "./arithmetic.ts";
 import { compileCall } from "./calls/compile-call.ts";
 import { compileCase } from "./cases.ts";
@@ -96,7 +97,7 @@ class ScopedCompiler implements ExpressionCompiler {
         return this.#compileInfix(node);
       case "is null": {
         const { evaluate } = this.compile(node.value);
-        return { type: { kind: "BOOLEAN" }, evaluate: (row) => evaluate(row) === null };
+        return { type: booleanType, evaluate: (row) => evaluate(row) === null };
       }
       case "is distinct":
         return compileIsDistinct(node, this.#operand(node.value), this.#operand(node.from));
@@ -109,8 +110,10 @@ class ScopedCompiler implements ExpressionCompiler {
         );
       case "like":
         return compileLike(node, this.compile(node.value), this.compile(node.pattern));
-      case "in":
-        return compileIn(node, this.compile(node.value), this.#compileAll(node.list).map(withNullOperandReporting));
+      case "in": {
+        const compileItem = (item: Expression): CompiledExpression => withNullOperandReporting(this.compile(item));
+        return compileIn(node, this.compile(node.value), node.list.map(compileItem));
+      }
       case "field":
         return compileStructFieldAccess(node, this.compile(node.of));
       case "subscript":
@@ -120,27 +123,13 @@ class ScopedCompiler implements ExpressionCompiler {
       case "cast":
         return this.#compileCast(node);
       case "case":
-        return compileCase(node, {
-          subject: node.subject && withNullOperandReporting(this.compile(node.subject)),
-          whens: node.branches.map(({ when }) => withNullOperandReporting(this.compile(when))),
-          results: node.branches.map(({ result }) => this.compile(result)),
-          otherwise: node.otherwise && this.compile(node.otherwise),
-        });
+        return compileCase(node, this);
       case "array":
-        return compileArray(node, this.#compileAll(node.items));
-      case "map": {
-        const keys = node.entries.map(({ key }) => this.compile(key));
-        return compileMap(
-          node,
-          keys,
-          node.entries.map(({ value }) => this.compile(value)),
-        );
-      }
+        return compileArray(node, this);
+      case "map":
+        return compileMap(node, this);
       case "struct":
-        return compileStruct(
-          node,
-          node.fields.map(({ value }) => this.compile(value)),
-        );
+        return compileStruct(node, this);
       case "lambda":
         throw new StatementError(node, "A lambda is only allowed as an argument of functions such as TRANSFORM.");
       case "subquery":
@@ -150,14 +139,11 @@ class ScopedCompiler implements ExpressionCompiler {
     }
   }
 
+  /** Warns if the operator compares a value of PostgreSQL, such as an enum, as a text although it has another order. */
   #compileOperand(operator: string, node: Expression): CompiledExpression {
     const value = this.compileWhole(node);
     const comparisons = value.type?.variant === "enum" ? /^[<>]=?$/ : /^[<>=]/;
     return asPlainOperand(comparisons.test(operator) ? reportingTextOrder(value) : value);
-  }
-
-  #compileAll(nodes: readonly Expression[]): CompiledExpression[] {
-    return nodes.map((node) => this.compile(node));
   }
 
   #operand(node: Expression): ComparisonOperand {
@@ -204,13 +190,13 @@ class ScopedCompiler implements ExpressionCompiler {
     throw new StatementError(node, `|| concatenates texts, but this is ${found}. Use CAST(… AS VARCHAR).`);
   }
 
-  #compileCast(node: Extract<Expression, { type: "cast" }>): CompiledExpression {
+  #compileCast(node: CastExpression): CompiledExpression {
     const value = this.compile(node.value);
     const to = this.context.resolveType(node.to);
     if (value.type === null) return compiledLiteral(to, null);
     const cast = findCast(value.type, to);
     if (cast !== undefined) return withConversion(value, to, cast);
-    const hint = value.type.kind === "BYTES" && to.kind === varcharType.kind ? " Use FROM_BYTES." : "";
+    const hint = value.type.kind === "BYTES" && to.kind === "VARCHAR" ? " Use FROM_BYTES." : "";
     throw new StatementError(node, `${formatSqlType(value.type)} cannot be cast to ${formatSqlType(to)}.${hint}`);
   }
 }

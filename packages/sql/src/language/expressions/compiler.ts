@@ -22,6 +22,7 @@ export interface CompilerContext {
   readonly findDomainCheck?: (name: Identifier) => ((value: SqlValue) => void) | undefined;
   /** Set for a prepared statement. */
   readonly parameters?: QueryParameters | undefined;
+  /** Only a one-off SELECT in the dialect `postgresql` has the functions of `pg_catalog`. */
   readonly findSystemFunction?: (name: string) => Overload | undefined;
   /** The session's TimeZone, unless it is UTC. */
   readonly timeZone?: string | undefined;

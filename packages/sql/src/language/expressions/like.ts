@@ -2,9 +2,11 @@
  * LIKE: `%` matches any text and `_` any one character. Each text between two `%` is searched once, from the end of the
  * previous match, so the time is at most pattern length × text length.
  */
+
 import type { LikePredicate } from "../../common/parser/expression-tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { booleanType, formatSqlType } from "../../common/values/sql-type.ts";
+import { memoizeLast } from "../functions/collections/memoize-last.ts";
 import type { CompiledExpression } from "./compiled.ts";
 
 /** Characters between two `%`; null matches any character. */
@@ -22,17 +24,13 @@ export function compileLike(
   const { escape: escapeSign } = node;
   if (escapeSign !== undefined && [...escapeSign].length !== 1)
     throw new StatementError(node, "ESCAPE requires one character.");
-  let lastPattern: string | undefined;
-  let pieces: readonly Piece[] = [];
+  const piecesOfPattern = memoizeLast((text: string) => piecesOf(text, escapeSign));
   return {
     type: booleanType,
     evaluate: (row) => {
       const text = value.evaluate(row);
       const searched = pattern.evaluate(row);
-      if (text === null || searched === null) return false;
-      if (searched !== lastPattern)
-        [lastPattern, pieces] = [searched as string, piecesOf(searched as string, escapeSign)];
-      return isLike(text as string, pieces);
+      return text !== null && searched !== null && isLike(text as string, piecesOfPattern(searched as string));
     },
   };
 }
@@ -92,7 +90,7 @@ function endOf(text: string, at: number, piece: Piece): number | undefined {
 function endsWith(text: string, from: number, piece: Piece): boolean {
   let start = text.length;
   for (let count = 0; count < piece.length && start > 0; count++) {
-    start -= start > 1 ? (lengthAt(text, start - 2) === 2 ? 2 : 1) : 1;
+    start -= start > 1 ? lengthAt(text, start - 2) : 1;
   }
   return start >= from && endOf(text, start, piece) === text.length;
 }

@@ -1,8 +1,7 @@
 /** The parameters of a prepared statement: `$1`, `$2` and so on, and the time. One run at a time can use a plan. */
 
 import { withZone } from "../../common/values/postgresql-types.ts";
-import type { SqlType } from "../../common/values/sql-type.ts";
-import { varcharType } from "../../common/values/sql-type.ts";
+import { type SqlType, varcharType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { scaleOfText, withoutTrailingZeros } from "../../common/values/trailing-zeros.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";

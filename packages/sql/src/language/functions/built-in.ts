@@ -6,8 +6,14 @@
  * - Lambdas get the entries of a map in insertion order, in ksqlDB in the order of Java's hashing.
  * - `GREATEST(int, bigint)` is a BIGINT, while ksqlDB requires a CAST.
  */
+
 import type { World } from "@samsa/env";
-import { aggregateFunctions } from "./aggregates.ts";
+import { latestAndEarliestFunctions } from "./aggregates/by-offset.ts";
+import { collectionAggregateFunctions } from "./aggregates/collections.ts";
+import { countDistinct } from "./aggregates/count-distinct.ts";
+import { minMaxFunctions } from "./aggregates/min-max.ts";
+import { statisticFunctions } from "./aggregates/statistics.ts";
+import { sumFunctions } from "./aggregates/sums.ts";
 import { arrayFunctions } from "./collections/arrays.ts";
 import { lambdaFunctions } from "./collections/lambdas.ts";
 import { mapFunctions } from "./collections/maps.ts";
@@ -43,7 +49,12 @@ export function builtInFunctions(world: Pick<World, "clock" | "random">, nowMs?:
     timeFunctions,
     timeUnitFunctions,
     nondeterministicFunctions(world, nowMs),
-    aggregateFunctions(world),
+    sumFunctions,
+    statisticFunctions,
+    collectionAggregateFunctions,
+    minMaxFunctions,
+    latestAndEarliestFunctions(world),
+    countDistinct,
     tableFunctions,
   ].flat();
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Expression } from "../../common/parser/expression-tree.ts";
-import { visitExpression } from "../../common/parser/visit.ts";
+import { findOutermostCalls } from "../../common/parser/visit.ts";
 import { isSameValue } from "../../common/values/comparing.ts";
 import { isSameType, type SqlType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
@@ -87,12 +87,7 @@ function isAlwaysSame(node: Expression, use: ExpressionUse): boolean {
 
 /** A user's function may have side effects. */
 function isRepeatable(node: Expression, { functions }: CompilerContext): boolean {
-  let isPure = true;
-  visitExpression(node, (part) => {
-    isPure &&= part.type !== "call" || !(isVolatile(part) || functions.isUserDefined(part.name.name));
-    return isPure;
-  });
-  return isPure;
+  return findOutermostCalls([node], (call) => isVolatile(call) || functions.isUserDefined(call.name.name)).length === 0;
 }
 
 /** Numbers are the same if they only differ in the digits that ksqlDB's type lacks. */

@@ -2,7 +2,7 @@
 import { messageOf } from "@samsa/env";
 import type { Expression, FunctionCall } from "../../common/parser/expression-tree.ts";
 import { printExpression } from "../../common/parser/print-expression.ts";
-import { visitExpression } from "../../common/parser/visit.ts";
+import { argumentsOf, findOutermostCalls } from "../../common/parser/visit.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { bigintType, type SqlType, varcharType } from "../../common/values/sql-type.ts";
 import { resolveCall } from "../expressions/calls/compile-call.ts";
@@ -23,39 +23,24 @@ export function findFunctionCalls(
   relation: Relation,
   { functions }: PlanContext,
 ): Map<string, FunctionCall> {
-  const calls = new Map<string, FunctionCall>();
-  for (const expression of expressions)
-    visitExpression(expression, (part) => {
-      if (part.type !== "call" || functions.find(part.name.name)[0]?.kind !== kind) return undefined;
-      refuseInner(part, kind, functions);
-      calls.set(canonicalExpressionText(part, relation), part);
-      return false;
-    });
-  return calls;
+  const isOfKind = ({ name }: FunctionCall): boolean => functions.find(name.name)[0]?.kind === kind;
+  const calls = findOutermostCalls(expressions, isOfKind);
+  for (const call of calls) {
+    const [inner] = findOutermostCalls(argumentsOf(call), isOfKind);
+    if (inner !== undefined)
+      throw new StatementError(inner, `${inner.name.name} is not allowed inside ${call.name.name}.`);
+  }
+  return new Map(calls.map((call) => [canonicalExpressionText(call, relation), call]));
 }
 
-function refuseInner(call: FunctionCall, kind: SqlFunction["kind"], functions: PlanContext["functions"]): void {
-  if (call.arguments === "*") return;
-  for (const argument of call.arguments)
-    visitExpression(argument, (part) => {
-      if (part.type === "call" && functions.find(part.name.name)[0]?.kind === kind)
-        throw new StatementError(part, `${part.name.name} is not allowed inside ${call.name.name}.`);
-      return undefined;
-    });
-}
-
-/** The columns that have the results, in the order of the calls. */
+/** Maps the canonical text of each call to the column with its result. These columns begin at the index `first`. */
 export function callResultColumns(
   texts: Iterable<string>,
-  types: readonly { readonly type: ColumnIndexAndType["type"] }[],
+  results: readonly { readonly type: SqlType }[],
   first: number,
 ): Map<string, ColumnIndexAndType> {
-  const slots = new Map<string, ColumnIndexAndType>();
-  for (const [index, text] of [...texts].entries()) {
-    const type = types[index]?.type;
-    if (type !== undefined) slots.set(text, { index: first + index, type });
-  }
-  return slots;
+  const keys = [...texts];
+  return new Map(results.map(({ type }, index) => [keys[index] as string, { index: first + index, type }]));
 }
 
 export function planTableFunctionCall(
@@ -76,18 +61,15 @@ export function planTableFunctionCall(
 }
 
 export function planAggregateCall(call: FunctionCall, scope: ColumnScope, context: PlanContext): AggregateCall {
-  const {
-    definition,
-    types: own,
-    arguments: values,
-  } = resolveCall(call, {
+  const compiler: ExpressionCompiler = {
     context,
     compile(argument) {
       const value = compileForPlan(argument, scope, context);
       return /^(?:MIN|MAX|TOPK.*)$/.test(call.name.name) ? reportingTextOrder(value) : value;
     },
     withVariables: (variables) => createExpressionCompiler(scope, context).withVariables(variables),
-  });
+  };
+  const { definition, types: own, arguments: values } = resolveCall(call, compiler);
   if (definition.kind !== "aggregate")
     throw new StatementError(call, `${definition.name} is not an aggregate function.`);
   const types = sumFunctions.has(definition.name) ? { ...own, result: typeOfSum(own.result, context) } : own;
@@ -102,7 +84,9 @@ export function planAggregateCall(call: FunctionCall, scope: ColumnScope, contex
     type: types.result,
     arguments: values.slice(0, firstConstant).map((value) => withText(value, text)),
     name: definition.name,
-    aggregator: created(call, () => definition.create(types, constants)) as unknown as AggregateCall["aggregator"],
+    aggregator: withErrorAtCall(call, () =>
+      definition.create(types, constants),
+    ) as unknown as AggregateCall["aggregator"],
   };
 }
 
@@ -117,7 +101,7 @@ function typeOfSum(type: SqlType, { wideSums = [] }: PlanContext): SqlType {
 }
 
 /** Functions may refuse a literal, such as 0 in TOPK(price, 0). */
-function created<Result>(call: FunctionCall, create: () => Result): Result {
+function withErrorAtCall<Result>(call: FunctionCall, create: () => Result): Result {
   try {
     return create();
   } catch (error) {

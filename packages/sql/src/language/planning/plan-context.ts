@@ -1,14 +1,11 @@
 /** What the planner needs besides the statement, and how it compiles expressions. */
 
-import type { DataType } from "../../common/parser/data-types.ts";
 import type { Expression } from "../../common/parser/expression-tree.ts";
 import { printExpression } from "../../common/parser/print-expression.ts";
 import type { Identifier } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
-import type { SqlType, StructField } from "../../common/values/sql-type.ts";
+import type { StructField } from "../../common/values/sql-type.ts";
 import type { Row } from "../../common/values/sql-value.ts";
-import type { Overload } from "../expressions/calls/overload.ts";
-import type { FunctionRegistry } from "../expressions/calls/registry.ts";
 import { compileExpression } from "../expressions/compile.ts";
 import type { CompiledExpression } from "../expressions/compiled.ts";
 import type { CompilerContext } from "../expressions/compiler.ts";
@@ -18,20 +15,7 @@ import type { DataSource } from "../sources/source.ts";
 import type { PlainView } from "./plain-view.ts";
 import type { PlannedExpression } from "./plan-nodes.ts";
 
-export interface PlanContext
-  extends Pick<
-    CompilerContext,
-    | "timeZone"
-    | "castZone"
-    | "hasOwnZone"
-    | "lacksZone"
-    | "database"
-    | "numbering"
-    | "keepsFunctions"
-    | "onCorrection"
-    | "observer"
-    | "findDomainCheck"
-  > {
+export interface PlanContext extends CompilerContext {
   /** A result that comes from a column with a kept scale has its trailing zeros. No stored plan has this. */
   readonly showsScales?: boolean | undefined;
   /** Such a column is no part of `*`. */
@@ -42,12 +26,7 @@ export interface PlanContext
   /** Returns the name with the schema that `search_path` gives it. */
   readonly findInSearchPath?: (name: Identifier) => Identifier;
   readonly findImportedTable?: (topic: string) => DataSource | undefined;
-  readonly functions: FunctionRegistry;
-  readonly resolveType: (type: DataType) => SqlType;
-  /** Finds an enum that only the columns of a database's tables have. */
-  readonly findColumnEnum?: (name: Identifier) => SqlType | undefined;
-  /** Only a one-off SELECT in the dialect `postgresql` has these two. */
-  readonly findSystemFunction?: (name: string) => Overload | undefined;
+  /** Only a one-off SELECT in the dialect `postgresql` can read `pg_catalog` and `information_schema`. */
   readonly findSystemRelation?: (
     name: Identifier,
     schema: string | undefined,

@@ -15,6 +15,10 @@ const pseudoColumns: ReadonlyMap<string, SqlType> = new Map([
 /** Further pseudocolumns of rows with windowed keys. */
 export const windowColumnNames = ["WINDOWSTART", "WINDOWEND"] as const;
 
+export function isWindowColumn({ name, isPseudo }: RelationColumn): boolean {
+  return isPseudo && windowColumnNames.some((each) => each === name);
+}
+
 /** Names that are reserved for pseudocolumns. */
 export const pseudoColumnNames: ReadonlySet<string> = new Set([...pseudoColumns.keys(), ...windowColumnNames]);
 

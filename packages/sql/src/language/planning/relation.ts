@@ -48,6 +48,11 @@ export interface KeyColumn {
   readonly expression?: Expression;
 }
 
+/** The canonical texts of all expressions that have the key's value. */
+export function textsOfKey({ texts, equalTexts = [] }: KeyColumn): readonly string[] {
+  return [...texts, ...equalTexts];
+}
+
 /** An index by name, because a query may name thousands of columns. */
 const indexesByName = new WeakMap<readonly RelationColumn[], ReadonlyMap<string, readonly number[]>>();
 
@@ -114,7 +119,5 @@ export function requireColumnIndex({ columns }: Pick<Relation, "columns">, node:
 
 export function resolveColumnReference(relation: Pick<Relation, "columns">, node: ColumnReference): ColumnIndexAndType {
   const index = requireColumnIndex(relation, node);
-  const column = relation.columns[index];
-  if (column === undefined) throw new StatementError(node, `Column ${node.name.name} does not exist.`);
-  return { index, type: column.type };
+  return { index, type: (relation.columns[index] as RelationColumn).type };
 }

@@ -26,7 +26,7 @@ export function planTimestampColumn(
   if (format !== undefined && kind !== "VARCHAR")
     throw new StatementError(node, `TIMESTAMP_FORMAT requires a VARCHAR column, but ${column} is ${kind}.`);
   const expression = kind === "VARCHAR" ? timeOfText(name, format) : name;
-  const scope = scopeOfRelation({ kind: "STREAM", keys: [], ...relation });
+  const scope = scopeOfRelation(relation);
   // A source has the same times for all its readers.
   const result = planExpression(expression, scope, { ...context, compileStandard: undefined });
   const toWholeMs = plainConversion(result.type);

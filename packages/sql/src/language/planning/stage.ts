@@ -12,7 +12,7 @@ export interface PlanStage {
 
 /** `known` has the expressions whose value is already in the row, by their canonical text. */
 export function scopeOfRelation(
-  relation: Relation,
+  relation: Pick<Relation, "columns">,
   known: ReadonlyMap<string, ColumnIndexAndType> = new Map(),
 ): ColumnScope {
   return {

@@ -9,8 +9,8 @@ import type { CreatePlainView } from "../planning/plain-view.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { isComparison } from "./expressions/comparisons.ts";
 import { cast, isUntyped } from "./expressions/conversions.ts";
-import { isInstant, lacksZone, nameOfNode, shiftedFor } from "./expressions/stored-zone.ts";
-import { allNodes } from "./parser/nodes.ts";
+import { hasInstants, lacksZone, shiftedFor } from "./expressions/stored-zone.ts";
+import { allNodes, nameOfNode } from "./parser/nodes.ts";
 import { planStandardQuery } from "./plan-query.ts";
 
 /** Like a comparison, these give a literal the type of their other operands. */
@@ -45,8 +45,8 @@ export function withLiteralOffsets(create: CreatePlainView, context: PlanContext
 
 function readsInstants(node: Expression, operands: readonly CompiledExpression[], result: CompiledExpression): boolean {
   const name = nameOfNode(node);
-  if (name === "cast") return result.type?.kind === "TIMESTAMP" && isInstant(result.type);
+  if (name === "cast") return result.type?.kind === "TIMESTAMP" && hasInstants(result.type);
   if (!unifyingNames.includes(name) && !isComparison(name)) return false;
   const typed = operands.filter((each) => !isUntyped(each));
-  return typed.length > 0 && typed.every(({ type }) => isInstant(type));
+  return typed.length > 0 && typed.every(({ type }) => hasInstants(type));
 }

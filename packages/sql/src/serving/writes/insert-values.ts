@@ -142,7 +142,7 @@ export function evaluateForColumn(
       "This is not valid Base64. For the bytes of a text use TO_BYTES(text, 'utf8').",
     );
   }
-  const given = compileExpression(expression, scopeOfRelation({ kind: "STREAM", columns: [], keys: [] }), context);
+  const given = compileExpression(expression, scopeOfRelation({ columns: [] }), context);
   const value = coerceToType(given, type, expression);
   takeValueLosses();
   try {

@@ -16,42 +16,35 @@ export interface ScalarFunctionInvocation {
   readonly fail: (error: unknown) => void;
 }
 
-export function applyFunction(applied: ScalarFunctionInvocation, values: readonly CompiledExpression[]): Evaluate {
-  const evaluators = values.map(({ evaluate }) => evaluate);
+export function applyFunction(
+  { call, takesNull, fail }: ScalarFunctionInvocation,
+  operands: readonly CompiledExpression[],
+): Evaluate {
+  const evaluators = operands.map(({ evaluate }) => evaluate);
   const [first, second] = evaluators;
-  if (first !== undefined && evaluators.length === 1) return withOne(applied, first);
-  if (first !== undefined && second !== undefined && evaluators.length === 2) return withTwo(applied, first, second);
-  return withAny(applied, evaluators);
-}
-
-function withOne({ call, takesNull, fail }: ScalarFunctionInvocation, first: Evaluate): Evaluate {
-  return (row) => {
-    const one = first(row);
-    if (one === null && !takesNull) return null;
-    try {
-      return checkValueSize(call(one));
-    } catch (error) {
-      fail(error);
-      return null;
-    }
-  };
-}
-
-function withTwo({ call, takesNull, fail }: ScalarFunctionInvocation, first: Evaluate, second: Evaluate): Evaluate {
-  return (row) => {
-    const one = first(row);
-    const other = second(row);
-    if ((one === null || other === null) && !takesNull) return null;
-    try {
-      return checkValueSize(call(one, other));
-    } catch (error) {
-      fail(error);
-      return null;
-    }
-  };
-}
-
-function withAny({ call, takesNull, fail }: ScalarFunctionInvocation, evaluators: readonly Evaluate[]): Evaluate {
+  if (first !== undefined && evaluators.length === 1)
+    return (row) => {
+      const one = first(row);
+      if (one === null && !takesNull) return null;
+      try {
+        return checkValueSize(call(one));
+      } catch (error) {
+        fail(error);
+        return null;
+      }
+    };
+  if (first !== undefined && second !== undefined && evaluators.length === 2)
+    return (row) => {
+      const one = first(row);
+      const other = second(row);
+      if ((one === null || other === null) && !takesNull) return null;
+      try {
+        return checkValueSize(call(one, other));
+      } catch (error) {
+        fail(error);
+        return null;
+      }
+    };
   return (row) => {
     const values = evaluators.map((evaluate) => evaluate(row));
     if (!takesNull && values.includes(null)) return null;

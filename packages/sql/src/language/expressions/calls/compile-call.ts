@@ -2,6 +2,7 @@
 
 import { messageOf } from "@samsa/env";
 import type { Expression, FunctionCall, LambdaExpression } from "../../../common/parser/expression-tree.ts";
+import { argumentsOf } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { findCast } from "../../../common/values/casts.ts";
 import { toDecimalReportingRounding } from "../../../common/values/decimals.ts";
@@ -31,11 +32,6 @@ export interface ResolvedCall {
  */
 const passesMax = 4;
 
-/** `COUNT(*)` is the same as `COUNT()`. */
-function argumentsOf({ arguments: given }: FunctionCall): readonly Expression[] {
-  return given === "*" ? [] : given;
-}
-
 export function resolveCall(call: FunctionCall, compiler: ExpressionCompiler): ResolvedCall {
   const nodes = argumentsOf(call);
   const given = nodes.map((node, index) => compileArgument(call, node, index, compiler));
@@ -45,10 +41,10 @@ export function resolveCall(call: FunctionCall, compiler: ExpressionCompiler): R
     const values = given.map((argument, index) => {
       const node = nodes[index] ?? call;
       if (argument.type === "lambda") return compileLambda(argument, match, index, compiler);
-      return asParameter(argument, match, index, node);
+      return coerceToParameter(argument, match, index, node);
     });
     const isSettled = [...before].every(([name, type]) => isSameType(type, match.bindings.get(name) ?? type));
-    if (isSettled) return resolved(call, match, values);
+    if (isSettled) return withResultType(call, match, values);
   }
   throw new StatementError(call, "The result type of the lambda changes with each step. Use CAST in the lambda.");
 }
@@ -66,7 +62,7 @@ function compileArgument(
   throw new StatementError(node, "Unknown unit of time. Expected DAYS, HOURS, MINUTES, SECONDS or MILLISECONDS.");
 }
 
-function resolved(
+function withResultType(
   call: FunctionCall,
   { signature, bindings }: SignatureMatch,
   values: readonly CompiledExpression[],
@@ -81,11 +77,11 @@ function resolved(
   return { definition, types: { arguments: argumentTypes, result: type }, arguments: values };
 }
 
-function asParameter(
+function coerceToParameter(
   value: CompiledExpression,
   { parameters, bindings }: SignatureMatch,
   index: number,
-  node: Expression | FunctionCall,
+  node: Expression,
 ): CompiledExpression {
   const parameter = parameters[index];
   const type = parameter && resolveTypePattern(parameter, bindings, value.type ?? undefined);

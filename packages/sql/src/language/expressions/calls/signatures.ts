@@ -4,7 +4,7 @@
  */
 
 import type { LambdaExpression } from "../../../common/parser/expression-tree.ts";
-import { isSameType, type SqlType } from "../../../common/values/sql-type.ts";
+import { isMoment, isSameType, type SqlType } from "../../../common/values/sql-type.ts";
 import { asDecimalType, isNumericType, wideningConversion } from "../../../common/values/widening.ts";
 import type { SqlFunction } from "../../functions/sql-function.ts";
 import { commonSupertype } from "../coerce.ts";
@@ -40,7 +40,7 @@ export interface SignatureMatch {
 }
 
 /** The cost of each kind of conversion. The sum of cheaper ones must stay below the next. */
-const costs = { letter: 1, step: 100, textToMoment: 10_000, repeated: 1_000_000 };
+const costs = { variable: 1, widening: 100, textToTime: 10_000, repeated: 1_000_000 };
 
 export function parseFunctionSignature(definition: SqlFunction): FunctionSignature {
   const repeated = definition.parameters.findIndex((parameter) => parameter.endsWith("..."));
@@ -66,7 +66,7 @@ export function matchSignature(
   signature: FunctionSignature,
   given: readonly CallArgument[],
 ): SignatureMatch | undefined {
-  const parameters = spread(signature, given.length);
+  const parameters = parametersFor(signature, given.length);
   if (parameters === undefined) return undefined;
   const bindings: TypeBindings = new Map();
   let cost = signature.repeated === undefined ? 0 : costs.repeated;
@@ -80,7 +80,7 @@ export function matchSignature(
 }
 
 /** Expands the variadic parameter, so that each of `count` arguments has a parameter. */
-function spread({ parameters, repeated }: FunctionSignature, count: number): readonly TypePattern[] | undefined {
+function parametersFor({ parameters, repeated }: FunctionSignature, count: number): readonly TypePattern[] | undefined {
   const more = count - parameters.length;
   if (repeated === undefined || more === 0) return more === 0 ? parameters : undefined;
   const again = parameters[repeated];
@@ -100,15 +100,16 @@ function costOf(parameter: TypePattern, argument: CallArgument, bindings: TypeBi
   if (parameter.kind === "lambda") return undefined;
   if (argument.type === null) return 0;
   if (parameter.kind !== "any") return costOfType(parameter, argument.type, bindings);
-  const bound = bindings.get(parameter.name) ?? null;
-  const joined = commonSupertype(bound, argument);
-  return joined ? bind(parameter.name, joined, bindings) : undefined;
+  return bindVariable(parameter.name, argument, bindings);
 }
 
-function bind(name: string, type: SqlType, bindings: TypeBindings): number {
+/** Widens the type variable so that it takes the value too. Returns the cost; undefined if no type takes all its values. */
+function bindVariable(name: string, value: CompiledExpression, bindings: TypeBindings): number | undefined {
   const bound = bindings.get(name);
+  const type = commonSupertype(bound ?? null, value);
+  if (!type) return undefined;
   bindings.set(name, type);
-  return bound === undefined || isSameType(bound, type) ? costs.letter : costs.step;
+  return bound === undefined || isSameType(bound, type) ? costs.variable : costs.widening;
 }
 
 function costOfType(parameter: TypePattern, type: SqlType, bindings: TypeBindings): number | undefined {
@@ -117,10 +118,8 @@ function costOfType(parameter: TypePattern, type: SqlType, bindings: TypeBinding
       return costOfWidening(type, parameter.type);
     case "unit":
       return 0;
-    case "any": {
-      const joined = commonSupertype(bindings.get(parameter.name) ?? null, { type, evaluate: () => null });
-      return joined ? bind(parameter.name, joined, bindings) : undefined;
-    }
+    case "any":
+      return bindVariable(parameter.name, { type, evaluate: () => null }, bindings);
     case "any DECIMAL": {
       const decimal = asDecimalType(type);
       return decimal && costOfWidening(type, decimal);
@@ -142,8 +141,8 @@ const numbers: readonly SqlType["kind"][] = ["INT", "BIGINT", "DECIMAL", "DOUBLE
 
 function costOfWidening(from: SqlType, to: SqlType): number | undefined {
   if (isSameType(from, to)) return 0;
-  if (from.kind === "VARCHAR" && ["DATE", "TIME", "TIMESTAMP"].includes(to.kind)) return costs.textToMoment;
+  if (from.kind === "VARCHAR" && isMoment(to)) return costs.textToTime;
   if (wideningConversion(from, to) === undefined) return undefined;
   const steps = isNumericType(from) ? numbers.indexOf(to.kind) - numbers.indexOf(from.kind) : 0;
-  return Math.max(steps, 1) * costs.step;
+  return Math.max(steps, 1) * costs.widening;
 }

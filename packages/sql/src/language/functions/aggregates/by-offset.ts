@@ -12,18 +12,8 @@ type Arrival = readonly [number: number, value: SqlValue];
 /** Sequence numbers for each millisecond. Up to this rate of rows they do not run ahead of the clock. */
 const rowsEachMs = 1_000;
 
-interface Variant {
-  readonly parameters: readonly string[];
-  /** Whether the result is an array of several values. */
-  readonly isList: boolean;
-}
-
-const variants: readonly Variant[] = [
-  { parameters: ["T"], isList: false },
-  { parameters: ["T", "BOOLEAN"], isList: false },
-  { parameters: ["T", "INT"], isList: true },
-  { parameters: ["T", "INT", "BOOLEAN"], isList: true },
-];
+/** INT is the number of values to return as an array, and BOOLEAN is whether NULL is ignored. */
+const signatures = [["T"], ["T", "BOOLEAN"], ["T", "INT"], ["T", "INT", "BOOLEAN"]];
 
 export function latestAndEarliestFunctions({ clock }: Pick<World, "clock">): readonly AggregateFunction[] {
   let last = 0;
@@ -32,8 +22,9 @@ export function latestAndEarliestFunctions({ clock }: Pick<World, "clock">): rea
     return last;
   };
   const functions = (name: string, isFirst: boolean, description: string) =>
-    variants.map(({ parameters, isList }) =>
-      typedAggregate(
+    signatures.map((parameters) => {
+      const isList = parameters.includes("INT");
+      return typedAggregate(
         name,
         parameters,
         isList ? "ARRAY<T>" : "T",
@@ -57,8 +48,8 @@ export function latestAndEarliestFunctions({ clock }: Pick<World, "clock">): rea
           };
         },
         { description, constantParameters: parameters.length - 1 },
-      ),
-    );
+      );
+    });
   const more = "A number returns that many values, and FALSE includes NULL.";
   return [
     ...functions("EARLIEST_BY_OFFSET", true, `The earliest value. ${more}`),

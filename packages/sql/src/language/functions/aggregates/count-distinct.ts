@@ -6,6 +6,7 @@
  */
 
 import { hash } from "node:crypto";
+import { toBufferView } from "@samsa/values";
 import { withSortedMaps } from "../../../common/values/maps.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { reportValueLoss } from "../../../common/values/value-losses.ts";
@@ -55,7 +56,7 @@ function withRegister(registers: Uint8Array, one: Buffer): Uint8Array {
 }
 
 function hashesOf(state: Uint8Array): Buffer[] {
-  const hashes = Buffer.from(state.buffer, state.byteOffset, state.byteLength);
+  const hashes = toBufferView(state);
   return Array.from({ length: state.length / hashSize }, (_, index) =>
     hashes.subarray(index * hashSize, (index + 1) * hashSize),
   );

@@ -26,15 +26,7 @@ function cube(list: Row): Row[] {
     throw new Error(`CUBE_EXPLODE supports arrays of up to ${cubedColumnsMax} items, but this one has ${list.length}.`);
   }
   return list.reduce<SqlValue[][]>(
-    (rows, item) =>
-      rows.flatMap((row) =>
-        item === null
-          ? [[...row, null]]
-          : [
-              [...row, null],
-              [...row, item],
-            ],
-      ),
+    (rows, item) => rows.flatMap((row) => (item === null ? [null] : [null, item]).map((value) => [...row, value])),
     [[]],
   );
 }

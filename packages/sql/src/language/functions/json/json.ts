@@ -17,7 +17,7 @@ import { type SqlFunction, scalar, typedScalar } from "../sql-function.ts";
 import { parseJsonPath } from "./json-path.ts";
 
 export const jsonFunctions: readonly SqlFunction[] = [
-  typedScalar("EXTRACTJSONFIELD", ["VARCHAR", "VARCHAR"], "VARCHAR", () => extractField(), {
+  typedScalar("EXTRACTJSONFIELD", ["VARCHAR", "VARCHAR"], "VARCHAR", extractField, {
     description: "The value at a path such as $.log.cloud or $.tags[0]. NULL if it does not exist.",
   }),
   scalar("IS_JSON_STRING", ["VARCHAR"], "BOOLEAN", (text: string | null) => text !== null && isJson(text), {
@@ -28,15 +28,9 @@ export const jsonFunctions: readonly SqlFunction[] = [
     description: "Whether the JSON array contains the value.",
     takesNull: true,
   }),
-  scalar(
-    "JSON_ARRAY_LENGTH",
-    ["VARCHAR"],
-    "INT",
-    (text: string) => splitJsonArray(trimIfValidJson(text) ?? "")?.length ?? null,
-    {
-      description: "The number of items of the JSON array. NULL if the text is not an array.",
-    },
-  ),
+  scalar("JSON_ARRAY_LENGTH", ["VARCHAR"], "INT", (text: string) => parseArray(text)?.length ?? null, {
+    description: "The number of items of the JSON array. NULL if the text is not an array.",
+  }),
   scalar("JSON_CONCAT", ["VARCHAR..."], "VARCHAR", concat, {
     description: "Merges objects to one object, and other values to one array. NULL if one of the texts is not JSON.",
   }),
@@ -54,6 +48,10 @@ export const jsonFunctions: readonly SqlFunction[] = [
     takesNull: true,
   }),
 ];
+
+/** Both return the JSON of each part; undefined if the text is invalid, or another kind of value. */
+const parseArray = (text: string) => splitJsonArray(trimIfValidJson(text) ?? "");
+const parseObject = (text: string) => splitJsonObject(trimIfValidJson(text) ?? "");
 
 function isJson(text: string): boolean {
   return trimIfValidJson(text) !== undefined;
@@ -75,7 +73,7 @@ function extractField(): (text: string, path: string) => string | null {
 function contains(type: SqlType | undefined): (text: string | null, value: SqlValue) => boolean {
   return (text, value) => {
     const searched = type === undefined ? "null" : valueToJson(value, type);
-    const found = text === null ? undefined : splitJsonArray(trimIfValidJson(text) ?? "");
+    const found = text === null ? undefined : parseArray(text);
     // Several numbers round to one DOUBLE.
     return found?.some((item) => isSameJson(item, searched) || (type?.kind === "DOUBLE" && +item === value)) ?? false;
   };
@@ -106,16 +104,16 @@ function concat(...texts: readonly string[]): string | null {
 }
 
 function items(text: string): readonly string[] | null {
-  return splitJsonArray(trimIfValidJson(text) ?? "")?.map(compactJson) ?? null;
+  return parseArray(text)?.map(compactJson) ?? null;
 }
 
 function keys(text: string): readonly string[] | null {
-  const fields = splitJsonObject(trimIfValidJson(text) ?? "");
+  const fields = parseObject(text);
   return fields === undefined ? null : [...fields.keys()];
 }
 
 function records(text: string): ReadonlyMap<string, string> | null {
-  const fields = splitJsonObject(trimIfValidJson(text) ?? "");
+  const fields = parseObject(text);
   return fields === undefined ? null : new Map([...fields].map(([name, json]) => [name, jsonToUnquotedText(json)]));
 }
 

@@ -1,5 +1,5 @@
 /** The four encodings of bytes in ksqlDB: hex, utf8, ascii and base64. */
-import { isUtf8 } from "@samsa/values";
+import { isUtf8, toBufferView } from "@samsa/values";
 import { reportValueLoss } from "../../../common/values/value-losses.ts";
 import { reportLoneSurrogates } from "../../../storage/formats/utf8-text.ts";
 
@@ -12,7 +12,7 @@ const encodings = new Map<string, { read: (text: string) => Uint8Array; write: (
 ]);
 
 export function bytesToText(bytes: Uint8Array, encoding: string): string {
-  return encodingOf(encoding).write(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength));
+  return encodingOf(encoding).write(toBufferView(bytes));
 }
 
 export function textToBytes(text: string, encoding: string): Uint8Array {

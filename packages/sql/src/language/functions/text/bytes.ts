@@ -6,9 +6,11 @@ import { type SqlFunction, scalar } from "../sql-function.ts";
 import { bytesToText, textToBytes } from "./bytes-encodings.ts";
 
 export const bytesFunctions: readonly SqlFunction[] = [
-  ...number("INT_FROM_BYTES", "INT", 4, (view, isLittle) => view.getInt32(0, isLittle)),
-  ...number("BIGINT_FROM_BYTES", "BIGINT", 8, (view, isLittle) => normalizeInteger(view.getBigInt64(0, isLittle))),
-  ...number("DOUBLE_FROM_BYTES", "DOUBLE", 8, (view, isLittle) => view.getFloat64(0, isLittle)),
+  ...numberOfBytes("INT_FROM_BYTES", "INT", 4, (view, isLittle) => view.getInt32(0, isLittle)),
+  ...numberOfBytes("BIGINT_FROM_BYTES", "BIGINT", 8, (view, isLittle) =>
+    normalizeInteger(view.getBigInt64(0, isLittle)),
+  ),
+  ...numberOfBytes("DOUBLE_FROM_BYTES", "DOUBLE", 8, (view, isLittle) => view.getFloat64(0, isLittle)),
   scalar("FROM_BYTES", ["BYTES", "VARCHAR"], "VARCHAR", textOf, {
     description: "Encodes bytes as text, as hex, utf8, ascii or base64.",
   }),
@@ -17,7 +19,7 @@ export const bytesFunctions: readonly SqlFunction[] = [
   }),
 ];
 
-function number(
+function numberOfBytes(
   name: string,
   type: string,
   length: number,

@@ -2,6 +2,7 @@
  * The functions that work on both VARCHAR and BYTES. They are implemented once, for text; bytes are converted to
  * characters with the same code and back.
  */
+import { toBufferView } from "@samsa/values";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { type ScalarFunctionOptions, type SqlFunction, scalar } from "../sql-function.ts";
 
@@ -20,28 +21,12 @@ export const textOrBytesFunctions: readonly SqlFunction[] = [
   ...forBoth("LEN", ["T"], "INT", (text: string) => text.length, {
     description: "The length in characters or bytes.",
   }),
-  ...forBoth(
-    "LPAD",
-    ["T", "INT", "T"],
-    "T",
-    (text: string, length: number, padding: string) => {
-      return canPad(length, padding) ? text.slice(0, length).padStart(length, padding) : null;
-    },
-    {
-      description: "Pads the first argument on the left with the last one to this length, or truncates it.",
-    },
-  ),
-  ...forBoth(
-    "RPAD",
-    ["T", "INT", "T"],
-    "T",
-    (text: string, length: number, padding: string) => {
-      return canPad(length, padding) ? text.slice(0, length).padEnd(length, padding) : null;
-    },
-    {
-      description: "Pads the first argument on the right with the last one to this length, or truncates it.",
-    },
-  ),
+  ...forBoth("LPAD", ["T", "INT", "T"], "T", padded("padStart"), {
+    description: "Pads the first argument on the left with the last one to this length, or truncates it.",
+  }),
+  ...forBoth("RPAD", ["T", "INT", "T"], "T", padded("padEnd"), {
+    description: "Pads the first argument on the right with the last one to this length, or truncates it.",
+  }),
   ...forBoth("SPLIT", ["T", "T"], "ARRAY<T>", split, {
     description: "Splits at each occurrence of the second argument. An empty one splits between all characters.",
   }),
@@ -61,29 +46,16 @@ function forBoth(
   evaluate: (...values: never[]) => SqlValue,
   options: ScalarFunctionOptions,
 ): readonly SqlFunction[] {
-  const as = (type: string, text: string) => text.replace(/\bT\b/, type);
+  const define = (type: string, call: typeof evaluate): SqlFunction => {
+    const withType = (pattern: string): string => pattern.replace(/\bT\b/, type);
+    return scalar(name, parameters.map(withType), withType(result), call, options);
+  };
   const withBytes = (...values: never[]) => toBytes(evaluate(...(values.map(toText) as never[])));
-  return [
-    scalar(
-      name,
-      parameters.map((parameter) => as("VARCHAR", parameter)),
-      as("VARCHAR", result),
-      evaluate,
-      options,
-    ),
-    scalar(
-      name,
-      parameters.map((parameter) => as("BYTES", parameter)),
-      as("BYTES", result),
-      withBytes,
-      options,
-    ),
-  ];
+  return [define("VARCHAR", evaluate), define("BYTES", withBytes)];
 }
 
 function toText(value: SqlValue): SqlValue {
-  if (!ArrayBuffer.isView(value)) return value;
-  return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString("latin1");
+  return ArrayBuffer.isView(value) ? toBufferView(value).toString("latin1") : value;
 }
 
 function toBytes(value: SqlValue): SqlValue {
@@ -95,9 +67,12 @@ function concatWithSeparator(separator: string | null, ...parts: (string | null)
   return separator === null ? null : parts.filter((each) => each !== null).join(separator);
 }
 
-function canPad(length: number, padding: string): boolean {
-  if (length > paddedLengthMax) throw new Error(`The length ${length} is too large; the limit is ${paddedLengthMax}.`);
-  return length >= 0 && padding !== "";
+function padded(method: "padStart" | "padEnd"): (text: string, length: number, padding: string) => string | null {
+  return (text, length, padding) => {
+    if (length > paddedLengthMax)
+      throw new Error(`The length ${length} is too large; the limit is ${paddedLengthMax}.`);
+    return length >= 0 && padding !== "" ? text.slice(0, length)[method](length, padding) : null;
+  };
 }
 
 function split(text: string, delimiter: string): readonly string[] {

@@ -12,25 +12,12 @@ export const timeUnitFunctions: readonly SqlFunction[] = [
 ];
 
 function addAndSubtract(type: string, add: (moment: number, ms: number) => number): readonly SqlFunction[] {
-  const parameters = ["UNIT", "INT", type];
+  const define = (name: string, sign: 1 | -1, description: string): SqlFunction => {
+    const evaluate = (unitMs: number, count: number, moment: number): number => add(moment, sign * count * unitMs);
+    return scalar(name, ["UNIT", "INT", type], type, evaluate, { description });
+  };
   return [
-    scalar(
-      `${type}ADD`,
-      parameters,
-      type,
-      (unitMs: number, count: number, moment: number) => add(moment, count * unitMs),
-      {
-        description: `Adds a number of DAYS, HOURS, MINUTES, SECONDS or MILLISECONDS to a ${type}.`,
-      },
-    ),
-    scalar(
-      `${type}SUB`,
-      parameters,
-      type,
-      (unitMs: number, count: number, moment: number) => add(moment, -count * unitMs),
-      {
-        description: `Subtracts a number of DAYS, HOURS, MINUTES, SECONDS or MILLISECONDS from a ${type}.`,
-      },
-    ),
+    define(`${type}ADD`, 1, `Adds a number of DAYS, HOURS, MINUTES, SECONDS or MILLISECONDS to a ${type}.`),
+    define(`${type}SUB`, -1, `Subtracts a number of DAYS, HOURS, MINUTES, SECONDS or MILLISECONDS from a ${type}.`),
   ];
 }

@@ -17,10 +17,10 @@ import {
   toKeyWindow,
 } from "../../planning/plan-nodes.ts";
 import { windowColumnNames } from "../../planning/read-source.ts";
-import type { KeyColumn, Relation, RelationColumn } from "../../planning/relation.ts";
+import { type Relation, type RelationColumn, textsOfKey } from "../../planning/relation.ts";
 import type { PlanStage } from "../../planning/stage.ts";
 import type { SelectStatement } from "../parser/select.ts";
-import { defaultColumnName } from "./default-name.ts";
+import { keyColumnsOf } from "./select-items.ts";
 
 /**
  * A window and its default grace period together last a day, as once in Kafka Streams. With EMIT FINAL the period is
@@ -45,7 +45,7 @@ export function planGroupBy(
   const isKey =
     texts.length > 0 &&
     texts.length === relation.keys.length &&
-    relation.keys.every((key, index) => isEqual(key, texts[index]));
+    relation.keys.every((key, index) => textsOfKey(key).includes(texts[index] as string));
   const node: AggregateNode = {
     type: "aggregate",
     from: stage.node,
@@ -62,10 +62,7 @@ export function planGroupBy(
   const named: Relation = {
     kind: "TABLE",
     columns: [...relation.columns, ...windowed],
-    keys: groupBy.map((expression, index): KeyColumn => {
-      const type = by[index]?.type ?? bigintType;
-      return { type, name: defaultColumnName(expression), texts: [texts[index] ?? ""], expression };
-    }),
+    keys: keyColumnsOf(groupBy, by, relation),
     window: toKeyWindow(node.window),
   };
   const windowTexts = windowed.map(({ name }) => canonicalExpressionText(columnNamed(name), named));
@@ -84,10 +81,6 @@ export function planGroupBy(
       },
     },
   };
-}
-
-function isEqual({ texts, equalTexts = [] }: KeyColumn, text: string | undefined): boolean {
-  return text !== undefined && (texts.includes(text) || equalTexts.includes(text));
 }
 
 function columnNamed(name: string): Expression {
@@ -109,12 +102,20 @@ function checkedCall(call: FunctionCall, { relation, scope }: PlanStage, context
 }
 
 function windowOf(window: WindowClause, isFinal: boolean): AggregationWindow {
-  const retention = window.retention === undefined ? {} : { retentionMs: durationToMs(window.retention) };
-  const graceFor = (spanMs: number): number =>
-    window.grace === undefined ? (isFinal ? 0 : Math.max(0, defaultGraceMs - spanMs)) : durationToMs(window.grace);
+  const { retention, grace } = window;
+  const retentionMs = retention && durationToMs(retention);
+  const timesFor = (spanMs: number): Pick<AggregationWindow, "graceMs" | "retentionMs"> => {
+    const graceMs = grace === undefined ? (isFinal ? 0 : Math.max(0, defaultGraceMs - spanMs)) : durationToMs(grace);
+    if (retentionMs === undefined) return { graceMs };
+    if (retentionMs >= spanMs + graceMs) return { graceMs, retentionMs };
+    throw new StatementError(
+      retention as Duration,
+      `RETENTION must be at least as long as the window with its GRACE PERIOD, which is ${spanMs + graceMs} MILLISECONDS.`,
+    );
+  };
   if (window.type === "SESSION") {
     const gapMs = spanOf(window.gap);
-    return checkRetention(window, gapMs, { type: "SESSION", gapMs, graceMs: graceFor(gapMs), ...retention });
+    return { type: "SESSION", gapMs, ...timesFor(gapMs) };
   }
   const sizeMs = spanOf(window.size);
   const advanceMs = window.type === "HOPPING" ? spanOf(window.advanceBy) : sizeMs;
@@ -128,28 +129,11 @@ function windowOf(window: WindowClause, isFinal: boolean): AggregationWindow {
       window,
       `Each row would be in more than ${windowsOfRowMax} windows. ADVANCE BY must be longer.`,
     );
-  return checkRetention(window, sizeMs, {
-    type: window.type,
-    sizeMs,
-    advanceMs,
-    graceMs: graceFor(sizeMs),
-    ...retention,
-  });
+  return { type: window.type, sizeMs, advanceMs, ...timesFor(sizeMs) };
 }
 
 function spanOf(duration: Duration): number {
   const spanMs = durationToMs(duration);
   if (spanMs > 0) return spanMs;
   throw new StatementError(duration, "A window needs a length of at least one millisecond.");
-}
-
-/** The retention must cover the window and its grace period. */
-function checkRetention({ retention }: WindowClause, spanMs: number, window: AggregationWindow): AggregationWindow {
-  const { graceMs, retentionMs } = window;
-  const neededMs = spanMs + graceMs;
-  if (retention === undefined || retentionMs === undefined || retentionMs >= neededMs) return window;
-  throw new StatementError(
-    retention,
-    `RETENTION must be at least as long as the window with its GRACE PERIOD, which is ${neededMs} MILLISECONDS.`,
-  );
 }

@@ -3,7 +3,7 @@
 import type { Expression, InfixExpression } from "../../../common/parser/expression-tree.ts";
 import { printExpression } from "../../../common/parser/print-expression.ts";
 import type { Identifier } from "../../../common/parser/tree.ts";
-import { visitExpression } from "../../../common/parser/visit.ts";
+import { subexpressionsOf } from "../../../common/parser/visit.ts";
 import type { WithinClause } from "../../../common/parser/windows.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { durationToMs } from "../../../common/values/durations.ts";
@@ -13,7 +13,13 @@ import { canonicalColumnText, canonicalExpressionText } from "../../planning/exp
 import { type PlanContext, planExpression } from "../../planning/plan-context.ts";
 import type { JoinKind, JoinNode, JoinSide } from "../../planning/plan-nodes.ts";
 import { relationOfSource } from "../../planning/read-source.ts";
-import { type KeyColumn, type Relation, type RelationColumn, requireColumnIndex } from "../../planning/relation.ts";
+import {
+  type KeyColumn,
+  type Relation,
+  type RelationColumn,
+  requireColumnIndex,
+  textsOfKey,
+} from "../../planning/relation.ts";
 import { planTimestampColumn } from "../../planning/row-time.ts";
 import { type PlanStage, scopeOfRelation } from "../../planning/stage.ts";
 import type { JoinClause, AliasedSource as SourceClause } from "../parser/joins.ts";
@@ -41,7 +47,7 @@ function planSource({ name, alias = name }: SourceClause, context: PlanContext):
 function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): PlanStage {
   const { source, on } = clause;
   const right = planSource(source, context);
-  refuseTwice(left.relation, source.alias ?? source.name);
+  refuseDuplicateSource(left.relation, source.alias ?? source.name);
   // The key column of an earlier join can no longer be named.
   const earlier = left.relation.columns.map((column) => (column.source === "" ? { ...column, name: "" } : column));
   const both = [...earlier, ...right.relation.columns];
@@ -61,7 +67,12 @@ function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): Pl
   if (context.compileStandard) requireJoinKey(on, leftSide.on.type);
   const kind = kinds[clause.kind];
   const isForeign = leftSide.isTable && !leftSide.isKey;
-  checkKinds(clause, left.relation, right.relation, { leftSide, rightSide });
+  checkKinds(clause, leftSide, rightSide);
+  if (JSON.stringify(left.relation.window) !== JSON.stringify(right.relation.window))
+    throw new StatementError(
+      source,
+      "A source with windowed keys can only be joined with one that has the same windows.",
+    );
   const width = both.length;
   const keyColumn = isForeign ? undefined : joinedKey([left, right], [leftOn, rightOn], both, kind, leftSide.on.type);
   const hasKeyColumn = keyColumn?.texts[0] === canonicalColumnText(width);
@@ -83,7 +94,7 @@ function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): Pl
   return { node, relation, scope: scopeOfRelation(relation) };
 }
 
-function refuseTwice({ columns }: Relation, name: Identifier): void {
+function refuseDuplicateSource({ columns }: Relation, name: Identifier): void {
   if (columns.some(({ source }) => source === name.name))
     throw new StatementError(name, `${name.name} is already used in this query. Add an alias with AS.`);
 }
@@ -106,13 +117,12 @@ function sideOf(
 ): "left" | "right" {
   const sources = new Set<string>();
   const sides = new Set<"left" | "right">();
-  visitExpression(expression, (part) => {
-    if (part.type !== "column") return undefined;
+  for (const part of subexpressionsOf(expression)) {
+    if (part.type !== "column") continue;
     const index = requireColumnIndex({ columns }, part);
     sources.add(columns[index]?.source ?? "");
     sides.add(index < leftWidth ? "left" : "right");
-    return undefined;
-  });
+  }
   const [side] = sides;
   if (side === undefined || sources.size > 1)
     throw new StatementError(
@@ -125,7 +135,7 @@ function sideOf(
 function joinSide({ node, relation, scope }: PlanStage, on: Expression, context: PlanContext): JoinSide {
   const text = canonicalExpressionText(on, relation);
   const [key, ...others] = relation.keys;
-  const isKey = others.length === 0 && key !== undefined && textsOf(key).includes(text);
+  const isKey = others.length === 0 && key !== undefined && textsOfKey(key).includes(text);
   const side = { node, width: relation.columns.length, isTable: relation.kind === "TABLE" };
   const result = { ...side, on: planExpression(on, scope, context), isKey };
   if (!isKey && relation.window !== undefined)
@@ -133,17 +143,8 @@ function joinSide({ node, relation, scope }: PlanStage, on: Expression, context:
   return result;
 }
 
-function textsOf({ texts, equalTexts = [] }: KeyColumn): readonly string[] {
-  return [...texts, ...equalTexts];
-}
-
-function checkKinds(
-  clause: JoinClause,
-  left: Relation,
-  right: Relation,
-  { leftSide, rightSide }: { leftSide: JoinSide; rightSide: JoinSide },
-): void {
-  const { kind, source, within, on } = clause;
+/** Refuses the combinations of streams and tables that cannot be joined in this way. */
+function checkKinds({ kind, source, within, on }: JoinClause, leftSide: JoinSide, rightSide: JoinSide): void {
   const areStreams = !leftSide.isTable && !rightSide.isTable;
   if (areStreams && within === undefined)
     throw new StatementError(source, "A join of two streams needs WITHIN, the maximum time between their rows.");
@@ -157,11 +158,6 @@ function checkKinds(
     throw new StatementError(on, `A table can only be joined by its primary key, but not by ${rightSide.on.text}.`);
   if (leftSide.isTable && !leftSide.isKey && (kind === "RIGHT" || kind === "FULL"))
     throw new StatementError(source, `A foreign-key join must be a JOIN or LEFT JOIN, not a ${kind} JOIN.`);
-  if (JSON.stringify(left.window) !== JSON.stringify(right.window))
-    throw new StatementError(
-      source,
-      "A source with windowed keys can only be joined with one that has the same windows.",
-    );
 }
 
 /** Determines which columns have the value of the key. If none always has it, a column is appended for it. */
@@ -174,11 +170,11 @@ function joinedKey(
 ): KeyColumn {
   const leftWidth = left.relation.columns.length;
   const leftText = canonicalExpressionText(leftOn, left.relation);
-  const earlier = left.relation.keys.find((key) => textsOf(key).includes(leftText));
-  const rightText = canonicalExpressionText(rightOn, { columns: moved(right.relation.columns, leftWidth) });
-  const all = [...(earlier === undefined ? [leftText] : textsOf(earlier)), rightText];
-  const selectable =
-    kind === "outer" ? [] : all.filter((text) => isColumn(text, leftWidth + right.relation.columns.length));
+  const earlier = left.relation.keys.find((key) => textsOfKey(key).includes(leftText));
+  const rightText = canonicalExpressionText(rightOn, { columns: shiftedColumns(right.relation.columns, leftWidth) });
+  const all = [...(earlier === undefined ? [leftText] : textsOfKey(earlier)), rightText];
+  const columnTexts = new Set(columns.map((_, index) => canonicalColumnText(index)));
+  const selectable = kind === "outer" ? [] : all.filter((text) => columnTexts.has(text));
   if (selectable.length > 0) {
     const equalTexts = all.filter((text) => !selectable.includes(text));
     return { type, name: undefined, texts: selectable, equalTexts };
@@ -195,14 +191,9 @@ function joinedKey(
 }
 
 /** Shifts the columns to their indexes after those of the left side. */
-function moved(columns: readonly RelationColumn[], by: number): RelationColumn[] {
+function shiftedColumns(columns: readonly RelationColumn[], by: number): RelationColumn[] {
   const filler: RelationColumn = { source: "", name: "", type: { kind: "INT" }, isPseudo: true, isKey: false };
   return [...Array.from({ length: by }, () => filler), ...columns];
-}
-
-function isColumn(text: string, width: number): boolean {
-  for (let index = 0; index < width; index++) if (text === canonicalColumnText(index)) return true;
-  return false;
 }
 
 function withinOf({ before, after, grace }: WithinClause): NonNullable<JoinNode["within"]> {

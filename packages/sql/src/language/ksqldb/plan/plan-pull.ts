@@ -6,8 +6,8 @@ import { reportingTextOrder } from "../../expressions/compiled.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
 import { withDifferenceWarning } from "../differences.ts";
 import type { SelectStatement } from "../parser/select.ts";
-import { type PlannedQuery, planProjection, planProjectionItems, planSelectClauses } from "./plan-select.ts";
-import type { ProjectionItem } from "./select-items.ts";
+import { type PlannedQuery, planProjection, planSelectClauses } from "./plan-select.ts";
+import { expandSelectItems, type ProjectionItem } from "./select-items.ts";
 
 export interface PlannedPullQuery extends PlannedQuery {
   /** The number of result columns. The rows have further columns after these, for sorting. */
@@ -27,8 +27,8 @@ export function planPullQuery(select: SelectStatement, given: PlanContext): Plan
   if (within !== undefined)
     throw new StatementError(within, "Two streams cannot be joined in a pull query: add EMIT CHANGES.");
   const stage = planSelectClauses(select, context, undefined);
-  const items = planProjectionItems(select, stage, context, undefined);
-  const orders = orderBy.map(({ by }, index) => ({ name: `ORDER_${index}`, expression: ordered(by, items) }));
+  const items = expandSelectItems(select.items, stage, context, { showsWindows: true });
+  const orders = orderBy.map(({ by }, index) => ({ name: `ORDER_${index}`, expression: sortExpressionOf(by, items) }));
   const plan = planProjection(select, stage, [...items, ...orders], context, undefined);
   return {
     ...plan,
@@ -48,7 +48,7 @@ export function rowLimitOf({ limit }: SelectStatement): number | undefined {
 }
 
 /** A name refers to a result column before a source column, and a number to the result column at that position. */
-function ordered(by: Expression, items: readonly ProjectionItem[]): Expression {
+function sortExpressionOf(by: Expression, items: readonly ProjectionItem[]): Expression {
   if (by.type === "number") {
     const item = items[Number(by.digits) - 1];
     if (item === undefined)

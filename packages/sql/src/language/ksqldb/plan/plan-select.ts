@@ -1,8 +1,8 @@
 /** Plans a SELECT as nodes, clause by clause in the order of evaluation. */
 
-import type { Expression } from "../../../common/parser/expression-tree.ts";
+import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { printExpression } from "../../../common/parser/print-expression.ts";
-import { visitExpression } from "../../../common/parser/visit.ts";
+import { findOutermostCalls, hasSubexpression } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { type SqlType, varcharType } from "../../../common/values/sql-type.ts";
 import { canonicalColumnText, canonicalExpressionText } from "../../planning/expression-text.ts";
@@ -15,10 +15,9 @@ import { type PlanStage, scopeOfRelation } from "../../planning/stage.ts";
 import type { SourceKind } from "../../sources/declaration.ts";
 import type { KeyWindow } from "../../sources/source.ts";
 import { hasStandardExpressions, type SelectStatement } from "../parser/select.ts";
-import { defaultColumnName } from "./default-name.ts";
 import { planGroupBy } from "./plan-groups.ts";
 import { planFromClause } from "./plan-joins.ts";
-import { expandSelectItems, type ProjectionItem } from "./select-items.ts";
+import { expandSelectItems, keyColumnsOf, type ProjectionItem } from "./select-items.ts";
 import { findSetCalls, planSetCall, withStandardExpressions } from "./standard-expressions.ts";
 
 export interface ResultColumn {
@@ -48,16 +47,8 @@ export interface PlannedQuery {
 export function planSelect(select: SelectStatement, given: PlanContext, into: string | undefined): PlannedQuery {
   const context = hasStandardExpressions(select) ? withStandardExpressions(select, given) : given;
   const stage = planSelectClauses(select, context, into);
-  return planProjection(select, stage, planProjectionItems(select, stage, context, into), context, into);
-}
-
-export function planProjectionItems(
-  select: SelectStatement,
-  stage: PlanStage,
-  context: PlanContext,
-  into: string | undefined,
-): ProjectionItem[] {
-  return expandSelectItems(select.items, stage, context, { showsWindows: into === undefined });
+  const items = expandSelectItems(select.items, stage, context, { showsWindows: into === undefined });
+  return planProjection(select, stage, items, context, into);
 }
 
 export function planProjection(
@@ -101,9 +92,9 @@ function keyIndexesOf({ keys, columns, window }: Relation): ReadonlyMap<string, 
 
 /** `into` is as in `planSelect`. */
 export function planSelectClauses(select: SelectStatement, context: PlanContext, into: string | undefined): PlanStage {
-  const { from, joins, where, partitionBy, groupBy, having, items, emit, window } = select;
+  const { from, joins, where, groupBy, having, items, emit, window } = select;
   let stage = planFromClause(from, joins, context);
-  if (where !== undefined) stage = filtered(stage, where, context, "WHERE");
+  if (where !== undefined) stage = planFilter(stage, where, context, "WHERE");
   const expressions = items.flatMap((item) => (item.type === "value" ? [item.value] : []));
   const grouped = having === undefined ? expressions : [...expressions, having];
   const tableCalls = context.compileStandard
@@ -118,11 +109,13 @@ export function planSelectClauses(select: SelectStatement, context: PlanContext,
       select,
       "A query with GROUP BY cannot use table functions. Use them in a separate query before it.",
     );
-  if (tableCalls.size > 0) stage = exploded(stage, tableCalls, context);
-  if (partitionBy.length > 0) stage = rekeyed(stage, partitionBy, groupBy, context);
+  stage = planTableFunctions(stage, tableCalls, context);
+  stage = planPartitionBy(stage, select, context);
   if (groupBy.length > 0 || firstCall !== undefined) {
     if (firstCall === undefined) {
-      refuseUnknownCalls(grouped, context);
+      // The error of a misspelt function is more helpful, and `choose` throws it.
+      const [unknown] = findOutermostCalls(grouped, ({ name }) => context.functions.find(name.name).length === 0);
+      if (unknown !== undefined) context.functions.choose(unknown, []);
       throw new StatementError(select, "GROUP BY needs an aggregate function such as COUNT(*) in SELECT or HAVING.");
     }
     stage = planGroupBy(stage, select, aggregateCalls, { ...context, wideSums: wideSumsOf(select, context, into) });
@@ -132,7 +125,7 @@ export function planSelectClauses(select: SelectStatement, context: PlanContext,
   if (having === undefined) return stage;
   if (firstCall === undefined)
     throw new StatementError(having, "HAVING needs GROUP BY. Use WHERE to filter single rows.");
-  return filtered(stage, having, context, "HAVING");
+  return planFilter(stage, having, context, "HAVING");
 }
 
 /** Whether the query reads rows that come from a database. */
@@ -150,44 +143,24 @@ function wideSumsOf(
   return into === undefined ? ["DECIMAL"] : [];
 }
 
-function refuseUnknownCalls(expressions: readonly Expression[], { functions }: PlanContext): void {
-  for (const expression of expressions)
-    visitExpression(expression, (part) => {
-      if (part.type === "call" && functions.find(part.name.name).length === 0) functions.choose(part, []);
-      return undefined;
-    });
+function planFilter(stage: PlanStage, where: Expression, context: PlanContext, clause: string): PlanStage {
+  const condition = planCondition(where, stage.scope, context, clause);
+  return { ...stage, node: { type: "filter", from: stage.node, condition } };
 }
 
-function filtered(stage: PlanStage, where: Expression, context: PlanContext, clause: string): PlanStage {
-  const node = {
-    type: "filter",
-    from: stage.node,
-    condition: planCondition(where, stage.scope, context, clause),
-  } as const;
-  return { ...stage, node };
-}
-
-function exploded(stage: PlanStage, found: ReturnType<typeof findFunctionCalls>, context: PlanContext): PlanStage {
+function planTableFunctions(stage: PlanStage, found: Map<string, FunctionCall>, context: PlanContext): PlanStage {
   const { relation, scope } = stage;
-  if (relation.kind === "TABLE") {
-    const [call] = found.values();
-    throw new StatementError(
-      call ?? { at: { start: 0, end: 0 } },
-      "Table functions are only allowed for streams, not for tables.",
-    );
-  }
+  const [first] = found.values();
+  if (first === undefined) return stage;
+  if (relation.kind === "TABLE")
+    throw new StatementError(first, "Table functions are only allowed for streams, not for tables.");
   const planCall = context.compileStandard ? planSetCall : planTableFunctionCall;
   const calls = [...found.values()].map((call) => planCall(call, scope, context));
   const known = callResultColumns(found.keys(), calls, relation.columns.length);
   return { node: { type: "explode", from: stage.node, calls }, relation, scope: scopeOfRelation(relation, known) };
 }
 
-function rekeyed(
-  stage: PlanStage,
-  partitionBy: readonly Expression[],
-  groupBy: readonly Expression[],
-  context: PlanContext,
-): PlanStage {
+function planPartitionBy(stage: PlanStage, { partitionBy, groupBy }: SelectStatement, context: PlanContext): PlanStage {
   const { relation, scope, node } = stage;
   const [first, second] = partitionBy;
   if (first === undefined) return stage;
@@ -205,31 +178,19 @@ function rekeyed(
   const by = partitionBy.map((expression): KeyExpression => {
     return { ...planExpression(expression, scope, context), isOfKey: isOfKey(expression, relation) };
   });
-  const keys = partitionBy.map((expression, index): KeyColumn => {
-    const type = by[index]?.type;
-    if (type === undefined)
-      throw new StatementError(expression, "The type of this PARTITION BY expression is unknown.");
-    return {
-      type,
-      name: defaultColumnName(expression),
-      texts: [canonicalExpressionText(expression, relation)],
-      expression,
-    };
-  });
+  const keys = keyColumnsOf(partitionBy, by, relation);
   const isSame =
     keys.length === relation.keys.length && keys.every((key, index) => isSameKey(key, relation.keys[index]));
   if (isSame) return stage;
   return { node: { type: "rekey", from: node, by }, relation: { ...relation, keys, isRekeyed: true }, scope };
 }
 
+/** Whether the expression reads only columns of the key. */
 function isOfKey(expression: Expression, relation: Relation): boolean {
-  let isAll = true;
-  visitExpression(expression, (part) => {
+  return !hasSubexpression(expression, (part) => {
     const index = part.type === "column" ? findColumnIndex(relation, part) : undefined;
-    if (index !== undefined && relation.columns[index]?.isKey !== true) isAll = false;
-    return undefined;
+    return index !== undefined && relation.columns[index]?.isKey !== true;
   });
-  return isAll;
 }
 
 function isSameKey({ texts: [text] }: KeyColumn, other: KeyColumn | undefined): boolean {
@@ -257,13 +218,13 @@ function keyItems(
     }
     throw new StatementError(
       select,
-      `The result needs the key of ${into}: add ${key.texts.map((text) => named(text, key, relation)).join(" or ")} to SELECT.`,
+      `The result needs the key of ${into}: add ${key.texts.map((text) => userTextOf(text, key, relation)).join(" or ")} to SELECT.`,
     );
   });
 }
 
 /** A canonical text as the user would write it. */
-function named(text: string, key: KeyColumn, { columns }: Relation): string {
+function userTextOf(text: string, key: KeyColumn, { columns }: Relation): string {
   const index = /^`#(\d+)`$/.exec(text)?.[1];
   const column = index === undefined ? undefined : columns[Number(index)];
   if (column === undefined) return key.expression === undefined ? text : printExpression(key.expression);

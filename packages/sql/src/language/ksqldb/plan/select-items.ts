@@ -3,11 +3,13 @@
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
-import { canonicalColumnText } from "../../planning/expression-text.ts";
+import { canonicalColumnText, canonicalExpressionText } from "../../planning/expression-text.ts";
 import { type PlanContext, planExpression } from "../../planning/plan-context.ts";
-import { windowColumnNames } from "../../planning/read-source.ts";
+import type { PlannedExpression } from "../../planning/plan-nodes.ts";
+import { isWindowColumn } from "../../planning/read-source.ts";
 import {
   columnIndexesNamed,
+  type KeyColumn,
   type Relation,
   type RelationColumn,
   requireColumnIndex,
@@ -16,14 +18,14 @@ import {
 import type { PlanStage } from "../../planning/stage.ts";
 import { versionOf } from "../../settings/statement-version.ts";
 import type { AllColumnsItem, SelectItem } from "../parser/select.ts";
-import { defaultColumnName } from "./default-name.ts";
 
 export interface ProjectionItem {
   readonly name: string;
   readonly expression: Expression;
 }
 
-interface Unnamed {
+/** An item before its name is final. It gets a numbered name if it has none. */
+interface ExpandedItem {
   readonly name: string | undefined;
   readonly expression: Expression;
   /** The name is that of a struct field. */
@@ -37,7 +39,7 @@ export function expandSelectItems(
   context: PlanContext,
   { showsWindows }: { readonly showsWindows: boolean },
 ): ProjectionItem[] {
-  const unnamed = items.flatMap((item) => writtenOut(item, stage, context, showsWindows));
+  const unnamed = items.flatMap((item) => expandItem(item, stage, context, showsWindows));
   const taken = new Set([
     ...stage.relation.columns.map(({ name }) => name),
     ...unnamed.flatMap(({ name }) => name ?? []),
@@ -52,8 +54,27 @@ export function expandSelectItems(
     given.add(free);
     return { name: free, expression };
   });
-  refuseTwice(named);
+  refuseDuplicateNames(named);
   return named;
+}
+
+/** The name of a result column without an alias. Undefined if the column gets a numbered name, such as KSQL_COL_0. */
+function defaultColumnName(expression: Expression): string | undefined {
+  return expression.type === "column" || expression.type === "field" ? expression.name.name : undefined;
+}
+
+/** The key that the expressions of GROUP BY or PARTITION BY give the result. `planned` has their types. */
+export function keyColumnsOf(
+  expressions: readonly Expression[],
+  planned: readonly PlannedExpression[],
+  relation: Relation,
+): KeyColumn[] {
+  return expressions.map((expression, index) => ({
+    type: (planned[index] as PlannedExpression).type,
+    name: defaultColumnName(expression),
+    texts: [canonicalExpressionText(expression, relation)],
+    expression,
+  }));
 }
 
 /** The second B becomes B_1, as for struct fields that share a name. */
@@ -64,7 +85,7 @@ export function freeName(name: string, taken: ReadonlySet<string>): string {
   }
 }
 
-function refuseTwice(items: readonly ProjectionItem[]): void {
+function refuseDuplicateNames(items: readonly ProjectionItem[]): void {
   const names = new Set<string>();
   for (const { name, expression } of items) {
     if (names.has(name))
@@ -73,16 +94,13 @@ function refuseTwice(items: readonly ProjectionItem[]): void {
   }
 }
 
-function writtenOut(item: SelectItem, stage: PlanStage, context: PlanContext, showsWindows: boolean): Unnamed[] {
+function expandItem(item: SelectItem, stage: PlanStage, context: PlanContext, showsWindows: boolean): ExpandedItem[] {
   switch (item.type) {
-    case "value":
-      return [
-        {
-          name: item.alias?.name ?? shortName(item.value, stage.relation),
-          expression: item.value,
-          isField: item.alias === undefined && item.value.type === "field",
-        },
-      ];
+    case "value": {
+      const { value, alias } = item;
+      const isField = alias === undefined && value.type === "field";
+      return [{ name: alias?.name ?? shortName(value, stage.relation), expression: value, isField }];
+    }
     case "all columns":
       return allColumns(item, stage.relation, context, showsWindows);
     case "all fields":
@@ -100,7 +118,7 @@ function shortName(expression: Expression, relation: Relation): string | undefin
   return isShared && column !== undefined ? `${column.source}_${name}` : name;
 }
 
-function allFields(of: Expression, node: SyntaxNode, { scope }: PlanStage, context: PlanContext): Unnamed[] {
+function allFields(of: Expression, node: SyntaxNode, { scope }: PlanStage, context: PlanContext): ExpandedItem[] {
   const { type, text } = planExpression(of, scope, context);
   if (type.kind !== "STRUCT") throw new StatementError(node, `${text} is not a STRUCT, so it has no fields.`);
   return type.fields.map(({ name }) => ({
@@ -109,7 +127,12 @@ function allFields(of: Expression, node: SyntaxNode, { scope }: PlanStage, conte
   }));
 }
 
-function allColumns(item: AllColumnsItem, relation: Relation, context: PlanContext, showsWindows: boolean): Unnamed[] {
+function allColumns(
+  item: AllColumnsItem,
+  relation: Relation,
+  context: PlanContext,
+  showsWindows: boolean,
+): ExpandedItem[] {
   const { columns, keys, isRekeyed = false } = relation;
   const sources = new Set(columns.flatMap(({ source }) => (source === "" ? [] : [source])));
   const isJoin = sources.size > 1;
@@ -118,7 +141,7 @@ function allColumns(item: AllColumnsItem, relation: Relation, context: PlanConte
   if (isMeant !== undefined && !columns.some(isMeant))
     throw new StatementError(item, `${only} is not a stream or table of this query.`);
   const nameOf = ({ source, name }: RelationColumn): string => (isJoin && source !== "" ? `${source}_${name}` : name);
-  const columnOf = (column: RelationColumn): Unnamed => ({
+  const columnOf = (column: RelationColumn): ExpandedItem => ({
     name: nameOf(column),
     expression: columnNode(column, item),
   });
@@ -128,36 +151,28 @@ function allColumns(item: AllColumnsItem, relation: Relation, context: PlanConte
   const keyColumns = keys.map((key): number =>
     columns.findIndex((_, index) => canonicalColumnText(index) === key.texts[0]),
   );
-  const first = keys.flatMap((key, index): Unnamed[] => {
+  const first = keys.flatMap((key, index): ExpandedItem[] => {
     const column = columns[keyColumns[index] ?? -1];
     // A pseudocolumn such as ROWTIME needs another name if it is the key.
     if (column !== undefined)
       return [{ ...columnOf(column), ...(column.isPseudo && column.source !== "" ? { name: undefined } : {}) }];
     return key.expression === undefined ? [] : [{ name: key.name, expression: key.expression }];
   });
-  const windows = showsWindows && relation.window !== undefined && !isJoin ? windowNames(relation, item) : [];
+  const windows = showsWindows && relation.window !== undefined && !isJoin ? columns.filter(isWindowColumn) : [];
   const others = columns.filter((_, index) => !keyColumns.includes(index));
   // A join followed by PARTITION BY returns all columns, as in ksqlDB.
   const rest = isRekeyed ? others.filter(({ isPseudo }) => isJoin || !isPseudo) : inOwnOrder(others, hasWindows);
-  return [...first, ...windows, ...rest.map(columnOf)];
-}
-
-function windowNames({ columns }: Relation, node: SyntaxNode): Unnamed[] {
-  const visible: readonly string[] = windowColumnNames;
-  return columns
-    .filter(({ name, isPseudo }) => isPseudo && visible.includes(name))
-    .map((column) => ({ name: column.name, expression: columnNode(column, node) }));
+  return [...first, ...[...windows, ...rest].map(columnOf)];
 }
 
 /** Ordered by source, and in each the key first, then its window if `hasWindows`. */
 function inOwnOrder(columns: readonly RelationColumn[], hasWindows: boolean): RelationColumn[] {
   const sources = [...new Set(columns.map(({ source }) => source))];
-  const isWindow = ({ name, isPseudo }: RelationColumn): boolean =>
-    hasWindows && isPseudo && (windowColumnNames as readonly string[]).includes(name);
   return sources.flatMap((source) => {
     const all = columns.filter((column) => column.source === source);
     const own = all.filter(({ isPseudo }) => !isPseudo);
-    return [...own.filter(({ isKey }) => isKey), ...all.filter(isWindow), ...own.filter(({ isKey }) => !isKey)];
+    const windows = hasWindows ? all.filter(isWindowColumn) : [];
+    return [...own.filter(({ isKey }) => isKey), ...windows, ...own.filter(({ isKey }) => !isKey)];
   });
 }
 

@@ -6,7 +6,7 @@
 import type { ColumnReference, Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { printExpression } from "../../../common/parser/print-expression.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
-import { visitExpression } from "../../../common/parser/visit.ts";
+import { findOutermostCalls, subexpressionsOf } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { withoutCollation } from "../../../common/values/collations/collated-types.ts";
 import { formatPostgresqlType, withZone } from "../../../common/values/postgresql-types.ts";
@@ -50,16 +50,12 @@ export function withStandardExpressions(select: SelectStatement, given: PlanCont
     );
     return own === undefined ? type : collatedTypeOf({ name, type }, own.source, context);
   };
-  for (const { on } of select.joins)
-    visitExpression(on, (part) => {
-      if (part.type === "column" && typeOf(part, varcharType).collation?.isLoose)
-        refuse(part, "A join by a text whose collation ignores case or padding", inView);
-      return true;
-    });
+  for (const part of select.joins.flatMap(({ on }) => subexpressionsOf(on)))
+    if (part.type === "column" && typeOf(part, varcharType).collation?.isLoose)
+      refuse(part, "A join by a text whose collation ignores case or padding", inView);
   const [grouped] = select.groupBy;
   if (grouped !== undefined) refuse(grouped, "GROUP BY", inView);
-  for (const expression of expressionsOfSelect(select))
-    visitExpression(expression, (part) => void requireOfOneRow(part, context));
+  for (const part of expressionsOfSelect(select).flatMap(subexpressionsOf)) requireOfOneRow(part, context);
   return {
     ...context,
     // A whole column keeps its type, and so its form in a record or a key.
@@ -107,16 +103,10 @@ export function findSetCalls(
   relation: Relation,
   context: PlanContext,
 ): Map<string, FunctionCall> {
-  const calls = new Map<string, FunctionCall>();
-  for (const expression of expressions)
-    visitExpression(expression, (part) => {
-      if (part.type !== "call") return true;
-      const isRegistered = context.functions.find(part.name.name)[0]?.kind === "table";
-      if (!isRegistered && !isSetFunction(setFunctionOf(part), context)) return true;
-      calls.set(canonicalExpressionText(part, relation), part);
-      return false;
-    });
-  return calls;
+  const returnsRows = (call: FunctionCall): boolean =>
+    context.functions.find(call.name.name)[0]?.kind === "table" || isSetFunction(setFunctionOf(call), context);
+  const calls = findOutermostCalls(expressions, returnsRows);
+  return new Map(calls.map((call) => [canonicalExpressionText(call, relation), call]));
 }
 
 export function planSetCall(call: FunctionCall, scope: ColumnScope, context: PlanContext): TableFunctionCall {

@@ -7,6 +7,7 @@
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
+import { argumentsOf } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { collationOf } from "../../../common/values/collations/collated-types.ts";
 import { jsonbOf } from "../../../common/values/jsonb.ts";
@@ -122,7 +123,7 @@ export function bindAggregateCall(call: FunctionCall, binder: ExpressionBinder, 
     : orderedSetFunctions.has(name)
       ? bindOrderedSet(call, binder)
       : bindList(call, binder);
-  const paired = pairedValueOf(call.arguments === "*" ? undefined : call.arguments[0]);
+  const paired = pairedValueOf(argumentsOf(call)[0]);
   const { column } = paired === undefined ? value : binder.bind(paired);
   const collation = collationOf(value.type);
   return {
@@ -142,8 +143,8 @@ export function bindAggregateCall(call: FunctionCall, binder: ExpressionBinder, 
 }
 
 /** Throws StatementError unless the call has between `least` and `most` arguments. */
-export function argumentsOf(call: FunctionCall, least: number, most: number = least): readonly Expression[] {
-  const given = call.arguments === "*" ? [] : call.arguments;
+export function requireArguments(call: FunctionCall, least: number, most: number = least): readonly Expression[] {
+  const given = argumentsOf(call);
   if (given.length >= least && given.length <= most) return given;
   const count = least === most ? String(least) : `${least} to ${most}`;
   throw new StatementError(
@@ -178,7 +179,7 @@ export function filtered(value: Scalar, condition: Scalar): Scalar {
 
 function bindUnary(call: FunctionCall, binder: ExpressionBinder, isAppendOnly: boolean): Bound {
   const { name } = call.name;
-  const nodes = name === "COUNT" ? argumentsOf(call, 0, 1).flatMap(rowItems) : argumentsOf(call, 1);
+  const nodes = name === "COUNT" ? requireArguments(call, 0, 1).flatMap(rowItems) : requireArguments(call, 1);
   const parts = nodes.map((node) => {
     const part = binder.bind(node);
     if (name === "MIN" || name === "MAX") return sortableScalar(node, part);
@@ -207,7 +208,7 @@ function bindUnary(call: FunctionCall, binder: ExpressionBinder, isAppendOnly: b
 function bindOrderedSet(call: FunctionCall, binder: ExpressionBinder): Bound {
   const { name } = call.name;
   const [order] = call.withinGroup as [NonNullable<FunctionCall["withinGroup"]>[number]];
-  const [argument] = argumentsOf(call, name === "MODE" ? 0 : 1);
+  const [argument] = requireArguments(call, name === "MODE" ? 0 : 1);
   const fraction = argument === undefined ? 0 : constantNumber(argument, binder);
   if (!(fraction >= 0 && fraction <= 1))
     throw new StatementError(call, "A percentile must be between 0 and 1.", "numeric_value_out_of_range");
@@ -227,7 +228,7 @@ function bindList(call: FunctionCall, binder: ExpressionBinder): Bound {
   const { name, orderBy = [], isDistinct = false } = call;
   const isObject = isObjectAggregate(name.name, binder.context.plan);
   const count = isObject ? 2 : listFunctions.get(name.name);
-  const nodes = argumentsOf(call, count ?? 0, count ?? Number.POSITIVE_INFINITY);
+  const nodes = requireArguments(call, count ?? 0, count ?? Number.POSITIVE_INFINITY);
   if (isDistinct && !orderBy.every(({ value }) => nodes.some((node) => binder.idOf(node) === binder.idOf(value))))
     throw new StatementError(
       call,
@@ -331,7 +332,7 @@ function planOtherAggregate(
 ): Pick<Bound, "type"> & { result(values: CountedValues): SqlValue } {
   const scope: ColumnScope = {
     known(node) {
-      const index = call.arguments === "*" ? -1 : call.arguments.indexOf(node);
+      const index = argumentsOf(call).indexOf(node);
       const scalar = given[index];
       return scalar === undefined || scalar.inputs.length === 0 ? undefined : { index, type: scalar.type };
     },

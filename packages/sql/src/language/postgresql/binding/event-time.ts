@@ -29,10 +29,6 @@ export function planEventTime(
   if (!isText || timestamp.format !== undefined) return planned;
   const at = { start: 0, end: 0 };
   const instant = asInstant({ type: "column", name: { name: timestamp.column, at }, at });
-  const { evaluate } = compileStandardExpression(
-    instant,
-    scopeOfRelation({ kind: "STREAM", keys: [], columns }),
-    context,
-  );
+  const { evaluate } = compileStandardExpression(instant, scopeOfRelation({ columns }), context);
   return { ...planned, evaluate: (row) => Math.floor((evaluate(row) ?? -1) as number) };
 }

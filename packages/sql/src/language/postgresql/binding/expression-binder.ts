@@ -14,12 +14,11 @@ import type { DataType } from "../../../common/parser/data-types.ts";
 import type { ColumnReference, Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import type { Query, SortItem } from "../../../common/parser/query-tree.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
-import { replaceSubexpressions, visitExpression } from "../../../common/parser/visit.ts";
+import { hasSubexpression, replaceSubexpressions } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { exactType } from "../../../common/values/postgresql-types.ts";
 import { booleanType, varcharType } from "../../../common/values/sql-type.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
-import type { CompilerContext } from "../../expressions/compiler.ts";
 import type { ColumnScope } from "../../expressions/scope.ts";
 import { dialectOf, rulesOf, versionOf } from "../../settings/statement-version.ts";
 import { clockColumns } from "../clock/clock-columns.ts";
@@ -29,6 +28,7 @@ import { withDefaultCollation } from "../expressions/collation.ts";
 import { compileStandardExpression, constantInterval } from "../expressions/compile.ts";
 import { cast } from "../expressions/conversions.ts";
 import { scaleCall } from "../expressions/scales.ts";
+import { dayMs } from "../expressions/times.ts";
 import { clockTypeOf, isVolatile } from "../expressions/volatile.ts";
 import { conjunctsOf, disjunctsOf, isLongPlainList, isRow, operatorCall, simpleValueKindOf } from "../parser/nodes.ts";
 import { type Bounds, unbounded } from "../relations/bounds.ts";
@@ -70,7 +70,6 @@ import { searchConditionOf } from "./search-conditions.ts";
 import { asInSubquery, bindSubquery, withLeadingComparison } from "./subqueries.ts";
 import { resolveRow } from "./whole-rows.ts";
 
-const dayMs = 86_400_000;
 /** The types whose equal values have equal keys in every format. */
 const lookupKinds: ReadonlySet<string> = new Set([
   "BOOLEAN",
@@ -184,20 +183,19 @@ export class ExpressionBinder {
       const bound = this.#withClockUse({ ...convertScalar(node, scalar, booleanType), strictIn }, node);
       const search = this.#searchOf(node);
       const inlined = search && withConstantColumns(bound, this.relation);
-      yield bound.clock !== undefined
-        ? bound
-        : inlined !== undefined && inlined !== bound
-          ? { ...inlined, search }
-          : {
-              ...bound,
-              comparison: this.#comparisonOf(node),
-              restriction: this.#restrictionOf(node),
-              bounds: this.context.kind === "pull" && !hasSubquery(node) ? this.#boundsOf(node) : undefined,
-              search,
-              branches: rulesOf(this.context.plan, this.context.kind).includes("splitDisjunctions")
-                ? this.#branchesOf(node)
-                : undefined,
-            };
+      if (bound.clock !== undefined) yield bound;
+      else if (inlined !== undefined && inlined !== bound) yield { ...inlined, search };
+      else
+        yield {
+          ...bound,
+          comparison: this.#comparisonOf(node),
+          restriction: this.#restrictionOf(node),
+          bounds: this.context.kind === "pull" && !hasSubquery(node) ? this.#boundsOf(node) : undefined,
+          search,
+          branches: rulesOf(this.context.plan, this.context.kind).includes("splitDisjunctions")
+            ? this.#branchesOf(node)
+            : undefined,
+        };
     }
   }
 
@@ -262,37 +260,25 @@ export class ExpressionBinder {
     const columns = new Map<Expression, Column>();
     /** The scale columns by the columns of their values. They are noted now, as an aggregate replaces them later. */
     const scales = new Map<Column, Column>();
-    const scopeOf = (
-      find: (node: Expression) => Column | undefined,
-      findScale: (column: Column) => Column | undefined,
-      indexOf: IndexOf,
-    ): ColumnScope => ({
-      known(node) {
-        const column = find(node);
+    /** The first compilation finds the columns, which can extend the plan. Later ones only give them positions. */
+    const compileWith = (indexOf: IndexOf, pass: "first" | "later"): CompiledExpression => {
+      const known: ColumnScope["known"] = (node) => {
+        const column = pass === "first" ? this.#columnOf(node) : columns.get(node);
         if (column !== undefined) columns.set(node, column);
         return column && { index: indexOf(column), type: column.type };
-      },
-      column: (node) => {
+      };
+      const scaleOf: ColumnScope["scaleOf"] = (node) => {
+        const column = columns.get(node) as Column;
+        const scale = pass === "first" ? this.#scaleColumnOf(column) : scales.get(column);
+        if (scale !== undefined) scales.set(column, scale);
+        return scale && indexOf(scale);
+      };
+      const column: ColumnScope["column"] = (node) => {
         throw unknownColumnError(this.fields, node);
-      },
-      scaleOf: hasScales
-        ? (node) => {
-            const column = columns.get(node) as Column;
-            const scale = findScale(column);
-            if (scale !== undefined) scales.set(column, scale);
-            return scale && indexOf(scale);
-          }
-        : undefined,
-    });
-    const first = compileStandardExpression(
-      expression,
-      scopeOf(
-        (node) => this.#columnOf(node),
-        (column) => this.#scaleColumnOf(column),
-        () => 0,
-      ),
-      plan,
-    );
+      };
+      return compileStandardExpression(expression, { known, column, scaleOf: hasScales ? scaleOf : undefined }, plan);
+    };
+    const first = compileWith(() => 0, "first");
     const { type } = first;
     const whole = columns.get(expression);
     if (whole !== undefined) return this.#scalarOf(whole);
@@ -308,20 +294,9 @@ export class ExpressionBinder {
       compile(indexOf) {
         if (isReusable && inputs.length === 0) return first;
         // Each execution of a prepared statement has new operators, so the last compilation is reused if it fits.
-        const positions = (plan as CompilerContext).parameters && inputs.map(indexOf).join();
+        const positions = plan.parameters && inputs.map(indexOf).join();
         if (last === undefined || positions === undefined || positions !== last.positions)
-          last = {
-            positions,
-            compiled: compileStandardExpression(
-              expression,
-              scopeOf(
-                (node) => columns.get(node),
-                (column) => scales.get(column),
-                indexOf,
-              ),
-              plan,
-            ),
-          };
+          last = { positions, compiled: compileWith(indexOf, "later") };
         return last.compiled;
       },
       shift: ["TIMESTAMP", "BIGINT", "INT"].includes(type?.kind ?? "")
@@ -437,7 +412,7 @@ export class ExpressionBinder {
   }
 
   #folder(): ConditionFolder {
-    return new ConditionFolder((part) => this.#bind(part), (this.context.plan as CompilerContext).parameters);
+    return new ConditionFolder((part) => this.#bind(part), this.context.plan.parameters);
   }
 
   #boundsOf(node: Expression): Bounds {
@@ -584,12 +559,7 @@ export function intervalMsOf(expression: Expression): number | undefined {
 }
 
 export function hasSubquery(node: Expression): boolean {
-  let isFound = false;
-  visitExpression(node, ({ type }) => {
-    isFound ||= type === "subquery";
-    return !isFound;
-  });
-  return isFound;
+  return hasSubexpression(node, ({ type }) => type === "subquery");
 }
 
 /** Recognizes a time column plus a constant. Outside UTC, neither a cast nor a day moves a time by a constant. */

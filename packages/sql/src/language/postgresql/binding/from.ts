@@ -37,11 +37,10 @@ import {
   type BindContext,
   type BoundTable,
   type Field,
-  findField,
   matchingName,
+  requireField,
   requireUncorrelated,
   spelling,
-  unknownColumnError,
   withAlias,
 } from "./scope.ts";
 import { bindFunctionTable } from "./set-functions.ts";
@@ -220,9 +219,10 @@ function joinUsing(node: JoinedTable, left: BoundTable, right: BoundTable): Boun
   const visibleOf = ({ fields }: BoundTable): Field[] => fields.filter(({ visibility }) => visibility === undefined);
   const names =
     using === "natural" ? visibleOf(left).filter((field) => matchingName(visibleOf(right), field).length > 0) : using;
-  const pairs = names.map(
-    (name) => [left, right].map(({ fields }) => requireField(fields, { ...spelling(name), at })) as [Field, Field],
-  );
+  const pairs = names.map((name): [Field, Field] => {
+    const reference: ColumnReference = { type: "column", name: { ...spelling(name), at }, at };
+    return [requireField(left.fields, reference), requireField(right.fields, reference)];
+  });
   const operands = pairs.map(([one, other]) =>
     unifyScalars(node, [columnScalar(one.column), columnScalar(other.column)]),
   );
@@ -241,11 +241,4 @@ function joinUsing(node: JoinedTable, left: BoundTable, right: BoundTable): Boun
     relation: input,
     fields: [...pairs.map(([field], index) => ({ ...spelling(field), column: columns[index] as Column })), ...others],
   };
-}
-
-function requireField(fields: readonly Field[], name: Identifier): Field {
-  const reference: ColumnReference = { type: "column", name, at: name.at };
-  const field = findField([fields], reference);
-  if (field === undefined) throw unknownColumnError(fields, reference);
-  return field;
 }

@@ -21,7 +21,7 @@ import {
   type Scalar,
   tupleType,
 } from "../relations/scalar.ts";
-import { argumentsOf } from "./aggregate-calls.ts";
+import { requireArguments } from "./aggregate-calls.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 import type { BoundTable } from "./scope.ts";
 
@@ -89,7 +89,7 @@ export function bindGroupingCall(
   number: Column | undefined,
   binder: ExpressionBinder,
 ): Scalar {
-  const keys = argumentsOf(call, 1, groupingArgumentsMax).map((node) => {
+  const keys = requireArguments(call, 1, groupingArgumentsMax).map((node) => {
     const { column } = binder.bind(node);
     if (column !== undefined && sets.some((set) => set.includes(column))) return column;
     throw new StatementError(node, "An argument of GROUPING must be one of the values in GROUP BY.", "grouping_error");

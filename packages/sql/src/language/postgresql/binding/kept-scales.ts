@@ -6,12 +6,13 @@
  */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
+import { argumentsOf } from "../../../common/parser/visit.ts";
 import { exactType } from "../../../common/values/postgresql-types.ts";
 import { intType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { withTrailingZeros } from "../../../common/values/trailing-zeros.ts";
 import { decimalOf, pairCall, scaleCall } from "../expressions/scales.ts";
-import { unaryAggregates } from "../functions/aggregates.ts";
+import { extremeAccumulator } from "../functions/aggregates.ts";
 import { operatorCall } from "../parser/nodes.ts";
 import type { AggregateCall, Relation } from "../relations/relation.ts";
 import { type Column, columnScalar, computedScalar, type Scalar } from "../relations/scalar.ts";
@@ -43,11 +44,10 @@ export function printedResult(column: Column, scales: KeptScales): Scalar | unde
 export function greatestScales(columns: readonly Column[], scales: KeptScales): AggregateCall[] {
   return [...new Set(columns)].flatMap((key) => {
     const scale = scales.get(key);
-    const greatest = scale && unaryAggregates.get("MAX")?.(intType, false, true);
-    if (scale === undefined || greatest === undefined) return [];
+    if (scale === undefined) return [];
     const column = newScaleColumn(key);
     scales.set(key, column);
-    return { column, value: columnScalar(scale), accumulator: greatest.accumulator };
+    return { column, value: columnScalar(scale), accumulator: extremeAccumulator("MAX", intType, false) };
   });
 }
 
@@ -89,7 +89,7 @@ const selections = /^(?:MIN|MAX|ANY_VALUE|LAG|LEAD|(?:FIRST|LAST|NTH)_VALUE)$/;
 export function withScales(call: FunctionCall, binder: CallBinder): ScaledCall {
   const { name } = call.name;
   const { scales } = binder.context;
-  const [value, ...others] = call.arguments === "*" ? [] : call.arguments;
+  const [value, ...others] = argumentsOf(call);
   const isSelection = selections.test(name) && others.length < 2;
   const isList = /^JSONB?_AGG$/.test(name) && !call.isDistinct;
   const isSum = name === "SUM" || name === "AVG";

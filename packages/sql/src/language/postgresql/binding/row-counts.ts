@@ -1,7 +1,7 @@
 /** Evaluates LIMIT and OFFSET, which can be constants or depend on parameters. */
 
 import type { Query } from "../../../common/parser/query-tree.ts";
-import { visitExpression } from "../../../common/parser/visit.ts";
+import { subexpressionsOf } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { bigintType } from "../../../common/values/sql-type.ts";
 import type { CompilerContext } from "../../expressions/compiler.ts";
@@ -34,12 +34,11 @@ export function compileRowCount(count: Query["limit"], context: CompilerContext)
 /** Evaluates the count while planning. The plan then holds only for the present values of the count's parameters. */
 export function plannedRowCount(count: Query["limit"], context: CompilerContext): number | undefined {
   if (typeof count === "object")
-    visitExpression(count, (part) => {
+    for (const part of subexpressionsOf(count)) {
       if (part.type === "call" && isVolatile(part))
         throw new StatementError(part, "This must be a constant.", "feature_not_supported");
       const index = parameterIndexOf(part);
       if (index !== undefined) context.parameters?.pin(index);
-      return true;
-    });
+    }
   return compileRowCount(count, context)();
 }

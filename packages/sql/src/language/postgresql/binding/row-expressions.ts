@@ -24,7 +24,7 @@ import { isScaleCall, scaleCall } from "../expressions/scales.ts";
 import { shiftedFor } from "../expressions/stored-zone.ts";
 import { zoneOfSession } from "../expressions/times.ts";
 import { newScaleColumn } from "./kept-scales.ts";
-import { type Field, fieldsOfTable, findField, unknownColumnError } from "./scope.ts";
+import { type Field, fieldsOfTable, findField, requireField } from "./scope.ts";
 
 /** The columns of a row that is laid out as in `ReadNode`, and then its kept scales. */
 export function fieldsOfRow(source: DataSource, table: string = source.name): Field[] {
@@ -70,8 +70,7 @@ export function compileOverRow(
   const scope: ColumnScope = {
     known: () => undefined,
     column(node) {
-      const field = findField([visible], node);
-      if (field === undefined) throw unknownColumnError(visible, node);
+      const field = requireField(visible, node);
       return { index: fields.indexOf(field), type: field.column.type };
     },
     scaleOf:

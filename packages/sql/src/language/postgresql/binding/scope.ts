@@ -132,6 +132,13 @@ export function findField(levels: readonly (readonly Field[])[], node: ColumnRef
   );
 }
 
+/** Throws StatementError if no field has the name. */
+export function requireField(fields: readonly Field[], node: ColumnReference): Field {
+  const field = findField([fields], node);
+  if (field === undefined) throw unknownColumnError(fields, node);
+  return field;
+}
+
 /** Ignores former names. Use it where a name can also mean something else, which a former name must not hide. */
 export function findCurrentField(levels: readonly (readonly Field[])[], node: ColumnReference): Field | undefined {
   for (const fields of levels) {
@@ -173,6 +180,10 @@ export function spelling({
   written = name,
 }: Pick<Identifier, "name" | "written">): Pick<Field, "name" | "written"> {
   return { name, written };
+}
+
+export function fieldOfColumn(column: Column, written: string = column.name): Field {
+  return { name: written.toUpperCase(), written, column };
 }
 
 export function withAlias({ relation, fields, order = [] }: BoundTable, alias: TableAlias | undefined): BoundTable {

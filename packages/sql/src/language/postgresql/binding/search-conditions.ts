@@ -8,7 +8,7 @@
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { replaceSubexpressions } from "../../../common/parser/visit.ts";
 import { type DatabaseSettings, searchConfigurationOf, termSettingsOf } from "../../settings/database-settings.ts";
-import { operandsOf, operatorCall } from "../parser/nodes.ts";
+import { directOperandsOf, operandsOf, operatorCall } from "../parser/nodes.ts";
 import { anyBounds, type Bounds } from "../relations/bounds.ts";
 import type { Scalar } from "../relations/scalar.ts";
 import type { Search, SearchCondition } from "../relations/search.ts";
@@ -48,7 +48,7 @@ export function searchConditionOf(
 
 function singleSearchOf(node: Expression, scope: Scope): Search | undefined {
   const { bind } = scope;
-  const [left, right, third] = node.type === "call" && node.arguments !== "*" ? node.arguments : [];
+  const [left, right, third] = directOperandsOf(node);
   if (node.type !== "call" || left === undefined || right === undefined) return undefined;
   const { name } = node.name;
   if (name === "@@") return matchOf(left, right, scope);
@@ -62,7 +62,7 @@ function singleSearchOf(node: Expression, scope: Scope): Search | undefined {
 function matchOf(left: Expression, right: Expression, scope: Scope): Search | undefined {
   const { bind } = scope;
   const match = (document: Expression, query: Expression): Search | undefined =>
-    searchOf("lexemes", document, query, scope, (text) => termsOfQuery(parseSearchQuery(text).query));
+    searchOf("lexemes", document, query, scope, (text) => termsOfQuery(parseSearchQuery(text)));
   const [one, other] = [bind(left).type, bind(right).type];
   if (isOpaque(one, "tsvector")) return match(left, right);
   if (isOpaque(other, "tsvector")) return match(right, left);

@@ -30,8 +30,7 @@ import { filter } from "../rules/push-down-filter.ts";
 import { distinctRows, hasSpellings, requireComparable, withGroupingKeys } from "./comparable.ts";
 import { ExpressionBinder } from "./expression-binder.ts";
 import { bindFrom } from "./from.ts";
-import type { GroupingSets } from "./grouping-sets.ts";
-import { withSeparateColumns } from "./grouping-sets.ts";
+import { type GroupingSets, withSeparateColumns } from "./grouping-sets.ts";
 import { bindGroups, findCalls } from "./groups.ts";
 import {
   type BindContext,

@@ -4,7 +4,7 @@
  * is identified by its start alone, and its end is computed as `max(time + gap)`.
  */
 import { bigintType, timestampType } from "../../../common/values/sql-type.ts";
-import { type TypedAccumulator, unaryAggregates } from "../functions/aggregates.ts";
+import { extremeAccumulator } from "../functions/aggregates.ts";
 import { countFold } from "../functions/folds.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Aggregate, AggregateCall, Relation } from "../relations/relation.ts";
@@ -38,9 +38,8 @@ export function overWholeSessions(node: Aggregate, appendOnlyCalls: () => Aggreg
     [columnScalar(time)],
     (values) => (values[0] as number) + gapMs,
   );
-  const latest = unaryAggregates.get("MAX")?.(timestampType, mergesSessions, false) as TypedAccumulator;
   const calls = [
-    { column: end, value, accumulator: latest.accumulator },
+    { column: end, value, accumulator: extremeAccumulator("MAX", timestampType, mergesSessions) },
     ...(mergesSessions ? folds : withConditions(node.calls)),
   ];
   const sessions = withFacts({ ...node, input, groupBy: [...partitionBy, start], calls, mergesSessions });

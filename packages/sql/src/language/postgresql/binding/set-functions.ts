@@ -11,7 +11,7 @@ import { bigintType, type SqlType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { dialectOf } from "../../settings/statement-version.ts";
 import { isSetFunction } from "../expressions/calls.ts";
-import { withFacts } from "../relations/facts.ts";
+import { expandRows } from "../relations/build.ts";
 import {
   type Column,
   columnScalar,
@@ -21,7 +21,7 @@ import {
   tupleType,
 } from "../relations/scalar.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
-import { type BoundTable, type Field, spelling, withAlias } from "./scope.ts";
+import { type BoundTable, type Field, fieldOfColumn, spelling, withAlias } from "./scope.ts";
 
 /** `binder` has the tables to the left. With `isPadded`, a row without results gets one NULL. */
 export function bindFunctionTable(
@@ -41,12 +41,13 @@ export function bindFunctionTable(
     ? { item: binder.add(binder.bind(call)), position: binder.add(constantScalar(bigintType, 1)) }
     : expand(call, binder, isPadded, hasOrdinality);
   const own: Field = { ...spelling(alias?.name ?? { name, written: name.toLowerCase() }), column: item };
-  const fields = [...fieldsOfItem(call, own, binder), ...(hasOrdinality ? [namedField("ordinality", position)] : [])];
+  const fields = [
+    ...fieldsOfItem(call, own, binder),
+    ...(hasOrdinality ? [fieldOfColumn(position, "ordinality")] : []),
+  ];
   const { relation } = binder;
   return { relation, fields: [...binder.fields, ...withAlias({ relation, fields }, alias).fields] };
 }
-
-const namedField = (written: string, column: Column): Field => ({ name: written.toUpperCase(), written, column });
 
 const isZip = (call: FunctionCall): boolean => call.name.name === "UNNEST" && call.arguments.length > 1;
 
@@ -54,7 +55,7 @@ function fieldsOfItem(call: FunctionCall, own: Field, binder: ExpressionBinder):
   const functionName = call.name.name;
   const { column } = own;
   // The elements of JSON are named `value`, and the table's name stands for them too.
-  if (functionName.includes("_ELEMENTS")) return [namedField("value", column), { ...own, visibility: "pseudo" }];
+  if (functionName.includes("_ELEMENTS")) return [fieldOfColumn(column, "value"), { ...own, visibility: "pseudo" }];
   if (!(/_EACH|_TO_RECORD|^_?PG_/.test(functionName) || isZip(call)) || column.type.kind !== "STRUCT") return [own];
   return column.type.fields.map(({ name, type }, index) => {
     const part = computedScalar(
@@ -63,7 +64,7 @@ function fieldsOfItem(call: FunctionCall, own: Field, binder: ExpressionBinder):
       [columnScalar(column)],
       ([entry]) => (entry as Row | null)?.[index] ?? null,
     );
-    return namedField(name, binder.add(part));
+    return fieldOfColumn(binder.add(part), name);
   });
 }
 
@@ -116,14 +117,13 @@ function bindItems(call: FunctionCall, binder: ExpressionBinder): { readonly arr
 function expandTogether(calls: readonly FunctionCall[], binder: ExpressionBinder): void {
   const bound = calls.map((call) => ({ call, ...bindItems(call, binder) }));
   const arrays = bound.map(({ array }) => array);
-  const position: Column = { name: "position", type: bigintType };
   const tuples = computedScalar(arrays.map(({ text }) => text).join(", "), tupleType, arrays, (values) => {
     const lists = values.map((value) => (value ?? []) as Row);
     const length = Math.max(...lists.map((list) => list.length));
     return Array.from({ length }, (_, index) => [...lists.map((list) => list[index] ?? null), index]);
   });
-  const added = [...bound.map(({ item }) => item), position];
-  binder.relation = withFacts({ type: "expand", input: binder.relation, tuples, added, addedKey: [position] });
+  const items = bound.map(({ item }) => item);
+  binder.relation = expandRows(binder.relation, tuples, items)[0];
   for (const { call, item } of bound) binder.remember(call, item);
 }
 
@@ -134,18 +134,12 @@ function expand(
   hasOrdinality = false,
 ): Record<"item" | "position", Column> {
   const { array, item } = bindItems(call, binder);
-  const position: Column = { name: "position", type: bigintType };
   const tuples = computedScalar(array.text, tupleType, [array], ([value]) => {
     const items = (value ?? []) as Row;
     if (isPadded && items.length === 0) return [[null, hasOrdinality ? null : 0]];
     return items.map((each, index) => [each, hasOrdinality ? index + 1 : index]);
   });
-  binder.relation = withFacts({
-    type: "expand",
-    input: binder.relation,
-    tuples,
-    added: [item, position],
-    addedKey: [position],
-  });
+  const [relation, position] = expandRows(binder.relation, tuples, [item]);
+  binder.relation = relation;
   return { item, position };
 }

@@ -4,15 +4,14 @@
  * often as the counts say. A row that is 3 times on the left and once on the right is twice in EXCEPT ALL.
  */
 
-import assert from "node:assert";
 import type { SetOperation, ValuesList } from "../../../common/parser/query-tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { bigintType, booleanType, varcharType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { isCaseless } from "../expressions/comparison-keys.ts";
-import { unaryAggregates } from "../functions/aggregates.ts";
+import { extremeAccumulator } from "../functions/aggregates.ts";
 import { countFold } from "../functions/folds.ts";
-import { aggregate, singleRow, unionAll } from "../relations/build.ts";
+import { aggregate, expandRows, singleRow, unionAll } from "../relations/build.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { AggregateCall } from "../relations/relation.ts";
 import {
@@ -28,7 +27,7 @@ import {
 import { distinctRows, requireComparable, withGroupingKeys } from "./comparable.ts";
 import { ExpressionBinder } from "./expression-binder.ts";
 import { greatestScales, scaleScalar } from "./kept-scales.ts";
-import type { BindContext, BoundTable, Field } from "./scope.ts";
+import { type BindContext, type BoundTable, type Field, fieldOfColumn } from "./scope.ts";
 
 export function bindSetOperation(
   node: SetOperation,
@@ -107,8 +106,8 @@ export function bindSetOperation(
 /** Picks one of several equal intervals or JSON documents, independently of the order of the input. */
 function firstSpellingOf(column: Column): AggregateCall {
   const { name, type } = column;
-  const least = unaryAggregates.get("MIN")?.(type.variant === "interval" ? type : varcharType, false, true);
-  return { column: { name, type }, value: columnScalar(column), accumulator: (least ?? assert.fail()).accumulator };
+  const accumulator = extremeAccumulator("MIN", type.variant === "interval" ? type : varcharType, false);
+  return { column: { name, type }, value: columnScalar(column), accumulator };
 }
 
 /** NULL and a text literal take the type of the other side. */
@@ -130,18 +129,9 @@ export function bindValues(node: ValuesList, context: BindContext): BoundTable {
     ),
   );
   const columns = lists.map((list, index): Column => ({ name: `column${index + 1}`, type: (list[0] as Scalar).type }));
-  const position: Column = { name: "position", type: bigintType };
   const tuples = computedScalar("VALUES", tupleType, lists.map(tupleScalar), (values) =>
     rows.map((_, index) => [...values.map((list) => (list as Row)[index] ?? null), index]),
   );
-  return {
-    relation: withFacts({
-      type: "expand",
-      input: binder.relation,
-      tuples,
-      added: [...columns, position],
-      addedKey: [position],
-    }),
-    fields: columns.map((column) => ({ name: column.name.toUpperCase(), written: column.name, column })),
-  };
+  const [relation] = expandRows(binder.relation, tuples, columns);
+  return { relation, fields: columns.map((column) => fieldOfColumn(column)) };
 }

@@ -2,11 +2,9 @@
 
 import type { NamedTable } from "../../../common/parser/query-tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
-import { bigintType } from "../../../common/values/sql-type.ts";
-import { singleRow } from "../relations/build.ts";
-import { withFacts } from "../relations/facts.ts";
+import { expandRows, singleRow } from "../relations/build.ts";
 import { type Column, computedScalar, tupleType } from "../relations/scalar.ts";
-import type { BindContext, BoundTable } from "./scope.ts";
+import { type BindContext, type BoundTable, fieldOfColumn } from "./scope.ts";
 
 export function tryBindSystemRelation(node: NamedTable, { plan, countTable }: BindContext): BoundTable | undefined {
   const { name, schema } = node;
@@ -17,16 +15,7 @@ export function tryBindSystemRelation(node: NamedTable, { plan, countTable }: Bi
     throw new StatementError(node, `${schema} is only supported in a SELECT that runs once.`, "feature_not_supported");
   countTable(name);
   const columns = found.columns.map((each): Column => ({ name: each.name, type: each.type }));
-  const position: Column = { name: "position", type: bigintType };
   const tuples = computedScalar(name.name, tupleType, [], () => found.rows.map((row, at) => [...row, at]));
-  const added = [...columns, position];
-  return {
-    relation: withFacts({ type: "expand", input: singleRow(), tuples, added, addedKey: [position] }),
-    fields: columns.map((column) => ({
-      name: column.name.toUpperCase(),
-      written: column.name,
-      column,
-      table: name.name,
-    })),
-  };
+  const [relation] = expandRows(singleRow(), tuples, columns);
+  return { relation, fields: columns.map((column) => ({ ...fieldOfColumn(column), table: name.name })) };
 }

@@ -2,12 +2,15 @@
  * The plan of a scalar subquery in statements up to version 3, which lack `unnestsSubqueries`. The stores of existing
  * views have the rows of exactly this plan, so the plan must not change.
  */
+
 import type { SubqueryExpression } from "../../../common/parser/query-tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { booleanType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { sortKey } from "../../../storage/stores/sort-keys.ts";
+import { tryEvaluate } from "../expressions/evaluation.ts";
 import { emptyResult } from "../functions/accumulator.ts";
+import { onlyValue } from "../functions/lists.ts";
 import { aggregate, extend } from "../relations/build.ts";
 import type { Relation } from "../relations/relation.ts";
 import {
@@ -20,7 +23,6 @@ import {
   tupleScalar,
 } from "../relations/scalar.ts";
 import { join } from "../rules/place-join-condition.ts";
-import { onlyValue } from "./only-value.ts";
 import { type BindContext, type BoundQuery, correlationKeys } from "./scope.ts";
 
 /** The members of an `ExpressionBinder` that this plan uses. */
@@ -68,10 +70,6 @@ function emptyGroupRow(relation: Relation, node: SubqueryExpression): Row {
     );
   const row = emptyGroupRow(relation.input, node);
   const { evaluate } = relation.definition.compile((column) => relation.columns.indexOf(column));
-  try {
-    return [...row, evaluate(row)];
-  } catch {
-    // An error, such as a division by the count, is NULL as in any other row.
-    return [...row, null];
-  }
+  // An error, such as a division by the count, is NULL as in any other row.
+  return [...row, tryEvaluate(evaluate, row) ?? null];
 }

@@ -30,36 +30,33 @@ import { withFacts } from "../relations/facts.ts";
 import type { AggregateCall, SortColumn, WindowCall } from "../relations/relation.ts";
 import {
   type Column,
+  columnComparison,
   columnScalar,
-  comparisonScalar,
   convertScalar,
   distinctColumns,
-  type Scalar,
   tupleScalar,
   unifyScalars,
 } from "../relations/scalar.ts";
 import { join } from "../rules/place-join-condition.ts";
 import {
-  argumentsOf,
   bindAggregateCall,
   bindAggregateCalls,
   constantNumber,
   isAggregateCall,
+  requireArguments,
 } from "./aggregate-calls.ts";
 import { keyScalar } from "./comparable.ts";
 import type { ExpressionBinder } from "./expression-binder.ts";
 import { withScales } from "./kept-scales.ts";
 import { bindFrame, peersOf } from "./window-frames.ts";
 
+type Ranking = NonNullable<WindowCall["ranking"]>;
 type OverCall = FunctionCall & { readonly over: OverClause };
 
-const rankings: ReadonlyMap<string, (arePeers: RowRelation) => WindowFunction> = new Map<
-  string,
-  (arePeers: RowRelation) => WindowFunction
->([
-  ["ROW_NUMBER", () => rowNumber],
-  ["RANK", rank],
-  ["DENSE_RANK", denseRank],
+const rankings = new Map<string, readonly [Ranking, (arePeers: RowRelation) => WindowFunction]>([
+  ["ROW_NUMBER", ["unique", () => rowNumber]],
+  ["RANK", ["with ties", rank]],
+  ["DENSE_RANK", ["dense", denseRank]],
 ]);
 
 const edgeValues: ReadonlyMap<string, (one: SqlValue, other: SqlValue) => SqlValue> = new Map([
@@ -116,10 +113,9 @@ function joinWithTotals(
   binder: ExpressionBinder,
 ): AggregateCall[] {
   const calls = bindAggregateCalls(nodes, binder);
-  const own = partitionBy.map(columnScalar);
-  const { input, columns } = withColumns(binder.relation, own, extend);
+  const { input, columns } = withColumns(binder.relation, partitionBy.map(columnScalar), extend);
   const conditions = columns.map((copy, index) =>
-    comparisonScalar({ operator: "IS NOT DISTINCT FROM", left: own[index] as Scalar, right: columnScalar(copy) }),
+    columnComparison({ operator: "IS NOT DISTINCT FROM", left: partitionBy[index] as Column, right: copy }),
   );
   binder.relation = join("inner", binder.relation, aggregate(input, columns, calls), conditions);
   return calls;
@@ -151,16 +147,12 @@ function bindWindowCall(call: OverCall, order: readonly SortColumn[], binder: Ex
       "DISTINCT and ORDER BY among the arguments are not supported over an ordered window.",
       "feature_not_supported",
     );
-  const ranking = rankings.get(name);
-  if (ranking !== undefined) {
-    argumentsOf(call, 0);
-    const create: WindowCall["create"] = (indexOf) => ranking(peersOf(order, indexOf));
-    return {
-      column: { name: text, type: bigintType },
-      inputs: [],
-      create,
-      ranking: name === "ROW_NUMBER" ? "unique" : name === "RANK" ? "with ties" : "dense",
-    };
+  const ranked = rankings.get(name);
+  if (ranked !== undefined) {
+    requireArguments(call, 0);
+    const [ranking, createFunction] = ranked;
+    const create: WindowCall["create"] = (indexOf) => createFunction(peersOf(order, indexOf));
+    return { column: { name: text, type: bigintType }, inputs: [], create, ranking };
   }
   if (name === "LAG" || name === "LEAD") return bindShiftedValue(call, binder);
   const added = dialectOf(binder.context.plan).hasExtendedFunctions ? postgresqlCalls.get(name) : undefined;
@@ -185,20 +177,20 @@ function overFrame(
 }
 
 function bindRelativeRank(call: OverCall, order: readonly SortColumn[], binder: ExpressionBinder): WindowCall {
-  argumentsOf(call, 0);
+  requireArguments(call, 0);
   const create = call.name.name === "CUME_DIST" ? cumulativeDistribution : percentRank;
   const column = { name: binder.context.textOf(call), type: doubleType };
   return { column, inputs: [], create: (indexOf) => create(peersOf(order, indexOf)) };
 }
 
 function bindNtile(call: OverCall, _order: readonly SortColumn[], binder: ExpressionBinder): WindowCall {
-  const count = binder.add(convertScalar(call, binder.bind(argumentsOf(call, 1)[0] as Expression), intType));
+  const count = binder.add(convertScalar(call, binder.bind(requireArguments(call, 1)[0] as Expression), intType));
   const column = { name: binder.context.textOf(call), type: intType };
   return { column, inputs: [count], create: (indexOf) => ntile(indexOf(count)) };
 }
 
 function bindNthValue(call: OverCall, order: readonly SortColumn[], binder: ExpressionBinder): WindowCall {
-  const [first, second] = argumentsOf(call, 2) as [Expression, Expression];
+  const [first, second] = requireArguments(call, 2) as [Expression, Expression];
   const position = constantNumber(second, binder);
   if (!Number.isInteger(position) || position < 1)
     throw new StatementError(
@@ -212,7 +204,7 @@ function bindNthValue(call: OverCall, order: readonly SortColumn[], binder: Expr
 }
 
 function bindShiftedValue(call: OverCall, binder: ExpressionBinder): WindowCall {
-  const [first, distance, otherwise] = argumentsOf(call, 1, 3) as [Expression, Expression?, Expression?];
+  const [first, distance, otherwise] = requireArguments(call, 1, 3) as [Expression, Expression?, Expression?];
   const offset =
     (distance === undefined ? 1 : Math.round(constantNumber(distance, binder))) * (call.name.name === "LAG" ? -1 : 1);
   const scalars = unifyScalars(call, [
@@ -231,7 +223,7 @@ function bindFrameFunction(call: OverCall, binder: ExpressionBinder): AggregateC
   const merge = edgeValues.get(call.name.name);
   if (merge === undefined)
     throw new StatementError(call, `${call.name.name} is not supported as a window function.`, "feature_not_supported");
-  const value = binder.bind(argumentsOf(call, 1)[0] as Expression);
+  const value = binder.bind(requireArguments(call, 1)[0] as Expression);
   return {
     column: { name: binder.context.textOf(call), type: withoutModifiers(value.type) },
     value: tupleScalar([value]),

@@ -14,6 +14,7 @@ import { booleanType, type SqlType, timestampType } from "../../../common/values
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { ascending } from "../../../storage/stores/sort-keys.ts";
 import { withoutModifiers } from "../expressions/conversions.ts";
+import { dayMs, hourMs } from "../expressions/times.ts";
 import { timeWindows } from "../functions/time-windows.ts";
 import { sessionBound } from "../functions/window-function.ts";
 import { withFacts } from "../relations/facts.ts";
@@ -29,9 +30,8 @@ import {
 import { outerColumnsOf } from "../relations/traverse.ts";
 import { asInstant } from "./event-time.ts";
 import { ExpressionBinder, intervalMsOf } from "./expression-binder.ts";
-import type { BindContext, BoundTable, Field } from "./scope.ts";
+import { type BindContext, type BoundTable, type Field, fieldOfColumn } from "./scope.ts";
 
-const hourMs = 3_600_000;
 /** The most windows that one row may be in. */
 const windowsPerRowMax = 10_000;
 
@@ -51,9 +51,7 @@ export function bindWindowTable(node: WindowTable, source: BoundTable, context: 
   const { table, unqualifiedTable } = source.fields[0] ?? {};
   const added = relation.columns
     .slice(-2)
-    .map(
-      (column): Field => ({ name: column.name.toUpperCase(), written: column.name, column, table, unqualifiedTable }),
-    );
+    .map((column): Field => ({ ...fieldOfColumn(column), table, unqualifiedTable }));
   const kept = source.fields.filter((field) => !added.some(({ name }) => name === field.name));
   return { relation, fields: [...kept, ...added] };
 }
@@ -94,7 +92,7 @@ function withWindows(node: WindowTable, intervals: number, binder: ExpressionBin
       "program_limit_exceeded",
     );
   const zone = node.arguments[intervals];
-  if (zone !== undefined && (zone.type !== "text" || slideMs % (24 * hourMs) > 0 || sizeMs % (24 * hourMs) > 0))
+  if (zone !== undefined && (zone.type !== "text" || slideMs % dayMs > 0 || sizeMs % dayMs > 0))
     throw new StatementError(
       zone,
       "A time zone is a text such as 'Europe/Oslo', and needs windows of whole days.",

@@ -1,14 +1,17 @@
 /** Tells if an expression of a view is monotonic in `now()`, or changes only at whole hours or days. */
+
 import type { Expression, FunctionCall, InfixExpression } from "../../../common/parser/expression-tree.ts";
 import { partsOf } from "../../../common/values/intervals.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
+import { isNumericType } from "../../../common/values/widening.ts";
 import { cast } from "../expressions/conversions.ts";
 import { constantOf } from "../expressions/evaluation.ts";
 import { unitName } from "../expressions/functions/time-fields.ts";
-import { dayMs, hourMs } from "../expressions/times.ts";
-import { isInterval, types } from "../expressions/types.ts";
-import type { Scalar } from "../relations/scalar.ts";
+import { dayMs, hourMs, quarterHourMs } from "../expressions/times.ts";
+import { hasDate, isInterval, types } from "../expressions/types.ts";
+import { directOperandsOf } from "../parser/nodes.ts";
+import { type Scalar, withoutRow } from "../relations/scalar.ts";
 
 export interface ClockScope {
   readonly bind: (node: Expression) => Scalar;
@@ -30,13 +33,8 @@ export interface Motion {
   readonly isMidnight: boolean;
 }
 
-/** The offsets of all zones are multiples of it. */
-const quarterHourMs = hourMs / 4;
-const numberKinds = ["INT", "BIGINT", "DECIMAL", "DOUBLE"];
 const shortUnits = ["minute", "second", "millisecond", "microsecond", "epoch"];
 
-const isNumber = ({ kind }: SqlType): boolean => numberKinds.includes(kind);
-const isTime = ({ kind }: SqlType): boolean => kind === "TIMESTAMP" || kind === "DATE";
 const unaligned = (motion: Motion): Motion => ({ ...motion, alignmentMs: 0, isMidnight: false });
 
 /** Returns undefined unless the expression is monotonic for each row. It must read the clock. */
@@ -46,7 +44,7 @@ export function motionOf(node: Expression, scope: ClockScope): Motion | undefine
     const own = { setbackMs: 0, setbackGridMs: dayMs, alignmentMs: dayMs, isMidnight: type.kind === "DATE" };
     return scope.isUtc ? own : inZone(own);
   }
-  if (!isTime(type) && !isNumber(type) && !isInterval(type)) return undefined;
+  if (!hasDate(type) && !isNumericType(type) && !isInterval(type)) return undefined;
   const operand = movingOperandOf(node, scope);
   const inner = operand && motionOf(operand, scope);
   if (operand === undefined || inner === undefined) return undefined;
@@ -68,39 +66,24 @@ export function periodOf(node: Expression, scope: ClockScope): number | undefine
   return (unitMs && Math.min(unitMs, motionOf(timed, scope)?.alignmentMs ?? 0)) || undefined;
 }
 
-function operandsOf(node: Expression): readonly Expression[] {
-  if (node.type === "call") return node.arguments === "*" ? [] : node.arguments;
-  if (node.type === "infix") return [node.left, node.right];
-  if (node.type === "prefix") return [node.operand];
-  return node.type === "cast" ? [node.value] : [];
-}
-
 /** Two of them could move against each other. */
 function movingOperandOf(node: Expression, { readsClock }: ClockScope): Expression | undefined {
-  const [operand, second] = operandsOf(node).filter(readsClock);
+  const [operand, second] = directOperandsOf(node).filter(readsClock);
   return second === undefined ? operand : undefined;
 }
 
 function constantAs(type: SqlType, node: Expression | undefined, { bind }: ClockScope): SqlValue | undefined {
-  return (
-    node &&
-    constantOf(
-      cast(
-        bind(node).compile(() => 0),
-        type,
-      ),
-    )
-  );
+  return node && constantOf(cast(withoutRow(bind(node)), type));
 }
 
 function unitOf(call: FunctionCall, scope: ClockScope): string {
-  return unitName(String(constantAs(types.text, operandsOf(call)[0], scope) ?? "microsecond"));
+  return unitName(String(constantAs(types.text, directOperandsOf(call)[0], scope) ?? "microsecond"));
 }
 
 /** Whether a call keeps only the hour or only the day of its time. */
 function unitMsOf(call: FunctionCall, scope: ClockScope): number | undefined {
   if (call.name.name === "TO_CHAR") {
-    const format = constantAs(types.text, operandsOf(call)[1], scope);
+    const format = constantAs(types.text, directOperandsOf(call)[1], scope);
     if (typeof format !== "string" || /MI|[SMU]S|FF/i.test(format)) return undefined;
     return /HH|[AP]\.?M/i.test(format) ? hourMs : dayMs;
   }
@@ -118,9 +101,9 @@ function throughOperator(
 ): Motion | undefined {
   const { operator, left, right } = node;
   const { type } = scope.bind(node);
-  if (operator === "*" || (operator === "/" && operand === left)) return isNumber(type) ? inner : undefined;
+  if (operator === "*" || (operator === "/" && operand === left)) return isNumericType(type) ? inner : undefined;
   if (operator !== "+" && operator !== "-") return undefined;
-  if (!isTime(type) || !isTime(scope.bind(operand).type)) return unaligned(inner);
+  if (!hasDate(type) || !hasDate(scope.bind(operand).type)) return unaligned(inner);
   if (type.kind === "DATE") return inner;
   const other = operand === left ? right : left;
   if (scope.bind(other).type.kind === "TIME") return unaligned(inner);
@@ -133,7 +116,7 @@ function throughOperator(
 }
 
 function throughCall(call: FunctionCall, operand: Expression, inner: Motion, scope: ClockScope): Motion | undefined {
-  const operands = operandsOf(call);
+  const operands = directOperandsOf(call);
   const { type } = scope.bind(operand);
   switch (call.name.name) {
     case "DATE":
@@ -142,10 +125,10 @@ function throughCall(call: FunctionCall, operand: Expression, inner: Motion, sco
       return /^utc$/i.test(String(constantAs(types.text, operands[0], scope))) ? inner : inZone(inner);
     case "DATE_TRUNC":
       if (operands.length > 2) return inZone(inner);
-      return isTime(type) && unitMsOf(call, scope) === dayMs ? { ...inner, isMidnight: true } : inner;
+      return hasDate(type) && unitMsOf(call, scope) === dayMs ? { ...inner, isMidnight: true } : inner;
     case "EXTRACT":
     case "DATE_PART":
-      return ["epoch", isTime(type) ? "year" : "day"].includes(unitOf(call, scope)) ? unaligned(inner) : undefined;
+      return ["epoch", hasDate(type) ? "year" : "day"].includes(unitOf(call, scope)) ? unaligned(inner) : undefined;
     case "DATE_BIN":
       return operand === operands[1] ? unaligned(inner) : undefined;
     case "COALESCE":

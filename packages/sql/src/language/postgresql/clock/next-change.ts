@@ -8,6 +8,7 @@ import { isIdentical } from "../../../storage/stores/row-map.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import { testOf } from "../expressions/comparisons.ts";
 import { comparedType, unify } from "../expressions/conversions.ts";
+import { tryEvaluate } from "../expressions/evaluation.ts";
 import { dayMs, floorTo } from "../expressions/times.ts";
 import { atTime, type NextChange } from "./clock-columns.ts";
 import type { Motion } from "./motion.ts";
@@ -25,10 +26,8 @@ export function nextCrossing(
   operands: readonly [moving: CompiledExpression, fixed: CompiledExpression],
   motion: Motion,
 ): NextChange {
-  const {
-    type,
-    values: [moving, fixed],
-  } = unify(operands, comparedType);
+  const { type, values } = unify(operands, comparedType);
+  const [moving, fixed] = values;
   const test = testOf(operator, type);
   let [lastMs, lastDistanceMs] = [0, 0];
   return (row, nowMs) => {
@@ -61,14 +60,8 @@ export function nextPeriod(value: CompiledExpression, periodMs: number): NextCha
   };
 }
 
-function valueOrNull({ evaluate }: CompiledExpression, row: Row): SqlValue {
-  try {
-    return evaluate(row);
-  } catch {
-    // The operator reports it when its time has come.
-    return null;
-  }
-}
+/** An error counts as NULL here. The operator reports the error when its time has come. */
+const valueOrNull = ({ evaluate }: CompiledExpression, row: Row): SqlValue => tryEvaluate(evaluate, row) ?? null;
 
 /** With setbacks, any change is near the first one. Around it, each monotonic piece is searched in turn. */
 function firstChange(stateAt: StateAt, nowMs: number, motion: Motion, guesses: readonly number[]): number {

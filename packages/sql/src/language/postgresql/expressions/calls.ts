@@ -4,6 +4,7 @@ import { messageOf } from "@samsa/env";
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { formatDidYouMeanHint } from "../../../common/parser/nearest-name.ts";
 import { conditionError, conditionOf } from "../../../common/parser/sql-state.ts";
+import { argumentsOf } from "../../../common/parser/visit.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { applyFunction } from "../../expressions/calls/apply-function.ts";
 import { resolveCall } from "../../expressions/calls/compile-call.ts";
@@ -112,37 +113,37 @@ export function applyOperator(
 }
 
 export function compileStandardCall(written: FunctionCall, compiler: ExpressionCompiler): CompiledExpression {
-  const call = withImplicitClock(written, compiler.context);
+  const { context } = compiler;
+  const { functions, parameters } = context;
+  const call = withImplicitClock(written, context);
   const { name } = call.name;
-  const { functions } = compiler.context;
   const overloads = standardFunctions.get(name);
-  const nodes = call.arguments === "*" ? [] : call.arguments;
+  const nodes = argumentsOf(call);
   if (call.over ?? call.filter ?? call.isDistinct ?? call.orderBy ?? call.withinGroup)
     throw conditionError("wrong_object_type", `${name} cannot be used as an aggregate or window function here.`);
   if (nodes.length > argumentsMax)
     throw conditionError("too_many_arguments", `A function can have at most ${argumentsMax} arguments.`);
   const parameter = parameterIndexOf(call);
   if (parameter !== undefined) {
-    if (compiler.context.parameters === undefined)
-      throw conditionError("undefined_parameter", `There is no parameter ${name}.`);
-    return compiler.context.parameters.compile(parameter);
+    if (parameters === undefined) throw conditionError("undefined_parameter", `There is no parameter ${name}.`);
+    return parameters.compile(parameter);
   }
   if (isVolatile(call)) return compileVolatile(call, compiler);
   const compileArguments = (): CompiledExpression[] => nodes.map((node) => compiler.compile(node));
-  if (name === "COLLATE" && dialectOf(compiler.context).hasCollations && nodes[1]?.type === "text")
-    return collated(compiler.compile(nodes[0] as Expression), nodes[1].value, compiler.context);
+  if (name === "COLLATE" && dialectOf(context).hasCollations && nodes[1]?.type === "text")
+    return collated(compiler.compile(nodes[0] as Expression), nodes[1].value, context);
   if (functions.find(name).length > 0) {
     const earlier = overloads?.filter(({ isAdded }) => !isAdded) ?? [];
-    const standard = earlier.length > 0 ? tryApply(name, compileArguments(), compiler.context, earlier) : undefined;
+    const standard = earlier.length > 0 ? tryApply(name, compileArguments(), context, earlier) : undefined;
     return standard ?? compileRegistered(call, compiler);
   }
-  if (overloads?.some((each) => dialectOf(compiler.context).hasExtendedFunctions || !each.isAdded))
-    return applyOperator(name, compileArguments(), compiler.context);
-  const system = compiler.context.findSystemFunction?.(name);
-  if (system !== undefined) return applyOperator(name, compileArguments(), compiler.context, [system]);
-  if (isSetFunction(name, compiler.context))
+  if (overloads?.some((each) => dialectOf(context).hasExtendedFunctions || !each.isAdded))
+    return applyOperator(name, compileArguments(), context);
+  const system = context.findSystemFunction?.(name);
+  if (system !== undefined) return applyOperator(name, compileArguments(), context, [system]);
+  if (isSetFunction(name, context))
     throw conditionError("feature_not_supported", `${name} returns several rows. Call it in FROM.`);
-  if (name.startsWith("TS_") && dialectOf(compiler.context).hasExtendedFunctions)
+  if (name.startsWith("TS_") && dialectOf(context).hasExtendedFunctions)
     throw conditionError("feature_not_supported", `${name} is not supported.`);
   if (name === "ROW")
     throw conditionError("feature_not_supported", "A row is only supported in comparisons. Use STRUCT(a := …).");

@@ -22,7 +22,7 @@ import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { invalidText, realOf, uuidOfText, withoutPadding, withPadding } from "../../../common/values/variant-values.ts";
 import { itemsOfText, jsonOf, textOf } from "./texts.ts";
 import { dayMs, dayOf, floorTo, instantOf, localTimeOf, modulo, timeOfText, timestampOfText } from "./times.ts";
-import { isInterval, isLocal, secondDigitsOf, typeName, types, variantOf } from "./types.ts";
+import { isInterval, isLocal, secondDigitsOf, typeName, types } from "./types.ts";
 
 /** All items of a long list ask for the same cast. */
 let last: { readonly from: SqlType; readonly to: SqlType; readonly convert: ValueConversion | undefined } | undefined;
@@ -100,7 +100,7 @@ function castOfPlain(from: SqlType, to: SqlType): ValueConversion | undefined {
   if (isInterval(from) && isInterval(to)) return identityConversion;
   if (from.kind === "TIMESTAMP" && to.kind === "TIME") return (ms) => modulo(requireFinite(ms as number), dayMs);
   if (from.kind === "VARCHAR")
-    return typeName(from) === "json" && variantOf(from) === variantOf(to)
+    return typeName(from) === "json" && from.variant === to.variant
       ? identityConversion
       : (parserOf(to) as ValueConversion | undefined);
   if (to.kind === "VARCHAR") return castToText(from, to);
@@ -113,9 +113,9 @@ function castOfPlain(from: SqlType, to: SqlType): ValueConversion | undefined {
 }
 
 function castToText(from: SqlType, to: SqlType): ValueConversion | undefined {
-  if (variantOf(to) === "json") return (value) => jsonOf(value, from);
-  if (variantOf(to) === "jsonb") return (value) => jsonbOf(jsonOf(value, from));
-  if (variantOf(to) === "uuid" || variantOf(to) === "enum") return undefined;
+  if (to.variant === "json") return (value) => jsonOf(value, from);
+  if (to.variant === "jsonb") return (value) => jsonbOf(jsonOf(value, from));
+  if (to.variant === "uuid" || to.variant === "enum") return undefined;
   return from.kind === "BOOLEAN" ? String : (value) => textOf(value, from);
 }
 
@@ -131,7 +131,7 @@ export function checkedBigint(value: BigintValue): BigintValue {
 }
 
 function rangeCheckOf(type: SqlType): (value: BigintValue) => BigintValue {
-  if (variantOf(type) !== "int2") return type.kind === "INT" ? checkedInt : checkedBigint;
+  if (type.variant !== "int2") return type.kind === "INT" ? checkedInt : checkedBigint;
   return (value) => {
     if (value >= -0x8000 && value <= 0x7fff) return checkedInt(value);
     throw conditionError("numeric_value_out_of_range", `'${value}' is not a smallint.`);
@@ -191,6 +191,6 @@ function parserOf(to: SqlType): TextParser | undefined {
         ? check(text.length < 16 ? Number(text) : BigInt(text))
         : invalidText(text, "a whole number");
   }
-  const parse = parsers[variantOf(to) ?? ""] ?? parsers[typeName(to)];
+  const parse = parsers[to.variant ?? ""] ?? parsers[typeName(to)];
   return parse === undefined ? findScalarCast(types.text, plainType(to)) : (text) => parse(text, to);
 }

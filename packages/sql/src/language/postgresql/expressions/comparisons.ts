@@ -11,7 +11,7 @@ import { plainTests } from "../../expressions/comparisons.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import { memoizeLast } from "../../functions/collections/memoize-last.ts";
 import { comparisonKeyOf } from "./comparison-keys.ts";
-import { cast, comparedType, isUntyped, sharedType, unify } from "./conversions.ts";
+import { cast, comparedType, isUntyped, sharedType, type Unified, unify } from "./conversions.ts";
 import { computed, constantOf, lenient, strict } from "./evaluation.ts";
 import { isCitext, isInterval, typeName } from "./types.ts";
 
@@ -70,10 +70,7 @@ export function compare(operator: Comparison, left: CompiledExpression, right: C
 /** The items of a row, or a single value. */
 type Operand = readonly CompiledExpression[];
 
-function pairsOf(
-  left: Operand,
-  right: Operand,
-): { readonly type: SqlType; readonly values: readonly [CompiledExpression, CompiledExpression] }[] {
+function pairsOf(left: Operand, right: Operand): Unified<readonly [CompiledExpression, CompiledExpression]>[] {
   if (left.length !== right.length)
     throw conditionError("syntax_error", `A row of ${left.length} cannot be compared with one of ${right.length}.`);
   return left.map((item, index) => unify([item, right[index] ?? item], comparedType));

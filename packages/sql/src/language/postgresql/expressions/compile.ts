@@ -29,7 +29,7 @@ import { compileLiteral } from "../../expressions/literals.ts";
 import { compileAnd, compileCondition, compileNot, compileOr } from "../../expressions/logic.ts";
 import type { ColumnScope } from "../../expressions/scope.ts";
 import { dialectOf } from "../../settings/statement-version.ts";
-import { rowItems } from "../parser/nodes.ts";
+import { resultsOfCase, rowItems } from "../parser/nodes.ts";
 import { applyOperator, compileStandardCall } from "./calls.ts";
 import { findStandardCast } from "./casts.ts";
 import { withDefaultCollation } from "./collation.ts";
@@ -92,7 +92,7 @@ class StandardCompiler implements ExpressionCompiler {
     if (scope.scaleOf !== undefined && variables.size === 0)
       this.#scales = new ScaleCompiler(scope, {
         compile: (node) => this.compile(node),
-        choose: (node, results) => this.#choose(node, () => results),
+        choose: (node, results) => this.#compileCase(node, () => results),
         parameters: context.parameters,
       });
   }
@@ -187,9 +187,7 @@ class StandardCompiler implements ExpressionCompiler {
       case "cast":
         return inDomain(this.#compileCast(node), node.to, this.context);
       case "case":
-        return this.#choose(node, () =>
-          this.#all([...node.branches.map(({ result }) => result), ...(node.otherwise ? [node.otherwise] : [])]),
-        );
+        return this.#compileCase(node, () => this.#all(resultsOfCase(node)));
       case "array": {
         const given = this.#all(node.items);
         const { type, values } = unify(given);
@@ -199,13 +197,9 @@ class StandardCompiler implements ExpressionCompiler {
         };
       }
       case "map":
-        return compileMap(
-          node,
-          this.#all(node.entries.map(({ key }) => key)),
-          this.#all(node.entries.map(({ value }) => value)),
-        );
+        return compileMap(node, this);
       case "struct":
-        return compileStruct(node, this.#all(node.fields.map(({ value }) => value)));
+        return compileStruct(node, this);
       case "like":
         return like("LIKE", this.compile(node.value), this.compile(node.pattern), node.escape);
       case "lambda":
@@ -273,25 +267,18 @@ class StandardCompiler implements ExpressionCompiler {
     );
   }
 
-  #choose(node: CaseExpression, resultsOf: () => readonly CompiledExpression[]): CompiledExpression {
-    return evaluatingOnce(node.subject === undefined ? [] : this.#row(node.subject), (once) =>
-      this.#compileCase(node, once, resultsOf),
-    );
-  }
-
-  #compileCase(
-    { branches }: CaseExpression,
-    subject: readonly CompiledExpression[],
-    resultsOf: () => readonly CompiledExpression[],
-  ): CompiledExpression {
-    const conditions = branches.map(({ when }) =>
-      subject.length === 0 ? this.#condition(when, "WHEN") : compareRows("=", subject, this.#row(when)),
-    );
-    const { type, values } = unify(resultsOf());
-    return computed(type, [...conditions, ...values], (row) => {
-      let index = 0;
-      while (index < conditions.length && conditions[index]?.evaluate(row) !== true) index++;
-      return values[index]?.evaluate(row) ?? null;
+  /** The results are compiled after the conditions, so that the first error is the one that is reported. */
+  #compileCase(node: CaseExpression, resultsOf: () => readonly CompiledExpression[]): CompiledExpression {
+    return evaluatingOnce(node.subject === undefined ? [] : this.#row(node.subject), (subject) => {
+      const conditions = node.branches.map(({ when }) =>
+        subject.length === 0 ? this.#condition(when, "WHEN") : compareRows("=", subject, this.#row(when)),
+      );
+      const { type, values } = unify(resultsOf());
+      return computed(type, [...conditions, ...values], (row) => {
+        let index = 0;
+        while (index < conditions.length && conditions[index]?.evaluate(row) !== true) index++;
+        return values[index]?.evaluate(row) ?? null;
+      });
     });
   }
 }

@@ -24,11 +24,11 @@ import { findStandardCast } from "./casts.ts";
 import { constantOf, refusingAt, strict } from "./evaluation.ts";
 import { parseWithFarYears } from "./far-years.ts";
 import { inPlaceOf } from "./template-values.ts";
-import { isCitext, isInterval, typeName, types, variantOf } from "./types.ts";
+import { isCitext, isInterval, typeName, types } from "./types.ts";
 
 /** Whether the value takes its type from its use. */
 export function isUntyped({ type, isLiteral }: CompiledExpression): boolean {
-  return type === null || (isLiteral === true && type.kind === "VARCHAR" && variantOf(type) === undefined);
+  return type === null || (isLiteral === true && type.kind === "VARCHAR" && type.variant === undefined);
 }
 
 /** The values of a template take the type of the others. */
@@ -117,10 +117,10 @@ function widerKind(one: SqlType, other: SqlType): SqlType {
   if (one.kind === "TIMESTAMP" && other.kind === "DATE") return one;
   const type = isInterval(one) === isInterval(other) ? widerType(one, other) : undefined;
   if (type === undefined) return mismatch(one, other);
-  return variantOf(one) === variantOf(other) || variantOf(type) === undefined ? type : plainType(type);
+  return one.variant === other.variant || type.variant === undefined ? type : plainType(type);
 }
 
-/** A length or precision only remains if all values have it. */
+/** The type of the values in UNION, CASE and arrays. A length or precision only remains if all values have it. */
 export function sharedType(given: readonly CompiledExpression[]): SqlType {
   const values = inTheirPlace(given);
   const first = values[0]?.type ?? types.text;
@@ -172,18 +172,19 @@ function widestType(values: readonly CompiledExpression[]): SqlType {
     : type;
 }
 
+/** Values that were converted to one type. */
+export interface Unified<Values = readonly CompiledExpression[]> {
+  readonly type: SqlType;
+  readonly values: Values;
+}
+
 /** Converts all values to their common type. */
 export function unify<const Values extends readonly CompiledExpression[]>(
   values: Values,
   typeOf: typeof sharedType = sharedType,
-): { readonly type: SqlType; readonly values: Values } {
+): Unified<Values> {
   const type = typeOf(values);
   return { type, values: values.map((value) => cast(value, type)) as readonly CompiledExpression[] as Values };
-}
-
-/** The type of the values in UNION, CASE and `=`. Throws StatementError if there is none. */
-export function commonType(node: SyntaxNode, values: readonly CompiledExpression[]): SqlType {
-  return refusingAt(node, () => sharedType(values));
 }
 
 /** Gives the instants in a value the zone of the session. */

@@ -5,8 +5,9 @@ import { conditionOf } from "../../../common/parser/sql-state.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
-import type { SqlValue } from "../../../common/values/sql-value.ts";
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { type CompiledExpression, compiledLiteral } from "../../expressions/compiled.ts";
+import { memoizeLast } from "../../functions/collections/memoize-last.ts";
 
 type Evaluate = CompiledExpression["evaluate"];
 
@@ -63,6 +64,26 @@ export function lenient(
   call: (values: SqlValue[]) => SqlValue,
 ): CompiledExpression {
   return computed(type, values, (row) => call(values.map(({ evaluate }) => evaluate(row))));
+}
+
+/** Returns undefined if the expression fails for the row. */
+export function tryEvaluate(evaluate: Evaluate, row: Row): SqlValue | undefined {
+  try {
+    return evaluate(row);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Caches what `prepare` makes of a text. A constant is prepared at once, so that a wrong one refuses the statement. */
+export function prepareOnce<Result>(
+  value: CompiledExpression,
+  prepare: (text: string) => Result,
+): (text: string) => Result {
+  const cached = memoizeLast(prepare);
+  const constant = constantOf(value);
+  if (typeof constant === "string") cached(constant);
+  return cached;
 }
 
 /** Gives an error of `prepare` the position of the node. */

@@ -3,12 +3,14 @@
  * other values keep ISO's `-0043` and `+20240`, because a stored view retracts a row by computing it again. For the
  * same reason, only literals and parameters can be `infinity`.
  */
+
 import { canBeInfinite, infinityOfText } from "../../../common/values/infinite-times.ts";
 import { padded } from "../../../common/values/microseconds.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { textOf } from "./texts.ts";
 import { checkedTimestamp, dayMs } from "./times.ts";
+import { hasDate } from "./types.ts";
 
 const isoFarYear = /^(\+\d{5,}|-\d{4,}|0000)(-.*)/;
 /** JavaScript writes such a year with a sign. */
@@ -16,16 +18,14 @@ const writtenYear = /^([+-]?\d{4,7})(-\d\d?-\d.*?)( +BC)?$/i;
 /** The calendar repeats after 400 years. */
 const cycle = { years: 400, days: 146_097 };
 
-const isTime = ({ kind }: SqlType): boolean => kind === "DATE" || kind === "TIMESTAMP";
-
 /** The text that a client gets. The value is not NULL. */
 export function resultTextOf(value: SqlValue, type: SqlType): string {
-  if (type.kind === "ARRAY" && isTime(type.items)) {
+  if (type.kind === "ARRAY" && hasDate(type.items)) {
     const texts = (value as Row).map((item) => (item === null ? "NULL" : resultTextOf(item, type.items)));
     return `{${texts.map((text) => (text.includes(" ") ? `"${text}"` : text))}}`;
   }
   const text = textOf(value, type);
-  const [, year, rest] = (isTime(type) && isoFarYear.exec(text)) || [];
+  const [, year, rest] = (hasDate(type) && isoFarYear.exec(text)) || [];
   if (year === undefined) return text;
   return Number(year) > 0 ? `${Number(year)}${rest}` : `${padded(1 - Number(year), 4)}${rest} BC`;
 }
@@ -34,7 +34,7 @@ export function resultTextOf(value: SqlValue, type: SqlType): string {
 export function parseWithFarYears(text: string, type: SqlType, parse: (text: string) => SqlValue): SqlValue {
   const infinity = canBeInfinite(type) ? infinityOfText(text) : undefined;
   if (infinity !== undefined) return infinity;
-  const [, written = "", rest, era] = (isTime(type) && writtenYear.exec(text.trim())) || [];
+  const [, written = "", rest, era] = (hasDate(type) && writtenYear.exec(text.trim())) || [];
   if (rest === undefined || (era === undefined ? written.length === 4 : !/^\d*[1-9]/.test(written))) return parse(text);
   const year = era === undefined ? Number(written) : 1 - Number(written);
   // A zone has its first rule in the years from 400, and its last one in those from 9600.

@@ -14,8 +14,9 @@ import { asDecimalType } from "../../../common/values/widening.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { QueryParameters } from "../../expressions/parameters.ts";
 import type { ColumnScope } from "../../expressions/scope.ts";
-import { operatorCall, parameterIndexOf } from "../parser/nodes.ts";
+import { directOperandsOf, nameOfNode, operatorCall, parameterIndexOf, resultsOfCase } from "../parser/nodes.ts";
 import { cast } from "./conversions.ts";
+import { tryEvaluate } from "./evaluation.ts";
 import { quotientScale, withDisplayScale } from "./quotients.ts";
 import { typeName, types } from "./types.ts";
 
@@ -39,7 +40,7 @@ export const isScaleCall = (node: Expression): boolean => node.type === "call" &
 export const pairCall = (value: Expression): FunctionCall => operatorCall(pairName, [value], value.at);
 
 export const pairedValueOf = (node: Expression | undefined): Expression | undefined =>
-  node?.type === "call" && node.name.name === pairName ? operandsOf(node)[0] : undefined;
+  node?.type === "call" && node.name.name === pairName ? directOperandsOf(node)[0] : undefined;
 
 const jsonBuilders = /^(?:JSONB?_BUILD_(?:ARRAY|OBJECT)|TO_JSONB?)$/;
 const textBuilders: readonly string[] = ["CONCAT", "CONCAT_WS", "FORMAT"];
@@ -60,10 +61,11 @@ export class ScaleCompiler {
   /** Undefined unless it is a `scaleCall` or a `pairCall`. */
   compileCall(call: FunctionCall): CompiledExpression | undefined {
     const { name } = call.name;
-    const [operand] = operandsOf(call);
+    const [operand] = directOperandsOf(call);
     if (operand === undefined || (name !== scaleName && name !== pairName)) return undefined;
     const [{ evaluate }, scale] = [this.#compiler.compile(operand), this.#scaleOf(operand)];
-    if (name === scaleName) return { type: intType, evaluate: withoutErrors(scale) };
+    // The value reports its own error, and only if it is needed.
+    if (name === scaleName) return { type: intType, evaluate: (row) => tryEvaluate(scale, row) ?? null };
     return {
       type: types["text[]"],
       evaluate(row) {
@@ -78,7 +80,7 @@ export class ScaleCompiler {
     const type = this.#printedTypeOf(node);
     if (type === undefined) return [];
     const hasKeys = node.type === "call" && node.name.name.endsWith("_OBJECT");
-    return operandsOf(node).flatMap((operand, at) => {
+    return directOperandsOf(node).flatMap((operand, at) => {
       const value = this.#compiler.compile(operand);
       if (value.type?.variant !== "numeric") return [];
       const [own, slotCount] = [value.type, this.#slotCount];
@@ -97,7 +99,7 @@ export class ScaleCompiler {
       (node.type === "cast" && node.to.type === "VARCHAR") ||
       (node.type === "infix" &&
         node.operator === "||" &&
-        operandsOf(node).some((operand) => typeName(this.#compiler.compile(operand).type) === "text"));
+        directOperandsOf(node).some((operand) => typeName(this.#compiler.compile(operand).type) === "text"));
     return isText ? types.text : undefined;
   }
 
@@ -118,13 +120,13 @@ export class ScaleCompiler {
   }
 
   #derivedScaleOf(node: Expression, value: CompiledExpression): Scale | undefined {
-    const operands = operandsOf(node);
+    const operands = node.type === "case" ? resultsOfCase(node) : directOperandsOf(node);
     const scales = (): Scale[] => operands.map((operand) => this.#scaleOf(operand));
     if (node.type === "case") {
       const results = scales().map((evaluate) => ({ type: intType, evaluate }));
       return this.#compiler.choose(node, results).evaluate;
     }
-    const name = node.type === "call" ? node.name.name : node.type === "infix" ? node.operator : node.type;
+    const name = nameOfNode(node);
     const values = operands.map((operand) => this.#compiler.compile(operand));
     if (choices.includes(name)) return chosenScale(value, values, scales());
     switch (name) {
@@ -148,35 +150,6 @@ export class ScaleCompiler {
         return undefined;
     }
   }
-}
-
-/** The operands of a CASE are its results. */
-function operandsOf(node: Expression): readonly Expression[] {
-  switch (node.type) {
-    case "call":
-      return node.arguments === "*" ? [] : node.arguments;
-    case "infix":
-      return [node.left, node.right];
-    case "prefix":
-      return [node.operand];
-    case "cast":
-      return [node.value];
-    case "case":
-      return [...node.branches.map(({ result }) => result), ...(node.otherwise ? [node.otherwise] : [])];
-    default:
-      return [];
-  }
-}
-
-/** The value reports its own error, and only if it is needed. */
-function withoutErrors(scale: Scale): Scale {
-  return (row) => {
-    try {
-      return scale(row);
-    } catch {
-      return null;
-    }
-  };
 }
 
 function combined<Part>(

@@ -10,13 +10,16 @@ import { postgresqlTypes } from "../../../common/values/postgresql-types.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
+import { nameOfNode } from "../parser/nodes.ts";
 import { cast, isUntyped } from "./conversions.ts";
 import { constantOf, strict } from "./evaluation.ts";
 import { findZone, instantOf, localTimeOf } from "./times.ts";
 import { isLocal, types } from "./types.ts";
 
-export const isInstant = (type: SqlType | null): boolean =>
-  type?.kind === "ARRAY" ? isInstant(type.items) : type?.kind === "TIMESTAMP" && type.variant !== "local";
+/** Whether the type is a `timestamptz`, or an array of them. */
+export const hasInstants = (type: SqlType | null): boolean =>
+  type?.kind === "ARRAY" ? hasInstants(type.items) : type?.kind === "TIMESTAMP" && type.variant !== "local";
+/** Whether the value is the text of a time without a zone, such as `2026-03-17 08:00`. */
 export const lacksZone = (text: SqlValue | undefined): boolean =>
   typeof text === "string" && /^ *\d{4}[-/\d]+(?:[T ]+[\d:.]+(?: ?[ap]m)?)? *$/i.test(text);
 
@@ -25,8 +28,8 @@ export function shiftedFor(value: CompiledExpression, to: SqlType, zoneName: str
   if (zoneName === undefined || to.kind === "ARRAY") return value;
   const zone = findZone(zoneName);
   const { timestamp, timestamptz } = postgresqlTypes;
-  if (isInstant(value.type) && isLocal(to)) return strict(timestamp, [value], (ms: number) => localTimeOf(ms, zone));
-  if (!isInstant(to) || !(isLocal(value.type) || value.type?.kind === "VARCHAR")) return value;
+  if (hasInstants(value.type) && isLocal(to)) return strict(timestamp, [value], (ms: number) => localTimeOf(ms, zone));
+  if (!hasInstants(to) || !(isLocal(value.type) || value.type?.kind === "VARCHAR")) return value;
   return strict(timestamptz, [cast(value, timestamptz), value], (ms: number, given: SqlValue) =>
     typeof given === "string" && !lacksZone(given) ? ms : instantOf(ms, zone),
   );
@@ -51,38 +54,35 @@ export function requireZoneIndependence(
 /** Must never find more cases than today: stored statements are planned again, and would then be refused. */
 function dependsOnZone(node: Expression, operands: readonly CompiledExpression[], result: SqlType | null): boolean {
   const name = nameOfNode(node);
-  const hasInstant = operands.some(({ type }) => isInstant(type));
+  const readsInstants = operands.some(({ type }) => hasInstants(type));
   if (localClocks.includes(name)) return true;
-  if (/^(?:cast|struct|JSON.*|CONCAT.*)$/.test(name) || (!hasInstant && !isInstant(result))) return false;
+  if (/^(?:cast|struct|JSON.*|CONCAT.*)$/.test(name) || (!readsInstants && !hasInstants(result))) return false;
   if (name === "TIMEZONE") return false;
   if (name === "MAKE_TIMESTAMPTZ" && result?.variant === "timestamptz" && operands.length === 6) return true;
   if (name === "TO_TIMESTAMP") return operands.length > 1;
   if (operands.some((each) => isLocal(each.type) || lacksZone(constantOf(each)))) return true;
   if (calendarFunctions.includes(name)) return operands.length < 3 && constantOf(operands[0]) !== "epoch";
-  if (!/^[+-]$|GENERATE_SERIES/.test(name) || !isInstant(result)) return false;
+  if (!/^[+-]$|GENERATE_SERIES/.test(name) || !hasInstants(result)) return false;
   // A day has 23 or 25 hours when the clocks change.
   return operands.some((each) => {
-    const interval = isInstant(each.type) ? null : constantOf(cast(each, types.interval));
+    const interval = hasInstants(each.type) ? null : constantOf(cast(each, types.interval));
     return (
       interval === undefined || (interval !== null && (partsOf(interval).days !== 0 || partsOf(interval).months !== 0))
     );
   });
 }
 
-export const nameOfNode = (node: Expression): string =>
-  node.type === "call" ? node.name.name : node.type === "infix" ? node.operator : node.type;
-
 /** Unlike `dependsOnZone`, it also finds casts. */
 export function usesZone(node: Expression, values: readonly CompiledExpression[], result: SqlType | null): boolean {
   if (dependsOnZone(node, values, result)) return true;
   const name = nameOfNode(node);
   if (name === "TIMEZONE") return values[1]?.type?.kind === "DATE";
-  if (values.some(({ type }) => isInstant(type)))
+  if (values.some(({ type }) => hasInstants(type)))
     return (
       (name === "cast" && isLocal(result)) ||
       (result?.kind === "VARCHAR" && /^(?:cast|\|\||CONCAT.*|.*JSON.*)$/.test(name))
     );
   const isLocalValue = (value: CompiledExpression): boolean =>
     isLocal(value.type) || (isUntyped(value) && lacksZone(constantOf(value)));
-  return name === "cast" && isInstant(result) && values.some(isLocalValue);
+  return name === "cast" && hasInstants(result) && values.some(isLocalValue);
 }

@@ -13,7 +13,7 @@ import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { formatSqlValue } from "../../../common/values/value-text.ts";
 import { valuesOfSetting } from "../../settings/database-settings.ts";
 import { instantText, timestampText } from "./times.ts";
-import { isInterval, typeName, variantOf } from "./types.ts";
+import { isInterval, typeName } from "./types.ts";
 
 /** The value is not NULL. */
 export function textOf(value: SqlValue, type: SqlType): string {
@@ -30,9 +30,7 @@ export function textOf(value: SqlValue, type: SqlType): string {
       return clockText(value as number);
     case "TIMESTAMP":
       if (isInfinite(value)) return infinityText(value as number);
-      return variantOf(type) === "timestamptz"
-        ? instantText(value as number, type.zone)
-        : timestampText(value as number);
+      return type.variant === "timestamptz" ? instantText(value as number, type.zone) : timestampText(value as number);
     case "BYTES":
       return `\\x${Buffer.from(value as Uint8Array).toString("hex")}`;
     case "ARRAY":

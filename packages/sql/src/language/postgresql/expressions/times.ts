@@ -12,6 +12,8 @@ import { memoizeLast } from "../../functions/collections/memoize-last.ts";
 
 export const dayMs = 86_400_000;
 export const hourMs = 3_600_000;
+/** The offsets of all of today's zones are multiples of this. */
+export const quarterHourMs = 900_000;
 
 export const floorTo = (value: number, step: number): number => Math.floor(value / step) * step;
 export const modulo = (value: number, step: number): number => addMs(value, -floorTo(value, step));

@@ -19,9 +19,7 @@ export { isInterval };
 
 const variant = (type: SqlType, name: Variant): SqlType => ({ ...type, variant: name });
 
-export function variantOf(type: SqlType | null): Variant | undefined {
-  return type?.variant;
-}
+export const hasDate = (type: SqlType | null): boolean => type?.kind === "DATE" || type?.kind === "TIMESTAMP";
 
 /** Whether the type is a date or time without a zone. */
 export const isLocal = (type: SqlType | null): boolean =>
@@ -80,7 +78,7 @@ export function typeName(type: SqlType | null): string {
   if (isInterval(type)) return "interval";
   if (type.variant === "enum") return `enum ${type.name}`.trim();
   if (type.variant === "opaque") return `"${type.name}"`;
-  return variantOf(type)?.startsWith("json") ? "json" : (namesByKind[type.kind] ?? type.kind.toLowerCase());
+  return type.variant?.startsWith("json") ? "json" : (namesByKind[type.kind] ?? type.kind.toLowerCase());
 }
 
 export const secondDigitsOf = ({ isExact }: SqlType): SecondDigits => (isExact ? 6 : 3);

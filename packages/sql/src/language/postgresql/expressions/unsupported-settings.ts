@@ -6,9 +6,10 @@ import { isInterval, mapScalarSqlTypes } from "../../../common/values/postgresql
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { CompilerContext } from "../../expressions/compiler.ts";
+import { nameOfNode } from "../parser/nodes.ts";
 import { constantOf } from "./evaluation.ts";
-import { nameOfNode, usesZone } from "./stored-zone.ts";
-import { typeName, types } from "./types.ts";
+import { usesZone } from "./stored-zone.ts";
+import { hasDate, typeName, types } from "./types.ts";
 
 interface Use {
   readonly node: Expression;
@@ -19,7 +20,6 @@ interface Use {
 
 type Test = (use: Use) => boolean;
 
-const isDate = (type: SqlType | null): boolean => type?.kind === "DATE" || type?.kind === "TIMESTAMP";
 const hasTypeOf = ({ operands, result }: Use, test: (type: SqlType | null) => boolean): boolean =>
   test(result) || operands.some(({ type }) => test(type));
 const hasConstant = ({ operands }: Use, pattern: RegExp): boolean =>
@@ -46,8 +46,8 @@ const likeEnglish = /^(?:C|POSIX|en[_-]US)(?:\.[\w-]+)?$/;
 
 /** The name of a setting, the values that change nothing, and what the others change. */
 const settings: readonly (readonly [name: string, supported: RegExp, isAffected: Test])[] = [
-  ["datestyle", /^ISO, \w+$/, printing(isDate, { isInJson: false })],
-  ["datestyle", /^\w+, MDY$/, (use) => hasTypeOf(use, isDate) && hasConstant(use, /^ *\d\d?[-/.]\d\d?[-/.]\d/)],
+  ["datestyle", /^ISO, \w+$/, printing(hasDate, { isInJson: false })],
+  ["datestyle", /^\w+, MDY$/, (use) => hasTypeOf(use, hasDate) && hasConstant(use, /^ *\d\d?[-/.]\d\d?[-/.]\d/)],
   ["intervalstyle", /^postgres$/, printing(isInterval)],
   ["extra_float_digits", /^[123]$/, printing(({ kind }) => kind === "DOUBLE")],
   ["bytea_output", /^hex$/, printing(({ kind }) => kind === "BYTES")],
@@ -57,7 +57,7 @@ const settings: readonly (readonly [name: string, supported: RegExp, isAffected:
   [
     "timezone_abbreviations",
     /^Default$/,
-    (use) => hasTypeOf(use, isDate) && hasConstant(use, /(?:^|[\d ])(?!UTC)[A-Z]{2,3}T$/),
+    (use) => hasTypeOf(use, hasDate) && hasConstant(use, /(?:^|[\d ])(?!UTC)[A-Z]{2,3}T$/),
   ],
   [
     "transform_null_equals",

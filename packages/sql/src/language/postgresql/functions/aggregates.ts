@@ -40,9 +40,12 @@ export const unaryAggregates: ReadonlyMap<string, Definition> = new Map<string, 
   ["COUNT", () => ({ type: bigintType, accumulator: countFold })],
   ["SUM", sum],
   ["AVG", average],
-  ["MIN", extreme(1)],
-  ["MAX", extreme(-1)],
-  ["ANY_VALUE", (type, isAppendOnly) => ({ type, accumulator: extremeOf(1, plainType(type), isAppendOnly) })],
+  ["MIN", extreme("MIN")],
+  ["MAX", extreme("MAX")],
+  [
+    "ANY_VALUE",
+    (type, isAppendOnly) => ({ type, accumulator: extremeAccumulator("MIN", plainType(type), isAppendOnly) }),
+  ],
   ["BOOL_AND", ofBooleans((trues, count) => trues === count)],
   ["EVERY", ofBooleans((trues, count) => trues === count)],
   ["BOOL_OR", ofBooleans((trues) => trues > 0n)],
@@ -111,16 +114,17 @@ function intervalFold(result: (total: Interval, count: number) => SqlValue): Fol
   };
 }
 
-function extreme(sign: 1 | -1): Definition {
+function extreme(name: "MIN" | "MAX"): Definition {
   return (type, isAppendOnly) => ({
     type: type.variant === "varchar" ? withCollationOf([{ type }], varcharType) : type,
-    accumulator: extremeOf(sign, type, isAppendOnly),
+    accumulator: extremeAccumulator(name, type, isAppendOnly),
   });
 }
 
-function extremeOf(sign: 1 | -1, type: SqlType, isAppendOnly: boolean): Accumulator {
-  if (isAppendOnly) return extremeFold(sign, comparisonKeyOf(type, "order"));
-  return { kind: "first", keyOf: orderedKeyOfType(type, sign > 0 ? ascending : descending) };
+/** Without retractions, only the best value so far is kept. Otherwise all values are kept in order. */
+export function extremeAccumulator(name: "MIN" | "MAX", type: SqlType, isAppendOnly: boolean): Accumulator {
+  if (isAppendOnly) return extremeFold(name === "MIN" ? 1 : -1, comparisonKeyOf(type, "order"));
+  return { kind: "first", keyOf: orderedKeyOfType(type, name === "MIN" ? ascending : descending) };
 }
 
 /** Values that are equal without being identical get different keys. */

@@ -80,6 +80,14 @@ export function discretePercentile(values: CountedValues, fraction: number): Sql
   return valuesAround(all, Math.max(0, Math.ceil(fraction * total) - 1))[0];
 }
 
+/** The value of a scalar subquery, given its rows. `at` is its position in a row. Throws if there are several rows. */
+export function onlyValue([first, second]: CountedValues, at = 0): SqlValue {
+  if (first === undefined) return null;
+  if (second !== undefined || first[1] > 1)
+    throw conditionError("cardinality_violation", "The subquery returns more than one row.");
+  return (first[0] as Row)[at] ?? null;
+}
+
 export function mostFrequent(values: CountedValues): SqlValue {
   let most: CountedValue = [null, 0];
   for (const each of values) if (each[1] > most[1]) most = each;

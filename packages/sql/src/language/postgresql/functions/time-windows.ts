@@ -6,11 +6,9 @@ import {
   utcOffsetSecondsAt,
 } from "../../../common/values/time-patterns/time-zones.ts";
 import { memoizeLast } from "../../functions/collections/memoize-last.ts";
+import { floorTo, quarterHourMs } from "../expressions/times.ts";
 
 export type TimeWindow = readonly [startMs: number, endMs: number];
-
-/** Days begin at a whole quarter of an hour in all of today's zones. */
-const quarterHourMs = 900_000;
 
 /** Throws if the zone does not exist. */
 export function timeWindows(
@@ -20,7 +18,7 @@ export function timeWindows(
 ): (timeMs: number) => TimeWindow[] {
   const windowsOf = (timeMs: number): TimeWindow[] => {
     const windows: TimeWindow[] = [];
-    for (let start = Math.floor(timeMs / slideMs) * slideMs; start + sizeMs > timeMs; start -= slideMs)
+    for (let start = floorTo(timeMs, slideMs); start + sizeMs > timeMs; start -= slideMs)
       windows.push([start, start + sizeMs]);
     return windows;
   };
@@ -35,5 +33,5 @@ export function timeWindows(
     const local = windowsOf(quarterMs + 1000 * utcOffsetSecondsAt(zone, quarterMs));
     return local.map(([start, end]) => [instantOf(start), instantOf(end)]);
   });
-  return (timeMs) => ofQuarter(Math.floor(timeMs / quarterHourMs) * quarterHourMs);
+  return (timeMs) => ofQuarter(floorTo(timeMs, quarterHourMs));
 }

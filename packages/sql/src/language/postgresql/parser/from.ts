@@ -12,8 +12,7 @@ import type {
   WindowTable,
 } from "../../../common/parser/query-tree.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
-import type { Identifier } from "../../../common/parser/tree.ts";
-import { present } from "../../../common/parser/tree.ts";
+import { type Identifier, present } from "../../../common/parser/tree.ts";
 import { readCastTo } from "./casts.ts";
 import { readExpressions, readStandardExpression } from "./expressions.ts";
 import { operatorCall, rowItems } from "./nodes.ts";

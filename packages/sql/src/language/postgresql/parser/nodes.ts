@@ -1,8 +1,9 @@
 /** Builds and inspects the syntax that the parser stores as calls, such as operators, `$1` and `(a, b)`. */
 
-import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
+import type { CaseExpression, Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import type { FromItem, QueryBody } from "../../../common/parser/query-tree.ts";
 import type { SyntaxNode, TextRange } from "../../../common/parser/tree.ts";
+import { argumentsOf } from "../../../common/parser/visit.ts";
 
 /** An operator as a call. Its name has no spelling, so it does not name a column. */
 export function operatorCall(name: string, operands: readonly Expression[], at: TextRange): FunctionCall {
@@ -35,6 +36,22 @@ export function oppositeOf(node: Expression): Expression | undefined {
 export function rowItems(value: Expression): readonly Expression[] {
   const isRow = value.type === "call" && value.name.name === "ROW";
   return isRow && value.arguments !== "*" && value.arguments.length > 0 ? value.arguments : [value];
+}
+
+/** The name of a call or an operator, such as `LOWER` or `+`. For any other node it is the type, such as `cast`. */
+export const nameOfNode = (node: Expression): string =>
+  node.type === "call" ? node.name.name : node.type === "infix" ? node.operator : node.type;
+
+/** The values that a call, an operator or a cast takes. Any other node has none. */
+export function directOperandsOf(node: Expression): readonly Expression[] {
+  if (node.type === "call") return argumentsOf(node);
+  if (node.type === "infix") return [node.left, node.right];
+  if (node.type === "prefix") return [node.operand];
+  return node.type === "cast" ? [node.value] : [];
+}
+
+export function resultsOfCase({ branches, otherwise }: CaseExpression): Expression[] {
+  return [...branches.map(({ result }) => result), ...(otherwise ? [otherwise] : [])];
 }
 
 /** The operands of AND, also those that BETWEEN and the equality of rows stand for. */

@@ -53,6 +53,15 @@ export function withColumns(
   return { input, columns };
 }
 
+/**
+ * Repeats each row once for each of its tuples. A tuple has the values of `columns`, and then its position among the
+ * row's tuples. Returns the column with that position too.
+ */
+export function expandRows(input: Relation, tuples: Scalar, columns: readonly Column[]): readonly [Relation, Column] {
+  const position: Column = { name: "position", type: bigintType };
+  return [withFacts({ type: "expand", input, tuples, added: [...columns, position], addedKey: [position] }), position];
+}
+
 export function aggregate(input: Relation, groupBy: readonly Column[], calls: readonly AggregateCall[] = []): Relation {
   return withFacts({ type: "aggregate", input, groupBy: distinctColumns(groupBy), calls });
 }

@@ -10,11 +10,12 @@ import { newRow } from "../../../common/values/new-row.ts";
 import { hasExactType } from "../../../common/values/postgresql-types.ts";
 import { booleanType, type Collation, isSameType, type SqlType, varcharType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
-import type { CompiledExpression } from "../../expressions/compiled.ts";
+import { type CompiledExpression, readSlot } from "../../expressions/compiled.ts";
 import type { ClockUse } from "../clock/clock-columns.ts";
 import { findStandardCast } from "../expressions/casts.ts";
 import { compareStandard } from "../expressions/comparisons.ts";
-import { commonType, convertTo } from "../expressions/conversions.ts";
+import { convertTo, sharedType } from "../expressions/conversions.ts";
+import { refusingAt } from "../expressions/evaluation.ts";
 import type { Bounds } from "./bounds.ts";
 import type { SearchCondition } from "./search.ts";
 
@@ -112,16 +113,12 @@ export function readsClock({ clock }: Scalar): boolean {
 
 export function columnScalar(column: Column): Scalar {
   const { name: text, label, type } = column;
-  const compile = (indexOf: IndexOf): CompiledExpression => {
-    const index = indexOf(column);
-    return { type, evaluate: (row) => row[index] ?? null };
-  };
   return {
     text,
     label,
     type,
     inputs: [column],
-    compile,
+    compile: (indexOf) => readSlot({ index: indexOf(column), type }),
     column,
     shift: { column, ms: 0 },
     strictIn: [column],
@@ -217,7 +214,8 @@ export function unifyScalars<const Scalars extends readonly Scalar[]>(
   node: SyntaxNode,
   scalars: Scalars,
 ): { [Index in keyof Scalars]: Scalar } {
-  const type = commonType(node, scalars.map(withoutRow));
+  const values = scalars.map(withoutRow);
+  const type = refusingAt(node, () => sharedType(values));
   return scalars.map((scalar) => convertScalar(node, scalar, type)) as never;
 }
 
@@ -235,10 +233,8 @@ export function distinctColumns(...lists: readonly (readonly Column[])[]): Colum
 
 /** Returns the comparison so that its left operand reads only `own` columns, and its right one only others. */
 export function comparisonAcross({ comparison }: Scalar, own: readonly Column[]): Comparison<Scalar> | undefined {
-  return [comparison ?? [], comparison ? mirrored(comparison) : []]
-    .flat()
-    .find(
-      ({ left, right }) =>
-        left.inputs.length > 0 && isSubset(left.inputs, own) && !right.inputs.some((column) => own.includes(column)),
-    );
+  if (comparison === undefined) return undefined;
+  return [comparison, mirrored(comparison)].find(
+    ({ left, right }) => left.inputs.length > 0 && isSubset(left.inputs, own) && !overlap(right.inputs, own),
+  );
 }

@@ -9,9 +9,10 @@
  */
 
 import type { CaseExpression, Expression } from "../../../common/parser/expression-tree.ts";
-import { visitExpression } from "../../../common/parser/visit.ts";
+import { hasSubexpression } from "../../../common/parser/visit.ts";
 import type { QueryParameters } from "../../expressions/parameters.ts";
 import { standardFunctions } from "../expressions/calls.ts";
+import { tryEvaluate } from "../expressions/evaluation.ts";
 import { isVolatile } from "../expressions/volatile.ts";
 import { chainOf, operandsOf, oppositeOf, parameterIndexOf } from "../parser/nodes.ts";
 import { type Scalar, withoutRow } from "../relations/scalar.ts";
@@ -113,11 +114,8 @@ export class ConditionFolder {
       if (scalar.type.kind !== "BOOLEAN" || scalar.inputs.length > 0) return () => undefined;
       const { evaluate } = withoutRow(scalar);
       return () => {
-        try {
-          return evaluate([]) === true;
-        } catch {
-          return undefined;
-        }
+        const value = tryEvaluate(evaluate, []);
+        return value === undefined ? undefined : value === true;
       };
     };
     return this.#parameters && hasParameter(node) ? this.#parameters.decide(prepare) : prepare()();
@@ -126,21 +124,13 @@ export class ConditionFolder {
 
 /** The clock does not count, because it is read only after the plan was chosen. */
 function isConstant(node: Expression): boolean {
-  let isPure = true;
-  visitExpression(node, (part) => {
-    if (part.type === "column" || part.type === "subquery") isPure = false;
-    else if (part.type === "call" && parameterIndexOf(part) === undefined)
-      isPure &&= !isVolatile(part) && (standardFunctions.has(part.name.name) || pureCalls.includes(part.name.name));
-    return isPure;
+  return !hasSubexpression(node, (part) => {
+    if (part.type !== "call") return part.type === "column" || part.type === "subquery";
+    if (parameterIndexOf(part) !== undefined) return false;
+    return isVolatile(part) || !(standardFunctions.has(part.name.name) || pureCalls.includes(part.name.name));
   });
-  return isPure;
 }
 
 function hasParameter(node: Expression): boolean {
-  let isFound = false;
-  visitExpression(node, (part) => {
-    isFound ||= parameterIndexOf(part) !== undefined;
-    return !isFound;
-  });
-  return isFound;
+  return hasSubexpression(node, (part) => parameterIndexOf(part) !== undefined);
 }

@@ -19,6 +19,7 @@ import {
   comparisonAcross,
   isEquality,
   isSubset,
+  overlap,
   type Scalar,
 } from "../relations/scalar.ts";
 import { columnsReadBy, mapInputs } from "../relations/traverse.ts";
@@ -132,7 +133,7 @@ function unlinkedPair(graph: JoinGraph): Pair {
 }
 
 function partsWith(parts: readonly Relation[], some: readonly Column[]): Relation[] {
-  return parts.filter(({ columns }) => some.some((column) => columns.includes(column)));
+  return parts.filter(({ columns }) => overlap(some, columns));
 }
 
 function joinPair(graph: JoinGraph, [left, right]: Pair): void {

@@ -13,7 +13,7 @@ import type { Bounds } from "../relations/bounds.ts";
 import { firstRows } from "../relations/build.ts";
 import { withFacts } from "../relations/facts.ts";
 import type { Relation, SortColumn, Union } from "../relations/relation.ts";
-import { type Column, isSubset, type Scalar } from "../relations/scalar.ts";
+import type { Column, Scalar } from "../relations/scalar.ts";
 import { mapInputs } from "../relations/traverse.ts";
 import { filter } from "./push-down-filter.ts";
 
@@ -79,13 +79,7 @@ function boundsOfBranch({ kinds, collated = [], alternatives, branches }: Bounds
 
 /** Limits each branch of a union below the node. A branch breaks ties by its key, as the union does. */
 function limited(node: Relation, order: readonly SortColumn[], count: number): Relation {
-  if (
-    !isSubset(
-      order.map(({ column }) => column),
-      node.columns,
-    )
-  )
-    return node;
+  if (!order.every(({ column }) => node.columns.includes(column))) return node;
   if (node.type === "extend") return mapInputs(node, (input) => limited(input, order, count));
   if (node.type !== "union") return node;
   return mapBranches(node, (input, own) => {

@@ -6,7 +6,7 @@
  *                                                                         AND (b.y = 2 OR b.y = 4) AND (… OR …)
  */
 import type { ColumnReference, Expression } from "../../../common/parser/expression-tree.ts";
-import { visitExpression } from "../../../common/parser/visit.ts";
+import { subexpressionsOf } from "../../../common/parser/visit.ts";
 import { chainOf, operandsOf } from "../parser/nodes.ts";
 
 export interface Restrictions {
@@ -20,9 +20,8 @@ export interface Restrictions {
 export function restrictDisjunction(condition: Expression, { tableOf, isRestriction }: Restrictions): Expression[] {
   if (condition.type !== "infix" || condition.operator !== "OR") return [];
   const tablesOf = (node: Expression): (string | undefined)[] => {
-    const tables = new Set<string | undefined>();
-    visitExpression(node, (part) => void (part.type === "column" && tables.add(tableOf(part))));
-    return [...tables];
+    const columns = subexpressionsOf(node).filter((part) => part.type === "column");
+    return [...new Set(columns.map(tableOf))];
   };
   const restrict = (node: Expression, table: string): Expression | undefined => {
     if (node.type !== "infix" || (node.operator !== "AND" && node.operator !== "OR"))

@@ -60,14 +60,8 @@ function joinByAny(
   equalities: readonly Comparison<Scalar>[],
   conditions: readonly Scalar[],
 ): Relation {
-  const one = withEachKey(
-    first,
-    equalities.map(({ left }) => left),
-  );
-  const other = withEachKey(
-    second,
-    equalities.map(({ right }) => right),
-  );
+  const one = withEachKey(first, equalities, "left");
+  const other = withEachKey(second, equalities, "right");
   const sameKey = one.columns.map((left, index) =>
     columnComparison({ operator: "IS NOT DISTINCT FROM", left, right: other.columns[index] as Column }),
   );
@@ -80,8 +74,9 @@ function joinByAny(
   return join("inner", one.input, other.input, [...sameKey, isFirstMatch, ...conditions]);
 }
 
-/** Each copy of a row has one of the keys, and NULL for the others. */
-function withEachKey(input: Relation, keys: readonly Scalar[]): Selection {
+/** The keys are one side's operands of the equalities. Each copy of a row has one key, and NULL for the others. */
+function withEachKey(input: Relation, equalities: readonly Comparison<Scalar>[], side: "left" | "right"): Selection {
+  const keys = equalities.map((equality) => equality[side]);
   const columns = keys.map(({ text, type }): Column => ({ name: text, type }));
   const tuples = computedScalar(`EACH KEY OF ${keys.map(({ text }) => text).join(", ")}`, tupleType, keys, (values) =>
     values.flatMap((value, own) => (value === null ? [] : [values.map((_, index) => (index === own ? value : null))])),

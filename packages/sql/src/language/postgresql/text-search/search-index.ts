@@ -15,6 +15,7 @@ import { searchConfigurationOf, termSettingsOf } from "../../settings/database-s
 import { postgresqlVersion } from "../../settings/statement-version.ts";
 import type { DataSource, SearchDocument, ViewIndex } from "../../sources/source.ts";
 import { compileStandardExpression } from "../expressions/compile.ts";
+import { tryEvaluate } from "../expressions/evaluation.ts";
 import { readStandardExpression } from "../parser/expressions.ts";
 import { allNodes } from "../parser/nodes.ts";
 import { documentFormOf, documentFunctions, isOpaque, isPlainText, printDocument } from "./documents.ts";
@@ -113,15 +114,6 @@ export function compileSearchIndex(
       return terms;
     },
   };
-}
-
-/** Returns undefined for an error. */
-function tryEvaluate(evaluate: CompiledExpression["evaluate"], row: Row): unknown {
-  try {
-    return evaluate(row);
-  } catch {
-    return undefined;
-  }
 }
 
 function positionOf(node: Expression, { columns }: Columns): number {

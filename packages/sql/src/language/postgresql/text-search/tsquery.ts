@@ -56,7 +56,10 @@ export function queryOfLexemes(lexemes: (string | undefined)[], operator: Infix,
 }
 
 /** Without a configuration, the words are lexemes already. */
-export function parseSearchQuery(text: string, lexemesOf: SearchConfiguration = (word) => [word]): Part {
+export function parseSearchQuery(
+  text: string,
+  lexemesOf: SearchConfiguration = (word) => [word],
+): SearchQuery | undefined {
   const tokens = limited([
     ...text.matchAll(/('(?:[^'\\]|''|\\.)+'|(?!')(?:[^\s!&|()<:\\]|\\.)+)(?::([*a-d]*))?|<(-|\d+)>|\S/gis),
   ]);
@@ -85,11 +88,11 @@ export function parseSearchQuery(text: string, lexemesOf: SearchConfiguration = 
     return left;
   };
   const whole = tokens.length === 0 ? empty : read(0);
-  return tokens.length === 0 ? whole : fail();
+  return tokens.length === 0 ? whole.query : fail();
 }
 
 /** Words, "phrases", `or` and `-`. Any text is valid. */
-export function parseWebSearch(text: string, lexemesOf: SearchConfiguration): Part {
+export function parseWebSearch(text: string, lexemesOf: SearchConfiguration): SearchQuery | undefined {
   let [alternatives, current, negations, followsOperand] = [empty, empty, 0, false];
   for (const { 0: token, 1: phrase, index } of limited([
     ...text.matchAll(/-|"([^"]*)"?|[^\s!&|()<"][^\s!&|()<":]*/g),
@@ -104,7 +107,7 @@ export function parseWebSearch(text: string, lexemesOf: SearchConfiguration): Pa
       current = join("&", current, operand);
     }
   }
-  return join("|", alternatives, current);
+  return join("|", alternatives, current).query;
 }
 
 export function printSearchQuery(query: SearchQuery | undefined, levelMin = 0): string {

@@ -10,10 +10,10 @@ import type { CreatePlainView, PlainView } from "../../../language/planning/plai
 import type { PlanContext } from "../../../language/planning/plan-context.ts";
 import { constantOf } from "../../../language/postgresql/expressions/evaluation.ts";
 import { unitName } from "../../../language/postgresql/expressions/functions/time-fields.ts";
-import { nameOfNode, usesZone } from "../../../language/postgresql/expressions/stored-zone.ts";
+import { usesZone } from "../../../language/postgresql/expressions/stored-zone.ts";
 import { typeName } from "../../../language/postgresql/expressions/types.ts";
 import { isClockCall } from "../../../language/postgresql/expressions/volatile.ts";
-import { allNodes } from "../../../language/postgresql/parser/nodes.ts";
+import { allNodes, nameOfNode } from "../../../language/postgresql/parser/nodes.ts";
 import { planStandardQuery } from "../../../language/postgresql/plan-query.ts";
 import type { CreateView } from "../../../language/statements/views.ts";
 

@@ -10,7 +10,7 @@ import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { compileNot } from "../../../expressions/logic.ts";
 import { comparisonKeyOf } from "../comparison-keys.ts";
 import { compare, evaluatingOnce, isComparison, quantify } from "../comparisons.ts";
-import { cast, isUntyped, sharedType, unify, withoutModifiers } from "../conversions.ts";
+import { cast, isUntyped, sharedType, type Unified, unify, withoutModifiers } from "../conversions.ts";
 import { constantOf, lenient, strict } from "../evaluation.ts";
 import { added, prepared, simple } from "../overloads.ts";
 import { inPlaceOf } from "../template-values.ts";
@@ -107,10 +107,7 @@ function onSets(
 }
 
 /** Constant texts adapt to the items of the other array. */
-function bothArrays(values: readonly Argument[]): {
-  readonly type: SqlType;
-  readonly values: readonly CompiledExpression[];
-} {
+function bothArrays(values: readonly Argument[]): Unified {
   const typed = values.find((value) => !hasConstantTexts(value));
   const items = adaptedType(typed === undefined ? types.text : itemsOf(typed));
   return unify(values.map((value) => (hasConstantTexts(value) ? cast(value, { kind: "ARRAY", items }) : value)));

@@ -10,11 +10,10 @@ import { calendarNamesByLetter } from "../../../../common/values/time-patterns/n
 import type { Overload } from "../../../expressions/calls/overload.ts";
 import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
 import { asInstant, asLocalTime, cast, numericTypeOf } from "../conversions.ts";
-import { strict } from "../evaluation.ts";
+import { prepareOnce, strict } from "../evaluation.ts";
 import { onlyPostgresql, prepared } from "../overloads.ts";
 import { dayMs, dayOf, hourOfHalfDay, makeDate, makeTime } from "../times.ts";
 import { types } from "../types.ts";
-import { preparing } from "./patterns.ts";
 import { fieldReader } from "./time-fields.ts";
 
 interface TemplateField {
@@ -168,7 +167,7 @@ function timeOfFields(found: Readonly<Record<string, string | undefined>>, digit
 
 function parsing(name: "to_timestamp" | "to_date", digits: SecondDigits): Overload {
   return prepared(name, "text text", (value, template) => {
-    const parserOf = preparing(template, (text) => timeParser(text, digits));
+    const parserOf = prepareOnce(template, (text) => timeParser(text, digits));
     const time = strict(types.timestamptz, [value, template], (text: string, pattern: string) =>
       parserOf(pattern)(text),
     );
@@ -206,7 +205,7 @@ function numberWriter(template: string, scale: number): (digits: bigint) => stri
 export const formattingFunctions: readonly Overload[] = [
   ...(["timestamp", "time", "interval"] as const).map((type) =>
     prepared("to_char", `${type} text`, (time, template) => {
-      const writerOf = preparing(template, (text) => timeWriter(text, type));
+      const writerOf = prepareOnce(template, (text) => timeWriter(text, type));
       return strict(types.text, [asLocalTime(time), template], (value: never, text: string) =>
         text === "" ? null : writerOf(text)(value),
       );
@@ -215,7 +214,7 @@ export const formattingFunctions: readonly Overload[] = [
   ...["bigint", "numeric", "double"].map((type) =>
     prepared("to_char", `${type} text`, (number, template) => {
       const exact = numericTypeOf(number) as DecimalSqlType;
-      const writerOf = preparing(template, (text) => numberWriter(text, exact.scale));
+      const writerOf = prepareOnce(template, (text) => numberWriter(text, exact.scale));
       return strict(types.text, [cast(number, exact), template], (digits: bigint, text: string) =>
         writerOf(text)(digits),
       );

@@ -7,7 +7,7 @@ import type { SqlType } from "../../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../../common/values/sql-value.ts";
 import type { Overload } from "../../../expressions/calls/overload.ts";
 import { cast } from "../conversions.ts";
-import { constantOf, strict } from "../evaluation.ts";
+import { prepareOnce, strict } from "../evaluation.ts";
 import { added, prepared } from "../overloads.ts";
 import { types } from "../types.ts";
 
@@ -50,12 +50,10 @@ function parsePath(given: string): Accessor[] {
 
 function onPath(name: string, type: SqlType, resultOf: (found: readonly string[]) => SqlValue): Overload {
   return prepared(name, "json text", (value, path) => {
-    const constant = constantOf(path);
-    let last = typeof constant === "string" ? { text: constant, accessors: parsePath(constant) } : undefined;
-    return strict(type, [cast(value, types.jsonb), path], (json: string, text: string) => {
-      if (last?.text !== text) last = { text, accessors: parsePath(text) };
-      return resultOf(last.accessors.reduce((found, accessor) => found.flatMap(accessor), [json]));
-    });
+    const accessorsOf = prepareOnce(path, parsePath);
+    return strict(type, [cast(value, types.jsonb), path], (json: string, text: string) =>
+      resultOf(accessorsOf(text).reduce((found, accessor) => found.flatMap(accessor), [json])),
+    );
   });
 }
 

@@ -173,6 +173,10 @@ function withoutKeys(json: string, keys: Row): string {
   return `[${items.filter((item) => !item.startsWith('"') || !keys.includes(unquotedJson(item))).join(", ")}]`;
 }
 
+export function requireJsonArray(json: string): readonly string[] {
+  return splitJsonArray(json) ?? fail("The JSON is not an array.");
+}
+
 function hasKey(json: string, key: string): boolean {
   return splitJsonObject(json)?.has(key) ?? (splitJsonArray(json) ?? [json]).includes(JSON.stringify(key));
 }
@@ -273,12 +277,7 @@ export const jsonFunctions: readonly Overload[] = [
     fail("|| is not supported for JSON. For its text, use ->> or ::text.", "feature_not_supported"),
   ),
   simple("json_typeof,jsonb_typeof", "json", "text", (json: string) => kindsByStart[json.charAt(0)] ?? "number"),
-  simple(
-    "json_array_length,jsonb_array_length",
-    "json",
-    "integer",
-    (json: string) => splitJsonArray(json)?.length ?? fail("The JSON is not an array."),
-  ),
+  simple("json_array_length,jsonb_array_length", "json", "integer", (json: string) => requireJsonArray(json).length),
   simple("json_array_length,jsonb_array_length", "array", "integer", (items: Row) => items.length),
   ...onlyPostgresql([prepared("row_to_json", "struct", toJson), prepared("array_to_json", "array", toJson)]),
   ...added([simple("jsonb_pretty", "json", "text", (json: string) => prettyJson(jsonbOf(json)))]),

@@ -10,24 +10,12 @@ import type { SqlValue } from "../../../../common/values/sql-value.ts";
 import type { Overload } from "../../../expressions/calls/overload.ts";
 import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
 import { likeMatcher } from "../../../expressions/like.ts";
-import { memoizeLast } from "../../../functions/collections/memoize-last.ts";
-import { constantOf, strict } from "../evaluation.ts";
+import { constantOf, prepareOnce, strict } from "../evaluation.ts";
 import { added, bySettings, onlyPostgresql, prepared } from "../overloads.ts";
 import { caseRulesOf } from "../texts.ts";
 import { types } from "../types.ts";
 import { foldingIn, mysqlCollationOf } from "./loose-searches.ts";
 import { compileSimplePattern, isSimpleText } from "./simple-patterns.ts";
-
-/** Caches what `prepare` makes of a text. A constant is prepared at once, so that a wrong one refuses the statement. */
-export function preparing<Result>(
-  value: CompiledExpression,
-  prepare: (text: string) => Result,
-): (text: string) => Result {
-  const cached = memoizeLast(prepare);
-  const constant = constantOf(value);
-  if (typeof constant === "string") cached(constant);
-  return cached;
-}
 
 export function like(
   operator: string,
@@ -41,7 +29,7 @@ export function like(
   const inCase = operator === "ILIKE" ? caseRulesOf(caseRules).lower : (text: string) => text;
   const inCollation = collation?.isLoose ? foldingIn(collation, `%_${escapeSign}`) : undefined;
   const fold = inCollation ? (text: string) => inCollation(inCase(text)) : inCase;
-  const matcherOf = preparing(pattern, (text) => {
+  const matcherOf = prepareOnce(pattern, (text) => {
     if (escapeSign !== "" && text.replaceAll(escapeSign + escapeSign, "\0").endsWith(escapeSign))
       throw conditionError("invalid_escape_sequence", "The pattern of LIKE cannot end with its escape character.");
     return likeMatcher(fold(text), fold(escapeSign));
@@ -110,7 +98,7 @@ function searching(
     // MySQL's regular expressions ignore case in such a collation, but never accents.
     const isCaseless = mysqlCollationOf("A regular expression", values.slice(0, 2))?.name.endsWith("_ci");
     const flags = isCaseless ? `${given}i` : given;
-    const compile = preparing(values[1] as CompiledExpression, (pattern) => ({
+    const compile = prepareOnce(values[1] as CompiledExpression, (pattern) => ({
       general: compilePattern(pattern, flags),
       simple: flags === "" && values[1]?.isLiteral ? compileSimplePattern(pattern) : undefined,
     }));

@@ -13,11 +13,7 @@ import { cast, convertAssigned } from "../conversions.ts";
 import { constantOf, strict } from "../evaluation.ts";
 import { added, prepared } from "../overloads.ts";
 import { types } from "../types.ts";
-import { unquotedJson } from "./json.ts";
-
-function refuse(reason: string): never {
-  throw conditionError("invalid_parameter_value", reason);
-}
+import { requireJsonArray, unquotedJson } from "./json.ts";
 
 function readerOf(type: SqlType): (json: string) => SqlValue {
   if (isJsonType(type)) {
@@ -42,12 +38,14 @@ function toRecords(name: "json" | "jsonb", suffix: "record" | "recordset"): Over
     );
     const readers = fields.map(({ name: key, type }) => ({ key, read: readerOf(type) }));
     const recordOf = (json: string): Row => {
-      const members = splitJsonObject(json) ?? refuse("The JSON of a record is not an object.");
+      const members = splitJsonObject(json);
+      if (members === undefined)
+        throw conditionError("invalid_parameter_value", "The JSON of a record is not an object.");
       return readers.map(({ key, read }) => read(members.get(key) ?? "null"));
     };
     const type: SqlType = { kind: "ARRAY", items: { kind: "STRUCT", fields } };
     return strict(type, [cast(value, types[name])], (json: string) =>
-      (suffix === "record" ? [json] : (splitJsonArray(json) ?? refuse("The JSON is not an array."))).map(recordOf),
+      (suffix === "record" ? [json] : requireJsonArray(json)).map(recordOf),
     );
   });
 }

@@ -2,7 +2,7 @@
 
 import { conditionError } from "../../../../common/parser/sql-state.ts";
 import type { Interval } from "../../../../common/values/intervals.ts";
-import { splitJsonArray, splitJsonObject } from "../../../../common/values/json-parts.ts";
+import { splitJsonObject } from "../../../../common/values/json-parts.ts";
 import type { SqlType } from "../../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../../common/values/sql-value.ts";
 import type { Argument, Overload } from "../../../expressions/calls/overload.ts";
@@ -12,7 +12,7 @@ import { lenient, strict } from "../evaluation.ts";
 import { shiftTimestamp } from "../intervals.ts";
 import { onlyPostgresql, prepared } from "../overloads.ts";
 import { types } from "../types.ts";
-import { unquotedJson } from "./json.ts";
+import { requireJsonArray, unquotedJson } from "./json.ts";
 
 const seriesLengthMax = 100_000;
 
@@ -30,11 +30,7 @@ function series(first: number, last: number, next: (value: number) => number): n
 
 function jsonElements(name: "json" | "jsonb"): Overload[] {
   const elements = (value: Argument): CompiledExpression =>
-    strict({ kind: "ARRAY", items: types[name] }, [cast(value, types[name])], (json: string) => {
-      const items = splitJsonArray(json);
-      if (items === undefined) throw conditionError("invalid_parameter_value", "The JSON is not an array.");
-      return items;
-    });
+    strict({ kind: "ARRAY", items: types[name] }, [cast(value, types[name])], requireJsonArray);
   return [
     // The items of a declared ARRAY keep their type, whose fields match in any case.
     prepared(`SETOF ${name}_array_elements`, "any", (value) => (value.type.kind === "ARRAY" ? value : elements(value))),

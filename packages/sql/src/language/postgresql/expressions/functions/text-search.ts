@@ -22,10 +22,9 @@ import {
 import { parseVector, printVector, readVector, vectorOfLexemes } from "../../text-search/tsvector.ts";
 import { compareStandard } from "../comparisons.ts";
 import { cast } from "../conversions.ts";
-import { strict } from "../evaluation.ts";
+import { prepareOnce, strict } from "../evaluation.ts";
 import { added, bySettings, onlyPostgresql, prepared, simple } from "../overloads.ts";
 import { types } from "../types.ts";
-import { preparing } from "./patterns.ts";
 
 type Conversion = (text: string, configuration: SearchConfiguration) => string;
 
@@ -34,6 +33,9 @@ const defaultOf = (database: DatabaseSettings): Argument => ({
   type: types.text,
 });
 const toVector: Conversion = (text, lexemesOf) => printVector(vectorOfLexemes(lexemesOf(text)));
+const toQuery: Conversion = (text, lexemesOf) => printSearchQuery(parseSearchQuery(text, lexemesOf));
+const toWebQuery: Conversion = (text, lexemesOf) => printSearchQuery(parseWebSearch(text, lexemesOf));
+const toPhraseQuery: Conversion = (text, lexemesOf) => printSearchQuery(queryOfLexemes(lexemesOf(text), "<").query);
 const toPlainQuery: Conversion = (text, lexemesOf) => printSearchQuery(queryOfLexemes(lexemesOf(text), "&").query);
 
 function converting(
@@ -44,7 +46,7 @@ function converting(
 ): Overload[] {
   const compile: Overload["compile"] = (configuration, value) => {
     // A query is mostly a parameter, which is the same for all rows.
-    const converterOf = preparing(configuration, (given) => {
+    const converterOf = prepareOnce(configuration, (given) => {
       const found = findSearchConfiguration(given, database);
       return memoizeLast((text: string) => convert(text, found));
     });
@@ -59,7 +61,7 @@ function converting(
 }
 
 function matching(document: CompiledExpression, search: CompiledExpression): CompiledExpression {
-  const queryOf = preparing(search, (text) => parseSearchQuery(text).query);
+  const queryOf = prepareOnce(search, parseSearchQuery);
   return strict(types.boolean, [document, search], (vector: string, text: string) => {
     const query = queryOf(text);
     return query !== undefined && matchesSearch(readVector(vector), query);
@@ -86,7 +88,7 @@ function ranking(name: string, rank: Rank): Overload[] {
     search: CompiledExpression,
     norms: CompiledExpression = compiledLiteral(types.integer, 0),
   ): CompiledExpression => {
-    const queryOf = preparing(search, (text) => parseSearchQuery(text).query);
+    const queryOf = prepareOnce(search, parseSearchQuery);
     const values = [cast(weights, weightsType), document, search, norms];
     const result = strict(types.double, values, (given: number[], text: string, searched: string, bits: number) => {
       const [own, vector, query] = [weightsOf(given), readVector(text), queryOf(searched)];
@@ -110,9 +112,9 @@ function headline(
   search: CompiledExpression,
   options: CompiledExpression = compiledLiteral(types.text, ""),
 ): CompiledExpression {
-  const dictionaryOf = preparing(configuration, (name) => findDictionary(name, database));
-  const queryOf = preparing(search, (text) => parseSearchQuery(text).query);
-  const optionsOf = preparing(options, parseHeadlineOptions);
+  const dictionaryOf = prepareOnce(configuration, (name) => findDictionary(name, database));
+  const queryOf = prepareOnce(search, parseSearchQuery);
+  const optionsOf = prepareOnce(options, parseHeadlineOptions);
   return strict(
     types.text,
     [configuration, document, search, options],
@@ -125,7 +127,7 @@ function headline(
 function joined(operator: "&" | "<", one: string, other: string, distance: number): string {
   if (distance < 0 || distance > distanceMax)
     throw conditionError("invalid_parameter_value", `The distance in a phrase is between 0 and ${distanceMax}.`);
-  const [left, right] = [parseSearchQuery(one).query, parseSearchQuery(other).query];
+  const [left, right] = [parseSearchQuery(one), parseSearchQuery(other)];
   return printSearchQuery(left && right ? { operator, left, right, distance } : (left ?? right));
 }
 
@@ -147,25 +149,10 @@ function byDefault(value: CompiledExpression, convert: Conversion, database: Dat
 export const textSearchFunctions: readonly Overload[] = bySettings((database) =>
   onlyPostgresql([
     ...converting("to_tsvector", "tsvector", toVector, database),
-    ...converting(
-      "to_tsquery",
-      "tsquery",
-      (text, lexemesOf) => printSearchQuery(parseSearchQuery(text, lexemesOf).query),
-      database,
-    ),
+    ...converting("to_tsquery", "tsquery", toQuery, database),
     ...converting("plainto_tsquery", "tsquery", toPlainQuery, database),
-    ...converting(
-      "phraseto_tsquery",
-      "tsquery",
-      (text, lexemesOf) => printSearchQuery(queryOfLexemes(lexemesOf(text), "<").query),
-      database,
-    ),
-    ...converting(
-      "websearch_to_tsquery",
-      "tsquery",
-      (text, lexemesOf) => printSearchQuery(parseWebSearch(text, lexemesOf).query),
-      database,
-    ),
+    ...converting("phraseto_tsquery", "tsquery", toPhraseQuery, database),
+    ...converting("websearch_to_tsquery", "tsquery", toWebQuery, database),
     ...ranking("ts_rank", rankByFrequency),
     ...ranking("ts_rank_cd", rankByCovers),
     prepared("@@", '"tsvector" "tsquery"', matching),
@@ -186,7 +173,7 @@ export const textSearchFunctions: readonly Overload[] = bySettings((database) =>
     simple("&&", '"tsquery" "tsquery"', 0, (one: string, other: string) => joined("&", one, other, 0)),
     simple("<->", '"tsquery" "tsquery"', 0, (one: string, other: string) => joined("<", one, other, 1)),
     simple("!!", '"tsquery"', 0, (text: string) => {
-      const operand = parseSearchQuery(text).query;
+      const operand = parseSearchQuery(text);
       return printSearchQuery(operand && { operator: "!", operand });
     }),
     simple("length", '"tsvector"', "integer", (vector: string) => readVector(vector).size),
@@ -204,7 +191,7 @@ export const textSearchFunctions: readonly Overload[] = bySettings((database) =>
       simple("tsquery_phrase", '"tsquery" "tsquery" integer', 0, (one: string, other: string, distance: number) =>
         joined("<", one, other, distance),
       ),
-      simple("numnode", '"tsquery"', "integer", (text: string) => nodesOf(parseSearchQuery(text).query)),
+      simple("numnode", '"tsquery"', "integer", (text: string) => nodesOf(parseSearchQuery(text))),
       simple("strip", '"tsvector"', 0, (vector: string) => withoutPositions(lexemesIn(vector))),
       simple("tsvector_to_array", '"tsvector"', "text[]", lexemesIn),
     ]),

@@ -10,7 +10,7 @@ import type { Zone } from "../../../../common/values/sql-type.ts";
 import type { Argument, Overload } from "../../../expressions/calls/overload.ts";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { asInstant, asLocalTime, cast } from "../conversions.ts";
-import { constantOf, strict } from "../evaluation.ts";
+import { constantOf, prepareOnce, strict } from "../evaluation.ts";
 import { addIntervals, divideInterval, multiplyInterval, negateInterval, shiftTimestamp } from "../intervals.ts";
 import { added, onlyPostgresql, prepared, simple, takingInfinity } from "../overloads.ts";
 import {
@@ -27,9 +27,8 @@ import {
   startOfMonth,
   utc,
 } from "../times.ts";
-import { decimalType, types, variantOf } from "../types.ts";
+import { decimalType, types } from "../types.ts";
 import { divisor } from "./numbers.ts";
-import { preparing } from "./patterns.ts";
 import {
   fieldReader,
   instantFieldReader,
@@ -83,8 +82,8 @@ function age(later: number, earlier: number): Interval {
 
 /** A column is an instant. It stays one in UTC, so that `AT TIME ZONE 'UTC' AT TIME ZONE zone` is its local time too. */
 function atTimeZone(zone: Argument, time: Argument): CompiledExpression {
-  const zoneOf = preparing(zone, findZone);
-  const [variant, name] = [variantOf(time.type), constantOf(zone)];
+  const zoneOf = prepareOnce(zone, findZone);
+  const [variant, name] = [time.type.variant, constantOf(zone)];
   if (variant === "local")
     return strict(types.timestamptz, [time, zone], (ms: number, id: string) => instantOf(ms, zoneOf(id)));
   if (variant === undefined && typeof name === "string" && zoneOf(name) === utc) return time;
@@ -92,7 +91,7 @@ function atTimeZone(zone: Argument, time: Argument): CompiledExpression {
 }
 
 function dateTrunc(unit: Argument, time: Argument, zone?: Argument): CompiledExpression {
-  const unitOf = preparing(unit, (text) => ({
+  const unitOf = prepareOnce(unit, (text) => ({
     truncate: truncation(unitName(text)),
     keepsOffset: findTimeUnit(unitName(text))?.part === "ms",
   }));
@@ -103,7 +102,7 @@ function dateTrunc(unit: Argument, time: Argument, zone?: Argument): CompiledExp
     return keepsOffset ? addMs(truncate(ms + offset), -offset) : instantOf(truncate(ms + offset), own);
   };
   if (zone !== undefined) {
-    const zoneOf = preparing(zone, findZone);
+    const zoneOf = prepareOnce(zone, findZone);
     return strict(types.timestamptz, [time, unit, zone], (ms: number, text: string, id: string) =>
       truncateIn(zoneOf(id), ms, text),
     );
@@ -141,7 +140,7 @@ function extracting(type: (typeof typesWithFields)[number]): Overload[] {
     });
   });
   const datePart = prepared("date_part", `text ${type}`, (unit, time) => {
-    const readerFor = preparing(unit, (text) => readerOf(unitName(text), time));
+    const readerFor = prepareOnce(unit, (text) => readerOf(unitName(text), time));
     return strict(types.double, [time, unit], (value: never, text: string) => readerFor(text)(value) + 0);
   });
   return type === "date" ? [extract] : [extract, datePart];
