@@ -192,6 +192,7 @@ export { type ReplayedRecord, ReplayedTopic, type ReplaySource } from "./replay/
 export { quietTopicWaitMs } from "./replay/topic-reader.ts";
 export { messageOfThrown, stackOf } from "./stack-of.ts";
 export { requireLastingTopic } from "./table/expiring-topic.ts";
+export { MigratedEvents } from "./table/migrated-events.ts";
 export { temporaryNodeFolders } from "./temporary-nodes.ts";
 export { checkedValue, checkedWithDates, isSameJson, requireReadable, strippedInput } from "./values/json.ts";
 export { createRecordOrigin, prepareDeserialization } from "./values/prepare-record.ts";

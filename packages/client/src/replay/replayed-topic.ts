@@ -69,6 +69,9 @@ export interface ReplayedTopicOptions<Record> {
   readonly errorFor: (reason: "closed" | "overloaded") => Error;
 }
 
+/** A source throws it to have its topic replayed at once, although nothing has failed. It needs `onFailure.clear`. */
+export class ReplayAgain extends Error {}
+
 interface Waiting {
   readonly ends: EndOffsets;
   readonly resolve: () => void;
@@ -207,13 +210,14 @@ export class ReplayedTopic<Record = ReplayedRecord> {
         }
       } catch (error) {
         if (signal.aborted) return;
-        const end = onFailure.stop?.(error);
+        const hasFailed = !(error instanceof ReplayAgain);
+        const end = hasFailed ? onFailure.stop?.(error) : undefined;
         if (end !== undefined) return this.#stop(end);
-        logger.error(`Replaying ${source.name} failed and starts again: ${messageOf(error)}`);
+        if (hasFailed) logger.error(`Replaying ${source.name} failed and starts again: ${messageOf(error)}`);
         // The state may contain records that the topic has lost, so nobody is caught up until it is replayed.
         this.#positions.clear();
         this.#failure = {};
-        await sleep(clock, retryMs, { signal });
+        if (hasFailed) await sleep(clock, retryMs, { signal });
       }
     }
   }

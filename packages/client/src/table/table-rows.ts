@@ -62,6 +62,7 @@ export class TableRows<Key, Row> {
     this.#next = undefined;
     for (const key of this.map.keys()) if (!next.map.has(key)) this.#delete(key);
     for (const [key, row] of next.map) this.#set(key, row, Number.POSITIVE_INFINITY);
+    for (const name of next.#stopped) this.#stopped.add(name);
   }
 
   #apply(record: RawRecord, partition: number): void {

@@ -84,7 +84,9 @@ export class TopicTable<Key, Row> {
       replay: (record, partition) => this.#rows.apply(record, partition),
       onFailure: {
         clear: (replayed, isRecreated) =>
-          this.#source.hasMissedDeletions && !isRecreated ? void this.#rows.reload(replayed) : this.#rows.clear(),
+          this.#isLoaded && this.#source.endedBy && !isRecreated
+            ? void this.#rows.reload(replayed)
+            : this.#rows.clear(),
         stop: (error) => this.#failUnlessReplayable(error),
       },
       errorFor: (reason) =>

@@ -1,6 +1,12 @@
 /** Reads the topics of global tables: completely before the first task starts, then as they grow. */
 import type { Kafka } from "@samsa/client";
-import { Deadline, listOffsetsForTimestamp, listOffsetsTimestamps, type RawRecord } from "@samsa/client/internals";
+import {
+  Deadline,
+  listOffsetsForTimestamp,
+  listOffsetsTimestamps,
+  MigratedEvents,
+  type RawRecord,
+} from "@samsa/client/internals";
 import type { GlobalTables } from "../runtime/global-tables.ts";
 import { StepError } from "../runtime/step-error.ts";
 import {
@@ -52,8 +58,8 @@ interface GlobalTopic extends GlobalTableFollowerOptions {
 }
 
 /**
- * Reads a topic from its start. If it may have missed a deletion or the topic has changed, another read takes over. That
- * one compares all partitions with the table, because a row does not know its partition.
+ * Reads a topic from its start. If it may have missed a deletion, the topic has changed or its database was migrated,
+ * another read takes over. That one compares all partitions with the table, because a row does not know its partition.
  */
 class GlobalTopicRead {
   readonly #parts: GlobalTopic;
@@ -61,6 +67,7 @@ class GlobalTopicRead {
   /** By partition: earlier reads have applied the records before this offset. */
   readonly #applied: Map<number, number>;
   readonly #tailers = new Map<number, PartitionTailer>();
+  readonly #events: MigratedEvents;
   #following: Promise<unknown> | undefined;
   #next: Promise<void> | undefined;
   /** Whether the log was truncated, so that the applied offsets can have other records now. */
@@ -70,6 +77,16 @@ class GlobalTopicRead {
     this.#topicId = topicId;
     this.#parts = parts;
     this.#applied = applied;
+    const { kafka, topic, tables, failed } = parts;
+    this.#events = new MigratedEvents({
+      kafka,
+      topic,
+      deadline: () => new Deadline(kafka.cluster.world.clock, taskOpenTimeoutMs),
+      onMigration: () => {
+        tables.noteMigration(topic);
+        if (this.#next === undefined) this.#handOver().catch(failed);
+      },
+    });
   }
 
   /** Resolves when the table has everything that the topic has now. */
@@ -133,9 +150,10 @@ class GlobalTopicRead {
       topic,
       partition,
       offset: undefined,
-      prepare: (raw) => tables.prepare(recordOf(raw)),
+      prepare: (raw) =>
+        this.#events.prepare(raw)?.then(() => tables.prepare(recordOf(raw))) ?? tables.prepare(recordOf(raw)),
       apply: (raw) => {
-        const record = recordOf(raw);
+        const record = recordOf(this.#events.migrate(raw, partition));
         try {
           if (raw.offset < (this.#applied.get(partition) ?? 0)) tables.confirm(record);
           else tables.update(record);

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { Kafka } from "@samsa/client";
+import { json, Kafka } from "@samsa/client";
 import { silentLogger } from "@samsa/env";
 import { connectSql, type LiveQuery } from "@samsa/sql/live";
 import { startNode } from "samsa";
@@ -78,6 +78,12 @@ async function countSnapshotRows(table: string): Promise<number> {
   return count;
 }
 
+const openTable = (table: string) =>
+  kafka.table(`shop.public.${table}`, { key: json(), value: json<{ after: { id: number } }>() });
+
+const rowsOf = ({ rows }: Awaited<ReturnType<typeof openTable>>) =>
+  Array.from(rows.values(), ({ after }) => after).sort((one, other) => one.id - other.id);
+
 const copyOf = async (table: string) => /TABLE_\w+_\d+/.exec(await execute(`DESCRIBE ${table};`))?.[0] ?? assert.fail();
 
 /** A page that stays open, and notes each state after its first rows that its user would see as a failure. */
@@ -99,7 +105,7 @@ function openPage(query: LiveQuery<unknown>) {
   };
 }
 
-test("no page fails through migration, deploy and restart, and a rename writes no row again", async () => {
+test("no page fails through migration, deploy and restart, and a rename writes only one row again", async () => {
   const admin = postgres.connect("postgres");
   for (const name of ["shop", "copy"]) await admin.unsafe(`CREATE DATABASE ${name}`);
   await admin.end();
@@ -116,6 +122,7 @@ test("no page fails through migration, deploy and restart, and a rename writes n
     { id: 2, [name]: second },
   ];
   await old.shows(rowsWith("total", "20"));
+  await using cache = await openTable("orders");
 
   await migrate(`UPDATE orders SET total = 21 WHERE id = 2; ALTER TABLE orders RENAME total TO amount;
     ALTER TABLE orders RENAME secret TO pin; UPDATE orders SET amount = 22.0 WHERE id = 2`);
@@ -133,6 +140,10 @@ test("no page fails through migration, deploy and restart, and a rename writes n
   ]);
   assert.match(await execute("EXPLAIN SELECT id FROM orders WHERE amount = 23;"), /orders_total_idx/);
   assert.equal(await copyOf("orders"), firstCopy);
+  await eventuallyEquals(
+    () => rowsOf(cache),
+    [...(await shop`SELECT id, buyer, amount, note FROM orders ORDER BY id`)],
+  );
 
   await migrate("ALTER TABLE orders ADD coupon text; UPDATE orders SET coupon = 'x', amount = 24 WHERE id = 2");
   await restarted.shows(rowsWith("amount", "24"));
@@ -142,7 +153,22 @@ test("no page fails through migration, deploy and restart, and a rename writes n
   await restarted.shows(rowsWith("amount", "25"));
   await ofView.shows([{ revenue: "26.5" }]);
   await assertAsInDatabase("SELECT concat(id, amount, coupon) FROM orders ORDER BY id");
-  assert.equal(await countSnapshotRows("orders"), 2);
+  await eventuallyEquals(() => countSnapshotRows("orders"), 3);
+});
+
+test("kafka.table has the new name in all rows of a table that gets no change", async () => {
+  await migrate(
+    "CREATE TABLE quiet (id int PRIMARY KEY, a int); INSERT INTO quiet SELECT n, n FROM generate_series(1, 50) n",
+  );
+  await deploy("");
+  await using open = await openTable("quiet");
+  await migrate("ALTER TABLE quiet RENAME a TO b");
+  await deploy("");
+  const rows = [...(await shop`SELECT * FROM quiet ORDER BY id`)];
+  await eventuallyEquals(() => rowsOf(open), rows);
+  await using later = await openTable("quiet");
+  assert.deepEqual(rowsOf(later), rows);
+  assert.equal(await countSnapshotRows("quiet"), 51);
 });
 
 test("a page that begins directly after the deploy has the default of a new column", async () => {
@@ -176,7 +202,7 @@ test("a restart, a rebuild and a table that lists its columns read the records o
   await assertAsInDatabase("SELECT sum(price)::float8::text FROM orders", "SELECT revenue FROM revenue");
   await execute("CREATE TABLE prices (id int PRIMARY KEY, price float8) WITH (KAFKA_TOPIC = 'shop.public.orders');");
   assert.deepEqual(await select("SELECT sum(price)::text FROM prices;"), ["4326.5"]);
-  assert.equal(await countSnapshotRows("orders"), 2);
+  await eventuallyEquals(() => countSnapshotRows("orders"), 4);
 });
 
 test("a view stops at a value that does not fit a renamed column", async () => {
@@ -221,5 +247,5 @@ test("a consumer group, and a sink that is added later, get all rows with the ne
   const read = (sql: typeof shop) => sql.unsafe(allOrders).then((rows) => rows.map((row) => row.concat_ws), String);
   await eventuallyEquals(() => read(copy), await read(shop));
   await assertAsInDatabase(allOrders);
-  assert.equal(await countSnapshotRows("orders"), 6);
+  assert.equal(await countSnapshotRows("orders"), 8);
 });

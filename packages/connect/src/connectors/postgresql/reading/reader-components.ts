@@ -4,6 +4,7 @@ import type { ConnectorContext, SourceContext } from "../../../connector/index.t
 import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { ColumnExclusions } from "../../debezium/exclusions/column-exclusions.ts";
+import type { MigrationRows } from "../../debezium/migration-rows.ts";
 import { PublishedDefinitions } from "../../debezium/published-definitions.ts";
 import { type FormerColumnNames, RenamedColumns } from "../../debezium/renamed-columns.ts";
 import { parseMessageKeyColumns } from "../../debezium/table-names.ts";
@@ -46,12 +47,13 @@ interface PartsOptions {
   readonly address: PostgresAddress;
   readonly version: string;
   readonly blockers: BlockingTransactionWatch;
+  readonly migrationRows: MigrationRows;
 }
 
 export function createPostgresReaderComponents(
   context: SourceContext<typeof postgresSettingDefinitions> & InternalSourceContext,
   { database, publication, user }: ReplicationContext,
-  { position, address, version, blockers }: PartsOptions,
+  { position, address, version, blockers, migrationRows }: PartsOptions,
 ): PostgresReaderComponents {
   const { config, name, sleep, offsetOf } = context;
   const prefix = topicPrefixOf(config, name);
@@ -74,6 +76,7 @@ export function createPostgresReaderComponents(
   const survey = new TableDiscovery(context, {
     exclusions,
     renames,
+    migrationRows,
     definitions,
     database,
     publication,

@@ -21,6 +21,7 @@ import type { ColumnExclusions } from "../../debezium/exclusions/column-exclusio
 import { RenamedTables } from "../../debezium/exclusions/renamed-tables.ts";
 import { WithdrawnColumns } from "../../debezium/exclusions/withdrawn-columns.ts";
 import { listTablesBeforeReset, SnapshottedTables } from "../../debezium/known-tables.ts";
+import type { MigrationRows, RowsState } from "../../debezium/migration-rows.ts";
 import type { RenamedColumns, SurveyedRenames } from "../../debezium/renamed-columns.ts";
 import { ReplacedRows } from "../../debezium/replaced-rows.ts";
 import { droppedSnapshotRequestProblem, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
@@ -120,6 +121,7 @@ export interface TableDiscoveryOptions {
   readonly definitions: SurveyedDefinitions;
   readonly exclusions: ColumnExclusions;
   readonly renames: RenamedColumns;
+  readonly migrationRows: MigrationRows;
   readonly problems: ProblemReporter;
   readonly user: string;
   /** The table whose changes wait for a lock. */
@@ -234,7 +236,7 @@ export class TableDiscovery {
     const current = this.#remembered.get(relation.id) ?? relation;
     const name = formatTableName(current);
     if (name === formatTableName(relation) || this.#known.tables?.get(name)?.id !== relation.id) return;
-    if (!this.#newlyNamed.has(relation.id) || !loading.has(current))
+    if (!this.#newlyNamed.has(relation.id) || !loading.needsAllRows(current))
       problems.raise(temporaryNameProblem(current, relation));
   }
 
@@ -276,7 +278,7 @@ export class TableDiscovery {
   /** Changes have had the column `sentName`, and not the values of `columns`. */
   #reportMisnamed(table: TableName, sentName: string, columns: readonly CatalogColumn[]): void {
     const { loading, problems } = this.#options;
-    if (this.#repairsRows ? loading.awaitsRows(table) : loading.has(table)) return;
+    if (this.#repairsRows ? loading.awaitsRows(table) : loading.needsAllRows(table)) return;
     problems.raise(temporaryColumnProblem(table, sentName));
     const customKey = this.#customKeyOf(formatTableName(table));
     const isKey = ({ name, isPrimaryKey, isInIdentityIndex }: CatalogColumn): boolean =>
@@ -421,7 +423,7 @@ export class TableDiscovery {
       if (beforeReset?.has(name) && !isRekeyed && mark.key.length + customKey.length > 0)
         await this.replacedRows.begin(name, this.#topicOf(table));
       if (cause !== undefined) {
-        if (!isFirst && !loading.has(table))
+        if (!isFirst && !loading.needsAllRows(table))
           this.#context.logger.info("A table needs a snapshot", { table: name, cause: cause.reason });
         const history = { isStreamed: !isFirst && published !== undefined, hasRows: mayHaveRows(earlier) };
         // Only a unique key lets the snapshot replace each row by itself.
@@ -431,6 +433,9 @@ export class TableDiscovery {
         loading.expect(table, history, hasUniqueKey && history.isStreamed ? columns : undefined);
       }
       if (isRekeyed) loading.requireTruncate(table);
+      const isMigrated = JSON.stringify(formerNames) !== JSON.stringify(earlier?.formerNames ?? []);
+      if (unreadable === undefined && published !== undefined)
+        this.#expectMigrationRow(table, hasRowsWithFormerNames ? (isMigrated ? "migrated" : "older") : "current");
     }
     // The changes of a table without a key are held until its rows are written, so it is read first.
     const hasKey = (table: TableName): number => Math.sign(marks.get(formatTableName(table))?.key.length ?? 0);
@@ -457,6 +462,14 @@ export class TableDiscovery {
     const gone = loading.unfinished.filter((name) => !marks.has(name));
     for (const name of gone) loading.forget(name);
     if (gone.length > 0) yield position();
+  }
+
+  #expectMigrationRow(table: DiscoveredTable, state: RowsState): void {
+    const { loading, migrationRows } = this.#options;
+    migrationRows.noteSurvey(this.#topicOf(table), state);
+    // A snapshot of all rows would start again, so the row waits for its end.
+    if (!loading.needsAllRows(table) && migrationRows.takeDue(this.#topicOf(table)))
+      loading.expect(table, { isStreamed: true, hasRows: true }, []);
   }
 
   #surveyRenames(

@@ -48,6 +48,7 @@ export interface SnapshotContext {
   readonly meter?: SnapshotMeter;
   /** If it is given, rows have the order of their primary key, and begin after the returned one. */
   lastKeyOf?(table: DiscoveredTable): readonly string[] | undefined;
+  needsOneRow?(table: DiscoveredTable): boolean;
   /** Whether the topic may have earlier rows that this snapshot does not replace. */
   needsTruncate(shape: PostgresTableMapping): Promise<boolean>;
 }
@@ -177,7 +178,7 @@ export class TableSnapshot {
     table: DiscoveredTable,
     shape: PostgresTableMapping,
     order: readonly number[],
-    { rowsMax, lastKeyOf, meter }: SnapshotContext,
+    { rowsMax, lastKeyOf, needsOneRow, meter }: SnapshotContext,
   ): Promise<AsyncIterable<readonly PgoutputTuple[]>> {
     const isNeeded = (index: number): boolean =>
       shape.identity.length === 0 || shape.identity.includes(index) || order.includes(index);
@@ -189,14 +190,15 @@ export class TableSnapshot {
     const last = lastKeyOf?.(table);
     const rest = last?.length === order.length ? ` AND (${key}) > (${last.map(quoteLiteral).join(", ")})` : "";
     const query = `SELECT ${columns.join(", ")} FROM ${fromOf(table)} WHERE (${filter})${rest}${key && ` ORDER BY ${key}`}`;
-    if (meter !== undefined && (rest !== "" || filter !== "true")) {
-      const [plan] = await this.#transaction.query<{ "QUERY PLAN": string }>(`EXPLAIN ${query}`);
+    const limit = needsOneRow?.(table) ? " LIMIT 1" : "";
+    if (meter !== undefined && (rest !== "" || filter !== "true" || limit !== "")) {
+      const [plan] = await this.#transaction.query<{ "QUERY PLAN": string }>(`EXPLAIN ${query}${limit}`);
       meter.expect(
         formatTableName(table),
         Number(/ rows=(\d+) width=\d+\)$/.exec(plan?.["QUERY PLAN"] ?? "")?.[1] ?? 0),
       );
     }
-    return this.#transaction.copy(query, { rowsMax, bytesMax: batchBytesMax });
+    return this.#transaction.copy(query + limit, { rowsMax, bytesMax: batchBytesMax });
   }
 }
 
