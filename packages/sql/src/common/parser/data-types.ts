@@ -3,39 +3,27 @@ import { printIdentifier, printTextLiteral } from "./names.ts";
 import type { TokenReader } from "./token-reader.ts";
 import type { Identifier, SyntaxNode, WithoutTextRange } from "./tree.ts";
 
-export type DataType =
-  | PrimitiveDataType
-  | DecimalType
-  | ArrayType
-  | MapType
-  | StructType
-  | CustomType
-  | PostgresqlDataType
-  | EnumDataType
-  | OpaqueDataType;
+export type DataType = SyntaxNode &
+  (
+    | { readonly type: PrimitiveTypeName }
+    | DecimalType
+    | { readonly type: "ARRAY"; readonly items: DataType }
+    | { readonly type: "MAP"; readonly keys: DataType; readonly values: DataType }
+    | { readonly type: "STRUCT"; readonly fields: readonly StructTypeField[] }
+    /** A type that a user has defined with CREATE TYPE. */
+    | { readonly type: "own"; readonly name: Identifier }
+    | PostgresqlDataType
+    /** `name` is empty for an enum without a name. */
+    | { readonly type: "enum"; readonly name: string; readonly labels: readonly string[] }
+    /** A type of a database whose values are only passed through as text, such as `inet`. */
+    | { readonly type: "opaque"; readonly name: string }
+  );
 
-/** This node and the next two come from postgresql-types.ts. */
+/** A built-in type of PostgreSQL. `varchar(20)` has the name `varchar` and the modifier 20. */
 export interface PostgresqlDataType extends SyntaxNode {
   readonly type: "postgresql";
-  /** A key of `postgresqlTypes`. */
   readonly name: string;
   readonly modifiers: readonly string[];
-}
-
-export interface EnumDataType extends SyntaxNode {
-  readonly type: "enum";
-  /** Empty if it has none. */
-  readonly name: string;
-  readonly labels: readonly string[];
-}
-
-export interface OpaqueDataType extends SyntaxNode {
-  readonly type: "opaque";
-  readonly name: string;
-}
-
-export interface PrimitiveDataType extends SyntaxNode {
-  readonly type: PrimitiveTypeName;
 }
 
 export interface DecimalType extends SyntaxNode {
@@ -44,31 +32,9 @@ export interface DecimalType extends SyntaxNode {
   readonly scale: string;
 }
 
-export interface ArrayType extends SyntaxNode {
-  readonly type: "ARRAY";
-  readonly items: DataType;
-}
-
-export interface MapType extends SyntaxNode {
-  readonly type: "MAP";
-  readonly keys: DataType;
-  readonly values: DataType;
-}
-
-export interface StructType extends SyntaxNode {
-  readonly type: "STRUCT";
-  readonly fields: readonly StructTypeField[];
-}
-
-export interface StructTypeField extends SyntaxNode {
+interface StructTypeField extends SyntaxNode {
   readonly name: Identifier;
   readonly dataType: DataType;
-}
-
-/** A type defined by CREATE TYPE. */
-export interface CustomType extends SyntaxNode {
-  readonly type: "own";
-  readonly name: Identifier;
 }
 
 export type PrimitiveTypeName = (typeof plainTypes)[number];
@@ -124,7 +90,7 @@ function readDecimal(reader: TokenReader): WithoutTextRange<DecimalType> {
   });
 }
 
-function readMapType(reader: TokenReader, readMember: ReadType): WithoutTextRange<MapType> {
+function readMapType(reader: TokenReader, readMember: ReadType): WithoutTextRange<DataType> {
   const keys = readMember(reader);
   reader.expectSymbol(",");
   return { type: "MAP", keys, values: readMember(reader) };

@@ -134,22 +134,12 @@ export interface ArrayConstructor extends SyntaxNode {
 
 export interface MapConstructor extends SyntaxNode {
   readonly type: "map";
-  readonly entries: readonly MapConstructorEntry[];
-}
-
-export interface MapConstructorEntry extends SyntaxNode {
-  readonly key: Expression;
-  readonly value: Expression;
+  readonly entries: readonly (SyntaxNode & { readonly key: Expression; readonly value: Expression })[];
 }
 
 export interface StructConstructor extends SyntaxNode {
   readonly type: "struct";
-  readonly fields: readonly StructConstructorField[];
-}
-
-export interface StructConstructorField extends SyntaxNode {
-  readonly name: Identifier;
-  readonly value: Expression;
+  readonly fields: readonly (SyntaxNode & { readonly name: Identifier; readonly value: Expression })[];
 }
 
 /** `x => …` or `(x, y) => …`. */

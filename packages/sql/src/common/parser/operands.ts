@@ -4,33 +4,34 @@ import type { CaseBranch, Expression, LambdaExpression } from "./expression-tree
 import { readExpression } from "./expressions.ts";
 import { tryReadLiteral } from "./names.ts";
 import type { TokenReader } from "./token-reader.ts";
+import type { WithoutTextRange } from "./tree.ts";
 
 export function readOperand(reader: TokenReader): Expression {
   const literal = tryReadLiteral(reader);
   if (literal !== undefined) return literal;
-  const { kind, value } = reader.next;
-  const read = kind === "word" ? readersByWord.get(value) : undefined;
+  const { kind, value, start } = reader.next;
+  const form = kind === "word" ? formsByWord.get(value) : undefined;
   const opening = reader.symbolAhead(1);
-  if (read !== undefined && (read.before === undefined || read.before === opening)) return read.read(reader);
-  if (kind === "symbol" && value === "(") return isAtLambda(reader) ? readLambda(reader) : readParenthesised(reader);
+  if (form !== undefined && (form.before === undefined || form.before === opening)) {
+    reader.advance();
+    return { ...form.read(reader), at: reader.since(start) };
+  }
+  // Parentheses have no node of their own, since the tree already has the grouping.
+  if (kind === "symbol" && value === "(")
+    return isAtLambda(reader) ? readLambda(reader) : reader.inParentheses(() => readExpression(reader));
   if (!reader.isName("a value")) reader.fail();
   if (opening === "=>") return readLambda(reader);
   return opening === "(" ? readCall(reader) : readColumn(reader);
 }
 
 /** Keywords that start an operand. Some do so only before a certain bracket, and are names everywhere else. */
-const readersByWord = new Map<string, { read: (reader: TokenReader) => Expression; before?: string }>([
+const formsByWord = new Map<string, { read: (reader: TokenReader) => WithoutTextRange<Expression>; before?: string }>([
   ["CASE", { read: readCase }],
   ["CAST", { read: readCast, before: "(" }],
   ["ARRAY", { read: readArray, before: "[" }],
   ["MAP", { read: readMap, before: "(" }],
   ["STRUCT", { read: readStruct, before: "(" }],
 ]);
-
-/** Parentheses have no node of their own, since the tree already has the grouping. */
-function readParenthesised(reader: TokenReader): Expression {
-  return reader.inParentheses(() => readExpression(reader));
-}
 
 function readColumn(reader: TokenReader): Expression {
   const first = reader.readName();
@@ -66,27 +67,22 @@ function readLambda(reader: TokenReader): LambdaExpression {
   return { type: "lambda", parameters, body, at: reader.since(start) };
 }
 
-function readCast(reader: TokenReader): Expression {
-  const { start } = reader.next;
-  reader.advance();
-  const parts = reader.inParentheses(() => {
+function readCast(reader: TokenReader): WithoutTextRange<Expression> {
+  return reader.inParentheses(() => {
     const value = readExpression(reader);
     reader.expectWord("AS");
-    return { value, to: readDataType(reader) };
+    return { type: "cast", value, to: readDataType(reader) };
   });
-  return { type: "cast", ...parts, at: reader.since(start) };
 }
 
-function readCase(reader: TokenReader): Expression {
-  const { start } = reader.next;
-  reader.advance();
+function readCase(reader: TokenReader): WithoutTextRange<Expression> {
   const subject = reader.isWord("WHEN") ? {} : { subject: readExpression(reader) };
   const branches: CaseBranch[] = [];
   do branches.push(readBranch(reader));
   while (reader.isWord("WHEN"));
   const otherwise = reader.takeWord("ELSE") ? { otherwise: readExpression(reader) } : {};
   reader.expectWord("END");
-  return { type: "case", ...subject, branches, ...otherwise, at: reader.since(start) };
+  return { type: "case", ...subject, branches, ...otherwise };
 }
 
 function readBranch(reader: TokenReader): CaseBranch {
@@ -98,35 +94,29 @@ function readBranch(reader: TokenReader): CaseBranch {
   return { when, result, at: reader.since(start) };
 }
 
-function readArray(reader: TokenReader): Expression {
-  const { start } = reader.next;
-  reader.advance();
+function readArray(reader: TokenReader): WithoutTextRange<Expression> {
   reader.expectSymbol("[");
   const items = reader.isSymbol("]") ? [] : reader.longList(readExpression);
   reader.expectSymbol("]");
-  return { type: "array", items, at: reader.since(start) };
+  return { type: "array", items };
 }
 
-function readMap(reader: TokenReader): Expression {
-  const { start } = reader.next;
-  reader.advance();
+function readMap(reader: TokenReader): WithoutTextRange<Expression> {
   const entries = readAssignments(reader, () => {
     const key = readExpression(reader);
     reader.expectSymbol(":=");
     return { key, value: readExpression(reader), at: reader.since(key.at.start) };
   });
-  return { type: "map", entries, at: reader.since(start) };
+  return { type: "map", entries };
 }
 
-function readStruct(reader: TokenReader): Expression {
-  const { start } = reader.next;
-  reader.advance();
+function readStruct(reader: TokenReader): WithoutTextRange<Expression> {
   const fields = readAssignments(reader, () => {
     const name = reader.readName();
     reader.expectSymbol(":=");
     return { name, value: readExpression(reader), at: reader.since(name.at.start) };
   });
-  return { type: "struct", fields, at: reader.since(start) };
+  return { type: "struct", fields };
 }
 
 function readAssignments<Assignment>(reader: TokenReader, readOne: () => Assignment): Assignment[] {

@@ -13,6 +13,7 @@
  * - The catalogue checks WITH properties, functions and user-defined types; no parser does.
  */
 
+import assert from "node:assert";
 import { autoDialect, type Dialect } from "../dialects.ts";
 import { distinctErrorText, findDistinct } from "./distinct.ts";
 import type { Expression } from "./expression-tree.ts";
@@ -120,7 +121,7 @@ export class TokenReader {
 
   /** Returns the first reading that succeeds. Otherwise throws the error of the first of those that came furthest. */
   firstOf<Result>(...readings: readonly Reading<Result>[]): Result {
-    let furthest = { position: -1, offset: 0, reason: "", condition: "syntax_error" as SqlCondition };
+    let furthest: { readonly position: number; readonly error: ReadingRefused } | undefined;
     for (const reading of readings) {
       const reader = new TokenReader(this.#text, this.#tokens, this.dialect);
       [reader.#reading, reader.#position, reader.#depth] = [reading, this.#position, this.#depth];
@@ -132,16 +133,11 @@ export class TokenReader {
         return result;
       } catch (error) {
         if (!(error instanceof ReadingRefused)) throw error;
-        if (reader.#position > furthest.position)
-          furthest = {
-            position: reader.#position,
-            offset: error.offset,
-            reason: error.message,
-            condition: error.condition,
-          };
+        if (reader.#position > (furthest?.position ?? -1)) furthest = { position: reader.#position, error };
       }
     }
-    return this.refuse(furthest.reason, furthest.offset, furthest.condition);
+    assert(furthest !== undefined, "there is at least one reading");
+    return this.refuse(furthest.error.message, furthest.error.offset, furthest.error.condition);
   }
 
   /** Also returns the text that was read, with literals in place of the parameters of a template. */

@@ -10,23 +10,13 @@ export interface Duration extends SyntaxNode {
 
 export type TimeUnit = (typeof timeUnits)[number];
 
-export type WindowClause = TumblingWindow | HoppingWindow | SessionWindow;
-
-export interface TumblingWindow extends SyntaxNode, WindowLimits {
-  readonly type: "TUMBLING";
-  readonly size: Duration;
-}
-
-export interface HoppingWindow extends SyntaxNode, WindowLimits {
-  readonly type: "HOPPING";
-  readonly size: Duration;
-  readonly advanceBy: Duration;
-}
-
-export interface SessionWindow extends SyntaxNode, WindowLimits {
-  readonly type: "SESSION";
-  readonly gap: Duration;
-}
+export type WindowClause = SyntaxNode &
+  WindowLimits &
+  (
+    | { readonly type: "TUMBLING"; readonly size: Duration }
+    | { readonly type: "HOPPING"; readonly size: Duration; readonly advanceBy: Duration }
+    | { readonly type: "SESSION"; readonly gap: Duration }
+  );
 
 interface WindowLimits {
   readonly retention?: Duration;
@@ -86,7 +76,7 @@ function readSize(reader: TokenReader): Duration {
   return readDuration(reader);
 }
 
-function readHopping(reader: TokenReader): WithoutTextRange<HoppingWindow> {
+function readHopping(reader: TokenReader): WithoutTextRange<WindowClause> {
   const size = readSize(reader);
   reader.expectSymbol(",");
   reader.expectWord("ADVANCE", "BY");

@@ -6,6 +6,7 @@ import { type BigintValue, toBigintReportingOverflow, toIntReportingOverflow } f
 import { decimalOfDouble, doubleOfDecimal, parseDecimal, rescaleDecimal, toDecimalType } from "./decimals.ts";
 import { requireFinite } from "./infinite-times.ts";
 import { createSqlMap } from "./maps.ts";
+import { dayMs } from "./microseconds.ts";
 import type { SqlType, StructSqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
 import { parseDate, parseTime, parseTimestamp } from "./time-text.ts";
@@ -17,8 +18,6 @@ export type ValueConversion = (value: SqlValue) => SqlValue;
 
 /** For types with the same representation. */
 export const identityConversion: ValueConversion = (value) => value;
-
-const dayMs = 86_400_000;
 
 /** Returns undefined if there is no such cast. `castPlain` converts values without parts. */
 export function findCast(

@@ -5,8 +5,7 @@ import { TokenReader } from "../parser/token-reader.ts";
 import type { SyntaxNode } from "../parser/tree.ts";
 import { type Duration, printDuration, readDuration, type TimeUnit } from "../parser/windows.ts";
 import { StatementError } from "../statement-error.ts";
-
-const dayMs = 86_400_000;
+import { dayMs } from "./microseconds.ts";
 
 /** Months and years have the length of Java's ChronoUnit. */
 const unitsMs: Readonly<Record<TimeUnit, number>> = {

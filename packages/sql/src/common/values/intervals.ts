@@ -1,10 +1,8 @@
 /** The value of an interval, and its text. */
 import { conditionError } from "../parser/sql-state.ts";
 import type { IntervalParts } from "./interval-text.ts";
-import { addMs, clockText } from "./microseconds.ts";
+import { addMs, clockText, dayMs } from "./microseconds.ts";
 import type { SqlValue } from "./sql-value.ts";
-
-const dayMs = 86_400_000;
 
 /** The whole length comes first, with 30 days to a month, so that intervals are sorted like any STRUCT. */
 export type Interval = readonly [totalMs: number, months: number, days: number];

@@ -20,10 +20,11 @@ export function trimIfValidJson(text: string): string | undefined {
 export function readFirstJsonValue(text: string): string | undefined {
   const trimmed = text.trim();
   if (trimmed === "") return undefined;
-  const json = trimIfValidJson(trimmed) ?? trimIfValidJson(trimmed.slice(0, closingBracket(trimmed) + 1));
-  if (json === undefined)
-    throw conditionError("invalid_text_representation", `'${text.slice(0, 100)}' is not valid JSON.`);
-  return json;
+  return trimIfValidJson(trimmed) ?? trimIfValidJson(trimmed.slice(0, closingBracket(trimmed) + 1)) ?? refuseJson(text);
+}
+
+export function refuseJson(text: string): never {
+  throw conditionError("invalid_text_representation", `'${text.slice(0, 100)}' is not valid JSON.`);
 }
 
 function closingBracket(json: string): number {

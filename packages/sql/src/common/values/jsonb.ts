@@ -3,7 +3,7 @@
 import { formatDecimal } from "@samsa/values";
 import { conditionError } from "../parser/sql-state.ts";
 import { parseDecimal } from "./decimals.ts";
-import { compactJson, trimIfValidJson } from "./json-parts.ts";
+import { compactJson, refuseJson, trimIfValidJson } from "./json-parts.ts";
 
 export function objectText(entries: readonly (readonly [string, string])[], colon = ":", comma = ","): string {
   return `{${entries.map(([key, json]) => JSON.stringify(key) + colon + json).join(comma)}}`;
@@ -18,10 +18,7 @@ export function jsonbObjectText(entries: (readonly [string, string])[]): string 
 }
 
 export function checkedJson(text: string): string {
-  const json = trimIfValidJson(text);
-  if (json === undefined)
-    throw conditionError("invalid_text_representation", `'${text.slice(0, 100)}' is not valid JSON.`);
-  return json;
+  return trimIfValidJson(text) ?? refuseJson(text);
 }
 
 /** Each level of a jsonb value copies its text once more. */

@@ -7,7 +7,7 @@ import { formatIsoDate } from "@samsa/values";
 /** The decimal places of a second: 3 in the older dialects, and 6 in `postgresql`. */
 export type SecondDigits = 3 | 6;
 
-const dayMs = 86_400_000;
+export const dayMs = 86_400_000;
 /** Below this a double has every microsecond: from 1691 to 2248, and in intervals of 278 years. Others are cut. */
 const microsecondsLimitMs = 2 ** 43;
 

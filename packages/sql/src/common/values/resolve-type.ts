@@ -68,20 +68,12 @@ function resolveBuiltIn(dataType: PostgresqlDataType): SqlType {
   if (first === undefined) return type;
   if (type.variant === "opaque") return opaqueType(printDataType(dataType));
   if (modifiers.length > (name === "numeric" ? 2 : 1))
-    throw new StatementError(
-      dataType,
-      `The type ${name} has too many numbers in its parentheses.`,
-      "invalid_parameter_value",
-    );
+    throw modifierError(dataType, `The type ${name} has too many numbers in its parentheses.`);
   if (name === "numeric")
     return { ...resolveDecimal({ type: "DECIMAL", precision: first, scale, at }), variant: "decimal", isExact: true };
   const within = (min: number, max: number): number => {
     if (/^\d+$/.test(first) && Number(first) >= min && Number(first) <= max) return Number(first);
-    throw new StatementError(
-      dataType,
-      `The number after ${name} must be from ${min} to ${max}, not ${first}.`,
-      "invalid_parameter_value",
-    );
+    throw modifierError(dataType, `The number after ${name} must be from ${min} to ${max}, not ${first}.`);
   };
   if (name === "float") return within(1, 53) <= 24 ? postgresqlTypes.real : type;
   if (type.kind.startsWith("TIME") || name === "interval") return { ...type, modifier: within(0, 6) };
@@ -93,18 +85,17 @@ function resolveDecimal(dataType: DecimalType): SqlType {
   const precision = Number(dataType.precision);
   const scale = Number(dataType.scale);
   if (!Number.isInteger(precision) || precision < 1 || precision > decimalPrecisionMax) {
-    throw new StatementError(
+    throw modifierError(
       dataType,
       `The precision of a DECIMAL must be from 1 to ${decimalPrecisionMax}, not ${dataType.precision}.`,
-      "invalid_parameter_value",
     );
   }
   if (!Number.isInteger(scale) || scale > precision) {
-    throw new StatementError(
-      dataType,
-      `The scale of a DECIMAL with ${precision} digits must be from 0 to ${precision}.`,
-      "invalid_parameter_value",
-    );
+    throw modifierError(dataType, `The scale of a DECIMAL with ${precision} digits must be from 0 to ${precision}.`);
   }
   return { kind: "DECIMAL", precision, scale };
+}
+
+function modifierError(dataType: DataType, reason: string): StatementError {
+  return new StatementError(dataType, reason, "invalid_parameter_value");
 }

@@ -5,8 +5,7 @@
 
 import { epochDayOf, formatIsoTime as isoTime, formatIsoTimestamp as isoTimestamp } from "@samsa/values";
 import { conditionError } from "../parser/sql-state.ts";
-
-const dayMs = 86_400_000;
+import { dayMs } from "./microseconds.ts";
 
 const datePart = /^(?<year>\d{4})(?:-(?<month>\d\d)(?:-(?<day>\d\d))?)?/;
 const timePart = /^(?<hour>\d\d)(?::(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,](?<fraction>\d{1,9}))?)?)?/;

@@ -3,7 +3,6 @@
 import type { WatermarkOptions } from "@samsa/streams";
 import { type Dialect, dialectNamed, dialectNames } from "../../common/dialects.ts";
 import { findClosestName } from "../../common/parser/nearest-name.ts";
-import type { FormatSettings } from "../../storage/formats/format-settings.ts";
 import type { SchemaRegistry } from "../../storage/formats/registry/schema-registry.ts";
 import type { FormatName } from "../../storage/formats/row-format.ts";
 import { ignoredSettings } from "./ignored-settings.ts";
@@ -218,8 +217,8 @@ export function viewTasksOf(properties: ReadonlyMap<string, string>): number {
 
 /** The formats of statements that name none. */
 export interface DefaultFormats {
-  readonly key?: FormatSettings["name"];
-  readonly value?: FormatSettings["name"];
+  readonly key?: FormatName;
+  readonly value?: FormatName;
   /** Whether a single value column is wrapped in an object or a record. */
   readonly isWrapped?: boolean;
   /** Undefined where statements are only checked. */

@@ -11,7 +11,7 @@ import type { TokenReader } from "../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode, WithoutTextRange } from "../../common/parser/tree.ts";
 import type { SourceKind } from "../sources/declaration.ts";
 import { readSourceKind } from "./create-source.ts";
-import { readCatalogueName } from "./postgresql/parts.ts";
+import { readCatalogueName, takeCascade } from "./postgresql/parts.ts";
 
 export interface AlterSource extends SyntaxNode {
   readonly type: "alter source";
@@ -61,8 +61,7 @@ export function readDropSource(reader: TokenReader): WithoutTextRange<DropSource
   const name = readCatalogueName(reader);
   const others =
     reader.dialect.hasStandardDdl && reader.takeSymbol(",") && reader.list(() => readCatalogueName(reader));
-  const isCascading = reader.takePhrase("CASCADE");
-  if (!isCascading) reader.takePhrase("RESTRICT");
+  const isCascading = takeCascade(reader);
   return {
     type: "drop source",
     kind,

@@ -6,13 +6,7 @@
  */
 import { printIdentifier, printProperties, readIdentifierOrText, readProperties } from "../../common/parser/names.ts";
 import type { TokenReader } from "../../common/parser/token-reader.ts";
-import type {
-  Identifier,
-  Literal,
-  SyntaxNode,
-  WithClauseProperty,
-  WithoutTextRange,
-} from "../../common/parser/tree.ts";
+import type { Identifier, SyntaxNode, WithClauseProperty, WithoutTextRange } from "../../common/parser/tree.ts";
 
 export interface ConnectorName extends Identifier {
   /** What ksqlDB's dialect makes of a name that PostgreSQL's has folded to lower case. */
@@ -73,22 +67,10 @@ export function printDropConnector({ isIfExists, name }: DropConnector): string 
 export function configOf(properties: readonly WithClauseProperty[]): Readonly<Record<string, string>> {
   return Object.fromEntries(
     properties.flatMap(({ name: { name }, value }) => {
-      const text = textOf(value);
+      if (value.type === "null") return [];
+      const text = value.type === "number" ? value.digits : String(value.value);
       // Without quotes the name is in capital letters, which no setting of Connect has.
-      return text === undefined ? [] : [[/[a-z]/.test(name) ? name : name.toLowerCase(), text]];
+      return [[/[a-z]/.test(name) ? name : name.toLowerCase(), text]];
     }),
   );
-}
-
-function textOf(value: Literal): string | undefined {
-  switch (value.type) {
-    case "text":
-      return value.value;
-    case "number":
-      return value.digits;
-    case "boolean":
-      return String(value.value);
-    case "null":
-      return undefined;
-  }
 }

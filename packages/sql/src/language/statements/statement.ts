@@ -74,12 +74,7 @@ export type Statement =
 /** `EXPLAIN statement`, or the id of a running query. */
 export interface ExplainStatement extends SyntaxNode {
   readonly type: "explain";
-  readonly what: Statement | QueryId;
-}
-
-export interface QueryId extends SyntaxNode {
-  readonly type: "query id";
-  readonly id: Identifier;
+  readonly what: Statement | (SyntaxNode & { readonly type: "query id"; readonly id: Identifier });
 }
 
 /** Whether the statement returns rows or lines. */

@@ -5,6 +5,7 @@
 import { type Dialect, dialectNamed } from "../../common/dialects.ts";
 import { readTokens, type Token } from "../../common/parser/lexer.ts";
 import { SqlError } from "../../common/parser/sql-error.ts";
+import type { TextRange } from "../../common/parser/tree.ts";
 import { isDate } from "../../common/values/time-text.ts";
 import { type ParseOptions, parseStatements } from "./read-statements.ts";
 import type { Statement } from "./statement.ts";
@@ -70,8 +71,6 @@ function tokensOfPiece(piece: string, at: number, text: string, dialect: Dialect
     );
   }
 }
-
-type TextRange = Pick<Token, "start" | "end">;
 
 function isBehindIn(tokens: readonly Token[]): boolean {
   const [before, last] = tokens.slice(-2);

@@ -14,14 +14,14 @@ import { printAsWritten, printProperties, readProperties } from "../../common/pa
 import { readQualifiedName } from "../../common/parser/qualified-names.ts";
 import type { Query } from "../../common/parser/query-tree.ts";
 import { type Reading, TokenReader } from "../../common/parser/token-reader.ts";
-import type {
-  Identifier,
-  SyntaxNode,
-  TextRange,
-  WithClauseProperty,
-  WithoutTextRange,
+import {
+  type Identifier,
+  present,
+  type SyntaxNode,
+  type TextRange,
+  type WithClauseProperty,
+  type WithoutTextRange,
 } from "../../common/parser/tree.ts";
-import { present } from "../../common/parser/tree.ts";
 import { readSelect, type SelectStatement, takeEmit, tryReadLimit } from "../ksqldb/parser/select.ts";
 import type { CreatePlainView } from "../planning/plain-view.ts";
 import { standardGrammar } from "../postgresql/parser/expressions.ts";
@@ -121,14 +121,16 @@ function readPlainView(reader: TokenReader, isReplacing: boolean): WithoutTextRa
 }
 
 export function printCreatePlainView({ name, columns, isReplacing, queryText }: CreatePlainView): string {
-  const names = columns.length === 0 ? "" : ` (${columns.map(printAsWritten).join(", ")})`;
-  return `CREATE ${isReplacing ? "OR REPLACE " : ""}VIEW ${printAsWritten(name)}${names} AS ${queryText}`;
+  return `CREATE ${isReplacing ? "OR REPLACE " : ""}VIEW ${printNameAndColumns(name, columns)} AS ${queryText}`;
+}
+
+function printNameAndColumns(name: Identifier, columns: readonly Identifier[]): string {
+  return printAsWritten(name) + (columns.length === 0 ? "" : ` (${columns.map(printAsWritten).join(", ")})`);
 }
 
 /** Parses what follows REFRESH. */
 export function readRefreshView(reader: TokenReader): WithoutTextRange<RefreshView> {
-  reader.expectWord("MATERIALIZED");
-  reader.expectWord("VIEW");
+  reader.expectWord("MATERIALIZED", "VIEW");
   reader.takeWord("CONCURRENTLY");
   const name = readCatalogueName(reader);
   refuseUnsupported(reader, ["WITH NO DATA"]);
@@ -179,8 +181,7 @@ export function readAsStandardSelect(
 }
 
 export function printCreateView(view: CreateView): string {
-  const columns = view.columns.length === 0 ? "" : ` (${view.columns.map(printAsWritten).join(", ")})`;
-  const head = `${view.ifNotExists ? "IF NOT EXISTS " : ""}${printAsWritten(view.name)}${columns}`;
+  const head = `${view.ifNotExists ? "IF NOT EXISTS " : ""}${printNameAndColumns(view.name, view.columns)}`;
   return `CREATE ${view.isReplacing ? "OR REPLACE " : ""}MATERIALIZED VIEW ${head}${printProperties(view.properties)} AS ${printEmittedQuery(view)}`;
 }
 

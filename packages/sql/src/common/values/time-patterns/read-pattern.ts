@@ -1,22 +1,15 @@
 /** Parses patterns: letters for fields, literal text, and optional parts in `[ ]`. */
 
-export type TimePatternPart = LiteralPatternPart | FieldPatternPart | OptionalPatternPart;
-
-export interface LiteralPatternPart {
-  readonly kind: "literal";
-  readonly text: string;
-}
+export type TimePatternPart =
+  | FieldPatternPart
+  | { readonly kind: "literal"; readonly text: string }
+  | { readonly kind: "optional"; readonly parts: readonly TimePatternPart[] };
 
 export interface FieldPatternPart {
   readonly kind: "field";
   readonly letter: string;
   readonly count: number;
   readonly of: "date" | "ms" | "zone";
-}
-
-export interface OptionalPatternPart {
-  readonly kind: "optional";
-  readonly parts: readonly TimePatternPart[];
 }
 
 /** How often each letter may be repeated. */

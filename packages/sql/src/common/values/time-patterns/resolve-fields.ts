@@ -1,6 +1,7 @@
 /** Combines the parsed fields. Missing ones have their minimum, and the year is 1970. */
 
 import { LocalDate } from "@js-joda/core";
+import { dayMs } from "../microseconds.ts";
 import { reportValueLoss } from "../value-losses.ts";
 import {
   findOffsetWithZoneName,
@@ -14,7 +15,7 @@ import { dateFieldValue } from "./write-text.ts";
 
 type Fields = ReadonlyMap<string, number | string>;
 
-const [hourMs, dayMs] = [3_600_000, 86_400_000];
+const hourMs = 3_600_000;
 
 /** Throws if the pattern repeats the letter and the values differ, as with MM for minutes. */
 export function setParsedField<Value>(fields: Map<string, Value>, letter: string, value: Value): void {

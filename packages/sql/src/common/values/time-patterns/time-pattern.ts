@@ -6,6 +6,7 @@
  * are not supported. `tools/RecordMoments.java` records the results of java.time.
  */
 import { LocalDate } from "@js-joda/core";
+import { dayMs } from "../microseconds.ts";
 import { reportInexactTimestamp } from "../value-losses.ts";
 import { parseDateWithPattern } from "./read-date.ts";
 import { parseTimePattern } from "./read-pattern.ts";
@@ -13,8 +14,6 @@ import { compileTimePatternParser, type TimeFieldParser } from "./read-text.ts";
 import { resolveEpochDay, resolveOffsetSeconds, resolveTimeOfDayMs } from "./resolve-fields.ts";
 import { parseTimeZone, utcOffsetSecondsAt } from "./time-zones.ts";
 import { formatDateTime } from "./write-text.ts";
-
-const dayMs = 86_400_000;
 
 export class TimePattern {
   readonly #pattern: string;

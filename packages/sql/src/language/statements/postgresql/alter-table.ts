@@ -22,7 +22,7 @@ import type { SourceKind } from "../../sources/declaration.ts";
 import { readSourceKind } from "../create-source.ts";
 import { readColumn, takeColumnOption, tryReadTableConstraint } from "./columns.ts";
 import { readConstraintName } from "./constraints.ts";
-import { readCatalogueName, readWrittenExpression } from "./parts.ts";
+import { readCatalogueName, readWrittenExpression, takeCascade } from "./parts.ts";
 import { isSerialNumber, readRestartNumber } from "./sequences.ts";
 
 export interface AlterTable extends SyntaxNode {
@@ -120,8 +120,6 @@ function readChange(reader: TokenReader, notices: string[], constraints: Constra
   reader.expectWord("TO");
   return { type: "change", name, to: { name: reader.readLabel() } };
 }
-
-const takeCascade = (reader: TokenReader): boolean => !reader.takePhrase("RESTRICT") && reader.takePhrase("CASCADE");
 
 function tryReadConstraintChange(reader: TokenReader): ConstraintChange | undefined {
   if (reader.takePhrase("VALIDATE CONSTRAINT")) return { type: "validate", name: readConstraintName(reader) };

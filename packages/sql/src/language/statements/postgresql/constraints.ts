@@ -84,11 +84,9 @@ function readForeignKey(
   const parentColumns = readList();
   refuseUnsupported(reader, ["MATCH PARTIAL"]);
   const isMatchFull = !reader.takePhrase("MATCH SIMPLE") && reader.takePhrase("MATCH FULL");
-  let [onDelete, onUpdate, setColumns]: [ReferentialAction, ReferentialAction, string[]] = [
-    "NO ACTION",
-    "NO ACTION",
-    [],
-  ];
+  let onDelete: ReferentialAction = "NO ACTION";
+  let onUpdate: ReferentialAction = "NO ACTION";
+  let setColumns: string[] = [];
   for (;;)
     if (reader.takePhrase("ON UPDATE")) onUpdate = readAction();
     else if (reader.takePhrase("ON DELETE")) {

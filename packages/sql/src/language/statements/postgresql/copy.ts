@@ -18,14 +18,9 @@ import { isAtStatementEnd, readCatalogueName } from "./parts.ts";
 
 export interface CopyStatement extends SyntaxNode {
   readonly type: "copy";
-  readonly rows: CopyExport | CopyLoad;
+  readonly rows: { readonly direction: "out"; readonly query: Query } | CopyLoad;
   readonly options: readonly CopyOption[];
   readonly text: string;
-}
-
-interface CopyExport {
-  readonly direction: "out";
-  readonly query: Query;
 }
 
 export interface CopyLoad {

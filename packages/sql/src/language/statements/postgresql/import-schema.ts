@@ -37,20 +37,19 @@ export interface ImportSchema extends SyntaxNode {
 export function readImportSchema(reader: TokenReader): WithoutTextRange<ImportSchema> {
   const readTables = (): Identifier[] => reader.inParentheses(() => reader.list(() => readTableName(reader)));
   const [clauses, text] = reader.withText(() => {
-    for (const word of ["IMPORT", "FOREIGN", "SCHEMA"]) reader.expectWord(word);
+    reader.expectWord("IMPORT", "FOREIGN", "SCHEMA");
     const schema = reader.takeWord("ALL") ? undefined : reader.readName();
     const only = reader.takeWord("LIMIT", "TO") ? readTables() : undefined;
     const except = only === undefined && reader.takeWord("EXCEPT") ? readTables() : [];
-    for (const word of ["FROM", "SERVER"]) reader.expectWord(word);
+    reader.expectWord("FROM", "SERVER");
     const connector = readIdentifierOrText(reader);
     const target = reader.takeWord("INTO") ? reader.readName() : undefined;
     if (target !== undefined && /^(?:pg_|information_schema$)|\./i.test(target.name))
       reader.refuse(`${target.written} cannot be a schema of imported tables. Choose another name`, target.at.start);
     const options = reader.takeWord("OPTIONS") ? reader.inParentheses(() => reader.list(() => readOption(reader))) : [];
-    const [prefix, omitted, kept, inheritance] = ["PREFIX", "OMIT_COLUMNS", "KEEP_SCHEMAS", "INHERITANCE"].map((word) =>
-      options.findLast(({ name }) => name.name === word),
-    );
-    const withoutPolicies = options.findLast(({ name }) => name.name === "IGNORE_ROW_SECURITY");
+    const optionNamed = (word: string): ImportOption | undefined => options.findLast(({ name }) => name.name === word);
+    const [omitted, kept, inheritance] = ["OMIT_COLUMNS", "KEEP_SCHEMAS", "INHERITANCE"].map(optionNamed);
+    const withoutPolicies = optionNamed("IGNORE_ROW_SECURITY");
     const into = target === undefined || target.name === "PUBLIC" ? "public" : target.written;
     const keepsSchemas = kept !== undefined && isTrue(reader, kept);
     if (keepsSchemas && into !== "public")
@@ -64,7 +63,7 @@ export function readImportSchema(reader: TokenReader): WithoutTextRange<ImportSc
       into: keepsSchemas ? undefined : into,
       inherits: inheritance === undefined || isTrue(reader, inheritance),
       keepsScales: keepsSchemas || into !== "public",
-      prefix: prefix?.value.value ?? "",
+      prefix: optionNamed("PREFIX")?.value.value ?? "",
       ...(properties.length > 0 && { properties }),
       ...(omitted && { omitted }),
       ...(withoutPolicies && { withoutPolicies }),

@@ -10,7 +10,7 @@ import { nameInSchema } from "../../../common/parser/qualified-names.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
 import { takeNullsNotDistinct } from "./constraints.ts";
-import { isAtStatementEnd, readCatalogueName, readNewName, skipParentheses } from "./parts.ts";
+import { isAtStatementEnd, readCatalogueName, readNewName, skipParentheses, takeCascade } from "./parts.ts";
 import { skipStatement } from "./without-effect.ts";
 
 export interface CreateIndex extends SyntaxNode {
@@ -57,7 +57,7 @@ export function tryReadIndexStatement(reader: TokenReader): CreateIndex | DropIn
 function readDrop(reader: TokenReader): Omit<DropIndex, "text" | "at"> {
   for (const phrase of ["CONCURRENTLY", "IF EXISTS"]) reader.takePhrase(phrase);
   const names = reader.list(() => readCatalogueName(reader));
-  return { type: "drop index", names, isCascading: !reader.takePhrase("RESTRICT") && reader.takePhrase("CASCADE") };
+  return { type: "drop index", names, isCascading: takeCascade(reader) };
 }
 
 function readCreate(reader: TokenReader, isUnique: boolean): Omit<CreateIndex, "text" | "at"> {

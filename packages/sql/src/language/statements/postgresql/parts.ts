@@ -46,6 +46,10 @@ export function isAtStatementEnd(reader: TokenReader): boolean {
   return reader.next.kind === "end" || reader.symbolAhead(0) === ";";
 }
 
+/** Reads `[CASCADE | RESTRICT]`, and returns whether it was CASCADE. */
+export const takeCascade = (reader: TokenReader): boolean =>
+  !reader.takePhrase("RESTRICT") && reader.takePhrase("CASCADE");
+
 /** Skips whatever is in the next parentheses. */
 export function skipParentheses(reader: TokenReader): void {
   reader.expectSymbol("(");

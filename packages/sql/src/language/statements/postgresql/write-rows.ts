@@ -12,11 +12,10 @@
  */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
-import { readExpression } from "../../../common/parser/expressions.ts";
+import { readExpression, takeCondition } from "../../../common/parser/expressions.ts";
 import type { CommonTable, FromItem, Query, QueryItem, QuerySelect } from "../../../common/parser/query-tree.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
-import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
-import { present } from "../../../common/parser/tree.ts";
+import { type Identifier, present, type SyntaxNode } from "../../../common/parser/tree.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { standardGrammar } from "../../postgresql/parser/expressions.ts";
 import { readColumnNames, readFrom } from "../../postgresql/parser/from.ts";
@@ -24,7 +23,7 @@ import { resolveColumnsOf } from "../../postgresql/parser/qualified-columns.ts";
 import { isAtSubquery, readCommonTables, readItem, readQuery } from "../../postgresql/parser/query.ts";
 import { type InsertSelect, readInsert } from "../insert.ts";
 import { readConstraintName } from "./constraints.ts";
-import { isAtStatementEnd, readCatalogueName } from "./parts.ts";
+import { isAtStatementEnd, readCatalogueName, takeCascade } from "./parts.ts";
 
 export interface WriteRows extends SyntaxNode {
   readonly type: "write rows";
@@ -147,7 +146,7 @@ function readTruncation(reader: TokenReader): Pick<DeleteAction, "others" | "res
     others.push(readCatalogueName(reader));
   }
   const restartsIdentity = !reader.takePhrase("CONTINUE IDENTITY") && reader.takePhrase("RESTART IDENTITY");
-  return { others, restartsIdentity, isCascading: !reader.takePhrase("RESTRICT") && reader.takePhrase("CASCADE") };
+  return { others, restartsIdentity, isCascading: takeCascade(reader) };
 }
 
 function readInsertedRows(reader: TokenReader): InsertAction["rows"] {
@@ -176,7 +175,7 @@ function readConflictTarget(reader: TokenReader): ConflictTarget {
   if (reader.takePhrase("ON CONSTRAINT")) return { items: [], constraint: readConstraintName(reader) };
   if (!reader.isSymbol("(")) return { items: [] };
   const items = reader.inParentheses(() => reader.list(() => readExpression(reader)));
-  return { items, condition: reader.takeWord("WHERE") ? readExpression(reader) : undefined };
+  return { items, condition: takeCondition(reader, "WHERE") };
 }
 
 function readUpdate(reader: TokenReader): UpdateAction {
@@ -198,7 +197,7 @@ function readUpdate(reader: TokenReader): UpdateAction {
 function readSelection(reader: TokenReader, word: "FROM" | "USING"): Omit<DeleteAction, "command"> {
   return {
     from: reader.takeWord(word) ? readFrom(reader) : undefined,
-    where: reader.takeWord("WHERE") ? readExpression(reader) : undefined,
+    where: takeCondition(reader, "WHERE"),
   };
 }
 
