@@ -49,3 +49,8 @@ export function relationOfSource(source: DataSource, alias: string): Relation {
     window: source.window,
   };
 }
+
+/** The names of the values in a row that is read from the source, with pseudo columns such as ROWTIME. */
+export function rowLayoutOf(source: DataSource): string[] {
+  return relationOfSource(source, source.name).columns.map(({ name }) => name);
+}

@@ -32,7 +32,8 @@ export function printTopic(
 ): AsyncGenerator<string, void, undefined> {
   const { topic, interval = "1", limit } = statement;
   if (!names.includes(topic.value)) {
-    const nearest = findClosestName(topic.value, names) ?? names.find((name) => isSameWord(name, topic.value));
+    const isOtherCase = (name: string): boolean => name.toLowerCase() === topic.value.toLowerCase();
+    const nearest = findClosestName(topic.value, names) ?? names.find(isOtherCase);
     const hint = nearest === undefined ? "SHOW TOPICS lists the existing ones." : `Did you mean ${nearest}?`;
     throw new StatementError(topic, `Topic ${topic.value} does not exist. ${hint}`);
   }
@@ -40,11 +41,6 @@ export function printTopic(
   if (!Number.isSafeInteger(every) || every < 1)
     throw new StatementError(statement, "INTERVAL must be a whole number of at least 1.");
   return printedLines(statement, every, limit === undefined ? Number.POSITIVE_INFINITY : Number(limit), options);
-}
-
-/** For suggestions: topic names are case-sensitive. */
-function isSameWord(one: string, other: string): boolean {
-  return one.toLowerCase() === other.toLowerCase();
 }
 
 /** After this many keys or values that only look as if they had a schema, the registry is no longer used. */

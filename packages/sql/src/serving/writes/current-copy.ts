@@ -10,7 +10,7 @@ import { viewReplacedError } from "../../engine/epochs/service-epochs.ts";
 import { createKeyReader } from "../../engine/records/key-writer.ts";
 import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "../../engine/records/source-keys.ts";
 import { ViewTaskMoved } from "../../engine/views/task/result-snapshot.ts";
-import { relationOfSource } from "../../language/planning/read-source.ts";
+import { rowLayoutOf } from "../../language/planning/read-source.ts";
 import { type DataSource, extensionOffsetsOf } from "../../language/sources/source.ts";
 import { isUncommitted } from "../../language/sources/uncommitted-tables.ts";
 import type { StoreReader } from "../reads/access/store-reader.ts";
@@ -56,7 +56,7 @@ export async function openCurrentCopy<Taken>(
   take: (tail: TailState) => Taken,
 ): Promise<CurrentCopy<Taken> | undefined> {
   const { epochs, kafka, tables, signal } = options;
-  const all = allColumns.get(source) ?? new TableColumns(source, new Set(namesOf(source)));
+  const all = allColumns.get(source) ?? new TableColumns(source, new Set(rowLayoutOf(source)));
   allColumns.set(source, all);
   for (let waiting: Deadline | undefined; ; await waiting.sleep(restorePollIntervalMs)) {
     const view = epochs.viewOf(source);
@@ -115,11 +115,6 @@ export async function withCurrentCopy<Taken, Result>(
     }
   }
   return undefined;
-}
-
-/** Returns the names of the columns in the source's rows, which are laid out as in `ReadNode`. */
-export function namesOf(source: DataSource): string[] {
-  return relationOfSource(source, source.name).columns.map(({ name }) => name);
 }
 
 /** For a `citext` key, returns the keys in every spelling that a committed or pending row can have. */

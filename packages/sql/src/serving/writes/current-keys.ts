@@ -7,14 +7,14 @@
 
 import { toBufferView } from "@samsa/values";
 import { entryBytes } from "../../common/values/value-bytes.ts";
-import type { StoredRecord } from "../../engine/topics/topic-records.ts";
-import { readTopicRecords } from "../../engine/topics/topic-records.ts";
+import { readTopicRecords, type StoredRecord } from "../../engine/topics/topic-records.ts";
+import { rowLayoutOf } from "../../language/planning/read-source.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { isUncommitted } from "../../language/sources/uncommitted-tables.ts";
 import { flatMapInBatches } from "../reads/pull/execute-node.ts";
 import { HashRange } from "../reads/pull/hash-range.ts";
 import { LatestByKey } from "../reads/pull/latest-records.ts";
-import { type CurrentRowsOptions, hasCurrentCopy, namesOf } from "./current-copy.ts";
+import { type CurrentRowsOptions, hasCurrentCopy } from "./current-copy.ts";
 import { encodeKey } from "./insert-values.ts";
 import { rowNameOf } from "./row-locks.ts";
 import { keyPickerOf, openCurrentStore, readAllRows } from "./stored-rows.ts";
@@ -36,7 +36,7 @@ export async function* readCurrentKeys(source: DataSource, options: CurrentRowsO
   const readsCopy = hasCurrentCopy(source) && areLoadsApart && !pending?.truncationOf(source.topic);
   const store = readsCopy ? await openCurrentStore(source, options) : undefined;
   if (store === undefined) return yield* readKeysInPasses(source, options);
-  const [pickKey, partitionAt] = [keyPickerOf(source), namesOf(source).indexOf("ROWPARTITION")];
+  const [pickKey, partitionAt] = [keyPickerOf(source), rowLayoutOf(source).indexOf("ROWPARTITION")];
   for await (const rows of readAllRows(store, options))
     yield rows.map((row) => {
       const key = toBufferView(encodeKey(pickKey(row), source) as Uint8Array);

@@ -9,7 +9,7 @@
  */
 
 import { missingScalesOf } from "../../engine/records/record-scales.ts";
-import { relationOfSource } from "../../language/planning/read-source.ts";
+import { rowLayoutOf } from "../../language/planning/read-source.ts";
 import { sameColumnIn } from "../../language/sources/record-fields.ts";
 import { type DataSource, scaledColumnsOf } from "../../language/sources/source.ts";
 import { valueOfJson } from "../../storage/formats/json.ts";
@@ -24,7 +24,7 @@ export interface CopyColumns {
 }
 
 export function extendedColumnsOf(source: DataSource, copy: DataSource): CopyColumns {
-  const names = relationOfSource(source, source.name).columns.map(({ name }) => name);
+  const names = rowLayoutOf(source);
   const added = source.columns.filter((column) => sameColumnIn(copy, column) === undefined);
   const defaults = added.map((column) => {
     const json = source.missingFields?.get(fieldNameOf(column)) ?? "null";

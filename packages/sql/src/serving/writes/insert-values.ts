@@ -9,7 +9,7 @@ import type { Expression } from "../../common/parser/expression-tree.ts";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { formatDidYouMeanHint } from "../../common/parser/nearest-name.ts";
 import { printExpression } from "../../common/parser/print-expression.ts";
-import type { SyntaxNode } from "../../common/parser/tree.ts";
+import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
 import { withViolation } from "../../common/parser/violations.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { lossyInsertWarnings } from "../../common/values/insert-losses.ts";
@@ -114,9 +114,7 @@ export function withDefaults(
   return given;
 }
 
-type Named = InsertValues["columns"][number];
-
-function columnCalled(name: Named, source: DataSource, own: readonly SourceColumn[]): SourceColumn {
+function columnCalled(name: Identifier, source: DataSource, own: readonly SourceColumn[]): SourceColumn {
   const column = [rowTimeColumn, ...own].find((each) => each.name === name.name);
   if (column !== undefined) return column;
   const names = own.map((each) => each.name);

@@ -11,10 +11,11 @@ import { createKeyReader } from "../../engine/records/key-writer.ts";
 import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
 import { readTopicRecords, type StoredRecord } from "../../engine/topics/topic-records.ts";
 import type { TableEntry } from "../../engine/views/table/table-rows.ts";
+import { rowLayoutOf } from "../../language/planning/read-source.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { isUncommitted } from "../../language/sources/uncommitted-tables.ts";
 import { sortKey } from "../../storage/stores/sort-keys.ts";
-import { type CurrentRowsOptions, hasCurrentCopy, namesOf, withCurrentCopy } from "./current-copy.ts";
+import { type CurrentRowsOptions, hasCurrentCopy, withCurrentCopy } from "./current-copy.ts";
 import { encodeKey } from "./insert-values.ts";
 import { positionOf, readAtPositions } from "./other-fields.ts";
 import { keyPickerOf, readEntriesOfIds } from "./stored-rows.ts";
@@ -66,7 +67,7 @@ function findInCopy(
 ): Promise<LiveRecords | undefined> {
   const [idOf, pickKey] = [keyIdentifier(source), keyPickerOf(source)];
   const { kafka, signal } = options;
-  const offsetAt = namesOf(source).indexOf("ROWOFFSET");
+  const offsetAt = rowLayoutOf(source).indexOf("ROWOFFSET");
   const readsSpellings = !source.ownsTopic && source.keyFormat.name !== "KAFKA";
   return withCurrentCopy(
     source,

@@ -41,11 +41,8 @@ export async function withOtherFields(
     written.flatMap(({ record: { replaced } }, at) => (replaced ? [[positionOf(replaced), at]] : [])),
   );
   const merged = [...written];
-  for await (const batch of readAtPositions(
-    source,
-    written.flatMap(({ record }) => record.replaced ?? []),
-    options,
-  ))
+  const positions = written.flatMap(({ record }) => record.replaced ?? []);
+  for await (const batch of readAtPositions(source, positions, options))
     for (const old of batch) {
       const at = open.get(positionOf(old)) ?? -1;
       const each = written[at];
@@ -60,12 +57,8 @@ export async function withOtherFields(
       merged[at] = { ...each, record: { ...record, key, value, headers: keptHeadersOf(old) } };
     }
   options.signal.throwIfAborted();
-  if (open.size > 0)
-    await requireExpired(
-      [...open.values()].flatMap((at) => written[at]?.record.replaced ?? []),
-      source,
-      options,
-    );
+  const missing = [...open.values()].flatMap((at) => written[at]?.record.replaced ?? []);
+  if (missing.length > 0) await requireExpired(missing, source, options);
   return merged;
 }
 

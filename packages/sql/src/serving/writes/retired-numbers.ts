@@ -54,7 +54,9 @@ export class RetiredNumbers {
 
   #boundOf(source: DataSource, column: string): bigint {
     const { field, since } = counterOf(source, column);
-    const entry = this.#status.entriesOf(ownerOf(source, field)).get(sqlStatusNames.retiredNumber) as Entry | undefined;
+    const entry = this.#status.entriesOf(subjectOf(source, field)).get(sqlStatusNames.retiredNumber) as
+      | Entry
+      | undefined;
     return entry?.since === since ? BigInt(entry.number) : 0n;
   }
 
@@ -64,7 +66,7 @@ export class RetiredNumbers {
     if (number <= this.#boundOf(source, column)) return;
     const { field, since } = counterOf(source, column);
     const entry: Entry = { since, number: String(number) };
-    this.#status.set(ownerOf(source, field), sqlStatusNames.retiredNumber, entry);
+    this.#status.set(subjectOf(source, field), sqlStatusNames.retiredNumber, entry);
   }
 
   async stored(deadline: Deadline): Promise<void> {
@@ -83,4 +85,5 @@ export class RetiredNumbers {
   }
 }
 
-const ownerOf = ({ topic }: DataSource, field: string): string => `column ${topic} ${field}`;
+/** What the column's entry in the status topic is about. */
+const subjectOf = ({ topic }: DataSource, field: string): string => `column ${topic} ${field}`;

@@ -1,6 +1,6 @@
 /**
  * The locks on the rows that open transactions have written. They are in the memory of the one server that owns the
- * writes. In this file an `owner` is a `LockOwner`: a transaction that holds or awaits locks.
+ * writes.
  *
  * A statement computes its rows first, and then locks them. If another transaction has released one of these rows since
  * the statement began, the statement may have read an old version. It then runs again, and keeps its locks.
@@ -25,103 +25,103 @@ import type { DataSource } from "../../language/sources/source.ts";
 const sharedMark = "∩";
 
 export class RowLocks {
-  readonly #owners = new Map<string, LockOwner>();
+  readonly #holders = new Map<string, LockHolder>();
   /** The holders of each shared lock, by the names from `sharedLockOf`. */
-  readonly #sharers = new Map<string, Set<LockOwner>>();
+  readonly #sharers = new Map<string, Set<LockHolder>>();
   /** For each running statement, the rows that were released since it began. */
-  readonly #watchers = new Map<LockOwner, Set<string>>();
+  readonly #watchers = new Map<LockHolder, Set<string>>();
 
   /** Called when a statement begins. */
-  watch(owner: LockOwner): void {
-    this.#watchers.set(owner, new Set());
+  watch(transaction: LockHolder): void {
+    this.#watchers.set(transaction, new Set());
   }
 
-  unwatch(owner: LockOwner): void {
-    this.#watchers.delete(owner);
+  unwatch(transaction: LockHolder): void {
+    this.#watchers.delete(transaction);
   }
 
   /** Returns false if the statement must run again. With sorted rows, single statements do not deadlock. */
-  async lock(rows: readonly string[], owner: LockOwner, deadline: Deadline, clock: Clock): Promise<boolean> {
+  async lock(rows: readonly string[], transaction: LockHolder, deadline: Deadline, clock: Clock): Promise<boolean> {
     const slice = new TimeSlice(clock, foregroundSliceMs);
     for (const row of rows) {
       const table = tableLockOf(topicOfRow(row));
-      await this.#lock(row, table, owner, deadline);
-      if (row === table) await this.#awaitRows(table, owner, deadline);
+      await this.#lock(row, table, transaction, deadline);
+      if (row === table) await this.#awaitRows(table, transaction, deadline);
       if (slice.isOverAfterStep()) await slice.pause();
     }
-    const released = this.#watchers.get(owner);
+    const released = this.#watchers.get(transaction);
     return !rows.some((row) => released?.size && (released.has(row) || released.has(tableLockOf(topicOfRow(row)))));
   }
 
   /** Releases all but the first `kept` locks. */
-  release(owner: LockOwner, kept: number): void {
-    this.unwatch(owner);
-    for (const row of owner.rows.splice(kept)) {
+  release(transaction: LockHolder, kept: number): void {
+    this.unwatch(transaction);
+    for (const row of transaction.rows.splice(kept)) {
       const sharers = this.#sharers.get(row);
-      if (sharers?.delete(owner)) {
+      if (sharers?.delete(transaction)) {
         if (sharers.size === 0) this.#sharers.delete(row);
         continue;
       }
-      assert(this.#owners.get(row) === owner, "a lock is released by its holder");
-      this.#owners.delete(row);
+      assert(this.#holders.get(row) === transaction, "a lock is released by its holder");
+      this.#holders.delete(row);
       for (const released of this.#watchers.values()) released.add(row);
     }
-    owner.release.resolve();
-    owner.release = Promise.withResolvers();
+    transaction.release.resolve();
+    transaction.release = Promise.withResolvers();
   }
 
-  async #lock(row: string, table: string, owner: LockOwner, deadline: Deadline): Promise<void> {
+  async #lock(row: string, table: string, transaction: LockHolder, deadline: Deadline): Promise<void> {
     for (;;) {
-      if (this.#owners.get(row) === owner || this.#sharers.get(row)?.has(owner)) return;
-      if (this.#blockersOf(row, owner).length > 0) await this.#awaitRelease(row, owner, deadline);
-      else if (this.#isKeptOut(table, owner)) await this.#awaitRelease(table, owner, deadline);
+      if (this.#holders.get(row) === transaction || this.#sharers.get(row)?.has(transaction)) return;
+      if (this.#blockersOf(row, transaction).length > 0) await this.#awaitRelease(row, transaction, deadline);
+      else if (this.#isKeptOut(table, transaction)) await this.#awaitRelease(table, transaction, deadline);
       else break;
     }
-    if (row.endsWith(sharedMark)) this.#sharers.set(row, (this.#sharers.get(row) ?? new Set()).add(owner));
-    else this.#owners.set(row, owner);
-    owner.rows.push(row);
+    if (row.endsWith(sharedMark)) this.#sharers.set(row, (this.#sharers.get(row) ?? new Set()).add(transaction));
+    else this.#holders.set(row, transaction);
+    transaction.rows.push(row);
   }
 
   /** The other transactions that keep this one from the lock. */
-  #blockersOf(row: string, owner: LockOwner): LockOwner[] {
+  #blockersOf(row: string, transaction: LockHolder): LockHolder[] {
     const isShared = row.endsWith(sharedMark);
-    const holder = this.#owners.get(isShared ? row.slice(0, -1) : row);
+    const holder = this.#holders.get(isShared ? row.slice(0, -1) : row);
     const sharers = isShared || this.#sharers.size === 0 ? undefined : this.#sharers.get(sharedLockOf(row));
-    return [...(holder ? [holder] : []), ...(sharers ?? [])].filter((each) => each !== owner);
+    return [...(holder ? [holder] : []), ...(sharers ?? [])].filter((each) => each !== transaction);
   }
 
   /**
    * Whether another transaction's lock on the table blocks this one. Not if it has rows there, which that lock awaits.
    */
-  #isKeptOut(table: string, owner: LockOwner): boolean {
-    if ((this.#owners.get(table) ?? owner) === owner) return false;
+  #isKeptOut(table: string, transaction: LockHolder): boolean {
+    if ((this.#holders.get(table) ?? transaction) === transaction) return false;
     const topic = topicOfRow(table);
-    return owner.rows.findLast((row) => topicOfRow(row) === topic) === undefined;
+    return transaction.rows.findLast((row) => topicOfRow(row) === topic) === undefined;
   }
 
-  async #awaitRows(table: string, owner: LockOwner, deadline: Deadline): Promise<void> {
+  async #awaitRows(table: string, transaction: LockHolder, deadline: Deadline): Promise<void> {
     const prefix = `${topicOfRow(table)} `;
-    const isHeld = (row: string): boolean => row.startsWith(prefix) && this.#blockersOf(row, owner).length > 0;
+    const isHeld = (row: string): boolean => row.startsWith(prefix) && this.#blockersOf(row, transaction).length > 0;
     for (;;) {
       // The iteration also reaches the locks that are taken meanwhile.
-      for (const row of this.#owners.keys()) while (isHeld(row)) await this.#awaitRelease(row, owner, deadline);
+      for (const row of this.#holders.keys()) while (isHeld(row)) await this.#awaitRelease(row, transaction, deadline);
       // A sharer can take further locks of either kind.
       const shared = Array.from(this.#sharers.keys(), (name) => name.slice(0, -1)).find(isHeld);
       if (shared === undefined) return;
-      await this.#awaitRelease(shared, owner, deadline);
+      await this.#awaitRelease(shared, transaction, deadline);
     }
   }
 
   /** Resolves when a holder of the lock has released any of its locks. */
-  async #awaitRelease(row: string, owner: LockOwner, deadline: Deadline): Promise<void> {
-    const awaited = new Set(this.#blockersOf(row, owner));
+  async #awaitRelease(row: string, transaction: LockHolder, deadline: Deadline): Promise<void> {
+    const awaited = new Set(this.#blockersOf(row, transaction));
     const [holder] = awaited;
     assert(holder !== undefined, "only the lock of another transaction is awaited");
     for (const other of awaited)
       for (const next of other.awaited === undefined ? [] : this.#blockersOf(other.awaited, other)) awaited.add(next);
-    if (awaited.has(owner))
+    if (awaited.has(transaction))
       throw conditionError("deadlock_detected", "Deadlock: the transaction that has this row waits for this one.");
-    owner.awaited = row;
+    transaction.awaited = row;
     try {
       await deadline.within(holder.release.promise, "waiting for a row");
     } catch (cause) {
@@ -130,12 +130,13 @@ export class RowLocks {
       const what = isTable ? "Another transaction has locked the table" : "Another transaction has written the row";
       throw conditionError("lock_not_available", `${what}, and has not ended within lock_timeout.`, { cause });
     } finally {
-      owner.awaited = undefined;
+      transaction.awaited = undefined;
     }
   }
 }
 
-export class LockOwner {
+/** A transaction, with the locks that it holds and the lock that it awaits. */
+export class LockHolder {
   readonly rows: string[] = [];
   awaited: string | undefined;
   /** Resolves when the transaction next releases locks. */

@@ -11,8 +11,7 @@ import { coversEnds, type TopicEnds } from "@samsa/client/internals";
 import { offsetsBetween } from "../../engine/topics/offsets-between.ts";
 import { lockNamerOf } from "./caseless-keys.ts";
 import { topicOfRow } from "./row-locks.ts";
-import type { TableReadOptions, TableRecord } from "./table-records.ts";
-import { readBetween } from "./table-records.ts";
+import { readBetween, type TableReadOptions, type TableRecord } from "./table-records.ts";
 
 type Offsets = readonly number[];
 

@@ -15,6 +15,7 @@ import { sourceKeyFormatAndColumns } from "../../engine/records/source-keys.ts";
 import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import { indexPrefix, rowsPrefix } from "../../engine/views/task/result-indexes.ts";
 import type { RangeRequest } from "../../engine/views/task/result-snapshot.ts";
+import { rowLayoutOf } from "../../language/planning/read-source.ts";
 import { columnsWithRole, type DataSource, sortedKeyOf } from "../../language/sources/source.ts";
 import { type KeyRange, mergeRanges } from "../../storage/stores/key-ranges.ts";
 import { lowerBound } from "../../storage/stores/lsm/layer.ts";
@@ -31,13 +32,7 @@ import { flatMapInBatches } from "../reads/pull/execute-node.ts";
 import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
 import { withEventLoopYields } from "../reads/pull/time-slices.ts";
 import type { OwnStore } from "../reads/views/common-epoch.ts";
-import {
-  type CurrentCopy,
-  type CurrentRowsOptions,
-  namesOf,
-  openCurrentCopy,
-  withCurrentCopy,
-} from "./current-copy.ts";
+import { type CurrentCopy, type CurrentRowsOptions, openCurrentCopy, withCurrentCopy } from "./current-copy.ts";
 import { encodeKey } from "./insert-values.ts";
 import { keyIdOfRow } from "./pending-writes.ts";
 import { rowNameOf } from "./row-locks.ts";
@@ -51,7 +46,7 @@ const recordKeyNamesOf = (source: DataSource): string[] => columnsWithRole(sourc
 
 /** Returns a function that picks the values of the record's key from a row. */
 export function keyPickerOf(source: DataSource): (row: Row) => Row {
-  const names = namesOf(source);
+  const names = rowLayoutOf(source);
   const keyAt = recordKeyNamesOf(source).map((name) => names.indexOf(name));
   return (row) => keyAt.map((at) => row[at] ?? null);
 }
@@ -147,7 +142,7 @@ async function withNewerRows(
   const hiding = mapIncrementally(taken.records.keys(), storeKeyReader(source));
   const hidden = new Set(await runInSlices(hiding, options.kafka.cluster.world.clock));
   const newer = await decode(source, [...taken.records.values()], taken.ends.length, options);
-  const names = namesOf(source);
+  const names = rowLayoutOf(source);
   const keyAt = sortedKeyOf(source).map((name) => names.indexOf(name));
   const keyOf = (row: Row): string => storeKeyOf(keyAt.map((at) => row[at] ?? null));
   const keep = partitionKeeper(source, taken.ends.length, options);
@@ -210,7 +205,7 @@ export function readHighestNumber(
     const isKey = sortedKeyOf(source)[0] === column;
     const [first, end] = isKey ? nonNullKeys : ["", afterAllKeys];
     const request = { ranges: [[rowsPrefix + first, rowsPrefix + end] as const], isBackward: true };
-    const at = namesOf(source).indexOf(column);
+    const at = rowLayoutOf(source).indexOf(column);
     for await (const entries of entriesOf(store, { ...request, count: isKey && !newer ? 1 : undefined }, options)) {
       highest.set(column, highestNumber([highest.get(column), ...entries.map((entry) => store.rowOf(entry)[at])]));
       if (isKey && entries.length > 0) break;
@@ -259,7 +254,7 @@ function partitionKeeper(
   { keptPartitions }: CurrentRowsOptions,
 ): (row: Row) => Row {
   if (keptPartitions === undefined || partitions === 1) return (row) => row;
-  const names = namesOf(source);
+  const names = rowLayoutOf(source);
   const [pickKey, idOf] = [keyPickerOf(source), keyIdentifier(source)];
   return (row) => {
     const [key, partition] = [encodeKey(pickKey(row), source), row[names.indexOf("ROWPARTITION")] as number];

@@ -7,8 +7,12 @@ import type { SqlValue } from "../../common/values/sql-value.ts";
 import { entryBytes } from "../../common/values/value-bytes.ts";
 import { keyWithoutWindow, type RecordHeader } from "../../engine/records/row-reader.ts";
 import { createKeyNormalizer, hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
-import type { TopicReadOptions } from "../../engine/topics/topic-records.ts";
-import { partitionRangesOf, readTopicRecords, type StoredRecord } from "../../engine/topics/topic-records.ts";
+import {
+  partitionRangesOf,
+  readTopicRecords,
+  type StoredRecord,
+  type TopicReadOptions,
+} from "../../engine/topics/topic-records.ts";
 import { fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
 import type { DataSource, SerialCounter } from "../../language/sources/source.ts";
 import { isUncommitted } from "../../language/sources/uncommitted-tables.ts";

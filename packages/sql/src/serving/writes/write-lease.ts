@@ -15,7 +15,7 @@ import type { CommitScope, Commits, LargeCommit, WriteCredentials } from "./comm
 import { randomSlot } from "./interleaved-numbers.ts";
 import type { RetiredNumbers } from "./retired-numbers.ts";
 import { OwnerChanged } from "./retry-write.ts";
-import { LockOwner, type RowLocks } from "./row-locks.ts";
+import { LockHolder, type RowLocks } from "./row-locks.ts";
 import { ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
 import { needsOwner, type TableFence, type TableFences } from "./table-fences.ts";
@@ -71,7 +71,7 @@ export interface OwnerState {
 export class LocalLease implements WriteLease {
   readonly #state: OwnerState;
   readonly #credentials: WriteCredentials;
-  readonly #owner = new LockOwner();
+  readonly #holder = new LockHolder();
   /** The fences that the transaction relies on, by topic. */
   readonly #fences = new Map<string, TableFence>();
   readonly #read = new ReadOffsets();
@@ -86,7 +86,7 @@ export class LocalLease implements WriteLease {
   }
 
   get lockCount(): number {
-    return this.#owner.rows.length;
+    return this.#holder.rows.length;
   }
 
   get hasSharedFence(): boolean {
@@ -108,7 +108,7 @@ export class LocalLease implements WriteLease {
       await this.#state.commits.awaitFormerOwners(topic, fence);
       this.#locked.add(topic);
     }
-    this.#state.locks.watch(this.#owner);
+    this.#state.locks.watch(this.#holder);
     if (!(fence instanceof SharedFence)) return;
     const written = await fetchHighWatermarks(this.#credentials.kafka.cluster, [topic], deadline);
     this.#read.begin(topic, written.get(topic) ?? []);
@@ -153,13 +153,9 @@ export class LocalLease implements WriteLease {
 
   /** `hasMore` is true if further rows of the statement follow. */
   async lock(rows: readonly string[], wait: LeaseWait, hasMore = false): Promise<boolean> {
-    const isCurrent = await this.#state.locks.lock(
-      rows,
-      this.#owner,
-      this.#deadline(wait),
-      this.#credentials.kafka.cluster.world.clock,
-    );
-    if (!hasMore) this.#state.locks.unwatch(this.#owner);
+    const { clock } = this.#credentials.kafka.cluster.world;
+    const isCurrent = await this.#state.locks.lock(rows, this.#holder, this.#deadline(wait), clock);
+    if (!hasMore) this.#state.locks.unwatch(this.#holder);
     if (isCurrent) this.#read.lock(rows);
     return isCurrent;
   }
@@ -192,7 +188,7 @@ export class LocalLease implements WriteLease {
   }
 
   release(kept: number): void {
-    this.#state.locks.release(this.#owner, kept);
+    this.#state.locks.release(this.#holder, kept);
   }
 
   /** The locks stay, so that other transactions of this server do not overtake this one. */

@@ -25,8 +25,7 @@ import { compileRowRules } from "../../language/postgresql/constraints/row-rules
 import { withoutModifiers } from "../../language/postgresql/expressions/conversions.ts";
 import { decimalOf } from "../../language/postgresql/expressions/scales.ts";
 import { parameterIndexOf } from "../../language/postgresql/parser/nodes.ts";
-import type { DataSource, SourceColumn } from "../../language/sources/source.ts";
-import { columnsWithRole } from "../../language/sources/source.ts";
+import { columnsWithRole, type DataSource, type SourceColumn } from "../../language/sources/source.ts";
 import type { WriteRows } from "../../language/statements/postgresql/write-rows.ts";
 import { type PlannedStandardSelect, planStandardSelect, type SelectContext } from "../reads/select/plan-select.ts";
 import type { RowChange } from "./constraints/changed-values.ts";

@@ -3,6 +3,8 @@
  * seconds. It is a radix sort: the four characters after the keys' common prefix become a number, and a typed array
  * sorts the numbers. For "user-0017" and "user-0342", the numbers come from "017" and "342".
  */
+
+import { runAtOnce } from "../../common/parser/incremental-work.ts";
 import { compareKeys } from "./sort-keys.ts";
 
 interface Keyed {
@@ -36,10 +38,7 @@ export function* sortIncrementally<Item, Result extends Keyed>(
 
 /** Sorts without yielding. It is for lists whose length a buffer limits. */
 export function sortAtOnce<Item, Result extends Keyed>(items: readonly Item[], map: (item: Item) => Result): Result[] {
-  for (const work = sortIncrementally(items, map); ;) {
-    const { done, value } = work.next();
-    if (done) return value;
-  }
+  return runAtOnce(sortIncrementally(items, map));
 }
 
 /**

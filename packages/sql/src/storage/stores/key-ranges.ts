@@ -15,6 +15,13 @@ export function mergeRanges(ranges: readonly KeyRange[]): KeyRange[] {
   return merged;
 }
 
+/** Returns the parts of `ranges` that are within the other range. */
+export function clipRanges(ranges: readonly KeyRange[], [first, end]: KeyRange): KeyRange[] {
+  return ranges
+    .map((own): KeyRange => [own[0] > first ? own[0] : first, own[1] < end ? own[1] : end])
+    .filter((own) => own[0] < own[1]);
+}
+
 /** What is left of a range once it was read up to this key. */
 export function rangeBeyond([first, end]: KeyRange, key: string, isBackward: boolean): KeyRange {
   return isBackward ? [first, key < end ? key : end] : [key < first ? first : `${key}\0`, end];

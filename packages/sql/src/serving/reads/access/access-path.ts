@@ -11,7 +11,7 @@
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { namesOf } from "../../../engine/dataflow/flow.ts";
-import { relationOfSource } from "../../../language/planning/read-source.ts";
+import { rowLayoutOf } from "../../../language/planning/read-source.ts";
 import {
   allBounds,
   type BoundKind,
@@ -229,7 +229,7 @@ function withFilterPaths(
 
 function pathOf(scan: Scan, all: readonly Bounds[], index: ViewIndex | undefined, needs: AccessNeeds): AccessPath {
   const { source } = scan;
-  const names = relationOfSource(source, source.name).columns.map(({ name }) => name);
+  const names = rowLayoutOf(source);
   const ofKey = sortedKeyOf(source).map((name) => ({ name, ...ascending }));
   const bounds = allBounds(all);
   const kinds = new Map<Column, BoundKind | undefined>(bounds.kinds);

@@ -1,7 +1,7 @@
 /** Finds the indexes with which a SELECT would read fewer rows, by offering likely indexes to the planner. */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
-import { relationOfSource } from "../../../language/planning/read-source.ts";
+import { rowLayoutOf } from "../../../language/planning/read-source.ts";
 import { isIndexable } from "../../../language/postgresql/binding/condition-bounds.ts";
 import { indexedCollationOf, spellingOfColumn } from "../../../language/postgresql/binding/sources.ts";
 import { quoteName, quoteQualifiedName } from "../../../language/postgresql/parser/words.ts";
@@ -108,7 +108,7 @@ function usesBelow(node: Relation, uses: Uses): Uses {
 /** An index begins with the columns that have one value, and ends with a list, a range or the order. */
 function candidatesOfScan(scan: Scan, conditions: readonly Scalar[], { keys, orders }: Uses): Candidate[] {
   const { source } = scan;
-  const names = relationOfSource(source, source.name).columns.map(({ name }) => name);
+  const names = rowLayoutOf(source);
   const nameOf = (column: Column): string => names[scan.columns.indexOf(column)] ?? "";
   const isUsable = (column: Column): boolean =>
     isIndexable(column.type) && source.columns.some(({ name }) => name === nameOf(column));

@@ -3,7 +3,7 @@
 import type { Row } from "../../../common/values/sql-value.ts";
 import { indexPrefix, rowsPrefix } from "../../../engine/views/task/result-indexes.ts";
 import type { Bound } from "../../../language/postgresql/relations/bounds.ts";
-import { type KeyRange, mergeRanges } from "../../../storage/stores/key-ranges.ts";
+import { clipRanges, type KeyRange, mergeRanges } from "../../../storage/stores/key-ranges.ts";
 import { afterAllKeys, compareKeys, nonNullKeys, orderedKey, sortKey } from "../../../storage/stores/sort-keys.ts";
 import type { AccessPath } from "./access-path.ts";
 
@@ -47,12 +47,10 @@ export function orderedRangesOf(
       ranges.push(keyRangeOf(path, bounds, key));
     }
   const nulls = path.columns[fixedColumns]?.areNullsFirst ? keysByNull.first : keysByNull.last;
+  const split = (ranges: KeyRange[], prefix: string): KeyRange[] =>
+    [nulls, keysByNull.others].flatMap(([first, end]) => clipRanges(ranges, [prefix + first, prefix + end]));
   return [...byPrefix]
-    .flatMap(([prefix, ranges]) =>
-      mergeRanges(ranges).flatMap((range) =>
-        splitsNulls ? [nulls, keysByNull.others].flatMap((part) => intersection(range, prefix, part)) : [range],
-      ),
-    )
+    .flatMap(([prefix, ranges]) => (splitsNulls ? split(mergeRanges(ranges), prefix) : mergeRanges(ranges)))
     .sort((one, other) => compareKeys(one[0], other[0]));
 }
 
@@ -68,12 +66,6 @@ function fits({ columns, skipsNullKeys }: AccessPath, bounds: readonly Bound[], 
       if (bound.column === column && bound.operator === "=" && sortKey(given) !== sortKey(bound.value)) return false;
   }
   return true;
-}
-
-function intersection([first, end]: KeyRange, prefix: string, part: KeyRange): KeyRange[] {
-  const [lowest, highest] = [prefix + part[0], prefix + part[1]];
-  const common: KeyRange = [first > lowest ? first : lowest, end < highest ? end : highest];
-  return common[0] < common[1] ? [common] : [];
 }
 
 /** Returns the key of the leading columns that have one value, and their number. */

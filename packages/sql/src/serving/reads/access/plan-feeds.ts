@@ -167,7 +167,8 @@ class FeedPlanner {
     if (node.type === "extend" || isDistinct(node)) return this.#byAnyKey(node.input, keys);
     const scan = node.type === "filter" ? node.input : node;
     if (scan.type !== "scan" || !hasRowKey(scan)) return undefined;
-    const choices = keys.flatMap((key, at) => (key ? [this.choose(node, { keys: keys.map(onlyAt(at)) })] : []));
+    const noKeys: AccessNeeds["keys"] = keys.map(() => undefined);
+    const choices = keys.flatMap((key, at) => (key ? [this.choose(node, { keys: noKeys.with(at, key) })] : []));
     const feeds = choices.flatMap(({ feed, usedKeys }) => (feed.type === "range" && usedKeys.length > 0 ? [feed] : []));
     if (feeds[0] === undefined || feeds.length < choices.length) return undefined;
     const paths = feeds.flatMap((feed) => feed.paths).map((path) => ({ ...path, skipsNullKeys: true }));
@@ -333,10 +334,8 @@ class FeedPlanner {
     const equalities = conditions.map((each) => keysOfBranches(each, own)).find((each) => each !== undefined);
     if (equalities === undefined || comparisons.length > 0) return undefined;
     const outer = this.choose(own, needs);
-    const inner = this.#byAnyKey(
-      other,
-      equalities.map(({ right }) => right),
-    );
+    const keys = equalities.map(({ right }) => right);
+    const inner = this.#byAnyKey(other, keys);
     if (inner === undefined || !outer.isNarrow) return undefined;
     const feeds = { outer: outer.feed, inner: inner.feed };
     return {
@@ -386,11 +385,6 @@ function keysOfBranches({ branches }: Scalar, own: Relation): Comparison<Column>
   });
   return keys.length > 1 && keys.length === branches?.length ? keys : undefined;
 }
-
-const onlyAt =
-  (position: number) =>
-  (key: Column | undefined, at: number): Column | undefined =>
-    at === position ? key : undefined;
 
 function inSequence(choices: readonly Choice[]): Choice {
   return {

@@ -3,14 +3,13 @@
  * the statement began. If a table is behind, the statement requests an epoch, and waits for the table's step.
  */
 
-import { KafkaError } from "@samsa/client";
 import { coversEnds, fetchAvailableEnds, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
 import { waitsForCommits } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { type EpochReadOptions, firstReadTimeoutMs, waitDeadlineOf } from "../views/common-epoch.ts";
-import { awaitStable, explainWait } from "../views/fresh-reads.ts";
+import { awaitStable, explainWait, queryTimeoutError } from "../views/fresh-reads.ts";
 import { within } from "../views/last-steps.ts";
 import type { ViewRead } from "../views/view-read.ts";
 import type { AcknowledgedCommits } from "./acknowledged-commits.ts";
@@ -90,7 +89,7 @@ async function wait(
   }
   const isBehind = (view: TrackedView): boolean => !hasEnds(view, view.steps.at(-1), needed);
   const reason = `${explainWait(views, epochs, isBehind)} With samsa.wait.commits = off, the query reads its older rows.`;
-  throw deadline.endError("The query", new KafkaError("TIMED_OUT", reason));
+  throw queryTimeoutError(deadline, reason);
 }
 
 /** Whether the steps that a read would take now reach these ends. A stopped view passes, and is read with a warning. */

@@ -17,9 +17,9 @@ import { groupPrefix } from "../../../storage/stores/operator-store.ts";
 import { compareSortValues, keyOfColumns } from "../../../storage/stores/sort-keys.ts";
 import { requireRoom } from "../query-memory.ts";
 import { inOrder } from "../select/range-reader.ts";
-import { isWait } from "../select/waits.ts";
+import { isWait, type Waits } from "../select/waits.ts";
 import { type Batches, batchLength, type Cursor, type CursorPlan } from "./cursor.ts";
-import { type CursorRun, type Expression, expressionOf, type Waits } from "./cursor-run.ts";
+import { type CursorRun, type Expression, expressionOf } from "./cursor-run.ts";
 import { DistinctRows } from "./distinct-rows.ts";
 
 export interface GroupOptions {

@@ -16,10 +16,7 @@ import { compareRows, orderedKeyOfColumns, type SortIndex } from "../../../stora
 import type { StoreReader } from "../access/store-reader.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import type { LocalQueryContext } from "../select/local-circuit.ts";
-import type { Wait } from "../select/waits.ts";
-
-/** Work that produces no rows, and yields a promise whenever its caller must wait. */
-export type Waits<Result = void> = Generator<Wait, Result, undefined>;
+import type { Wait, Waits } from "../select/waits.ts";
 
 /** A longer list is sorted in steps, so that the sort does not block the event loop. */
 const sortedAtOnceMax = 2000;

@@ -15,10 +15,10 @@ import type { Join } from "../../../language/postgresql/relations/relation.ts";
 import { type Column, type Comparison, isEquality, mirrored } from "../../../language/postgresql/relations/scalar.ts";
 import { lookedUpRowsMax } from "../select/feed-runner.ts";
 import { inOrder } from "../select/range-reader.ts";
-import { isWait } from "../select/waits.ts";
+import { isWait, type Waits } from "../select/waits.ts";
 import type { BoundedPath } from "./bounded-scan.ts";
 import { allKeys, type Batches, type Cursor, type CursorPlan, hasNullIn, noKeys } from "./cursor.ts";
-import type { CursorRun, Waits } from "./cursor-run.ts";
+import type { CursorRun } from "./cursor-run.ts";
 import { DistinctRows } from "./distinct-rows.ts";
 import { JoinTable, type JoinTablePlan, planJoinTable } from "./join-table.ts";
 

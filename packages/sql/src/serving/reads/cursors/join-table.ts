@@ -18,8 +18,9 @@ import {
   isEquality,
 } from "../../../language/postgresql/relations/scalar.ts";
 import { ascending, compareSortValues } from "../../../storage/stores/sort-keys.ts";
+import type { Waits } from "../select/waits.ts";
 import { type Batches, batchLength, hasNullIn, holdsAll } from "./cursor.ts";
-import { type CursorRun, type Expression, expressionOf, type Waits } from "./cursor-run.ts";
+import { type CursorRun, type Expression, expressionOf } from "./cursor-run.ts";
 import { DistinctRows } from "./distinct-rows.ts";
 
 export interface JoinColumns {

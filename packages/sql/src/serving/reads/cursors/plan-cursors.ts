@@ -210,13 +210,8 @@ class CursorPlanner {
       limits.length > 0 && limits.every((each) => each.type === "limit" && each.relation === node.input);
     const inputs = (isByLimits ? limits : [feed]).map((each) => this.plan(node.input, each, own));
     const [first] = inputs as [CursorPlan];
-    const input =
-      inputs.length === 1
-        ? first
-        : concatenated(
-            inputs.map((each) => projectPlan(each, first.layout)),
-            first.layout,
-          );
+    const withSameLayout = inputs.map((each) => projectPlan(each, first.layout));
+    const input = inputs.length === 1 ? first : concatenated(withSameLayout, first.layout);
     return aggregatePlan(
       input,
       { groupBy, dependent: node.dependent ?? [], calls },
@@ -346,11 +341,8 @@ class CursorPlanner {
 function lookupOf(node: Join, { relation, equalities, outer, inner }: LookupFeed): FedJoin {
   const side = sidesOf(node).find(({ own }) => own === relation) ?? refuse(otherFeed);
   const keys = side.comparisons.filter(isEquality).map(({ right }) => right);
-  const hasOwnKeys = isSameList(
-    keys,
-    equalities.map(({ right }) => right),
-  );
-  return hasOwnKeys ? { ...side, outer, inner } : refuse(byAnyKey);
+  const lookedUp = equalities.map(({ right }) => right);
+  return isSameList(keys, lookedUp) ? { ...side, outer, inner } : refuse(byAnyKey);
 }
 
 /**

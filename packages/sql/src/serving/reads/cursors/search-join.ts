@@ -11,9 +11,9 @@ import { concatRows, type Evaluate, pickColumns } from "../../../engine/dataflow
 import type { Join } from "../../../language/postgresql/relations/relation.ts";
 import { type Column, columnComparison, isEquality } from "../../../language/postgresql/relations/scalar.ts";
 import { lookedUpRowsMax } from "../select/feed-runner.ts";
-import { isWait } from "../select/waits.ts";
+import { isWait, type Waits } from "../select/waits.ts";
 import { allKeys, type Batches, type Cursor, type CursorPlan, hasNullIn, holdsAll } from "./cursor.ts";
-import { type CursorRun, type Expression, expressionOf, type Waits } from "./cursor-run.ts";
+import { type CursorRun, type Expression, expressionOf } from "./cursor-run.ts";
 import type { JoinInputs } from "./join-cursors.ts";
 import { JoinTable, type JoinTablePlan, planJoinTable } from "./join-table.ts";
 

@@ -11,9 +11,9 @@ import type { SortColumn } from "../../../language/postgresql/relations/relation
 import type { Column } from "../../../language/postgresql/relations/scalar.ts";
 import { compareRows, type SortIndex } from "../../../storage/stores/sort-keys.ts";
 import { inOrder } from "../select/range-reader.ts";
-import { isWait } from "../select/waits.ts";
+import { isWait, type Waits } from "../select/waits.ts";
 import { type Batches, batchLength, type CursorPlan, idOf } from "./cursor.ts";
-import type { CursorRun, Waits } from "./cursor-run.ts";
+import type { CursorRun } from "./cursor-run.ts";
 
 export interface Top {
   readonly partitionBy: readonly Column[];

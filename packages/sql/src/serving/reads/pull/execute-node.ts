@@ -4,6 +4,7 @@
  */
 
 import { withSortedMaps } from "../../../common/values/maps.ts";
+import { newRow } from "../../../common/values/new-row.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
 import { evaluateOrLog, type ProcessingLog } from "../../../engine/records/graph-context.ts";
@@ -99,7 +100,7 @@ async function* aggregated(node: AggregateNode, context: PullQueryContext): RowB
       if (values.some(([first]) => first === null))
         group.nullCounts = values.map(([first], index) => (group.nullCounts?.[index] ?? 0) + Number(first === null));
       groups.set(key, group);
-      checkSize(groups);
+      checkSize(groups.size);
       // A state may be a long list, so it is measured only when the number of rows has doubled.
       if (!Number.isInteger(Math.log2(++group.rowCount))) continue;
       const before = group.bytes;
@@ -141,7 +142,7 @@ function textOf(values: Row): string {
   return typeof written === "string" ? written : Buffer.from(written).toString("latin1");
 }
 
-function checkSize({ size }: { readonly size: number }): void {
+function checkSize(size: number): void {
   if (size > bufferedRowsMax)
     throw new Error(`The query would keep more than ${bufferedRowsMax} rows in memory. Reduce them with WHERE.`);
 }
@@ -152,7 +153,7 @@ async function* joined(node: JoinNode, context: PullQueryContext): RowBatches {
   const others = await byKey(right, context);
   const met = new Set<Row>();
   const together = (leftRow: Row | undefined, rightRow: Row | undefined, key: SqlValue): Row => {
-    const row = [...(leftRow ?? empty(left)), ...(rightRow ?? empty(right))];
+    const row = [...(leftRow ?? newRow(left.width)), ...(rightRow ?? newRow(right.width))];
     return hasKeyColumn ? [...row, key] : row;
   };
   function* joinedTo(row: Row): Generator<Row, void, undefined> {
@@ -170,20 +171,15 @@ async function* joined(node: JoinNode, context: PullQueryContext): RowBatches {
 
 async function byKey({ node, on }: JoinSide, context: PullQueryContext): Promise<Map<string, Row[]>> {
   const rowsByKey = new Map<string, Row[]>();
-  const count = { size: 0 };
+  let count = 0;
   for await (const rows of executePullNode(node, context))
     for (const row of rows) {
       const key = textOf([evaluateOrLog(on, row, context.log)]);
       const same = rowsByKey.get(key);
       if (same === undefined) rowsByKey.set(key, [row]);
       else same.push(row);
-      count.size++;
-      checkSize(count);
+      checkSize(++count);
       context.memory.add(entryBytes + key.length + estimateBytes(row));
     }
   return rowsByKey;
-}
-
-function empty({ width }: JoinSide): Row {
-  return new Array<SqlValue>(width).fill(null);
 }

@@ -36,11 +36,7 @@ async function* sorted(batches: RowBatches, plan: PlannedPullQuery, memory: Memo
 /** NULL is the largest value, as in PostgreSQL. */
 function compareRows(one: Row, other: Row, { orders, shownColumns }: PlannedPullQuery): number {
   for (const [index, { isDescending }] of orders.entries()) {
-    const [first = null, second = null] = [one[shownColumns + index], other[shownColumns + index]];
-    const order =
-      first === null || second === null
-        ? Number(first === null) - Number(second === null)
-        : compareValues(first, second);
+    const order = compareValues(one[shownColumns + index] ?? null, other[shownColumns + index] ?? null);
     if (order !== 0) return isDescending ? -order : order;
   }
   return 0;

@@ -19,12 +19,7 @@ import { expressionsOfSelect, type SelectStatement } from "../../../language/ksq
 import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import type { RowBatches } from "./execute-node.ts";
-import {
-  createRemoteKeyLookup,
-  type QueryForwarder,
-  type RemoteKeyLookup,
-  recordPositionColumns,
-} from "./forward-query.ts";
+import { createRemoteKeyLookup, type QueryForwarder, recordPositionColumns } from "./forward-query.ts";
 import type { LookupKey } from "./key-lookup.ts";
 import { decodeRecordsToRows } from "./record-rows.ts";
 import {
@@ -34,7 +29,7 @@ import {
   restoreWaitMsMax,
   TableRestoring,
 } from "./restoring-table.ts";
-import { findTableStore } from "./store-rows.ts";
+import { findTableStore, readAllKeys, readKeys } from "./store-rows.ts";
 import { readTableInPasses } from "./table-passes.ts";
 
 /** Rows that are returned in one batch. */
@@ -57,18 +52,15 @@ export interface SourceRowsOptions extends TopicRowsOptions {
   readonly isForwarded: boolean;
 }
 
+/** The keys that the query needs; undefined for all. */
+type NeededKeys = readonly LookupKey[] | undefined;
+
 export function readSourceRows(
   node: ReadNode,
-  { keys, needsPosition }: Pick<RowsRequest, "keys"> & { readonly needsPosition: boolean },
+  { keys, needsPosition }: { readonly keys: NeededKeys; readonly needsPosition: boolean },
   options: SourceRowsOptions,
 ): RowBatches {
-  if (needsPosition) return topicRows(node, options, keys);
-  const { forwardQuery, signal } = options;
-  return sourceRows(node, {
-    ...options,
-    keys,
-    remoteKeyLookup: forwardQuery && createRemoteKeyLookup(forwardQuery, signal),
-  });
+  return needsPosition ? topicRows(node, options, keys) : sourceRows(node, options, keys);
 }
 
 /** Only the topic has the partition and offset of a row. */
@@ -82,23 +74,17 @@ export function selectsRecordPosition(select: SelectStatement): boolean {
   return isSelected;
 }
 
-interface RowsRequest extends SourceRowsOptions {
-  /** The keys that the query needs; undefined for all. */
-  readonly keys: readonly LookupKey[] | undefined;
-  readonly remoteKeyLookup: RemoteKeyLookup | undefined;
-}
-
-async function* sourceRows(node: ReadNode, options: RowsRequest): RowBatches {
+async function* sourceRows(node: ReadNode, options: SourceRowsOptions, keys: NeededKeys): RowBatches {
   const { kafka, queries, signal, isForwarded } = options;
   const { clock } = kafka.cluster.world;
   const endMs = clock.monotonicMs() + (isForwarded ? 0 : restoreWaitMsMax);
   for (let tries = 0; !signal.aborted; tries++) {
-    const unavailable = yield* storedRowsIfAvailable(node, options);
+    const unavailable = yield* yieldIfAvailable(storedRows(node, options, keys));
     if (unavailable === undefined) return;
     const restoring = unavailable instanceof TableRestoring ? unavailable : restoreErrorOf(node.source, queries);
     // Without a restore the query has failed, or the server that has the task cannot be reached.
     if (restoring === undefined || (tries === 0 && !isForwarded && (await hasSmallTopic(kafka, node.source)))) {
-      yield* topicRows(node, options, options.keys);
+      yield* topicRows(node, options, keys);
       return;
     }
     if (clock.monotonicMs() >= endMs) throw restoring;
@@ -107,13 +93,12 @@ async function* sourceRows(node: ReadNode, options: RowsRequest): RowBatches {
 }
 
 /** Returns the reason if no store has the rows now. */
-async function* storedRowsIfAvailable(
-  node: ReadNode,
-  options: RowsRequest,
+async function* yieldIfAvailable(
+  stored: RowBatches,
 ): AsyncGenerator<readonly Row[], KafkaError | undefined, undefined> {
   let hasBegun = false;
   try {
-    for await (const rows of storedRows(node, options)) {
+    for await (const rows of stored) {
       hasBegun = true;
       yield rows;
     }
@@ -125,12 +110,11 @@ async function* storedRowsIfAvailable(
 }
 
 /** Throws a retriable KafkaError if the stores are not available. */
-async function* storedRows(
-  { source, time }: ReadNode,
-  { queries, keys, remoteKeyLookup, log }: RowsRequest,
-): RowBatches {
+async function* storedRows({ source, time }: ReadNode, options: SourceRowsOptions, keys: NeededKeys): RowBatches {
+  const { queries, forwardQuery, signal, log } = options;
   const store = findTableStore(source, queries);
-  const rows = (keys && (await store.ofKeys(keys, remoteKeyLookup))) ?? store.all();
+  const lookUp = forwardQuery && createRemoteKeyLookup(forwardQuery, signal);
+  const rows = (keys && (await readKeys(store, keys, lookUp))) ?? readAllKeys(store);
   const { timeAt } = createRowReader(source);
   let batch: Row[] = [];
   for await (const row of rows) {
@@ -145,7 +129,7 @@ async function* storedRows(
   yield batch;
 }
 
-function topicRows(node: ReadNode, options: TopicRowsOptions, keys: RowsRequest["keys"]): RowBatches {
+function topicRows(node: ReadNode, options: TopicRowsOptions, keys: NeededKeys): RowBatches {
   const { kafka, signal, log, memory, passBytesMax } = options;
   if (passBytesMax !== undefined && keys === undefined && node.source.kind === "TABLE")
     return readTableInPasses(node, options, passBytesMax);

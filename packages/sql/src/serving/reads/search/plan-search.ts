@@ -7,7 +7,7 @@
 
 import type { Row } from "../../../common/values/sql-value.ts";
 import { indexPrefix } from "../../../engine/views/task/result-indexes.ts";
-import { relationOfSource } from "../../../language/planning/read-source.ts";
+import { rowLayoutOf } from "../../../language/planning/read-source.ts";
 import type { Bounds } from "../../../language/postgresql/relations/bounds.ts";
 import type { Scan } from "../../../language/postgresql/relations/relation.ts";
 import type { Column, Scalar } from "../../../language/postgresql/relations/scalar.ts";
@@ -50,7 +50,7 @@ export function planSearch(
 ): PlannedSearch | undefined {
   const parts = [...conditions, ...(join?.conditions ?? [])].flatMap(({ search }) => search ?? []);
   if (parts.length === 0 || !indexes.some(({ search }) => search)) return undefined;
-  const names = relationOfSource(scan.source, scan.source.name).columns.map(({ name }) => name);
+  const names = rowLayoutOf(scan.source);
   const planBranch = (bounds: Bounds): PlannedSearch | undefined => {
     const path = pathOf(bounds);
     return path && { indexes: [], branches: [path], usedKeys: [], postings: () => postingsOfPath(path, scan.columns) };

@@ -16,15 +16,13 @@ import { entryBytes } from "../../../common/values/value-bytes.ts";
 import { rowsPrefix } from "../../../engine/views/task/result-indexes.ts";
 import type { RangeRequest } from "../../../engine/views/task/result-snapshot.ts";
 import type { NeededTerm, TermCondition } from "../../../language/postgresql/text-search/terms.ts";
-import { type KeyRange, mergeRanges, rangeBeyond } from "../../../storage/stores/key-ranges.ts";
+import { clipRanges, type KeyRange, mergeRanges, rangeBeyond } from "../../../storage/stores/key-ranges.ts";
 import { lowerBound } from "../../../storage/stores/lsm/layer.ts";
 import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
 import { afterAllKeys } from "../../../storage/stores/sort-keys.ts";
 import type { StoreReader } from "../access/store-reader.ts";
 import type { MemoryAccount } from "../query-memory.ts";
-import { isWait, type Wait, withWaits } from "../select/waits.ts";
-
-type Waits<Result> = Generator<Wait, Result, undefined>;
+import { isWait, type Waits, withWaits } from "../select/waits.ts";
 
 /** The range contains keys of rows, without their prefix. */
 export interface KeyRequest {
@@ -133,7 +131,7 @@ export class PostingLists {
     { range, isBackward, count }: KeyRequest,
   ): Waits<FoundKeys> {
     const [first, end] = [term + range[0], term + range[1]];
-    const narrowed = (own: KeyRange): KeyRange[] => (within ? clipped(within, own) : [own]);
+    const narrowed = (own: KeyRange): KeyRange[] => (within ? clipRanges(within, own) : [own]);
     const ranges = narrowed([first, end]);
     const entries = ranges.length === 0 ? [] : yield* this.#read({ index, ranges, isBackward, count });
     const last = entries.length < count ? undefined : entries.at(-1);
@@ -251,12 +249,6 @@ export const rangeOfKey =
 
 export function requestFor(index: number | undefined, ranges: readonly KeyRange[]): RangeRequest {
   return { index, ranges, isBackward: false, count: undefined };
-}
-
-function clipped(ranges: readonly KeyRange[], [first, end]: KeyRange): KeyRange[] {
-  return ranges
-    .map((own): KeyRange => [own[0] > first ? own[0] : first, own[1] < end ? own[1] : end])
-    .filter((own) => own[0] < own[1]);
 }
 
 function findInList({ keys: all, dependencies }: KeyList, { range, isBackward, count }: KeyRequest): FoundKeys {

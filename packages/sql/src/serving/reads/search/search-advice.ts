@@ -1,7 +1,7 @@
 /** Finds the search indexes that the searches of a SELECT lack. */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
-import { relationOfSource } from "../../../language/planning/read-source.ts";
+import { rowLayoutOf } from "../../../language/planning/read-source.ts";
 import { spellingOfColumn } from "../../../language/postgresql/binding/sources.ts";
 import { quoteName, quoteQualifiedName } from "../../../language/postgresql/parser/words.ts";
 import type { Relation, Scan } from "../../../language/postgresql/relations/relation.ts";
@@ -41,7 +41,7 @@ const harmlessConstant = /^(?:\s*|[A-D]|simple|english)$/;
 /** Returns the item of CREATE INDEX, or undefined if no index would serve the search. */
 function printItem(search: Search, scan: Scan, quote: (column: string) => string): string | undefined {
   const { kind, shape, query, termsOf } = search;
-  const names = relationOfSource(scan.source, scan.source.name).columns.map(({ name }) => name);
+  const names = rowLayoutOf(scan.source);
   const columns = search.columns.map((column) => quote(names[scan.columns.indexOf(column)] ?? ""));
   try {
     const text = query.inputs.length === 0 ? query.compile(() => -1).evaluate([]) : null;

@@ -316,13 +316,8 @@ export class FailureCarrier {
     const ranked = withFacts({ ...node, input, order, calls: [...calls, ...least] });
     if (limited.length === 0) return { relation: ranked, taints };
     const isWithin = (ranks: Row): boolean => limited.every(({ limit = 0 }, at) => (ranks[at] as number) <= limit);
-    const conditions = [
-      ofColumns(
-        booleanType,
-        least.map(({ column }) => column),
-        isWithin,
-      ),
-    ];
+    const leastRanks = least.map(({ column }) => column);
+    const conditions = [ofColumns(booleanType, leastRanks, isWithin)];
     return {
       relation: withFacts({ type: "filter", input: ranked, conditions }),
       taints: limited.map(({ column }) => column),

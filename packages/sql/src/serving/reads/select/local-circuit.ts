@@ -54,8 +54,7 @@ export class LocalCircuit {
     this.slice = new TimeSlice(context.clock, foregroundSliceMs);
     this.circuit = new Circuit({
       isWhole: true,
-      observers: options?.observers,
-      startsSmall: options?.startsSmall,
+      ...options,
       isFinal: () => false,
       reportLate: () => {},
       requireMemory: (bytes) => requireRoom(context.memory, bytes),

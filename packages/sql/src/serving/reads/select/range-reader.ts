@@ -19,8 +19,6 @@ import { type ReadRanges, withSearch } from "../search/searched-ranges.ts";
 import { filterLeadRows, RangeRace } from "./raced-ranges.ts";
 import { isWait, type Wait, type WaitingBatches, withWaits } from "./waits.ts";
 
-export type { ReadRanges };
-
 /** Yielded between batches when the rows so far precede all unread rows in the needed order. */
 export const inOrder = "in order";
 export type OrderedBatches = Generator<Row[] | Wait | typeof inOrder, void, undefined>;

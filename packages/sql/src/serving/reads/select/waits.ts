@@ -7,6 +7,8 @@
 import type { Row } from "../../../common/values/sql-value.ts";
 
 export type Wait = Promise<unknown>;
+/** Work that produces no rows, and yields a promise whenever its caller must wait. */
+export type Waits<Result = void> = Generator<Wait, Result, undefined>;
 export type WaitingBatches = Generator<Row[] | Wait, void, undefined>;
 
 export const isWait = (item: unknown): item is Wait => item instanceof Promise;

@@ -7,7 +7,6 @@
  * needs no request. Otherwise the server first learns the steps that other servers have published (`last-steps.ts`).
  */
 
-import { KafkaError } from "@samsa/client";
 import { Deadline, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
@@ -20,7 +19,7 @@ import type { RowBatches } from "../pull/execute-node.ts";
 import type { LookupKey } from "../pull/key-lookup.ts";
 import { restorePollIntervalMs, restoreWaitMsMax } from "../pull/restoring-table.ts";
 import type { SourceRowsOptions } from "../pull/source-rows.ts";
-import { explainWait } from "./fresh-reads.ts";
+import { explainWait, queryTimeoutError } from "./fresh-reads.ts";
 import { briefMs, learnLastSteps, within } from "./last-steps.ts";
 import type { TransactionSnapshot } from "./transaction-snapshot.ts";
 import type { ViewNeeds, ViewRead } from "./view-read.ts";
@@ -143,7 +142,7 @@ async function awaitCommonEpoch(
     if (steps === undefined) {
       const deadline = waitDeadlineOf(options);
       steps = await epochs.until(fitting, deadline, views);
-      if (steps === undefined) throw timeoutError(deadline, explainLag(views, epochs));
+      if (steps === undefined) throw queryTimeoutError(deadline, explainLag(views, epochs));
       pin(steps);
     }
     let restore: Error | undefined;
@@ -176,7 +175,7 @@ async function chooserOf(
   if (sessionDialectOf(properties).hasStrictReads || views.some(({ running }) => running.target.stored)) {
     const deadline = waitDeadlineOf(options, firstReadTimeoutMs);
     await epochs.until(() => arePublished() || views.some(({ isStopped }) => isStopped) || undefined, deadline, views);
-    if (deadline.hasEnded && !arePublished()) throw timeoutError(deadline, explainLag(views, epochs));
+    if (deadline.hasEnded && !arePublished()) throw queryTimeoutError(deadline, explainLag(views, epochs));
     // A stopped view would never reach the epoch of the others.
     if (views.some(({ stoppedViews }) => stoppedViews.length > 0)) await checkResult?.();
     return common;
@@ -194,8 +193,4 @@ function explainLag(views: readonly TrackedView[], epochs: ServiceEpochs): strin
   const lastEpochOf = ({ steps }: TrackedView): number => steps.at(-1)?.epoch ?? -1;
   const sorted = views.toSorted((one, other) => lastEpochOf(one) - lastEpochOf(other));
   return explainWait(sorted, epochs, ({ steps }) => !steps.slice(-1).some((step) => newest && fitsEpoch(step, newest)));
-}
-
-function timeoutError(deadline: Deadline, reason: string): KafkaError {
-  return deadline.endError("The query", new KafkaError("TIMED_OUT", reason));
 }

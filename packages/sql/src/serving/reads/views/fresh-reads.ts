@@ -19,8 +19,7 @@ import {
 } from "@samsa/client/internals";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { sourcesReadByPlan } from "../../../engine/catalogue/new-query.ts";
-import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
-import { viewReplacedError } from "../../../engine/epochs/service-epochs.ts";
+import { type ServiceEpochs, viewReplacedError } from "../../../engine/epochs/service-epochs.ts";
 import type { TrackedQuery } from "../../../engine/epochs/tracked-query.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
 import { ViewTaskMoved } from "../../../engine/views/task/result-snapshot.ts";
@@ -159,6 +158,10 @@ async function awaitCaughtUp(writer: TrackedQuery, { epochs, deadline }: FreshCo
   } catch (error) {
     throw writer.replaced.signal.aborted ? viewReplacedError(writer.target) : error;
   }
+}
+
+export function queryTimeoutError(deadline: Deadline, reason: string): KafkaError {
+  return deadline.endError("The query", new KafkaError("TIMED_OUT", reason));
 }
 
 /** Explains a wait by the view that is behind and nearest to the sources. */

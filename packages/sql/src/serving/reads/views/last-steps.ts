@@ -7,7 +7,6 @@
  * warning.
  */
 
-import { KafkaError } from "@samsa/client";
 import { Deadline, fetchAvailableEnds, type TopicEnds } from "@samsa/client/internals";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { fetchOffsetOf, isLoaded } from "../../../engine/epochs/log-tails.ts";
@@ -17,7 +16,7 @@ import type { EpochEnds } from "../../../engine/views/task/barriers.ts";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";
 import { restorePollIntervalMs, restoreWaitMsMax } from "../pull/restoring-table.ts";
 import type { EpochReadOptions } from "./common-epoch.ts";
-import { explainWait } from "./fresh-reads.ts";
+import { explainWait, queryTimeoutError } from "./fresh-reads.ts";
 import { RemoteView } from "./remote-view.ts";
 
 interface Findings {
@@ -85,7 +84,7 @@ async function awaitReadable(views: readonly TrackedView[], options: EpochReadOp
     const deadline = unreadable.every(({ mayLackPublishedSteps }) => mayLackPublishedSteps) ? replaying : loading;
     if (!deadline.hasEnded && !epochs.isClosed) continue;
     const reason = explainWait(views, epochs, (view) => unreadable.includes(view));
-    throw deadline.endError("The query", new KafkaError("TIMED_OUT", reason));
+    throw queryTimeoutError(deadline, reason);
   }
 }
 

@@ -1,6 +1,5 @@
 /** Maps a SELECT's columns to those of a stored table's copy, which can be from before an ALTER TABLE. */
 
-import { KafkaError } from "@samsa/client";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { newRow } from "../../../common/values/new-row.ts";
@@ -29,6 +28,7 @@ import {
 import { fieldNameOf } from "../../../storage/formats/row-format.ts";
 import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
 import { type EpochReadOptions, firstReadTimeoutMs, waitDeadlineOf } from "./common-epoch.ts";
+import { queryTimeoutError } from "./fresh-reads.ts";
 import { tableDecoder } from "./row-decoders.ts";
 import type { ViewNeeds } from "./view-read.ts";
 
@@ -208,6 +208,6 @@ export function awaitStoredColumns(
     .then(() => {
       const name = findLacking()?.name;
       const reason = `The table ${name} is being read again for its new columns. DESCRIBE shows its progress.`;
-      if (name !== undefined) throw deadline.endError("The query", new KafkaError("TIMED_OUT", reason));
+      if (name !== undefined) throw queryTimeoutError(deadline, reason);
     });
 }

@@ -6,7 +6,6 @@
  * Invariant: each read returns exactly the rows of the snapshot, or fails with a serialization failure.
  */
 
-import { KafkaError } from "@samsa/client";
 import { coversEnds, Deadline, fetchAvailableEnds, type ViewProgress } from "@samsa/client/internals";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
@@ -23,9 +22,8 @@ import type { RowBatches } from "../pull/execute-node.ts";
 import { decodeRecordsToRows } from "../pull/record-rows.ts";
 import { decodeInPasses } from "../pull/table-passes.ts";
 import type { MemoryAccount } from "../query-memory.ts";
-import type { EpochReadOptions } from "./common-epoch.ts";
-import { waitDeadlineOf } from "./common-epoch.ts";
-import { explainWait } from "./fresh-reads.ts";
+import { type EpochReadOptions, waitDeadlineOf } from "./common-epoch.ts";
+import { explainWait, queryTimeoutError } from "./fresh-reads.ts";
 import { learnLastSteps } from "./last-steps.ts";
 import { recordsBefore, type ViewNeeds, type ViewRead } from "./view-read.ts";
 
@@ -155,7 +153,7 @@ export class TransactionSnapshot {
       if (this.#epoch === undefined) {
         const reason = explainWait(needed, epochs, (view) => epochOf([view]) === undefined);
         throw deadline.hasEnded
-          ? deadline.endError("The query", new KafkaError("TIMED_OUT", reason))
+          ? queryTimeoutError(deadline, reason)
           : conditionError("serialization_failure", `REPEATABLE READ needs a current epoch. ${reason}`);
       }
       if (!this.#tryPin(all)) for (const views of [needed, ...all.map((view) => [view])]) this.#tryPin(views);

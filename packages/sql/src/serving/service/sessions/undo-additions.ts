@@ -13,6 +13,7 @@ import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { CatalogueStatement } from "../../../engine/catalogue/catalogue-statement.ts";
 import { constraintsOf } from "../../../engine/catalogue/constraints/define-constraint.ts";
 import { hasRecords } from "../../../engine/topics/topic-records.ts";
+import { rowLayoutOf } from "../../../language/planning/read-source.ts";
 import { quoteName } from "../../../language/postgresql/parser/words.ts";
 import { dialectSetting } from "../../../language/settings/settings.ts";
 import { isUniqueIndex } from "../../../language/sources/constraints.ts";
@@ -23,7 +24,6 @@ import { parseStatements } from "../../../language/statements/read-statements.ts
 import { valueOfJson } from "../../../storage/formats/json.ts";
 import { fieldNameOf } from "../../../storage/formats/row-format.ts";
 import { decodeEach } from "../../writes/constraints/scan-rows.ts";
-import { namesOf } from "../../writes/current-copy.ts";
 import { PendingWrites } from "../../writes/pending-writes.ts";
 import { fetchStableEnds, readBetween } from "../../writes/table-records.ts";
 import { lockTables } from "../constraints/whole-tables.ts";
@@ -175,7 +175,7 @@ function hasValuesOf(added: SourceColumn, starts: readonly number[], access: Tab
   const column = source.columns.find(({ name }) => name === added.name);
   if (column === undefined) return Promise.resolve(false);
   const missing = valueOfJson(source.missingFields?.get(fieldNameOf(column)) ?? "null", column);
-  const at = namesOf(source).indexOf(column.name);
+  const at = rowLayoutOf(source).indexOf(column.name);
   return withCurrentRows(access, async (given) => {
     let isFound = fieldNameOf(column) !== fieldNameOf(added);
     const log = (): void => {

@@ -22,9 +22,11 @@ import { textOfRow } from "./claims.ts";
 type OnConflict = NonNullable<InsertAction["onConflict"]>;
 type Arbiter = RowKey | "primary key";
 
+const keyNamesOf = ({ keys }: WriteTarget): string[] => keys.map(({ name }) => name);
+
 /** Returns undefined if only the PRIMARY KEY decides. Throws StatementError if no constraint fits. */
 export function findArbiters(onConflict: OnConflict, target: WriteTarget): Arbiter[] | undefined {
-  const { statement, source, keys, context } = target;
+  const { statement, source, context } = target;
   const { items, constraint: name, update } = onConflict;
   const all = [...uniqueKeysOf(source, context)];
   const isAny = items.length === 0 && name === undefined;
@@ -35,14 +37,7 @@ export function findArbiters(onConflict: OnConflict, target: WriteTarget): Arbit
   const textOf = (item: Expression): string =>
     item.type === "column" ? (findTargetColumns([item.name], target)[0]?.name ?? "") : shapeOf(item);
   const given = [...new Set(items.map(textOf))];
-  if (
-    name === keyNameOf(source) ||
-    haveSameNames(
-      given,
-      keys.map((key) => key.name),
-    )
-  )
-    return undefined;
+  if (name === keyNameOf(source) || haveSameNames(given, keyNamesOf(target))) return undefined;
   const found = all.filter(([unique]) =>
     name === undefined ? isAny || isInferred(unique, given, onConflict) : unique.name === name && !unique.isIndex,
   );
@@ -85,17 +80,11 @@ export function* resolveByArbiters(
   update: ((row: Row) => WrittenRow[]) | undefined,
   target: WriteTarget,
 ): WriteWork<WrittenRow[]> {
-  const { source, keys, statement } = target;
+  const { source, statement } = target;
   /** For each arbiter, the row that has taken each text: an existing row, or `written` if this statement wrote it. */
   const takers = new Map<RowKey, Map<string | undefined, Row | "written">>();
   for (const arbiter of arbiters) {
-    const key =
-      arbiter === "primary key"
-        ? keyOfColumns(
-            source,
-            keys.map(({ name }) => name),
-          )
-        : arbiter;
+    const key = arbiter === "primary key" ? keyOfColumns(source, keyNamesOf(target)) : arbiter;
     const all = (yield* mapIncrementally(written, ({ row }) => key.valuesOf(row))).filter((each) => each !== undefined);
     const rows = yield arbiter === "primary key"
       ? { type: "keys", keys: written.map(({ row }) => primaryKeyOf(row, target)) }

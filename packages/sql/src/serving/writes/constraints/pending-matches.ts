@@ -5,9 +5,10 @@
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
+import { rowLayoutOf } from "../../../language/planning/read-source.ts";
 import type { RowKey } from "../../../language/postgresql/constraints/row-keys.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
-import { type CurrentRowsOptions, namesOf } from "../current-copy.ts";
+import type { CurrentRowsOptions } from "../current-copy.ts";
 import type { PendingRecord, PendingWrites } from "../pending-writes.ts";
 import { type KeyValues, textOfRow } from "./claims.ts";
 import { decodeEach } from "./scan-rows.ts";
@@ -57,7 +58,7 @@ async function updatedIndexOf(key: RowKey, pending: PendingWrites, options: Curr
     .filter((record) => record.source.topic === source.topic);
   // The index is unregistered during the update, because a failure would leave it incomplete.
   all.delete(id);
-  const offsetAt = namesOf(source).lastIndexOf("ROWOFFSET");
+  const offsetAt = rowLayoutOf(source).lastIndexOf("ROWOFFSET");
   for await (const rows of decodeEach(source, added, options))
     for (const row of rows) {
       const [text, record] = [textOfRow(key, row), pending.records[Number(row[offsetAt])] as PendingRecord];

@@ -2,8 +2,7 @@
  * A cache of the LSM trees' blocks (about 8 KiB of sorted entries each) that SELECTs have read, for all stores of the
  * process. A block never changes, so a cached block is never outdated, and a snapshot of any step can use it.
  *
- * Eviction gives a second chance: the oldest block is dropped, unless it was used since its last turn. `owner` here is
- * the map of the store that a block belongs to.
+ * Eviction gives a second chance: the oldest block is dropped, unless it was used since its last turn.
  */
 
 import type { Block } from "./block.ts";
@@ -12,7 +11,7 @@ import type { Block } from "./block.ts";
 export type CachedBlocks = Map<number, CachedBlock>;
 
 interface CachedBlock {
-  readonly owner: CachedBlocks;
+  readonly store: CachedBlocks;
   readonly id: number;
   readonly block: Block;
   isUsed: boolean;
@@ -37,8 +36,8 @@ export class BlockCache {
     return this.#bytes;
   }
 
-  get(owner: CachedBlocks, id: number): Block | undefined {
-    const cached = owner.get(id);
+  get(store: CachedBlocks, id: number): Block | undefined {
+    const cached = store.get(id);
     if (cached !== undefined) cached.isUsed = true;
     return cached?.block;
   }
@@ -49,18 +48,18 @@ export class BlockCache {
   }
 
   /** The block must have a buffer of its own. */
-  add(owner: CachedBlocks, id: number, block: Block): void {
-    const cached = { owner, id, block, isUsed: false };
-    owner.set(id, cached);
+  add(store: CachedBlocks, id: number, block: Block): void {
+    const cached = { store, id, block, isUsed: false };
+    store.set(id, cached);
     this.#all.add(cached);
     this.#bytes += bytesOf(block);
     if (this.#bytes > this.bytesMax) this.#evict();
   }
 
-  delete(owner: CachedBlocks, id: number): void {
-    const cached = owner.get(id);
+  delete(store: CachedBlocks, id: number): void {
+    const cached = store.get(id);
     if (cached === undefined) return;
-    owner.delete(id);
+    store.delete(id);
     this.#all.delete(cached);
     this.#bytes -= bytesOf(cached.block);
   }
@@ -72,7 +71,7 @@ export class BlockCache {
         cached.isUsed = false;
         this.#all.delete(cached);
         this.#all.add(cached);
-      } else this.delete(cached.owner, cached.id);
+      } else this.delete(cached.store, cached.id);
     }
   }
 }
