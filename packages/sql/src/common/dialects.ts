@@ -10,7 +10,7 @@
 const auto = {
   /** A SELECT is first read in ksqlDB's grammar. */
   hasKsqldbSelect: true,
-  /** Such a SELECT still has the standard's meaning. */
+  /** A SELECT that ksqlDB's grammar has read is planned as standard SQL all the same. */
   plansKsqldbSelectAsStandard: false,
   /** Names are written and shown in lower case, and double quotes keep a case. */
   foldsToLowerCase: false,
@@ -32,7 +32,7 @@ const auto = {
   hasWholeRowReferences: false,
   /** Any function can stand in FROM, also WITH ORDINALITY or with a list of typed columns. */
   hasFunctionsInFrom: false,
-  /** The overloads within `onlyPostgresql`, and PostgreSQL's further aggregates, window functions and special forms. */
+  /** Functions and overloads that only PostgreSQL has, including its aggregates and window functions. */
   hasExtendedFunctions: false,
   /** Values have PostgreSQL's types, with their precision, casts and time zones, instead of the nearest of ksqlDB. */
   hasExactTypes: false,
@@ -96,12 +96,12 @@ const dialects: ReadonlyMap<string | undefined, Dialect> = new Map([
 
 export const dialectNames = ["postgresql", "ksqldb", "standard", "auto"] as const;
 
-/** Takes a name in lower case. Any other name means `ksqldb`, as does its former name `auto`. */
+/** Takes a name in lower case. `ksqldb`, its other name `auto` and any unknown name give `autoDialect`. */
 export function dialectNamed(name: string | undefined): Dialect {
   return dialects.get(name) ?? auto;
 }
 
-/** The name that a session needs in its settings, and so stores with its statements. */
+/** Returns undefined for ksqlDB's dialect. That is the default, so a session need not store its name. */
 export function dialectNameUnlessAuto(name: string | undefined): string | undefined {
   return dialects.has(name) ? name : undefined;
 }

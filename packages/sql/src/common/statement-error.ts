@@ -1,6 +1,6 @@
 /**
- * Thrown for a statement that cannot be carried out, with the node that is at fault. Where the text is known, it
- * becomes an SqlError with line, column and caret.
+ * The error for a statement that cannot be carried out, with the syntax node that is at fault. Planners have only the
+ * tree. A caller that has the text converts the error to an SqlError, which shows the line, the column and a caret.
  */
 
 import { SqlError } from "./parser/sql-error.ts";

@@ -1,4 +1,8 @@
-/** The columns of a new stream or table: `(name type [KEY | PRIMARY KEY | HEADERS | HEADER('name')], …)`. */
+/**
+ * Parses and prints the columns of a new stream or table: `(name type [KEY | PRIMARY KEY | HEADERS | HEADER('name')],
+ * …)`. A column's *role* says which part of a Kafka record holds its value. PostgreSQL's dialect has a parser of its
+ * own, which fills the same nodes and their further fields.
+ */
 import { type DataType, printDataType, readDataType } from "./data-types.ts";
 import type { Expression } from "./expression-tree.ts";
 import { printIdentifier, printTextLiteral } from "./names.ts";
@@ -12,7 +16,7 @@ export interface ColumnDefinition extends SyntaxNode {
   readonly role?: ColumnRole | undefined;
   /** This and the following only exist in the dialect `postgresql`. */
   readonly isNotNull?: boolean;
-  /** Its position in the PRIMARY KEY (…) of a stored table. The records' keys have the order of the columns. */
+  /** The column's position in PRIMARY KEY (…), by which a stored table is sorted. Records ignore that order. */
   readonly keyPosition?: number | undefined;
   /** A serial column has `identity`. */
   readonly default?: WrittenExpression | "identity" | undefined;
@@ -24,9 +28,9 @@ export interface ColumnDefinition extends SyntaxNode {
   readonly restartNumber?: number | undefined;
   /** The name that the declaration gives the sequence, as PostgreSQL stores it. */
   readonly sequence?: string;
-  /** Its COLLATE, unless that is the order of code points. Only the statements of earlier releases can have one. */
+  /** The column's COLLATE, unless that is the order of code points. New statements cannot have one. */
   readonly collation?: Identifier;
-  /** Set for the role COMPUTED. Unless it `hasType`, the expression's type replaces `dataType`. */
+  /** Set for the role COMPUTED. Without `hasType`, the column has the expression's type instead of `dataType`. */
   readonly computed?: WrittenExpression & { readonly hasType: boolean };
 }
 

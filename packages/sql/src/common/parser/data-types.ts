@@ -1,4 +1,8 @@
-/** The types of columns and of CAST: parsing and printing. */
+/**
+ * Parses and prints the type of a column or a CAST, such as `MAP<STRING, ARRAY<INT>>`. The result is a syntax tree,
+ * whose names and numbers are not checked yet. The parser here knows ksqlDB's types. PostgreSQL's parser adds the nodes
+ * `postgresql`, `enum` and `opaque`.
+ */
 import { printIdentifier, printTextLiteral } from "./names.ts";
 import type { TokenReader } from "./token-reader.ts";
 import type { Identifier, SyntaxNode, WithoutTextRange } from "./tree.ts";
@@ -48,7 +52,7 @@ const plainTypesByWord: ReadonlyMap<string, PrimitiveTypeName> = new Map<string,
   ["STRING", "VARCHAR"],
 ]);
 
-/** Keywords of built-in types. An own type with such a name needs backticks. */
+/** Keywords of built-in types. A user's type with such a name needs backticks. */
 const typeWords: ReadonlySet<string> = new Set([...plainTypesByWord.keys(), "DECIMAL", "ARRAY", "MAP", "STRUCT"]);
 
 type ReadType = (reader: TokenReader) => DataType;

@@ -1,4 +1,7 @@
-/** ksqlDB's dialect has no DISTINCT. The word is a valid name, so its use can fail in several ways. */
+/**
+ * Explains that ksqlDB's dialect has no DISTINCT. The word is a valid name there, so `SELECT DISTINCT a` would
+ * otherwise fail with a puzzling syntax error, or for an unknown column.
+ */
 import type { Token } from "./lexer.ts";
 
 export const distinctErrorText =

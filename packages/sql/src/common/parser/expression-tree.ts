@@ -1,11 +1,11 @@
-/** The nodes of expressions. */
+/** The syntax tree of expressions, for all dialects. `a + 1` is an `infix` node over a `column` and a `number`. */
 
 import type { DataType } from "./data-types.ts";
 import type { CallClauses, SubqueryExpression } from "./query-tree.ts";
 import type { Identifier, Literal, SyntaxNode } from "./tree.ts";
 
 export type Expression = PlainExpression & {
-  /** Its COLLATE "C" or "default". That only counts in a query with other collations, so it changes no stored plan. */
+  /** Set for COLLATE "C" or "default". It counts only beside other collations, so it changes no stored plan. */
   readonly plainCollation?: string;
 };
 

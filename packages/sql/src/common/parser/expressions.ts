@@ -1,6 +1,7 @@
 /**
- * Parses expressions by operator precedence (a Pratt parser). One loop handles infix and postfix operators, so `a + 1
- * IS NULL AND b` groups correctly.
+ * Parses the expressions of ksqlDB's dialect by operator precedence (a Pratt parser). One loop handles infix and
+ * postfix operators, so `a + 1 IS NULL AND b` groups correctly. Within standard SQL, the reader has a `grammar` whose
+ * parser takes over.
  */
 import type { Expression, InfixOperator, PredicateExpression, PrefixOperator } from "./expression-tree.ts";
 import { readOperand } from "./operands.ts";
@@ -20,16 +21,16 @@ const prefixBySign: ReadonlyMap<string, PrefixOperator> = new Map(
   Object.keys(prefixPrecedences).map((operator) => [operator, operator as PrefixOperator]),
 );
 
-/** Parses an expression whose operators have at least the precedence `powerMin`. */
-export function readExpression(reader: TokenReader, powerMin = 0): Expression {
+/** Parses an expression whose operators have at least the precedence `precedenceMin`. */
+export function readExpression(reader: TokenReader, precedenceMin = 0): Expression {
   if (reader.grammar !== undefined) return reader.grammar.readExpression(reader);
   const { start } = reader.next;
   return reader.nested(() => {
     let left = readPrefixed(reader);
-    let next = readContinuation(reader, start, left, powerMin);
+    let next = readContinuation(reader, start, left, precedenceMin);
     while (next !== undefined) {
       left = next;
-      next = readContinuation(reader, start, left, powerMin);
+      next = readContinuation(reader, start, left, precedenceMin);
       if (next !== undefined) reader.countChainedOperator();
     }
     return left;
@@ -50,15 +51,15 @@ function readContinuation(
   reader: TokenReader,
   start: number,
   left: Expression,
-  powerMin: number,
+  precedenceMin: number,
 ): Expression | undefined {
   const { kind, value } = reader.next;
   reader.expecting("an operator", operatorWords);
   if (kind !== "word" && kind !== "symbol") return undefined;
   const operator = infixBySign.get(value);
-  if (operator !== undefined) return readInfix(reader, start, left, operator, powerMin);
+  if (operator !== undefined) return readInfix(reader, start, left, operator, precedenceMin);
   if (kind === "symbol") return readAccess(reader, start, left);
-  return powerMin <= comparisonPrecedence ? readPredicate(reader, start, left) : undefined;
+  return precedenceMin <= comparisonPrecedence ? readPredicate(reader, start, left) : undefined;
 }
 
 function readInfix(
@@ -66,10 +67,10 @@ function readInfix(
   start: number,
   left: Expression,
   operator: InfixOperator,
-  powerMin: number,
+  precedenceMin: number,
 ): Expression | undefined {
   const precedence = infixPrecedences[operator];
-  if (precedence < powerMin) return undefined;
+  if (precedence < precedenceMin) return undefined;
   reader.advance();
   const right = readExpression(reader, precedence + 1);
   return { type: "infix", operator, left, right, at: reader.since(start) };

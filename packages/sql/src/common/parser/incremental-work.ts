@@ -1,9 +1,12 @@
-/** Runs the parsing or planning of a long statement as a generator that yields, so other connections can run. */
+/**
+ * Lets long synchronous work, such as parsing a large INSERT, share the event loop. The work is a generator that yields
+ * now and then. `runInSlices` pauses at such a yield once its time slice is over, and `runAtOnce` never pauses.
+ */
 import { type Clock, foregroundSliceMs, TimeSlice } from "@samsa/env";
 
 export type IncrementalWork<Result> = Generator<undefined, Result, unknown>;
 
-/** Rows can be wide, and a yield costs only a look at the clock. */
+/** Few, because one item can be a wide row, and a yield costs only a look at the clock. */
 const itemsPerYield = 16;
 
 export function* mapIncrementally<Item, Result>(

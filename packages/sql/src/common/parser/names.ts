@@ -1,4 +1,9 @@
-/** Names, literals and properties, and which words must be quoted to be names. */
+/**
+ * Parses and prints names, literals and WITH properties, and knows which words need quotes to be names.
+ *
+ * The catalogue spells names as ksqlDB does, in upper case. PostgreSQL folds to lower case instead, so `foldName` and
+ * `defaultSpelling` convert: its `orders` and `"orders"` are the catalogue's ORDERS, and its `"Orders"` is Orders.
+ */
 import type { TokenReader } from "./token-reader.ts";
 import type { BooleanLiteral, Identifier, Literal, NullLiteral, TextLiteral, WithClauseProperty } from "./tree.ts";
 
@@ -21,15 +26,12 @@ export function printIdentifier({ name }: Pick<Identifier, "name">): string {
   return isBare ? name : `\`${name.replaceAll("`", "``")}\``;
 }
 
-/** The spelling names a field or a topic, so the log of statements must keep it. */
+/** For statements that are stored. The spelling can name a field or a topic, so it must be kept. */
 export function printAsWritten({ name, written = name, token }: Identifier): string {
   return token ?? (written === name ? printIdentifier({ name }) : written);
 }
 
-/**
- * A name of the dialect `postgresql`. There `orders` and `"orders"` are one name, which the catalogue has as ORDERS,
- * because ksqlDB folds to upper case. Backticks give a name of the catalogue exactly.
- */
+/** `token` is a name with its quotes, and `value` is without them. Backticks give a catalogue's name exactly. */
 export function foldName(value: string, token: string): Omit<Identifier, "at"> {
   if (token.startsWith("`")) return { name: value, written: value, token };
   const written = token.startsWith('"') ? value : token.replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase());
@@ -63,7 +65,6 @@ export function printLiteral(literal: Literal): string {
   }
 }
 
-/** Returns the literal if the next token starts one, else undefined. */
 export function tryReadLiteral(reader: TokenReader): Literal | undefined {
   const { kind, value, start, end, isParameter } = reader.next;
   const literal = kind === "word" ? literalWords.get(value) : undefined;

@@ -1,4 +1,4 @@
-/** The operands of expressions: literals, columns, calls, constructors, CASE, lambdas and parentheses. */
+/** Parses an operand in ksqlDB's dialect: a literal, column, call, constructor, CASE, CAST, lambda or parentheses. */
 import { readDataType } from "./data-types.ts";
 import type { CaseBranch, Expression, LambdaExpression } from "./expression-tree.ts";
 import { readExpression } from "./expressions.ts";

@@ -1,7 +1,7 @@
 /**
- * Parses the type names of the dialect `postgresql`: PostgreSQL's, then ksqlDB's. Two more forms let a column of a
- * database carry its whole type: `ENUM ['name'] ('label', …)`, and `OPAQUE 'name'` for a type that is only passed
- * through.
+ * Parses a type in the dialect `postgresql`, such as `character varying(20)[]`. It tries PostgreSQL's names, and then
+ * ksqlDB's. Two forms of our own describe a column of an imported table: `ENUM ['name'] ('label', …)`, and `OPAQUE
+ * 'name'` for a type whose values are only passed through as text.
  */
 import { type DataType, type PostgresqlDataType, readDataType } from "./data-types.ts";
 import { readTextLiteral } from "./names.ts";

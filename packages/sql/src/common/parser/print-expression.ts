@@ -18,10 +18,10 @@ import {
 } from "./operators.ts";
 import type { Identifier } from "./tree.ts";
 
-/** Adds parentheses if the precedence is below `powerMin`. */
-export function printExpression(expression: Expression, powerMin = 0): string {
+/** Adds parentheses if the precedence is below `precedenceMin`. */
+export function printExpression(expression: Expression, precedenceMin = 0): string {
   const text = printBare(expression);
-  return precedenceOf(expression) < powerMin ? `(${text})` : text;
+  return precedenceOf(expression) < precedenceMin ? `(${text})` : text;
 }
 
 function printBare(expression: Expression): string {

@@ -1,6 +1,7 @@
 /**
- * Names in a schema other than `public`. The catalogue has no schemas: `billing.invoices` is one name there, the same
- * as `"billing.invoices"`. The log of statements has that form, which earlier releases can replay.
+ * Parses and builds names with a schema, such as `billing.invoices`. The catalogue has no schemas, so that is one name
+ * there, the same as `"billing.invoices"`. A name in `public` has no prefix. Stored statements have the quoted form,
+ * which a server without schemas can replay too.
  */
 import { foldName } from "./names.ts";
 import type { TokenReader } from "./token-reader.ts";
@@ -11,7 +12,6 @@ export function quotedName(written: string, at: TextRange): Identifier {
   return { ...foldName(written, `"${written.replaceAll('"', '""')}"`), at };
 }
 
-/** A name in `public` has no prefix. */
 export function nameInSchema(schema: string, written: string, at: TextRange): Identifier {
   return schema === "public" ? quotedName(written, at) : { ...quotedName(`${schema}.${written}`, at), schema };
 }

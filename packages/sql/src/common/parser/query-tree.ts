@@ -1,4 +1,4 @@
-/** The nodes of a query in standard SQL. */
+/** The syntax tree of a query in standard SQL: WITH, SELECT, FROM, joins, set operations and windows. */
 import type { Expression, FunctionCall } from "./expression-tree.ts";
 import type { Identifier, SyntaxNode } from "./tree.ts";
 

@@ -1,4 +1,7 @@
-/** PostgreSQL's SQLSTATE codes, by which programs tell errors apart. An error gets its code where it is thrown. */
+/**
+ * PostgreSQL's SQLSTATE codes, by which programs tell errors apart. An error gets a *condition*, such as
+ * `division_by_zero`, where it is thrown. A server later sends the driver that condition's code, here 22012.
+ */
 import { KafkaError } from "@samsa/client";
 
 /** By the names of PostgreSQL's conditions. */
@@ -82,7 +85,7 @@ export function conditionNamed(name: string | undefined): SqlCondition {
   return name !== undefined && Object.hasOwn(codes, name) ? (name as SqlCondition) : "internal_error";
 }
 
-/** No property, because programs compare and print errors. */
+/** The condition is no property of the error, because programs compare and print errors. */
 const conditions = new WeakMap<Error, SqlCondition>();
 
 export function withCondition<Thrown extends Error>(condition: SqlCondition, error: Thrown): Thrown {

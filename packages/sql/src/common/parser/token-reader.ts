@@ -31,19 +31,19 @@ const shownTokenLengthMax = 40;
 
 const kindNames = { number: "a number", text: "a text in quotes" } as const;
 
-/** What a part of a statement in standard SQL changes in the parsers that it shares with ksqlDB's grammar. */
+/** The rules of standard SQL, which replace ksqlDB's in the parsers of names and expressions. */
 export interface Grammar {
   readonly reservedWords: ReadonlySet<string>;
   readonly readExpression: (reader: TokenReader) => Expression;
 }
 
-/** One way to read the next tokens. */
+/** One way to parse the next tokens. `firstOf` tries several readings from the same position. */
 export interface Reading<Result> {
   readonly grammar?: Grammar;
   readonly read: (reader: TokenReader) => Result;
 }
 
-/** Ends a reading. An SqlError would count the lines of the whole text for each statement. */
+/** Ends a reading that has failed. An SqlError would cost more, since it counts the lines of the whole text. */
 class ReadingRefused extends Error {
   offset = 0;
   condition: SqlCondition = "syntax_error";
@@ -66,7 +66,7 @@ interface ListCheckpoint {
   chainedOperators: number;
 }
 
-/** What the readers of a statement share. */
+/** What `readIncrementally` keeps from one pass over a statement to the next. */
 interface ReadingProgress {
   /** By the position of the list. Each reading of it has its own. */
   readonly checkpoints: Map<number, ListCheckpoint[]>;

@@ -1,4 +1,7 @@
-/** What all nodes of the syntax tree share: plain data, with its position in the text. */
+/**
+ * The nodes that all syntax trees share: names, literals and positions. A node is plain data. Its `at` is its range in
+ * the text, so that an error can point to it.
+ */
 
 /** Half-open range of characters. 0 and 0 if the tree was not parsed from a text. */
 export interface TextRange {
@@ -10,14 +13,14 @@ export interface SyntaxNode {
   readonly at: TextRange;
 }
 
-/** The name in upper case, unless it was quoted. */
+/** `name` is as the catalogue has it: in upper case, unless it was quoted. */
 export interface Identifier extends SyntaxNode {
   readonly name: string;
   /** The spelling in the text, without quotes. Only in standard queries. */
   readonly written?: string;
   /** The name with its quotes. Only in the dialect `postgresql`, which folds an unquoted `written` to lower case. */
   readonly token?: string;
-  /** The schema that was written. Unless that is `public`, the other properties begin with it: see `qualified-names.ts`. */
+  /** The schema that was written. Unless that is `public`, the other fields begin with it: `billing.invoices`. */
   readonly schema?: string;
 }
 
@@ -36,7 +39,7 @@ export interface NullLiteral extends SyntaxNode {
 export interface BooleanLiteral extends SyntaxNode {
   readonly type: "boolean";
   readonly value: boolean;
-  /** As in its token. */
+  /** Set if a program has passed the value as a parameter of a template. */
   readonly isParameter?: true;
 }
 
@@ -44,7 +47,7 @@ export interface BooleanLiteral extends SyntaxNode {
 export interface NumberLiteral extends SyntaxNode {
   readonly type: "number";
   readonly digits: string;
-  /** As in its token. */
+  /** Set if a program has passed the value as a parameter of a template. */
   readonly isParameter?: true;
 }
 
@@ -56,7 +59,7 @@ export interface TextLiteral extends SyntaxNode {
 /** A node without its position. */
 export type WithoutTextRange<Type> = Type extends SyntaxNode ? Omit<Type, "at"> : never;
 
-/** Returns an object with that property; without it if the value is undefined. */
+/** For spreading an optional property: returns `{ [key]: value }`, or `{}` if the value is undefined. */
 export function present<Key extends string, Value>(key: Key, value: Value | undefined): { [name in Key]?: Value } {
   return value === undefined ? {} : ({ [key]: value } as { [name in Key]?: Value });
 }

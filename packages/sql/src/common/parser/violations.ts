@@ -1,4 +1,7 @@
-/** Errors for broken constraints. Drivers get their parts as fields, by which programs tell the constraints apart. */
+/**
+ * Errors for broken constraints. A *violation* has the details, such as the table and the constraint's name. Drivers
+ * get these details as fields of the error, so a program can tell which constraint has failed.
+ */
 
 import { type SqlCondition, withCondition } from "./sql-state.ts";
 
@@ -12,7 +15,7 @@ export interface Violation {
   readonly constraint?: string;
 }
 
-/** No property, because programs compare and print errors. */
+/** The violation is no property of the error, because programs compare and print errors. */
 const violations = new WeakMap<Error, Violation>();
 
 export function withViolation<Thrown extends Error>(violation: Violation | undefined, error: Thrown): Thrown {

@@ -1,4 +1,7 @@
-/** Traverses expressions, but not the queries inside them. */
+/**
+ * Visits or replaces the parts of an expression's syntax tree, but not the queries inside it. A node is plain data, so
+ * these functions walk all its fields, and know an expression by its `type`.
+ */
 import type { Expression, FunctionCall } from "./expression-tree.ts";
 
 /** Returns the expression with some parts replaced. `replace` is called for the outermost parts first. */

@@ -1,4 +1,7 @@
-/** Durations, the windows of an aggregation, and the time limits of a join. */
+/**
+ * Parses and prints ksqlDB's clauses with durations: the windows of an aggregation, as in `WINDOW TUMBLING (SIZE 1
+ * HOUR)`, and how far apart two joined rows may be, as in `WITHIN 10 SECONDS`.
+ */
 import type { TokenReader } from "./token-reader.ts";
 import type { SyntaxNode, WithoutTextRange } from "./tree.ts";
 

@@ -1,4 +1,9 @@
-/** CAST between all supported pairs of types. Values are never NULL here. */
+/**
+ * CAST by ksqlDB's rules: `findCast` returns the function that converts a value from one type to another. That function
+ * never gets NULL. An overflow gives Java's result and reports a warning, while an invalid text throws.
+ *
+ * `variant` and `isExact` mark PostgreSQL's refinements of a type, such as `uuid` for VARCHAR.
+ */
 
 import { type Decimal, normalizeInteger } from "@samsa/values";
 import { conditionError } from "../parser/sql-state.ts";
@@ -19,7 +24,7 @@ export type ValueConversion = (value: SqlValue) => SqlValue;
 /** For types with the same representation. */
 export const identityConversion: ValueConversion = (value) => value;
 
-/** Returns undefined if there is no such cast. `castPlain` converts values without parts. */
+/** Returns undefined if there is no such cast. `castPlain` converts the scalars within arrays, maps and structs. */
 export function findCast(
   from: SqlType,
   to: SqlType,

@@ -1,4 +1,4 @@
-/** Equality and order of two values. Both have the same type, and neither is NULL. */
+/** Equality and order of two values of the same type. Arrays, structs and maps are compared by their content. */
 import type { Row, SqlValue } from "./sql-value.ts";
 
 export function isSameValue(one: SqlValue, other: SqlValue): boolean {

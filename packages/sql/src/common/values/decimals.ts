@@ -1,4 +1,7 @@
-/** The arithmetic of DECIMAL values, which are all their digits as a bigint. Nothing is rounded unless requested. */
+/**
+ * Parses, rounds and converts DECIMAL values. A value is all its digits as a bigint, and its type has the *scale*,
+ * which is the number of decimal places. So 1.10 in DECIMAL(4, 2) is `110n`.
+ */
 
 import { type Decimal, formatDecimal, parseDecimal as parseAnyDecimal, powerOfTen } from "@samsa/values";
 import { conditionError } from "../parser/sql-state.ts";

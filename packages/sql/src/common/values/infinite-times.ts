@@ -1,9 +1,9 @@
-/** PostgreSQL's `infinity` and `-infinity` of dates and timestamps are JavaScript's, so they compare and sort as they are. */
+/** PostgreSQL's `infinity` and `-infinity` of dates and timestamps. They are JavaScript's infinite numbers here. */
 
 import { conditionError } from "../parser/sql-state.ts";
 import type { SqlType } from "./sql-type.ts";
 
-/** The types of the other dialects have no such values. */
+/** Only the types of the dialect `postgresql`, which have `isExact`, can be infinite. */
 export const canBeInfinite = ({ kind, isExact }: SqlType): boolean =>
   isExact === true && (kind === "DATE" || kind === "TIMESTAMP");
 

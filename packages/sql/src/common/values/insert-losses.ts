@@ -1,10 +1,14 @@
-/** Finds what an inserted value loses when it is converted to the type of its column. */
+/**
+ * Words the warnings for an inserted value that its column cannot keep exactly: a time with too many digits, a number
+ * that is rounded, or a field that the column's STRUCT lacks. `path` names the value in a warning, as in
+ * `address->zip`.
+ */
 import { parseDecimal, rescaleDecimalExactly } from "@samsa/values";
 import { rescaleDecimal } from "./decimals.ts";
 import { formatSqlType, type SqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
 
-/** `from` can be converted to `to`. `path` names the value. */
+/** `from` must be convertible to `to`. `ofText` checks each text within the value. */
 export function* lossyInsertWarnings(
   value: SqlValue,
   from: SqlType,

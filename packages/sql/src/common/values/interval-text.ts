@@ -1,4 +1,4 @@
-/** The texts of intervals: `1 day 2 hours`, `1.5h`, `2 days 03:04:05 ago`, `1-6` and ISO 8601's `P1DT2H`. */
+/** Parses the text of an interval: `1 day 2 hours`, `1.5h`, `2 days 03:04:05 ago`, `1-6` or ISO 8601's `P1DT2H`. */
 import { roundToMicros, type SecondDigits } from "./microseconds.ts";
 
 /** Months and days are apart from the time, because their length varies. */

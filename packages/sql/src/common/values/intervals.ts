@@ -1,4 +1,4 @@
-/** The value of an interval, and its text. */
+/** Builds and prints the values of PostgreSQL's `interval`. An interval has months, days and milliseconds. */
 import { conditionError } from "../parser/sql-state.ts";
 import type { IntervalParts } from "./interval-text.ts";
 import { addMs, clockText, dayMs } from "./microseconds.ts";

@@ -1,4 +1,8 @@
-/** Validates `json` values, and normalizes `jsonb` values as PostgreSQL does. Rows have both as text. */
+/**
+ * Validates `json` values, and normalizes `jsonb` values as PostgreSQL does. A row has both as text. Each `jsonb` has
+ * one spelling, with sorted keys and fixed spaces: `{"bb":1,"a":2}` becomes `{"a": 2, "bb": 1}`. A text that has this
+ * spelling already is called *plain*.
+ */
 
 import { formatDecimal } from "@samsa/values";
 import { conditionError } from "../parser/sql-state.ts";
@@ -9,7 +13,7 @@ export function objectText(entries: readonly (readonly [string, string])[], colo
   return `{${entries.map(([key, json]) => JSON.stringify(key) + colon + json).join(comma)}}`;
 }
 
-/** It sorts the entries as jsonb does. Those with equal keys keep their order. */
+/** Sorts the entries in place as jsonb does. Entries with equal keys keep their order. */
 export function jsonbObjectText(entries: (readonly [string, string])[]): string {
   entries.sort(
     ([one], [other]) => Buffer.byteLength(one) - Buffer.byteLength(other) || (one < other ? -1 : Number(one > other)),
@@ -24,7 +28,7 @@ export function checkedJson(text: string): string {
 /** Each level of a jsonb value copies its text once more. */
 export const jsonDepthMax = 100;
 
-/** It skips white space and separators. */
+/** Skips white space and separators, and captures the next token. */
 const nextToken = /[\s,:]*("[^"\\]*(?:\\.[^"\\]*)*"|[^\s,:[\]{}]+|[[\]{}])/y;
 
 /** The one spelling that jsonb has for valid JSON. Shorter keys come first. */
@@ -68,7 +72,7 @@ const plainScalar =
 /** True only for valid JSON that `jsonbOf` would not change, as most of PostgreSQL's is. It reads the text once. */
 export const isPlainJsonb = (text: string): boolean => plainValueEnd(text, 0, 0) === text.length;
 
-/** Negative if the value has another spelling. */
+/** Returns the position after the value, or a negative number if the value is not plain. */
 function plainValueEnd(text: string, start: number, depth: number): number {
   if (depth > jsonDepthMax) return -1;
   const closing = text[start] === "{" ? "}" : text[start] === "[" ? "]" : undefined;

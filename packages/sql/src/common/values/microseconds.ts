@@ -1,10 +1,11 @@
 /**
- * Arithmetic on times with microseconds. Microseconds are the fraction of a time's milliseconds, so that windows and
- * watermarks have one unit in all dialects. Each result passes `roundToMicros`, which gives equal times equal doubles.
+ * Computes and prints times with microseconds. A time is always a number of milliseconds, so that windows and
+ * watermarks have one unit in all dialects. Microseconds are its fraction: 1.5 stands for 1,500 microseconds. Each
+ * result is rounded to whole microseconds, so that equal times have equal doubles.
  */
 import { formatIsoDate } from "@samsa/values";
 
-/** The decimal places of a second: 3 in the older dialects, and 6 in `postgresql`. */
+/** The decimal places of a second: 3 in ksqlDB's dialect, and 6 in PostgreSQL's. */
 export type SecondDigits = 3 | 6;
 
 export const dayMs = 86_400_000;
@@ -24,7 +25,7 @@ export function withMicros(wholeMs: number, micros: number): number {
   return Math.abs(ms) < microsecondsLimitMs ? ms + (micros - carry * 1000) / 1000 : ms;
 }
 
-/** Those after the last whole millisecond. */
+/** The microseconds after the last whole millisecond. */
 export const microsOf = (ms: number): number => Math.round((ms - Math.floor(ms)) * 1000);
 
 export function roundHalfEven(value: number): number {
@@ -42,7 +43,7 @@ export function clockText(time: number): string {
   return `${wholeSecondsText(ms)}.${padded(fraction, digits)}`;
 }
 
-/** A result can have a time in each of many rows. */
+/** The texts `:00` to `:59`. They are built once, because a result can have a time in each of many rows. */
 const sixtieths = Array.from({ length: 60 }, (_, count) => `:${padded(count)}`);
 
 function wholeSecondsText(ms: number): string {

@@ -1,13 +1,16 @@
-/** Creates rows that the engine stores all in the same way. It would convert a row of numbers when a text is set. */
+/**
+ * Creates a row of NULLs quickly. V8 stores all such arrays in the same way, whereas it would convert an array of
+ * numbers when a text is put into it.
+ */
 import type { SqlValue } from "./sql-value.ts";
 
 const nulls = (length: number): SqlValue[] => [...new Array<SqlValue>(length).fill(null)];
 const templates = Array.from({ length: 64 }, (_, length) => nulls(length));
 
-/** A literal of constants would share its values, and be copied at the first write. */
+/** Not `null` itself, because V8 shares the values of a literal of constants, and copies them at the first write. */
 const nil: SqlValue = null;
 
-/** Its values are NULL. The engine allocates a literal inline, which is several times as fast as a copy. */
+/** V8 allocates an array literal inline, which is several times as fast as a copy. */
 export function newRow(length: number): SqlValue[] {
   // biome-ignore format: one line for each length.
   switch (length) {

@@ -1,4 +1,7 @@
-/** Converts PostgreSQL's types for the older dialects: an interval is its text, and a time has whole milliseconds. */
+/**
+ * Shows a column with one of PostgreSQL's types to a query in ksqlDB's dialect, which lacks these types. The *plain*
+ * type is the nearest of ksqlDB's. So a `uuid` or an interval becomes VARCHAR, and a time loses its microseconds.
+ */
 import { findCast, identityConversion, type ValueConversion } from "./casts.ts";
 import { intervalText } from "./intervals.ts";
 import { isInterval, mapScalarSqlTypes } from "./postgresql-types.ts";
@@ -21,7 +24,7 @@ export function plainConversion(type: SqlType): ValueConversion {
   return findCast(type, plainType(type), ofScalar) ?? identityConversion;
 }
 
-/** Whether the older dialects compare the type's values wrongly. */
+/** Whether ksqlDB's dialect compares the type's values wrongly, because it sees them as texts. */
 export function hasOtherOrderThanText({ variant }: SqlType): boolean {
   return variant === "enum" || variant === "interval" || variant === "opaque";
 }

@@ -1,8 +1,10 @@
 /**
- * PostgreSQL's types as SqlTypes, and their names.
+ * Describes PostgreSQL's types as SqlTypes, and prints their names.
  *
- * They are variants of ksqlDB's types, and `plain-types.ts` has how the older dialects see them. Outside UTC, the type
- * of an instant has the session's `zone`, so each conversion finds it. Results lose it.
+ * Each type has one of ksqlDB's kinds. A *variant* refines the kind, as `uuid` refines VARCHAR, and `isExact` says that
+ * the type follows PostgreSQL's rules. An *opaque* type is only passed through as text. An *instant* is a timestamp
+ * with time zone. Within a query outside UTC, its type has the session's `zone`, so that each conversion finds the
+ * zone.
  */
 import { type DataType, printDataType } from "../parser/data-types.ts";
 import type { PostgresqlTypeName } from "../parser/postgresql-types.ts";
@@ -32,13 +34,13 @@ export function isInterval(type: SqlType | null): boolean {
 
 export const opaqueType = (name: string): SqlType => ({ kind: "VARCHAR", variant: "opaque", isExact: true, name });
 
-/** Of an inferred column that has had no value. As a text, it would sort later numbers wrongly. */
+/** The type of an inferred column that has had no value yet. As a text, it would sort later numbers wrongly. */
 export const undeterminedType: SqlType = opaqueType("undetermined");
 
 export const isUndetermined = ({ variant, name }: SqlType): boolean =>
   variant === "opaque" && name === undeterminedType.name;
 
-/** It holds an integer of 256 bits, and the product of two quotients. */
+/** `numeric` without a precision. It holds an integer of 256 bits, and the product of two quotients. */
 export const numericType: DecimalSqlType = {
   kind: "DECIMAL",
   precision: 120,
@@ -47,12 +49,12 @@ export const numericType: DecimalSqlType = {
   isExact: true,
 };
 
-/** From this scale on, a computed number shows no trailing zeros. It is that of a quotient in the standard dialect. */
+/** From this scale on, a computed number shows no trailing zeros. A quotient has it in the dialect `standard`. */
 export const openScale = 20;
 
 export const isJsonType = ({ variant }: SqlType): boolean => variant === "json" || variant === "jsonb";
 
-/** Without modifiers. */
+/** The types without a length or a precision. */
 export const postgresqlTypes: Readonly<Record<PostgresqlTypeName, SqlType>> = {
   boolean: booleanType,
   smallint: { kind: "INT", variant: "int2", isExact: true },
@@ -81,7 +83,7 @@ export const postgresqlTypes: Readonly<Record<PostgresqlTypeName, SqlType>> = {
   vector: opaqueType("vector"),
 };
 
-/** Replaces the members that have no parts. Returns the same object if none has changed. */
+/** Replaces each scalar type within a type. Returns the same object if none has changed. */
 export function mapScalarSqlTypes(type: SqlType, replace: (scalar: SqlType) => SqlType): SqlType {
   const inner = (member: SqlType): SqlType => mapScalarSqlTypes(member, replace);
   if (type.kind === "ARRAY") {
@@ -125,7 +127,7 @@ const variantsOfKinds: Partial<Record<SqlType["kind"], Variant>> = {
   STRUCT: "interval",
 };
 
-/** How the dialect `postgresql` sees a type of the older ones. The values are the same. */
+/** How the dialect `postgresql` sees a type of ksqlDB's dialect. The values are the same. */
 export function exactType(type: SqlType): SqlType {
   return mapScalarSqlTypes(type, (each) => {
     if (each.isExact) return each;
@@ -136,7 +138,7 @@ export function exactType(type: SqlType): SqlType {
   });
 }
 
-/** The names of the variants, and of the kinds without one. A TIMESTAMP of the older dialects is an instant. */
+/** The names of the variants, and of the kinds without one. A TIMESTAMP of ksqlDB's dialect is an instant. */
 const names: Readonly<Record<string, PostgresqlTypeName>> = {
   int2: "smallint",
   float4: "real",

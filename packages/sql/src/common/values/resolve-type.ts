@@ -1,4 +1,7 @@
-/** Resolves the types in statements, including own types. */
+/**
+ * Turns the syntax tree of a type, such as `numeric(10, 2)`, into a SqlType. Checks its numbers, and replaces the name
+ * of a user's type by the definition in `customTypes`.
+ */
 import { type DataType, type DecimalType, type PostgresqlDataType, printDataType } from "../parser/data-types.ts";
 import { formatDidYouMeanHint } from "../parser/nearest-name.ts";
 import type { PostgresqlTypeName } from "../parser/postgresql-types.ts";

@@ -1,4 +1,8 @@
-/** The types of values. Own types are already resolved. */
+/**
+ * `SqlType`, the type of a column or an expression. Its `kind` is one of ksqlDB's types, and says which JavaScript
+ * values it has. PostgreSQL's further types add details to a kind: `uuid` is a VARCHAR with the variant `uuid`. A type
+ * from CREATE TYPE is already replaced by its definition.
+ */
 
 export type SqlType = PrimitiveSqlType | DecimalSqlType | ArraySqlType | MapSqlType | StructSqlType;
 
@@ -29,11 +33,11 @@ export interface Collation {
   readonly prefixOf?: ((text: string) => string) | undefined;
 }
 
-/** Where texts meet, a later origin wins. */
+/** Where a text's collation comes from. If texts with two collations meet, the later origin in this list wins. */
 export const collationOrigins = ["constant", "own column", "database", "column", "COLLATE"] as const;
 export type CollationOrigin = (typeof collationOrigins)[number];
 
-/** Only the columns of the dialect `postgresql` have these. In the standard dialect they end with the expression. */
+/** Only columns of the dialect `postgresql` keep these. The dialect `standard` has them only within an expression. */
 interface PostgresqlDetails {
   readonly variant?: Variant | undefined;
   /** The length of a text, or the decimal places of a second. */

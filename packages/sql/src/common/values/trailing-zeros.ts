@@ -1,7 +1,7 @@
 /**
- * A `numeric` without a precision is its digits at a fixed scale, so 1.5 and 1.50 are identical. Where it enters or
- * leaves a statement, one with trailing zeros is its text instead: as a parameter, as the value that a write gives a
- * column, and in a result.
+ * Keeps the trailing zeros of a `numeric` without a precision, because PostgreSQL shows 1.50 as it was written. Within
+ * a statement, such a value is a bigint at a fixed scale, so 1.5 and 1.50 are identical. Where it enters or leaves a
+ * statement, a value with trailing zeros is its text instead: as a parameter, as a written value, and in a result.
  */
 
 import { type Decimal, formatDecimal, powerOfTen } from "@samsa/values";
@@ -9,7 +9,7 @@ import { parseDecimal, toDecimalType } from "./decimals.ts";
 import type { SqlType } from "./sql-type.ts";
 import type { SqlValue } from "./sql-value.ts";
 
-/** Returns any other value as it is. No scale removes a digit. */
+/** Returns the text with `scale` decimal places if that ends with a zero. Returns any other value as it is. */
 export function withTrailingZeros(value: SqlValue, type: SqlType, scale: SqlValue | undefined): SqlValue {
   if (type.kind !== "DECIMAL" || type.variant !== "numeric" || typeof value !== "bigint" || !scale) return value;
   const places = Math.min(Number(scale), type.scale);
@@ -23,7 +23,7 @@ export function withoutTrailingZeros(value: SqlValue, type: SqlType | null): Sql
     : value;
 }
 
-/** Null unless it is a text with decimal places. */
+/** The number of decimal places of a text such as `1.50`. Null for anything else. */
 export function scaleOfText(text: unknown): number | null {
   return typeof text === "string" ? (/\.(\d+)\s*$/.exec(text)?.[1]?.length ?? null) : null;
 }

@@ -1,4 +1,4 @@
-/** Estimates the memory of values. */
+/** Estimates how many bytes of the heap a value takes, so that queries can limit their memory. */
 import type { Row, SqlValue } from "./sql-value.ts";
 
 /** The approximate memory of an entry in a map, and of an object without its fields. */

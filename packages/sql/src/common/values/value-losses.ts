@@ -1,6 +1,7 @@
 /**
- * Misfits of expressions: values that an operator or a function changes or replaces by NULL while the evaluation
- * continues. Evaluation is synchronous, so they are collected here, and the normal path passes no extra argument.
+ * Collects the *losses* of an expression: warnings about values that an operator or a function has changed or replaced
+ * by NULL without failing, as after an overflow. Evaluation is synchronous, so the warnings wait in a variable of this
+ * module, and no function needs an extra argument.
  */
 
 /** Distinct losses of one evaluation; a lambda may have one for each item. */

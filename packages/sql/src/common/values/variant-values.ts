@@ -1,4 +1,7 @@
-/** Parses and prints the values of types that only the dialect `postgresql` has, such as `uuid` and `char(n)`. */
+/**
+ * Parses and prints the values of *variants*: PostgreSQL's types that refine one of ksqlDB's, as `uuid` and `char(n)`
+ * refine VARCHAR. `local` is a timestamp without a zone. Only a type with `isExact` follows these rules.
+ */
 
 import { floorDivide, formatDecimal, parseIsoTime, parseIsoTimestamp, shortestFloat32 } from "@samsa/values";
 import { conditionError } from "../parser/sql-state.ts";
@@ -91,7 +94,7 @@ export function variantParser(type: SqlType): ((text: string) => SqlValue) | und
 export function variantText(value: SqlValue, type: SqlType): string | undefined {
   switch (type.isExact && type.variant) {
     case "numeric":
-      // See `trailing-zeros.ts`.
+      // A number with trailing zeros is its text already.
       if (typeof value === "string") return value;
       return formatDecimal(value as bigint, (type as DecimalSqlType).scale).replace(/\.?0+$/, "");
     case "time":

@@ -1,9 +1,13 @@
-/** The settings of a database that change the results of its queries. A query has those of the tables that it reads. */
+/**
+ * The settings of a source database that change the results of queries, such as its collation and time zone. An
+ * imported table keeps them, and a query uses those of the tables that it reads, so that its results equal the
+ * database's.
+ */
 
 /**
- * By PostgreSQL's names in lower case. Besides there are `collation`, the rules of upper and lower case in `text_case`
- * and `lexeme_case`, and `english_stems`, which is 18 from that version on. Where the databases of a query differ,
- * a value lists theirs. Nothing has such a name, so whatever depends on the setting is refused.
+ * The keys are PostgreSQL's names in lower case, and four of ours: `collation`, `text_case` and `lexeme_case` for the
+ * rules of upper and lower case, and `english_stems`, which is 18 from PostgreSQL 18 on. If the databases of a query
+ * differ, a value lists all theirs, as in `UTC or Europe/Oslo`. Whatever depends on such a setting is refused.
  */
 export type DatabaseSettings = Readonly<Record<string, string>>;
 
@@ -33,7 +37,7 @@ export const areUsualSettings = (settings: DatabaseSettings): boolean =>
 export const searchConfigurationOf = (database: DatabaseSettings | undefined): string =>
   database?.default_text_search_config ?? "english";
 
-/** Those on which the terms of a search index depend. Undefined if there are none. */
+/** The settings on which the terms of a search index depend. Undefined if there are none. */
 export function termSettingsOf(database: DatabaseSettings | undefined): DatabaseSettings | undefined {
   const own = ["text_case", "lexeme_case", "english_stems"].flatMap((name) =>
     database?.[name] ? [[name, database[name]]] : [],

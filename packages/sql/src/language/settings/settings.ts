@@ -1,4 +1,8 @@
-/** The properties that SET, requests and the server configuration accept, under ksqlDB's names. */
+/**
+ * The settings of a session under ksqlDB's names and ours: their defaults, their checks, and a function that reads
+ * each. `properties` maps the names that SET, a request or the server's configuration have given to their values. A
+ * name can have one of ksqlDB's prefixes there, so `ksql.streams.auto.offset.reset` is `auto.offset.reset`.
+ */
 
 import type { WatermarkOptions } from "@samsa/streams";
 import { type Dialect, dialectNamed, dialectNames } from "../../common/dialects.ts";
@@ -64,7 +68,7 @@ export const sessionSettings: ReadonlyMap<string, Setting> = new Map<string, Set
 /** Prefix of the settings of user-defined functions; any function name may follow. */
 const ofFunctions = "ksql.functions.";
 
-/** Names of the first release that differ from ksqlDB's. */
+/** Earlier names of settings, which stored statements can have. */
 const formerNames: ReadonlyMap<string, string> = new Map([
   ["ksql.persistence.wrap.single.value", "ksql.persistence.wrap.single.values"],
 ]);
@@ -207,7 +211,7 @@ export function waitTimeoutOf(properties: ReadonlyMap<string, string>, usualMs =
   return Number(settingValueOf(properties, "samsa.wait.timeout.ms") ?? usualMs);
 }
 
-/** No setting of a session: the log has it with a view's statement, because its state is partitioned by that number. */
+/** The number of a view's tasks. It is stored with the view's statement, because it partitions the view's state. */
 export const viewTasksProperty = "samsa.view.tasks";
 
 /** A view that is only planned gets two, so that EXPLAIN shows its repartitions. */

@@ -12,7 +12,7 @@ import { dialectNameOf, normalizeSettingName } from "./settings.ts";
 
 export type SqlSemanticsVersion = 1 | 2 | 3 | 4 | 5 | 6;
 
-/** The rules for whole plans. `plan-query.ts` has their functions. */
+/** The names of the planner's rules that rewrite a whole plan. */
 export type RuleName = "requireFewNodes" | "orderJoins" | "propagateRestrictions" | "splitDisjunctions";
 
 const version1 = {
@@ -44,10 +44,11 @@ const version1 = {
   logsOverloads: false,
   /** A table's topic has the policy `compact`, instead of `compact,delete` with endless retention. */
   onlyCompactsTables: false,
-  /** The catalogue gives these two to each `PersistentQuery`, which describes them. */
+  /** A view waits for a paused or terminated input, instead of continuing with its last rows. */
   waitsForInputs: false,
+  /** A view stops if a table or a column that it reads is gone or no longer fits, instead of warning. */
   stopsAtSchemaChanges: false,
-  /** The trait of that name, which the dialect had not in earlier versions. */
+  /** CREATE STREAM … AS has PostgreSQL's expressions. The dialect has this trait, but not in all its versions. */
   hasStandardStreamQueries: false,
   /** A view can run in the task of its stored tables. */
   sharesTasks: false,
@@ -57,13 +58,13 @@ const version1 = {
   keepsScales: false,
   /** The reads of a database's table fail when the table gets its first child by INHERITS, until the next import. */
   watchesFirstChild: false,
-  /** Otherwise a `timestamptz` literal of a plain view has the zone of each reader. */
+  /** A `timestamptz` literal of a plain view gets its creator's offset. Otherwise it has the zone of each reader. */
   addsLiteralOffsets: false,
   /** A header of a view's records tells JSON's null from NULL. */
   marksNullDocuments: false,
   /** The settings whose default for a persistent query is not that of `sessionSettings`. */
   queryDefaults: { "processing.guarantee": "at_least_once", "samsa.watermarks": "false" } as Record<string, string>,
-  /** Otherwise its constraints have no effect, apart from the PRIMARY KEY and NOT NULL, and each identity is BY DEFAULT. */
+  /** All constraints apply. Otherwise only the PRIMARY KEY and NOT NULL do, and each identity is BY DEFAULT. */
   enforcesConstraints: false,
 };
 

@@ -1,8 +1,11 @@
-/** Validates the setting TimeZone, and gives the zone of a session or of a stored statement. */
+/**
+ * Reads the setting TimeZone of a session or of a stored statement. As in PostgreSQL, the sign of an offset depends on
+ * its form: the number `2` is east of Greenwich, but POSIX's `+02:00` is west. So `2` is normalized to `<+02>-02`.
+ */
 import { padded } from "../../common/values/microseconds.ts";
 import { sessionDialectOf } from "./settings.ts";
 
-/** A number of hours or an interval is east of Greenwich, unlike POSIX's `+02:00`. Returns the zone as SHOW has it. */
+/** Converts a number of hours or an interval to POSIX's form, as SHOW has it. Returns any other zone as it is. */
 export function normalizeTimeZone(value: string): string {
   const [, sign, hours, minutes = 0] =
     /^([+-]?)(\d\d?(?:\.\d+)?)$/.exec(value) ??

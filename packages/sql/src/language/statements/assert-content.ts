@@ -1,5 +1,5 @@
 /**
- * The expected output in test files:
+ * Parses and prints the statements with which a user's test file checks rows and definitions:
  *
  *     ASSERT VALUES name [(column, …)] VALUES (value, …)
  *     ASSERT NULL VALUES name [(column, …)] KEY (value, …)

@@ -1,5 +1,5 @@
 /**
- * Changes and drops a stream or table:
+ * Parses and prints DROP, and the ALTER of ksqlDB's dialect:
  *
  *     ALTER STREAM | TABLE name ADD [COLUMN] column, …
  *     DROP STREAM | TABLE | [MATERIALIZED] VIEW [IF EXISTS] name, … [CASCADE | RESTRICT] [DELETE TOPIC]
@@ -27,12 +27,12 @@ export interface DropSource extends SyntaxNode {
   readonly isView?: true;
   readonly isIfExists: boolean;
   readonly name: Identifier;
-  /** The further names. The log has a statement for each. */
+  /** The further names. The service logs one statement for each. */
   readonly others?: readonly Identifier[];
   /** The views that read it are dropped too. */
   readonly isCascading?: true;
   readonly isTopicDeleted: boolean;
-  /** An import declares it again, with another key. */
+  /** Set if IMPORT FOREIGN SCHEMA drops the table, in order to declare it with another key. */
   readonly isImported?: true;
 }
 

@@ -1,5 +1,5 @@
 /**
- * Connectors, which run in a Connect worker:
+ * Parses and prints the statements for connectors, which run in a Connect worker:
  *
  *     CREATE SOURCE | SINK CONNECTOR [IF NOT EXISTS] name WITH (…)
  *     DROP CONNECTOR [IF EXISTS] name

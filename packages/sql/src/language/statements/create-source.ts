@@ -1,7 +1,10 @@
 /**
- * Creates a stream or table, over a topic or from a query:
+ * Parses and prints the statement that creates a stream or table, over a topic or from a query:
  *
  *     CREATE [OR REPLACE] [SOURCE] STREAM | TABLE [IF NOT EXISTS] name [(columns)] [WITH (…)] [AS SELECT …]
+ *
+ * SOURCE makes it read-only. With the trait `hasStandardDdl`, the columns and constraints have PostgreSQL's syntax, and
+ * KAFKA_TOPIC is optional. A table without KAFKA_TOPIC *owns* its topic, so DROP deletes its rows.
  */
 
 import { orderedKeyOf, printColumnDefinition, readColumnDefinition } from "../../common/parser/columns.ts";
@@ -84,7 +87,7 @@ export function readCreateSource(reader: TokenReader): WithoutTextRange<CreateSo
   return complete;
 }
 
-/** The catalogue takes ksqlDB's reading only for a query that exists already. */
+/** Tries standard SQL first. The catalogue accepts ksqlDB's reading only for a query that exists already. */
 function readQuery(reader: TokenReader, kind: SourceKind): SelectStatement {
   if (kind === "TABLE" || !reader.dialect.hasStandardStreamQueries) return readSelect(reader);
   // ksqlDB would take the word for a column.
@@ -107,7 +110,7 @@ function requireEmit(reader: TokenReader): void {
       reader.refuse("CREATE TABLE … AS is not supported. Use CREATE MATERIALIZED VIEW");
 }
 
-/** A writable table with columns stays without one, which shows that it owns its topic. */
+/** Adds a KAFKA_TOPIC with the source's name. A writable table with columns gets none, because it owns its topic. */
 function withDefaultTopic(create: WithoutTextRange<CreateSource>): WithoutTextRange<CreateSource> {
   const { kind, columns, isReadOnly, properties } = create;
   const isDeclared = columns.length > 0 && !isReadOnly;

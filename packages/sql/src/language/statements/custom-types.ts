@@ -1,4 +1,10 @@
-/** Named types: `CREATE TYPE [IF NOT EXISTS] name AS type` and `DROP TYPE [IF EXISTS] name`. */
+/**
+ * Parses and prints the statements for named types. The last two are only in the dialect `postgresql`.
+ *
+ *     CREATE TYPE [IF NOT EXISTS] name AS type          DROP TYPE [IF EXISTS] name
+ *     CREATE DOMAIN name [AS] type [NOT NULL] [CHECK (…)]
+ *     ALTER TYPE name RENAME TO name | ADD VALUE [IF NOT EXISTS] 'label' [BEFORE | AFTER 'label']
+ */
 
 import { type DataType, printDataType, readDataType } from "../../common/parser/data-types.ts";
 import { printAsWritten, printIdentifier, readTextLiteral } from "../../common/parser/names.ts";
@@ -17,7 +23,7 @@ export interface CreateType extends SyntaxNode {
   readonly dataType: DataType;
   /** Set for CREATE DOMAIN. */
   readonly domain?: Omit<Domain, "name">;
-  /** The domain gets other constraints. */
+  /** CREATE OR REPLACE DOMAIN, which gives an existing domain other constraints. */
   readonly isReplacing?: boolean;
 }
 
@@ -77,7 +83,6 @@ export function printDropType({ isIfExists, name }: DropType): string {
   return `DROP TYPE ${isIfExists ? "IF EXISTS " : ""}${printIdentifier(name)}`;
 }
 
-/** `ALTER TYPE name RENAME TO name | ADD VALUE [IF NOT EXISTS] 'label' [BEFORE | AFTER 'label']`, in the dialect `postgresql`. */
 export interface AlterType extends SyntaxNode {
   readonly type: "alter type";
   readonly name: Identifier;

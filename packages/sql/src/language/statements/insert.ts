@@ -1,5 +1,5 @@
 /**
- * Inserts rows into an existing stream or table:
+ * Parses and prints the INSERT of ksqlDB's dialect. The first form starts a query that keeps running:
  *
  *     INSERT INTO name [WITH (…)] SELECT …
  *     INSERT INTO name [(column, …)] VALUES (value, …)
@@ -20,7 +20,7 @@ export interface InsertSelect extends SyntaxNode {
   readonly into: Identifier;
   readonly properties: readonly WithClauseProperty[];
   readonly query: SelectStatement;
-  /** What it means for a table in the dialect `postgresql`. */
+  /** The same text as PostgreSQL's one-off INSERT … SELECT, which is used instead if `into` is a table. */
   readonly asWrite?: WriteRows;
 }
 

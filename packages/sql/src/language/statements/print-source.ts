@@ -1,6 +1,6 @@
 /**
- * Prints the CREATE statement of a stream or table in its current form, with columns from ALTER or from a query. A
- * service can be recreated elsewhere from these.
+ * Prints the CREATE statement of a stream or table as it is now, with the columns from ALTER or from its query. A
+ * source of the dialect `postgresql` keeps its `declaration`. For any other, the statement is rebuilt from its fields.
  */
 import { printIdentifier, printTextLiteral } from "../../common/parser/names.ts";
 import { formatDuration } from "../../common/values/durations.ts";

@@ -1,4 +1,7 @@
-/** Parses a text into statements. */
+/**
+ * Parses a text into statements. It splits the tokens at semicolons, and chooses each statement's parser by its first
+ * words and the dialect. PostgreSQL's statements are tried before ksqlDB's.
+ */
 
 import type { Clock } from "@samsa/env";
 import { dialectNamed } from "../../common/dialects.ts";
@@ -153,7 +156,7 @@ function tryReadPostgresqlStatement(reader: TokenReader): WithoutTextRange<State
   return tryReadIndexStatement(reader) ?? tryReadWithoutEffect(reader);
 }
 
-/** The only block that is supported is the one with which migrations say IF NOT EXISTS. */
+/** Parses the block of a DO. The only supported block is the one with which migrations say IF NOT EXISTS. */
 function readGuardedStatement(block: TokenReader): WithoutTextRange<Statement> {
   const refuse = (): never =>
     block.refuse(

@@ -1,5 +1,5 @@
 /**
- * Settings of the session and of the service, and the session's variables:
+ * Parses, prints and applies the statements for settings and variables:
  *
  *     SET 'name' = 'value'          UNSET 'name'          ALTER SYSTEM 'name' = 'value'
  *     SET [LOCAL] name = | TO value RESET name            (in the dialect `postgresql`)
@@ -44,7 +44,7 @@ export function readSetProperty(
   reader: TokenReader,
   scope: SetProperty["scope"],
 ): WithoutTextRange<SetProperty | UnsetProperty> {
-  // Each dialect can be left in PostgreSQL's syntax.
+  // Every dialect accepts `SET samsa.sql.dialect TO …` in PostgreSQL's syntax. Its fifth token is DIALECT.
   if (!reader.dialect.hasUtilityStatements && reader.wordAhead(4) !== "DIALECT") {
     const name = readTextLiteral(reader);
     reader.expectSymbol("=");

@@ -1,5 +1,5 @@
 /**
- * The statements with a query in standard SQL:
+ * Parses and prints the statements with a query in standard SQL. They keep the text of the query, and print that text:
  *
  *     CREATE [OR REPLACE] MATERIALIZED VIEW [IF NOT EXISTS] name [(columns)] [WITH (…)]
  *       AS query [EMIT FINAL | CHANGES] [WITH DATA]
@@ -161,7 +161,7 @@ function ended<Result>(reader: TokenReader, statement: Result): Result {
   return reader.next.kind === "end" || reader.isSymbol(";") ? statement : reader.fail();
 }
 
-/** In the older dialects ksqlDB's comes first, so that its queries keep their meaning. */
+/** A dialect with ksqlDB's SELECT tries that grammar first, so that its queries keep their meaning. */
 export function readTopLevelQuery(reader: TokenReader): SelectStatement | StandardSelect {
   if (!reader.dialect.hasKsqldbSelect) return reader.firstOf(standardReading);
   return reader.firstOf<SelectStatement | StandardSelect>(

@@ -1,4 +1,7 @@
-/** `WATERMARK FOR column AS column [- INTERVAL '5' SECOND]` among the columns of a stream. */
+/**
+ * Parses and prints `WATERMARK FOR column AS column [- INTERVAL '5' SECOND]` among the columns of a stream. The clause
+ * names the column with a row's time, and how long windows wait for late rows.
+ */
 import { printIdentifier } from "../../common/parser/names.ts";
 import type { TokenReader } from "../../common/parser/token-reader.ts";
 import type { Identifier } from "../../common/parser/tree.ts";

@@ -1,4 +1,9 @@
-/** The collations of types, and how an expression derives its own. */
+/**
+ * Finds the *collation* of a text expression: the rules by which its values are compared. A text's type carries its
+ * collation and that collation's *origin*. Where texts meet, as in `a || b`, the strongest origin wins. From weak to
+ * strong, these are a constant, a column without a database, the database's default, a column's own collation, and
+ * COLLATE.
+ */
 
 import { conditionError } from "../../parser/sql-state.ts";
 import { mapScalarSqlTypes } from "../postgresql-types.ts";
@@ -12,8 +17,8 @@ export const isCollatable = ({ kind, variant = "varchar", name }: SqlType): bool
 const lastCollated = new WeakMap<SqlType, SqlType>();
 
 /**
- * Gives it to the texts in a type. The origin `constant` replaces no other collation. The strings in a `jsonb` take only
- * that origin, because PostgreSQL always sorts them by the database's collation.
+ * Gives the collation to all texts in a type. The origin `constant` replaces no other collation. The strings in a
+ * `jsonb` take only that origin, because PostgreSQL always sorts them by the database's collation.
  */
 export function withCollation(type: SqlType, collation: Collation, collationOrigin: CollationOrigin): SqlType {
   const hasIt = (each: SqlType): boolean => each.collation === collation && each.collationOrigin === collationOrigin;
@@ -69,11 +74,11 @@ export function collationOf({ collation, variant }: SqlType): Collation | undefi
   return variant === "char" ? ignoringPadding(collation) : collation;
 }
 
-/** The same for the strings and names in a `jsonb`. */
+/** Like `collationOf`, for the strings and names in a `jsonb`. */
 export const jsonbCollationOf = ({ collation, variant }: SqlType): Collation | undefined =>
   variant === "jsonb" && collation !== codePointCollation ? collation : undefined;
 
-/** Throws if it has none. */
+/** Returns the function that gives a text's sort key. Throws for a collation that is not supported. */
 export function requireKeys({ name, keyOf }: Collation): NonNullable<Collation["keyOf"]> {
   if (keyOf !== undefined) return keyOf;
   throw conditionError(

@@ -1,4 +1,8 @@
-/** The collations of PostgreSQL and MySQL, by their names. ICU's weights stand in for those of glibc and of MySQL. */
+/**
+ * Finds a collation of PostgreSQL or MySQL by its name, such as `en_US.utf8` or `utf8mb4_0900_ai_ci`. A collation turns
+ * a text into a sort *key*, whose plain order is the collation's order. Its `version` names the format of these keys,
+ * because indexes store them. ICU's weights stand in for those of glibc and of MySQL.
+ */
 
 import type { Collation } from "../sql-type.ts";
 import { withoutPadding } from "../variant-values.ts";
@@ -19,7 +23,7 @@ const keysByLanguage = new Map<string, UnicodeKeys>();
 
 export const isMysqlCollation = (name: string): boolean => /_(?:ci|cs|bin|ks)$/.test(name);
 
-/** One that has no keys here lacks a `version`. */
+/** A collation that is not supported has neither `keyOf` nor `version`. */
 export function findCollation(name: string): Collation {
   if (codePointNames.test(name)) return codePointCollation;
   const isMysql = isMysqlCollation(name);
@@ -64,7 +68,7 @@ function mysqlRulesOf(name: string): Rules | undefined {
   return rules && (/_0900_|_nopad_/.test(name) ? rules : ignoringPadding(rules));
 }
 
-/** Each has all characters of those before it. */
+/** Each character set contains all characters of the sets before it. */
 const mysqlCharacterSets = [/^ascii_\w+$/, /^latin1_\w+$/, /^utf8(?:mb3)?_\w+$/, /^utf8mb4_\w+$/];
 
 /** Of two columns, MySQL takes the collation of the larger character set, or else a binary one. Otherwise it fails. */

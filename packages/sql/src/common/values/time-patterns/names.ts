@@ -1,4 +1,4 @@
-/** The English names in java.time patterns. */
+/** The English names of months, days and other fields for java.time patterns, where `MMM` prints `Jan`. */
 
 const months = "January February March April May June July August September October November December".split(" ");
 const days = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday".split(" ");

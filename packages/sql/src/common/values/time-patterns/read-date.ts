@@ -1,6 +1,8 @@
 /**
- * Parses dates as ksqlDB's PARSE_DATE does, which is far more lenient than java.time: a number may have fewer digits
- * than letters, the 31st of June is the 1st of July, and text after the date is ignored.
+ * Parses a date by a pattern such as `yyyy-MM-dd`, as ksqlDB's PARSE_DATE does. That is far more lenient than
+ * java.time: a number may have fewer digits than letters, the 31st of June is the 1st of July, and text after the date
+ * is ignored. The pattern's letters are java.time's: `y` and `u` the year, `M` and `L` the month, `d` and `D` the day
+ * of the month and of the year, and `G` the era.
  */
 
 import { LocalDate } from "@js-joda/core";

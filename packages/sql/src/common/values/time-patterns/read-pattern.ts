@@ -1,4 +1,4 @@
-/** Parses patterns: letters for fields, literal text, and optional parts in `[ ]`. */
+/** Splits a java.time pattern such as `yyyy-MM-dd['T'HH]` into fields, literal text, and optional parts in `[ ]`. */
 
 export type TimePatternPart =
   | FieldPatternPart

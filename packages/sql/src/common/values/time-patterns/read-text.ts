@@ -1,4 +1,7 @@
-/** Parses texts according to a pattern, case-insensitively. */
+/**
+ * Compiles the parts of a java.time pattern to a parser, which ignores case. The parser only collects the fields by
+ * their letters, and does not check them yet: `yyyy-MM` reads `2026-03` as y = 2026 and M = 3.
+ */
 import { calendarNamesByLetter, isTextPatternField, namesForPatternWidth } from "./names.ts";
 import type { FieldPatternPart, TimePatternPart } from "./read-pattern.ts";
 import { setParsedField } from "./resolve-fields.ts";

@@ -1,4 +1,8 @@
-/** Combines the parsed fields. Missing ones have their minimum, and the year is 1970. */
+/**
+ * Combines the fields that a java.time pattern has parsed into a date, a time of day and an offset from UTC. The fields
+ * are keyed by the pattern's letters, such as `y` for the year and `H` for the hour. A missing field has its minimum,
+ * and the year is 1970. A field that is out of range or contradicts another throws.
+ */
 
 import { LocalDate } from "@js-joda/core";
 import { dayMs } from "../microseconds.ts";

@@ -1,4 +1,4 @@
-/** Time zones by id, abbreviation and full name. */
+/** Finds the time zones of java.time patterns by id, abbreviation or full name, and their offsets from UTC. */
 import { Instant, LocalDateTime, ZoneId, ZoneOffset } from "@js-joda/core";
 import "@js-joda/timezone";
 import { reportValueLoss } from "../value-losses.ts";

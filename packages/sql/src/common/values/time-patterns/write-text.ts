@@ -1,4 +1,4 @@
-/** Formats dates and times with a pattern. */
+/** Formats a date or time as java.time does. In the pattern's field `MMM`, `letter` is M and `count` is 3. */
 
 import type { LocalDate } from "@js-joda/core";
 import { padded } from "../microseconds.ts";

@@ -32,7 +32,7 @@ export interface AlterTable extends SyntaxNode {
   readonly isIfExists: boolean;
   readonly changes: readonly TableChange[];
   readonly constraints?: readonly ConstraintChange[] | undefined;
-  /** It is in a DO block, and has no effect if one of its constraints exists. */
+  /** Set within a DO block. The statement then has no effect if one of its constraints exists. */
   readonly skipsDuplicates?: true;
   /** The properties of SET or REFRESH. */
   readonly properties?: readonly WithClauseProperty[];
@@ -94,7 +94,7 @@ export function readRefreshTable(reader: TokenReader): WithoutTextRange<AlterTab
   return { type: "alter table", ...unchanged, ...parts, isRefresh: true, text: `REFRESH TABLE ${text}` };
 }
 
-/** Returns undefined unless it changes a column or the key. */
+/** Returns the change of a column or of the key. Adds any other change to `constraints` or `notices` instead. */
 function readChange(reader: TokenReader, notices: string[], constraints: ConstraintChange[]): TableChange | undefined {
   refuseUnsupported(reader, [
     "RENAME TO",

@@ -5,7 +5,7 @@
  *       | [FOREIGN KEY (columns)] REFERENCES table [(columns)] [MATCH FULL] [ON DELETE action] [ON UPDATE action]
  *     [[NOT] DEFERRABLE] [INITIALLY DEFERRED | IMMEDIATE] [NOT VALID] [[NOT] ENFORCED]
  *
- * Expressions are only skipped here, because the logs of earlier releases can have any text in them.
+ * A condition is kept as text and parsed later, because a stored statement can have one that is not supported.
  */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
@@ -38,7 +38,7 @@ export const plainConstraint = (name: string, { at }: SyntaxNode) =>
 const readNames = (reader: TokenReader): string[] =>
   reader.inParentheses(() => reader.list(() => reader.readLabel().name));
 
-/** `column` is set after the type of a column. */
+/** `column` is set if the constraint follows the type of that column. `name` is empty if it has none. */
 export function tryReadConstraint(reader: TokenReader, name: string, column?: Identifier): Constraint | undefined {
   const { start } = reader.next;
   const common = plainConstraint(name, { at: reader.since(start) });

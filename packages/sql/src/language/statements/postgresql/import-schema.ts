@@ -1,5 +1,5 @@
 /**
- * Declares the tables of a database connector:
+ * Parses the statement that declares a table for each table that a connector copies from a database:
  *
  *     IMPORT FOREIGN SCHEMA schema | ALL [LIMIT TO | EXCEPT (tables)] FROM SERVER connector [INTO schema] [OPTIONS (option '…', …)]
  */
@@ -24,13 +24,13 @@ export interface ImportSchema extends SyntaxNode {
   readonly inherits: boolean;
   /** Whether existing tables get KEEP_SCALES too. */
   readonly keepsScales: boolean;
-  /** It precedes the name of each table. */
+  /** The text before the name of each table. */
   readonly prefix: string;
   /** Each table gets these, such as STORED. */
   readonly properties?: readonly WithClauseProperty[];
   /** A list of `[schema.]table.column`. */
   readonly omitted?: ImportOption;
-  /** The tables whose policies need not apply: `true`, `false`, or a list of `[schema.]table`. */
+  /** The tables to import although they have row security: `true`, `false`, or a list of `[schema.]table`. */
   readonly withoutPolicies?: ImportOption;
 }
 

@@ -20,13 +20,13 @@ export interface CreateIndex extends SyntaxNode {
   readonly isUnique: boolean;
   readonly ifNotExists: boolean;
   readonly isPartial: boolean;
-  /** Undefined if it has an expression or another method. Tables accept these, and skip them. */
+  /** Undefined if the index has an expression, or a method other than btree and hash. */
   readonly columns: readonly IndexedColumn[] | undefined;
   /** Set for the methods gin and gist: the text of each item. */
   readonly searched?: readonly string[] | undefined;
   /** Set if it `isUnique`: the texts of its items and of its WHERE. */
   readonly unique?: { readonly items: readonly string[]; readonly areNullsEqual: boolean; readonly condition: string };
-  /** An import creates it, so it is expected to exist after the first one. */
+  /** Set if IMPORT FOREIGN SCHEMA creates the index. A later import then expects that it exists. */
   readonly isImported?: true;
   readonly text: string;
 }
@@ -84,7 +84,7 @@ function readCreate(reader: TokenReader, isUnique: boolean): Omit<CreateIndex, "
   return { type: "create index", name, on, isUnique, ifNotExists, isPartial, columns, ...parts };
 }
 
-/** Skips an expression. */
+/** Returns undefined for an expression, and skips it. */
 function readColumn(reader: TokenReader): IndexedColumn | undefined {
   const isAtEnd = (): boolean => isAtStatementEnd(reader) || [",", ")"].includes(reader.symbolAhead(0) ?? "");
   const name = reader.symbolAhead(0) === "(" ? undefined : readNewName(reader, "a column");

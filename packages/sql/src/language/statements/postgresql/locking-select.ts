@@ -1,4 +1,4 @@
-/** Parses `SELECT … FOR [NO KEY] UPDATE [OF table]`. It takes the way of a write, for its locks. */
+/** Parses `SELECT … FOR [NO KEY] UPDATE [OF table]`. The result is a write's node, because writes take the locks. */
 
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import { readLimits, readQuery } from "../../postgresql/parser/query.ts";

@@ -6,13 +6,13 @@ import type { Identifier } from "../../../common/parser/tree.ts";
 import { readStandardExpression, standardGrammar } from "../../postgresql/parser/expressions.ts";
 import { takeSchema } from "../../postgresql/parser/words.ts";
 
-/** No word is reserved outside of expressions, because the log has inferred columns without quotes. */
+/** Outside of expressions no word is reserved, because stored statements have inferred columns without quotes. */
 const declarationGrammar: Grammar = {
   reservedWords: new Set(),
   readExpression: (reader) => reader.firstOf({ grammar: standardGrammar, read: readStandardExpression }),
 };
 
-/** In the dialect `postgresql`, `read` gets its names and expressions. */
+/** Calls `read`. In the dialect `postgresql`, it reads names and expressions by PostgreSQL's rules. */
 export function inOwnDialect<Result>(reader: TokenReader, read: (reader: TokenReader) => Result): Result {
   return reader.dialect.hasStandardDdl ? reader.firstOf({ grammar: declarationGrammar, read }) : read(reader);
 }

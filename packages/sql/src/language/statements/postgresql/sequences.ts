@@ -1,4 +1,8 @@
-/** Parses what serial columns support of sequences: a name, a START and a RESTART. */
+/**
+ * Parses the names and options of sequences. There are no real sequences here: a serial or identity column counts up by
+ * 1 from its highest value. So only a name, a START and a RESTART have an effect. Other options are skipped, or refused
+ * if they would change the numbers.
+ */
 import type { ColumnDefinition } from "../../../common/parser/columns.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import { inOwnDialect, isAtStatementEnd } from "./parts.ts";
@@ -14,7 +18,7 @@ export const sequenceReason = "a serial column continues after its highest value
 
 export const isSerialNumber = (number: number): boolean => Number.isSafeInteger(number) && number >= 1;
 
-/** The text is a name as in a statement. As with tables, the result begins with its schema unless that is `public`. */
+/** Normalizes a name as it is written in a statement: `public."Ids"` gives `Ids`, and `A.IDS` gives `a.ids`. */
 export function sequenceNameOf(text: string): string {
   const parts = Array.from(text.matchAll(/(?:"[^"]*")+|[^.\s]+/g), ([part]) =>
     part.startsWith('"') ? part.slice(1, -1).replaceAll('""', '"') : part.toLowerCase(),

@@ -1,5 +1,5 @@
 /**
- * The statements with which drivers control a session:
+ * Parses the statements with which drivers control a session, and tells what any statement means for a transaction:
  *
  *     BEGIN | START TRANSACTION | SET TRANSACTION [ISOLATION LEVEL level] [READ ONLY | READ WRITE]
  *     COMMIT      ROLLBACK      SAVEPOINT name      RELEASE name      ROLLBACK TO name
@@ -57,7 +57,7 @@ export function tryReadSessionControl(reader: TokenReader): WithoutTextRange<Ses
   return parts && { type: "session control", ...parts, text };
 }
 
-/** Any other word is one of the lists, such as TABLES, or is meant to be. */
+/** Whether SHOW names a setting. Any other word is taken for a list, as in SHOW TABLES. */
 function isSettingAhead(reader: TokenReader): boolean {
   const word = reader.peek(1).value.toLowerCase();
   return postgresqlSettings.has(word) || /_|^time$|^transaction$/.test(word) || reader.symbolAhead(2) === ".";
@@ -100,7 +100,7 @@ export function isTransactionEnd(statement: Statement): boolean {
   return statement.type === "session control" && ["COMMIT", "END", "ROLLBACK", "ABORT"].includes(statement.command);
 }
 
-/** Whether a text without BEGIN opens its transaction for the statement. Up to the first such one, nothing can be undone. */
+/** Whether a text without BEGIN needs an implicit transaction from this statement on, so that it can be undone. */
 export function needsTransaction(statement: Statement): boolean {
   if (statement.type === "set" || statement.type === "unset") return statement.scope === "local";
   if (statement.type === "insert select") return statement.asWrite !== undefined;
@@ -117,7 +117,7 @@ const additions: readonly Statement["type"][] = [
   "create view",
 ];
 
-/** Whether the objects that exist before and after it get at most new columns, indexes and constraints. */
+/** Whether each object that exists before and after the statement at most gains columns, indexes and constraints. */
 export function onlyAdds(statement: Statement): boolean {
   if ("isReplacing" in statement && statement.isReplacing) return false;
   if (statement.type !== "alter table") return /^(?:create|drop) /.test(statement.type);
@@ -133,7 +133,7 @@ export function onlyAdds(statement: Statement): boolean {
   );
 }
 
-/** Whether it removes something, such as a column's former name or default, or can change stored values. */
+/** Whether the statement removes something, such as a column's name or default, or can change stored values. */
 export function isDestructive(statement: Statement): boolean {
   if (statement.type !== "alter table") return ["drop source", "drop type", "drop index"].includes(statement.type);
   return [...statement.changes, ...(statement.constraints ?? [])].some(

@@ -1,6 +1,6 @@
 /**
- * Parses the statements of migrations that have no effect here. Each gives a notice, so that a schema can be run as it
- * is.
+ * Parses the statements of migrations and dumps that have no effect here, such as GRANT or COMMENT ON. Each gives a
+ * notice, so that a schema can be run as it is. IMPORT FOREIGN SCHEMA creates such nodes too, to report its results.
  */
 
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
@@ -96,7 +96,7 @@ function readSequence(reader: TokenReader): SequenceRestart | undefined {
   return restart;
 }
 
-/** Statements of a dump that their first words do not tell. In the patterns, `x` is a quoted name or a text. */
+/** Statements of a dump whose first words are not enough. The patterns see each quoted name or text as `x`. */
 const alteration = String.raw`^ALTER (?:TABLE|(?:MATERIALIZED )?VIEW|TYPE|DOMAIN|SCHEMA) (?:ONLY )?(?:\S+ \. )?\S+`;
 const dumpedForms: readonly (readonly [RegExp, string])[] = [
   [new RegExp(String.raw`${alteration} OWNER TO \S+ ;`), "objects have no owner"],

@@ -1,5 +1,5 @@
 /**
- * Changes rows in the dialect `postgresql`:
+ * Parses the statements that change rows in the dialect `postgresql`:
  *
  *     INSERT INTO name [(column, …)] [OVERRIDING SYSTEM VALUE] VALUES (value | DEFAULT, …), … | DEFAULT VALUES | query
  *       [ON CONFLICT [(value, …) [WHERE condition] | ON CONSTRAINT name]
@@ -41,7 +41,7 @@ export interface InsertAction {
   readonly command: "INSERT";
   readonly columns: readonly Identifier[];
   readonly rows: readonly (readonly AssignedValue[])[] | Query;
-  /** They take the place of `rows` if a program or another dialect has given them, by the names of the columns. */
+  /** Replaces `rows` if a program or ksqlDB's INSERT has given the values. Each map is a row, by column name. */
   readonly values?: readonly ReadonlyMap<string, SqlValue>[];
   readonly overridesSystemValue?: true;
   /** DO NOTHING has no `update`. */
@@ -94,7 +94,10 @@ export function startsWriteRows(reader: TokenReader): boolean {
   return false;
 }
 
-/** `INSERT INTO name SELECT` is ksqlDB's persistent query for a stream. Only the catalogue knows, so it gets both readings. */
+/**
+ * `INSERT INTO name SELECT` is a one-off write for a table, but ksqlDB's persistent query for a stream. Only the
+ * catalogue knows which `name` is, so the result has both readings.
+ */
 export function readWrite(reader: TokenReader): WriteRows | InsertSelect {
   const { start } = reader.next;
   const oneOff = { grammar: standardGrammar, read: readWriteRows };
