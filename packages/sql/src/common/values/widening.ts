@@ -4,8 +4,8 @@ import type { DecimalSqlType, SqlType, StructField, StructSqlType } from "./sql-
 
 const numbers: readonly SqlType["kind"][] = ["INT", "BIGINT", "DECIMAL", "DOUBLE"];
 
-export function isNumericType(type: SqlType): boolean {
-  return numbers.includes(type.kind);
+export function isNumericType({ kind }: Pick<SqlType, "kind">): boolean {
+  return numbers.includes(kind);
 }
 
 /** The DECIMAL type that holds all values of an integer type. */

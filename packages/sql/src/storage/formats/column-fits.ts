@@ -56,16 +56,14 @@ export function createFitCheck(options: FitOptions): (row: DecodedDocument) => r
       const type = withHeaderTypes(schema, written);
       if (type?.kind !== "struct") return undefined;
       const fields = matchFieldsToColumns(type.fields, all);
+      const sqlTypeOf = (own: Type): SqlType => sqlTypeOfValueType(own, { dialect, isJson });
       return all.map(({ name, type: declared }, index): ColumnFit => {
         const [field, isKey] = [fields[index], index < keys.length];
         if (field === undefined) return { name, isKey, state: "missing" };
-        const actual = sqlTypeOfValueType(field.type, { dialect, isJson });
+        const actual = sqlTypeOf(field.type);
         if (isSameType(actual, declared)) return { name, isKey, state: "declared" };
         const change = `is ${formatPostgresqlType(declared)} in the view, but ${formatPostgresqlType(actual)} in the database`;
-        const ownType = sqlTypeOfValueType(withSqlType(field.type, sqlTypes?.get(field.name)), {
-          dialect,
-          isJson,
-        });
+        const ownType = sqlTypeOf(withSqlType(field.type, sqlTypes?.get(field.name)));
         return { name, isKey, state: "converted", change, ownType };
       });
     });

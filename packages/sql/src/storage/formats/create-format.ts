@@ -13,7 +13,6 @@ import { delimitedFormat } from "./delimited.ts";
 import type { FormatSettings } from "./format-settings.ts";
 import { jsonFormat } from "./json.ts";
 import { kafkaFormat } from "./kafka.ts";
-import { noneFormat } from "./none.ts";
 import type { FormatColumn, FormatName, FormatReadOptions, RegistryFormatName, RowFormat } from "./row-format.ts";
 import { createTypeChangeDetector, detectTypesHeaderChanges } from "./typed/changed-types.ts";
 import { protobufNosrFormat } from "./typed/protobuf-nosr.ts";
@@ -55,6 +54,13 @@ export function createRowFormat(
       if (settings.schemas !== undefined) return settings.schemas.format(columns, wraps, options);
       throw new Error(`The format ${settings.name} needs a schema registry, but none is configured.`);
   }
+}
+
+/** NONE: there is no key, or it is ignored. */
+function noneFormat(columns: readonly FormatColumn[]): RowFormat {
+  if (columns.length === 0) return { decode() {}, encode: () => null };
+  const names = columns.map(({ name }) => `\`${name}\``).join(", ");
+  throw new Error(`The format NONE does not allow columns. Remove ${names}, or choose another format.`);
 }
 
 /** Each header `samsa.types` gets its own format, so its types are compared only once. */

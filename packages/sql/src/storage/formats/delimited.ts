@@ -18,7 +18,7 @@ export function delimitedFormat(
   options: FormatReadOptions = {},
 ): RowFormat {
   const delimiter = namedDelimiters.get(delimiterSetting.toUpperCase()) ?? oneCharacter(delimiterSetting);
-  const fields = columns.map((column) => fieldOf(column, options));
+  const fields = columns.map((column) => ({ read: readerOf(column, options), write: textValuePrinter(column.type) }));
   return {
     decode(bytes, row, from) {
       const values = splitCsvLine(decodeUtf8WithoutBom(bytes, options.report), delimiter);
@@ -47,28 +47,20 @@ function oneCharacter(text: string): string {
   throw new Error(`The delimiter must be a single character, TAB or SPACE, not '${text}'.`);
 }
 
-interface Field {
-  read(text: string): SqlValue;
-  write(value: NonNullable<SqlValue>): string;
-}
-
-function fieldOf({ name, type }: FormatColumn, { check, report }: FormatReadOptions): Field {
+function readerOf({ name, type }: FormatColumn, { check, report }: FormatReadOptions): (text: string) => SqlValue {
   if (type.kind === "ARRAY" || type.kind === "MAP" || (type.kind === "STRUCT" && type.variant !== "interval")) {
     throw new Error(`The format DELIMITED does not support ${type.kind}, the type of \`${name}\`.`);
   }
   const read = textValueParser(type);
-  return {
-    read(text) {
-      if (text === "") return null;
-      try {
-        const value = read(text);
-        if (check?.part === "primaryKey")
-          for (const loss of lossyPrimaryKeyWarnings(text, type, `\`${name}\``)) report?.(loss);
-        return value;
-      } catch {
-        throw new Error(`\`${name}\` is ${formatSqlType(type)}, but the line has '${text.slice(0, 50)}'.`);
-      }
-    },
-    write: textValuePrinter(type),
+  return (text) => {
+    if (text === "") return null;
+    try {
+      const value = read(text);
+      if (check?.part === "primaryKey")
+        for (const loss of lossyPrimaryKeyWarnings(text, type, `\`${name}\``)) report?.(loss);
+      return value;
+    } catch {
+      throw new Error(`\`${name}\` is ${formatSqlType(type)}, but the line has '${text.slice(0, 50)}'.`);
+    }
   };
 }

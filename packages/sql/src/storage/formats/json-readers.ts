@@ -68,10 +68,8 @@ export interface JsonReaderOptions extends FormatReadOptions {
 export function jsonValueReader(type: SqlType, path: string, options: JsonReaderOptions = {}): PlainValueReader {
   const written = typeSeenByColumn(options.written, type);
   if (written !== undefined && isEncoded(written, type)) {
-    const [readTyped, check] = [
-      typedValueReader(written, type, path),
-      createValueLossCheck(written, type, path, options),
-    ];
+    const readTyped = typedValueReader(written, type, path);
+    const check = createValueLossCheck(written, type, path, options);
     if (check === undefined) return readTyped;
     return (json) => {
       const value = readTyped(json);
@@ -261,47 +259,6 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
   if (variantParser(type) !== undefined && !isMoment(type)) return otherReader(type, path, options);
   const ofItems = { ...options, written: itemsOf(options.written) };
   switch (type.kind) {
-    case "INT": {
-      const readOther = otherReader(type, path, options);
-      return (json) => {
-        return typeof json === "number" && (json | 0) === json ? json | 0 : readOther(json);
-      };
-    }
-    case "BIGINT":
-    case "DATE":
-    case "TIME":
-    case "TIMESTAMP": {
-      const readOther = otherReader(type, path, options);
-      const isOfDatabase =
-        type.kind === "TIMESTAMP" && options.written === undefined && options.check?.hasAllFields === true;
-      return (json) => {
-        if (isOfDatabase && Number(json) >= year10000Ms)
-          options.report?.(`${path} has no type, and is read as milliseconds, which gives a year after 9999.`);
-        const isValid = Number.isSafeInteger(json) && (type.kind !== "TIME" || isTimeOfDay(json as number));
-        // Adding zero turns -0 into 0.
-        return isValid ? (json as number) + 0 : readOther(json);
-      };
-    }
-    case "DOUBLE": {
-      const readOther = otherReader(type, path, options);
-      if (options.check?.part === "primaryKey")
-        return (json) => (typeof json === "number" && isReadingExactNumbers() ? json : readOther(json));
-      return (json) => (typeof json === "number" ? json : readOther(json));
-    }
-    case "DECIMAL": {
-      const readOther = otherReader(type, path, options);
-      const factor = 10 ** type.scale;
-      const limit = Math.min(10 ** type.precision, exactDigitsLimit);
-      return (json) => {
-        if (typeof json !== "number") return readOther(json);
-        const digits = Math.round(json * factor);
-        return digits / factor === json && Math.abs(digits) < limit ? BigInt(digits) : readOther(json);
-      };
-    }
-    case "BOOLEAN": {
-      const readOther = otherReader(type, path, options);
-      return (json) => (typeof json === "boolean" ? json : readOther(json));
-    }
     case "VARCHAR":
       return (json) => {
         if (typeof json === "string") return json;
@@ -310,8 +267,6 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
         if (options.isInserted === true) refuseOpaqueObjects(json, path);
         return textOf(json);
       };
-    case "BYTES":
-      return otherReader(type, path, options);
     case "ARRAY": {
       const readItem = jsonValueReader(type.items, `${path}[]`, ofItems);
       return (json) => {
@@ -350,6 +305,48 @@ function readerOf(type: SqlType, path: string, options: JsonReaderOptions): Read
         return values;
       };
     }
+    default:
+      return scalarReader(type, path, options);
+  }
+}
+
+/** Takes the usual values of a type as they are, and leaves the others to `otherReader`. */
+function scalarReader(type: SqlType, path: string, options: JsonReaderOptions): Reader {
+  const readOther = otherReader(type, path, options);
+  switch (type.kind) {
+    case "INT":
+      return (json) => (typeof json === "number" && (json | 0) === json ? json | 0 : readOther(json));
+    case "BIGINT":
+    case "DATE":
+    case "TIME":
+    case "TIMESTAMP": {
+      const isOfDatabase =
+        type.kind === "TIMESTAMP" && options.written === undefined && options.check?.hasAllFields === true;
+      return (json) => {
+        if (isOfDatabase && Number(json) >= year10000Ms)
+          options.report?.(`${path} has no type, and is read as milliseconds, which gives a year after 9999.`);
+        const isValid = Number.isSafeInteger(json) && (type.kind !== "TIME" || isTimeOfDay(json as number));
+        // Adding zero turns -0 into 0.
+        return isValid ? (json as number) + 0 : readOther(json);
+      };
+    }
+    case "DOUBLE":
+      if (options.check?.part === "primaryKey")
+        return (json) => (typeof json === "number" && isReadingExactNumbers() ? json : readOther(json));
+      return (json) => (typeof json === "number" ? json : readOther(json));
+    case "DECIMAL": {
+      const factor = 10 ** type.scale;
+      const limit = Math.min(10 ** type.precision, exactDigitsLimit);
+      return (json) => {
+        if (typeof json !== "number") return readOther(json);
+        const digits = Math.round(json * factor);
+        return digits / factor === json && Math.abs(digits) < limit ? BigInt(digits) : readOther(json);
+      };
+    }
+    case "BOOLEAN":
+      return (json) => (typeof json === "boolean" ? json : readOther(json));
+    default:
+      return readOther;
   }
 }
 

@@ -12,7 +12,6 @@ import { jsonFieldsReader, jsonValueReader, needsWriterSchemaType } from "./json
 import { jsonFieldsWriter, jsonValueWriter } from "./json-writers.ts";
 import { createFieldRenameDetector, type FieldRenameDetector } from "./renamed-fields.ts";
 import type { FormatColumn, FormatReadOptions, RowFormat } from "./row-format.ts";
-
 import { schemaMismatchReports } from "./typed/unread-fields.ts";
 import { decodeUtf8WithoutBom } from "./utf8-text.ts";
 
@@ -50,8 +49,8 @@ export function jsonFormat(
 }
 
 export function jsonOfValue(value: SqlValue, column: FormatColumn): string {
-  const written = jsonFormat([column], false).encode([value], 0) ?? "null";
-  return typeof written === "string" ? written : Buffer.from(written).toString();
+  refuseOtherKeys(column.type, column.name);
+  return jsonValueWriter(column.type)(value);
 }
 
 export function valueOfJson(json: string, column: FormatColumn): SqlValue {

@@ -8,6 +8,7 @@
 import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
 import { type Field, matchFieldIndexes } from "@samsa/values";
 import type { SqlType, StructField } from "../../../common/values/sql-type.ts";
+import { isNumericType } from "../../../common/values/widening.ts";
 
 /** Returns the type that describes the same plain values, in the structure of `column`. */
 export function alignTypeToColumn(written: AnnotatedType, column: SqlType): AnnotatedType {
@@ -97,7 +98,6 @@ export function matchFieldsToColumns<F extends Field>(
   return matchFieldIndexes(fields, named).map((index) => fields[index]);
 }
 
-export const numberKinds: readonly SqlType["kind"][] = ["INT", "BIGINT", "DOUBLE", "DECIMAL"];
 const physicalKinds: readonly SqlType["kind"][] = ["INT", "BIGINT", "BYTES", "STRUCT"];
 
 function viewOf(type: AnnotatedType, kind: SqlType["kind"]): AnnotatedType {
@@ -133,5 +133,5 @@ function scalarView(type: AnnotatedType, kind: SqlType["kind"]): AnnotatedType {
   // Text and messages have no unit. Nanoseconds in 64 bits would end in the year 2262.
   if (encoding === "text" || encoding === "message")
     return type.kind === "date" || kind === "VARCHAR" ? type : { ...type, digits: 3 };
-  return numberKinds.includes(kind) ? { kind: "int64" } : type;
+  return isNumericType({ kind }) ? { kind: "int64" } : type;
 }

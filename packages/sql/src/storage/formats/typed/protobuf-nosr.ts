@@ -1,6 +1,7 @@
 /** PROTOBUF_NOSR: a Protobuf message without a schema id. Its fields are the columns, numbered from 1. */
 import { schemaToAnnotatedType } from "@samsa/registry/types";
 import { protobufDecoders, protobufEncoder, SlabAllocator } from "@samsa/registry/values";
+import { mapScalarSqlTypes } from "../../../common/values/postgresql-types.ts";
 import { bigintType, type SqlType } from "../../../common/values/sql-type.ts";
 import type { FormatColumn, FormatReadOptions, RowFormat } from "../row-format.ts";
 import { generateSchema, type ProtobufNullRepresentation } from "./generated-schema.ts";
@@ -45,11 +46,7 @@ export function protobufNosrFormat(
 
 /** Integers of 32 and 64 bits have the same wire type, and a field of 32 bits would read only the low ones. */
 function withWideIntegers(type: SqlType): SqlType {
-  if (type.kind === "ARRAY") return { ...type, items: withWideIntegers(type.items) };
-  if (type.kind === "MAP") return { ...type, keys: withWideIntegers(type.keys), values: withWideIntegers(type.values) };
-  if (type.kind === "STRUCT")
-    return { ...type, fields: type.fields.map((field) => ({ ...field, type: withWideIntegers(field.type) })) };
-  return type.kind === "INT" ? bigintType : type;
+  return mapScalarSqlTypes(type, (each) => (each.kind === "INT" ? bigintType : each));
 }
 
 function skippedFieldReporter({

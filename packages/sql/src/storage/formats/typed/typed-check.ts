@@ -26,13 +26,13 @@ export function createValueLossCheck(
   const texts = check.part === "primaryKey" ? withRoundedTypesAsText(column) : column;
   const readTexts = isSameType(texts, column) ? undefined : typedValueReader(written, texts, path);
   const hasMaps = formatSqlType(column).includes("MAP<");
-  const checkStrings = createStringCheck({ type: written }, column, path, { check, report });
-  if (losses.length === 0 && readTexts === undefined && checkStrings === undefined && !hasMaps) return undefined;
+  const checkEnums = createEnumCheck({ type: written }, column, path, report);
+  if (losses.length === 0 && readTexts === undefined && checkEnums === undefined && !hasMaps) return undefined;
   return (plain, value) => {
     if (plain === null) return;
     if (hasMaps && hasNullMapKey(value)) report(nullMapKeyMessage);
     for (const loss of losses) report(loss);
-    checkStrings?.(plain);
+    checkEnums?.(plain);
     if (readTexts === undefined) return;
     try {
       for (const loss of lossyInsertWarnings(readTexts(plain), texts, column, path, lossyPrimaryKeyWarnings))
@@ -46,27 +46,26 @@ export function createValueLossCheck(
 /**
  * Reports enum values that have only a number and no name. Undefined if the type has no enum that is read as VARCHAR.
  */
-function createStringCheck(
+function createEnumCheck(
   { type: written, encodedAs }: Pick<AnnotatedField, "type" | "encodedAs">,
   column: SqlType,
   path: string,
-  options: FormatReadOptions,
+  report: (loss: string) => void,
 ): ((plain: unknown) => void) | undefined {
-  const { report } = options;
   if (encodedAs === "enum" && column.kind === "VARCHAR")
     return (plain) => {
       if (typeof plain === "number")
-        report?.(`${path} has a number that its enum lacks, and is read as digits. As a key, it can get a second row.`);
+        report(`${path} has a number that its enum lacks, and is read as digits. As a key, it can get a second row.`);
     };
   if (written.kind === "list" && column.kind === "ARRAY") {
-    const check = createStringCheck({ type: written.items, encodedAs }, column.items, `${path}[]`, options);
+    const check = createEnumCheck({ type: written.items, encodedAs }, column.items, `${path}[]`, report);
     if (check === undefined) return undefined;
     return (plain) => {
       if (Array.isArray(plain)) for (const item of plain) check(item);
     };
   }
   if (written.kind === "map" && column.kind === "MAP") {
-    const check = createStringCheck({ type: written.values, encodedAs }, column.values, `${path}[]`, options);
+    const check = createEnumCheck({ type: written.values, encodedAs }, column.values, `${path}[]`, report);
     if (check === undefined) return undefined;
     return (plain) => {
       if (isPlainObject(plain)) for (const item of Object.values(plain)) check(item);
@@ -77,7 +76,7 @@ function createStringCheck(
   const checks = column.fields.flatMap(({ name, type }, index) => {
     const field = fields[index];
     if (field === undefined) return [];
-    const check = createStringCheck(field, type, joinFieldPath(path, name), options);
+    const check = createEnumCheck(field, type, joinFieldPath(path, name), report);
     return check === undefined ? [] : [{ property: field.property ?? field.name, check }];
   });
   if (checks.length === 0) return undefined;

@@ -14,6 +14,7 @@ import {
 import { findCast, identityConversion } from "../../../common/values/casts.ts";
 import type { SqlType, StructField, StructSqlType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
+import { isNumericType } from "../../../common/values/widening.ts";
 import {
   alignTypeToColumn,
   mapScalarColumns,
@@ -21,7 +22,6 @@ import {
   matchFieldsToColumns,
   namesBranches,
   nestedKindsByColumnKind,
-  numberKinds,
 } from "./aligned-types.ts";
 import { createJsonDoubleFormatter } from "./json-doubles.ts";
 import { createJsonTimeNormalizer } from "./json-times.ts";
@@ -76,7 +76,7 @@ export function typedRowWriter(
 /** A `number` or `integer` of JSON Schema can have any digits, so it gets those of its column. */
 function exactJsonNumber(type: AnnotatedType, column: SqlType): AnnotatedType {
   const isNumber = type.kind.startsWith("float") || type.isWrittenAsNumber;
-  if (isNumber && numberKinds.includes(column.kind)) return withReadableEncodings(valueTypeOfSqlType(column));
+  if (isNumber && isNumericType(column)) return withReadableEncodings(valueTypeOfSqlType(column));
   if (column.kind === "DECIMAL" && type.kind === "int64" && type.connect?.type !== "int64")
     return { kind: "decimal", precision: column.precision, scale: 0, encoding: "number" };
   return type;
@@ -104,16 +104,9 @@ function writtenTypeOf(column: SqlType, type: AnnotatedType, path: string, isJso
     const keys = writtenTypeOf(column.keys, type.keys, path, isJson);
     return { ...type, keys, values: writtenTypeOf(column.values, type.values, path, isJson) };
   }
-  if (type.kind === "union") {
-    const isNamed = column.kind === "STRUCT" && namesBranches(column, type);
-    const { branches } = type;
-    return {
-      ...type,
-      branches: isNamed
-        ? writtenFields(column.fields, branches, path, isJson)
-        : writtenBranches(column, branches, path, isJson),
-    };
-  }
+  if (type.kind === "union" && column.kind === "STRUCT" && namesBranches(column, type))
+    return { ...type, branches: writtenFields(column.fields, type.branches, path, isJson) };
+  if (type.kind === "union") return { ...type, branches: writtenBranches(column, type.branches, path, isJson) };
   if (column.kind !== "STRUCT" || type.kind !== "struct") return type;
   return { ...type, fields: writtenFields(column.fields, type.fields, path, isJson) };
 }
