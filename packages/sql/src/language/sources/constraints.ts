@@ -1,13 +1,17 @@
-/** The constraints of tables and domains. Columns and tables have their names in the catalogue, and expressions are texts. */
+/**
+ * The constraints of tables and domains, as the parser and the catalogue have them: CHECK, UNIQUE, FOREIGN KEY and the
+ * name of the PRIMARY KEY. Columns and tables have their names in the catalogue, and expressions are kept as text. The
+ * table with a foreign key is the *child*, and the table that it refers to is the *parent*.
+ */
 
 import type { SyntaxNode } from "../../common/parser/tree.ts";
 
 interface CommonParts extends SyntaxNode {
   /** As PostgreSQL spells it. The parser leaves it empty if the statement has none. */
   readonly name: string;
-  /** With `not valid`, rows from before it may break it. */
+  /** With `not valid`, rows from before the constraint may break it. */
   readonly state: "valid" | "not valid" | "not enforced";
-  /** A `deferred` one is checked at COMMIT. */
+  /** A `deferred` constraint is checked at COMMIT. */
   readonly timing: "immediate" | "deferrable" | "deferred";
   /** The zone of the declaring session. Undefined for UTC. */
   readonly timeZone?: string | undefined;
@@ -24,7 +28,7 @@ export interface UniqueConstraint extends CommonParts {
   readonly kind: "unique";
   readonly items: readonly UniqueItem[];
   readonly areNullsEqual: boolean;
-  /** It comes from CREATE UNIQUE INDEX. Only such a one can have expressions or a condition. */
+  /** True for CREATE UNIQUE INDEX. Only such an index can have expressions or a condition. */
   readonly isIndex: boolean;
   readonly condition?: string | undefined;
 }
@@ -39,7 +43,7 @@ export interface ForeignKey extends CommonParts {
   readonly parentColumns: readonly string[];
   readonly isMatchFull: boolean;
   readonly onDelete: ReferentialAction;
-  /** Those that ON DELETE sets. It is empty for all. */
+  /** The columns that ON DELETE sets. Empty for all columns of the key. */
   readonly setColumns: readonly string[];
   readonly onUpdate: ReferentialAction;
 }
@@ -58,7 +62,7 @@ export interface Domain {
   readonly checks: readonly CheckConstraint[];
 }
 
-/** What one row must fulfil by itself. A foreign key is one if it has MATCH FULL. */
+/** What one row must fulfil by itself. A foreign key is such a rule if it has MATCH FULL. */
 export type RowRule =
   | CheckConstraint
   | ForeignKey

@@ -1,4 +1,7 @@
-/** What CREATE says about a stream or a table. A source keeps it, because ALTER changes it and defines the source again. */
+/**
+ * The syntax tree of CREATE STREAM or CREATE TABLE. The catalogue keeps it with the source, because ALTER changes this
+ * tree and then defines the source again. Some fields are not in the statement's text, but are added by the service.
+ */
 
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty } from "../../common/parser/tree.ts";
@@ -30,11 +33,11 @@ export interface SourceDeclaration extends SyntaxNode {
   readonly properties: readonly WithClauseProperty[];
   /** The KAFKA_TOPIC is created if it is missing. */
   readonly createsTopic?: boolean;
-  /** ADOPT_TOPIC: the table's own topic may have records. The log lacks it, so earlier releases can replay the statement. */
+  /** ADOPT_TOPIC: the table's own topic may have records already. The stored statement leaves this property out. */
   readonly adoptsTopic?: true;
   /** The columns are those of a database's table. Each deploy repeats such a statement, so only a change is logged. */
   readonly isFromDefinition?: boolean;
-  /** The connector of that table. The log has it beside the text, which earlier releases must be able to parse. */
+  /** The connector that copies the database's table. It is stored beside the statement's text. */
   readonly connector?: string | undefined;
   readonly notices?: readonly string[];
 }

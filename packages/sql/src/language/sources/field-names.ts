@@ -1,6 +1,7 @@
 /**
- * KEY_FIELD_NAMES and VALUE_FIELD_NAMES: how a topic of JSON spells the fields whose columns are in upper case. Readers
- * ignore case, so only writers need them. A nested field has its path, such as `address.city`.
+ * Lets SQL write JSON fields as their topic spells them. The column `USERID` reads the field `userId`, because readers
+ * ignore case, but an INSERT must write `userId` for the topic's other consumers. KEY_FIELD_NAMES and VALUE_FIELD_NAMES
+ * list such spellings. A nested field has its path, such as `address.city`.
  */
 import { isPlainObject } from "@samsa/values";
 import type { SqlType, StructField } from "../../common/values/sql-type.ts";

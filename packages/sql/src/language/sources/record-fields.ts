@@ -1,8 +1,11 @@
 /**
- * Maps columns to the fields of records, so that a rename rewrites no record. A column of a table with a topic of its
- * own keeps its JSON field for life, and no other column ever gets that field. So the field identifies the column in
- * all versions of the table, and each version can read the records of the others. A database's column has its former names
- * instead.
+ * Finds the same column in two versions of a table, such as before and after RENAME COLUMN. A rename rewrites no
+ * record. If the table owns its topic, a column keeps its JSON field for life, and no other column ever gets that
+ * field. So the field identifies the column in all versions. A column that is copied from a database lists its former
+ * names instead.
+ *
+ * `stored` describes a stored table's copy. Its `original` is set once the database has renamed one of the copy's
+ * columns.
  */
 import { fieldNameOf, hadName } from "../../storage/formats/row-format.ts";
 import type { DataSource, SourceColumn, ViewIndex } from "./source.ts";

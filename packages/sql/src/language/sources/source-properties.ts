@@ -1,4 +1,6 @@
-/** The WITH properties of streams and tables. */
+/**
+ * Checks the WITH properties of a stream or table, such as `KAFKA_TOPIC = 'orders'`, and converts them to typed fields.
+ */
 
 import { printLiteral } from "../../common/parser/names.ts";
 import { findClosestName } from "../../common/parser/nearest-name.ts";

@@ -1,4 +1,11 @@
-/** `DataSource`, the catalogue's entry for a stream, table or view: its topic, columns and formats. */
+/**
+ * `DataSource`, the catalogue's entry for a stream, table or view: its topic, columns, formats and indexes. An entry
+ * never changes. ALTER creates a new object, which the comments call a later *version* of the source.
+ *
+ * A source with an `envelope` is filled by a connector from a table in "its database". A *field* is a column's name in
+ * the JSON of records, which a rename does not change. A *scale* is the number of decimal places that a `numeric` was
+ * written with.
+ */
 
 import type { CompressionName } from "@samsa/client";
 import { type ColumnDefinition, orderedKeyOf } from "../../common/parser/columns.ts";

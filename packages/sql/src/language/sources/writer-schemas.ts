@@ -1,8 +1,8 @@
-/** Prepares a stream or table for writing. */
+/** Prepares a stream or table for writing if its format has a schema registry, because encoding is synchronous. */
 import { hasWrappedColumns } from "../../storage/formats/create-format.ts";
 import { columnsWithRole, type DataSource } from "./source.ts";
 
-/** Fetches the schemas that its keys and values are written with. Rejects if the columns do not fit them. */
+/** Fetches the schemas with which keys and values are written. Rejects if the columns do not fit them. */
 export async function fetchWriterSchemas(source: DataSource): Promise<void> {
   if (source.envelope !== undefined) return;
   for (const [part, format] of [
