@@ -8,7 +8,7 @@
  */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { sleep } from "@samsa/env";
-import { visitExpression } from "../../../common/parser/visit.ts";
+import { hasSubexpression } from "../../../common/parser/visit.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { evaluateOrLog, type ProcessingLog } from "../../../engine/records/graph-context.ts";
 import { createRowReader } from "../../../engine/records/row-reader.ts";
@@ -65,13 +65,9 @@ export function readSourceRows(
 
 /** Only the topic has the partition and offset of a row. */
 export function selectsRecordPosition(select: SelectStatement): boolean {
-  let isSelected = false;
-  for (const expression of expressionsOfSelect(select))
-    visitExpression(expression, (part) => {
-      if (part.type === "column" && recordPositionColumns.has(part.name.name)) isSelected = true;
-      return undefined;
-    });
-  return isSelected;
+  return expressionsOfSelect(select).some((expression) =>
+    hasSubexpression(expression, (part) => part.type === "column" && recordPositionColumns.has(part.name.name)),
+  );
 }
 
 async function* sourceRows(node: ReadNode, options: SourceRowsOptions, keys: NeededKeys): RowBatches {
