@@ -1,4 +1,4 @@
-/** CASE: the first branch whose condition is true. The other branches are not evaluated. */
+/** Compiles CASE in ksqlDB's dialect. Only the result of the first branch whose condition is true is evaluated. */
 
 import type { CaseExpression } from "../../common/parser/expression-tree.ts";
 import { createCachedOperand } from "./cached-operand.ts";

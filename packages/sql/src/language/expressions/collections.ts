@@ -1,4 +1,4 @@
-/** The constructors ARRAY[…], MAP(…) and STRUCT(…), and access with `[…]` and `->`. */
+/** Compiles the constructors ARRAY[…], MAP(…) and STRUCT(…), and ksqlDB's access with `[…]` and `->`. */
 
 import type {
   ArrayConstructor,

@@ -1,4 +1,7 @@
-/** Whether an expression uses one of these names as an unqualified column. */
+/**
+ * Finds whether an expression uses one of some names as an unqualified column, as the body of a lambda uses its
+ * parameter. Unlike `visitExpression`, it also looks into subqueries.
+ */
 import type { Expression } from "../../common/parser/expression-tree.ts";
 
 export function referencesColumn(expression: Expression, names: ReadonlyMap<string, unknown>): boolean {

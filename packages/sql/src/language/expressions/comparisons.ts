@@ -1,4 +1,6 @@
-/** `=`, `<` and the like, IS DISTINCT FROM, BETWEEN and IN. A comparison with NULL is false, not NULL. */
+/**
+ * Compiles comparisons, IS DISTINCT FROM, BETWEEN and IN in ksqlDB's dialect, where a comparison with NULL is false.
+ */
 
 import { messageOf } from "@samsa/env";
 import type { BetweenPredicate, Expression, InPredicate } from "../../common/parser/expression-tree.ts";

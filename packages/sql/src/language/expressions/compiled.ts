@@ -1,4 +1,8 @@
-/** A compiled expression: its type, and a function from a row to the value. */
+/**
+ * A compiled expression: its type, and a function from a row to the value. The compilers for ksqlDB's and for
+ * PostgreSQL's expressions both produce these. ksqlDB's operators know only *plain* types, so they take a `uuid` or an
+ * interval as a text. A *value loss* is a warning that a result may be wrong, and does not stop the evaluation.
+ */
 
 import { hasOtherOrderThanText, plainConversion, plainType } from "../../common/values/plain-types.ts";
 import { formatPostgresqlType, hasExactType } from "../../common/values/postgresql-types.ts";
@@ -17,7 +21,7 @@ export interface CompiledExpression {
   readonly isCast?: true;
   /** Set for a double that is a numeric in PostgreSQL. It is NULL where only the double is known. */
   readonly exact?: CompiledExpression | undefined;
-  /** Set for a value of a template: the text that a driver would send for it. */
+  /** Set for the `${value}` of a program's SQL template: the text that a driver would send for it. */
   readonly sentText?: string | undefined;
   /** Set for a parameter that takes its type from its use. */
   readonly infer?: (type: SqlType, certainty: "tentative" | "certain") => void;
@@ -75,6 +79,7 @@ export function reportingTextOrder<Value extends CompiledExpression>(value: Valu
   };
 }
 
+/** Reads the value at a position of the row. */
 export function readSlot({ index, type }: { readonly index: number; readonly type: SqlType }): CompiledExpression {
   return { type, evaluate: (row) => row[index] ?? null };
 }

@@ -1,4 +1,8 @@
-/** What all parts of the compiler share: how names are resolved, and how nested expressions are compiled. */
+/**
+ * The interface of both expression compilers, ksqlDB's and PostgreSQL's, and the context that they need besides an
+ * expression: the functions, the types, and the settings of the session. A "database" here is a PostgreSQL or MySQL
+ * whose tables were imported. A query over such tables follows that database's collation and time zone.
+ */
 
 import type { DataType } from "../../common/parser/data-types.ts";
 import type { Expression } from "../../common/parser/expression-tree.ts";
@@ -26,7 +30,7 @@ export interface CompilerContext {
   readonly findSystemFunction?: (name: string) => Overload | undefined;
   /** The session's TimeZone, unless it is UTC. */
   readonly timeZone?: string | undefined;
-  /** Replaces `timeZone` in a stored statement: see `stored-zone.ts`. */
+  /** Replaces `timeZone` in a stored statement, which computes in UTC. Only its casts use this zone. */
   readonly castZone?: string | undefined;
   /** The session has set a TimeZone, which replaces that of a database. */
   readonly hasOwnZone?: boolean;
@@ -34,7 +38,10 @@ export interface CompilerContext {
   readonly lacksZone?: boolean;
   /** The database settings of the tables that the query reads. */
   readonly database?: DatabaseSettings | undefined;
-  /** The query that numbers the texts of a collation without sort keys. One that stores its keys cannot. */
+  /**
+   * A collation without sort keys is sorted by numbering the texts that a query meets. This object identifies that
+   * query. A view stores its keys, so it refuses such collations.
+   */
   readonly numbering?: object | "refused";
   /**
    * Set for a stored statement that was logged without `hasCorrections`. Its functions keep their uncorrected results,

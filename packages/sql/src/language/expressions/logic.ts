@@ -1,4 +1,4 @@
-/** AND, OR and NOT with SQL's three-valued logic. */
+/** Compiles AND, OR and NOT with SQL's three-valued logic: the result is NULL if a NULL operand leaves it open. */
 import type { Expression } from "../../common/parser/expression-tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { booleanType, formatSqlType } from "../../common/values/sql-type.ts";

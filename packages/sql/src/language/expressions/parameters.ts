@@ -1,4 +1,10 @@
-/** The parameters of a prepared statement: `$1`, `$2` and so on, and the time. One run at a time can use a plan. */
+/**
+ * The parameters of a prepared statement: `$1`, `$2` and so on, and the time. The statement is planned once, and its
+ * compiled expressions read the values of the current *run* from this object. So one run at a time can use a plan.
+ *
+ * A plan can depend on values, as with `LIMIT $1`, or on a test, as with `$1 IS NULL OR team = $1`. `pin` and `decide`
+ * note that during planning, and `bind` checks whether the values of a later run still fit the plan.
+ */
 
 import { withZone } from "../../common/values/postgresql-types.ts";
 import { type SqlType, varcharType } from "../../common/values/sql-type.ts";

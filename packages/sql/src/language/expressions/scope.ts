@@ -1,4 +1,4 @@
-/** Resolves the names in an expression to columns of the row. */
+/** Tells a compiler where the row has the values that an expression reads: its columns, and parts computed earlier. */
 import type { ColumnReference, Expression } from "../../common/parser/expression-tree.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
 
@@ -16,6 +16,6 @@ export interface ColumnScope {
    * before the expression is compiled.
    */
   known(expression: Expression): ColumnIndexAndType | undefined;
-  /** Set if the row has the scales of some numbers. Returns the index of that of a known expression. */
+  /** Returns the index of the hidden column with the number of decimals of a `numeric`, if the row has one. */
   readonly scaleOf?: ((expression: Expression) => number | undefined) | undefined;
 }

@@ -33,6 +33,10 @@ export const standardResults: ReadonlyMap<string, StandardResult> = new Map<stri
 /** For the row of a group, the one with the standard's aggregates. `COALESCE(SUM(a), 0)` is the same for both. */
 export const standardRows: WeakMap<Row, Row> = new WeakMap();
 
+/**
+ * `own` is the node as ksqlDB's dialect has compiled it. The result has the same values, and reports the first
+ * difference.
+ */
 export function withDifferenceWarning(
   own: CompiledExpression,
   node: Expression,

@@ -1,4 +1,7 @@
-/** A canonical text for expressions: equal for those that mean the same, with column indexes instead of names. */
+/**
+ * Gives an expression a *canonical text*, which has column indexes instead of names. So `o.price + 1` in SELECT and
+ * `PRICE + 1` in GROUP BY both become `#3 + 1`, and the planner can tell that they mean the same.
+ */
 import type { Expression } from "../../common/parser/expression-tree.ts";
 import { printExpression } from "../../common/parser/print-expression.ts";
 import { replaceSubexpressions } from "../../common/parser/visit.ts";

@@ -1,4 +1,4 @@
-/** A view without stored rows, as the catalogue keeps it and the planner reads it. */
+/** A plain view, from CREATE VIEW, as the catalogue keeps it and the planner reads it. It has no stored rows. */
 import type { Query } from "../../common/parser/query-tree.ts";
 import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
 import type { StructField } from "../../common/values/sql-type.ts";

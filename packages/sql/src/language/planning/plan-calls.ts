@@ -1,4 +1,8 @@
-/** Extracts the calls of aggregate and table functions from the expressions of a query. */
+/**
+ * Finds and compiles the calls of ksqlDB's aggregate functions, such as SUM, and table functions, such as EXPLODE. A
+ * node of the plan computes these calls, and adds their results to the row. The expressions around a call then find its
+ * result by the call's *canonical text*, which is equal for calls that mean the same.
+ */
 import { messageOf } from "@samsa/env";
 import type { Expression, FunctionCall } from "../../common/parser/expression-tree.ts";
 import { printExpression } from "../../common/parser/print-expression.ts";

@@ -1,4 +1,7 @@
-/** What the planner needs besides the statement, and how it compiles expressions. */
+/**
+ * What both planners need besides the statement: the catalogue's names, the version, and all that expressions need. The
+ * functions below compile one expression of a ksqlDB plan, and keep its text for EXPLAIN and for errors.
+ */
 
 import type { Expression } from "../../common/parser/expression-tree.ts";
 import { printExpression } from "../../common/parser/print-expression.ts";
@@ -16,7 +19,7 @@ import type { PlainView } from "./plain-view.ts";
 import type { PlannedExpression } from "./plan-nodes.ts";
 
 export interface PlanContext extends CompilerContext {
-  /** A result that comes from a column with a kept scale has its trailing zeros. No stored plan has this. */
+  /** Results keep the trailing zeros of `numeric` columns, as in 1.50. No stored plan has this. */
   readonly showsScales?: boolean | undefined;
   /** Such a column is no part of `*`. */
   readonly isPendingColumn?: ((source: DataSource, name: string) => boolean) | undefined;

@@ -1,6 +1,7 @@
 /**
- * The plan of a query: a tree of nodes whose leaves read topics. `print-nodes.ts` prints it, and `engine/topology/` builds a
- * streams graph from it.
+ * The plan of a query with ksqlDB's clauses: a tree of nodes whose leaves read topics. EXPLAIN prints the tree, and
+ * `engine/topology/` builds a streams graph from it. Between nodes a record has a key and a row, and each node below
+ * says how it lays out its rows.
  */
 
 import type { SqlType } from "../../common/values/sql-type.ts";

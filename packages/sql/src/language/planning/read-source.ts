@@ -1,4 +1,8 @@
-/** Plans the reading of a stream or table. */
+/**
+ * Lists the columns of a row as it is read from a stream or table. Their order is: the value's columns, the headers,
+ * ROWTIME, ROWPARTITION, ROWOFFSET, the key's columns, and the key's window. A *pseudocolumn* describes the record, and
+ * is not declared by the user.
+ */
 
 import { bigintType, intType, type SqlType } from "../../common/values/sql-type.ts";
 import { columnsWithRole, type DataSource } from "../sources/source.ts";
@@ -22,7 +26,6 @@ export function isWindowColumn({ name, isPseudo }: RelationColumn): boolean {
 /** Names that are reserved for pseudocolumns. */
 export const pseudoColumnNames: ReadonlySet<string> = new Set([...pseudoColumns.keys(), ...windowColumnNames]);
 
-/** The columns are laid out as in `ReadNode`. */
 export function relationOfSource(source: DataSource, alias: string): Relation {
   const named = { source: alias, ...(alias === source.name ? {} : { sourceName: source.name }) };
   const own = (columns: readonly { name: string; type: SqlType }[], isKey: boolean): RelationColumn[] =>

@@ -1,6 +1,7 @@
 /**
- * What the clauses of a query refer to: rows with named columns, and the key of their records. Each node of a plan
- * returns one for the next.
+ * What a clause of ksqlDB's SELECT can refer to: rows with named columns, and the key of their records. Each node of a
+ * plan has such a `Relation` for the next node. This file also finds the column that a name such as `o.price` means. A
+ * *canonical text* is the text of an expression with column indexes instead of names.
  */
 
 import { distinctErrorText } from "../../common/parser/distinct.ts";

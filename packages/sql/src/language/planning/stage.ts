@@ -1,4 +1,7 @@
-/** An intermediate result of the planner: the last node, its columns, and the scope of expressions. */
+/**
+ * ksqlDB's SELECT is planned clause by clause, and a *stage* is the result so far: the last node of the plan, its
+ * columns, and the scope in which the next clause's expressions are compiled.
+ */
 import type { ColumnIndexAndType, ColumnScope } from "../expressions/scope.ts";
 import { canonicalExpressionText } from "./expression-text.ts";
 import type { PlanNode } from "./plan-nodes.ts";

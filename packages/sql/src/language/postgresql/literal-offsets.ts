@@ -1,4 +1,8 @@
-/** As in PostgreSQL, a `timestamptz` literal of a plain view is the instant that its author meant, in any reader's zone. */
+/**
+ * Fixes the meaning of time literals when a view without stored rows is created. In PostgreSQL, `at > '2026-03-01'` is
+ * the midnight of the view's author, in any reader's zone. So the query is planned once to see which literals are read
+ * as a `timestamptz`, and these get an offset from UTC.
+ */
 
 import type { Expression } from "../../common/parser/expression-tree.ts";
 import type { Query } from "../../common/parser/query-tree.ts";

@@ -1,4 +1,8 @@
-/** Compiles function calls: chooses the overload, converts the arguments to its types, and compiles lambdas. */
+/**
+ * Compiles the calls of ksqlDB's and users' functions: chooses the overload, converts the arguments to its types, and
+ * compiles lambdas. A signature can have type variables, as in `TRANSFORM(ARRAY<T>, (T) => R)`. The `bindings` of a
+ * match are the types that these variables have in one call.
+ */
 
 import { messageOf } from "@samsa/env";
 import type { Expression, FunctionCall, LambdaExpression } from "../../../common/parser/expression-tree.ts";

@@ -1,4 +1,8 @@
-/** One signature of a function or operator of PostgreSQL, and how a call of it is compiled. */
+/**
+ * One signature of a function or operator of PostgreSQL, and how a call of it is compiled. For example, `lpad` has the
+ * parameters `text`, `integer` and `text?`. The planner converts the arguments to these types, and passes them to
+ * `compile`.
+ */
 
 import type { SqlType, Zone } from "../../../common/values/sql-type.ts";
 import type { DatabaseSettings } from "../../settings/database-settings.ts";
@@ -20,7 +24,7 @@ export interface Overload {
   readonly compileFor?: (database: DatabaseSettings) => Overload["compile"];
   /** Set if only a dialect with `hasExtendedFunctions` has it. */
   readonly isExtended?: true;
-  /** Set by `added`. A user's function of the same name comes first, because stored views can call that function. */
-  readonly isAdded?: true;
+  /** A user's function of the same name comes first, because stored views can call that function. */
+  readonly yieldsToUsers?: true;
   readonly takesInfinity?: true;
 }

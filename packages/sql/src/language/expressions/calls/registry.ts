@@ -1,4 +1,6 @@
-/** All functions by name, and overload resolution. */
+/**
+ * The registry has ksqlDB's built-in functions and those of users by their names, and chooses the overload for a call.
+ */
 
 import type { World } from "@samsa/env";
 import { distinctErrorText } from "../../../common/parser/distinct.ts";

@@ -1,6 +1,8 @@
 /**
- * Whether the arguments of a call match a signature, and how well: exactly, by widening, or only as variable arguments.
- * NULL matches every type.
+ * Decides whether the arguments of a call match the signature of a function of ksqlDB's dialect, and at which *cost*.
+ * The overload with the lowest cost wins. An exact type is free, a wider type costs more, and a repeated parameter such
+ * as `T...` costs most. NULL matches every type. `bindings` are the types that the call gives to type variables like
+ * `T`.
  */
 
 import type { LambdaExpression } from "../../../common/parser/expression-tree.ts";

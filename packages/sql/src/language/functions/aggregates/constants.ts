@@ -1,4 +1,4 @@
-/** The literal arguments of aggregate functions. */
+/** Checks the literal that says how many values an aggregate function returns, such as the 3 in TOPK(price, 3). */
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 
 /** Upper bound of the number of values that a literal requests. */

@@ -1,4 +1,7 @@
-/** Exact sums of pairs of DOUBLEs and of their products. A subtraction leaves no rounding error in them. */
+/**
+ * Exact sums of pairs of DOUBLEs, of their squares and of their products, from which variance and correlation follow.
+ * Each DOUBLE becomes a bigint with a fixed number of binary places, so subtracting a row leaves no rounding error.
+ */
 
 /**
  * `x` and `y` have `scale` binary places, and the products twice as many. Pairs with NaN or Infinity are only counted,

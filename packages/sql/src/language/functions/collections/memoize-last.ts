@@ -1,4 +1,4 @@
-/** Caches the result for the last argument, since patterns rarely change from row to row. */
+/** Caches a function's result for its last argument, such as a pattern, which rarely changes from row to row. */
 
 export function memoizeLast<Result, Given = string>(prepare: (given: Given) => Result): (given: Given) => Result {
   let last: { readonly given: Given; readonly result: Result } | undefined;

@@ -1,4 +1,4 @@
-/** The FROM clause: a stream or table, and others joined to it. */
+/** Parses and prints the FROM clause of ksqlDB's SELECT: a stream or table, and others that are joined to it. */
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { readExpression } from "../../../common/parser/expressions.ts";
 import { printIdentifier } from "../../../common/parser/names.ts";

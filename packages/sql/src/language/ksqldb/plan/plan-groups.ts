@@ -1,4 +1,8 @@
-/** GROUP BY, its windows, and the aggregate functions of a query. */
+/**
+ * Plans GROUP BY of ksqlDB's SELECT, with its window and its aggregate functions. It takes a *stage*, which is the plan
+ * so far with its columns, and returns the next one. A group's row has the GROUP BY values, the results of the calls,
+ * and the window's bounds. Later clauses find these by their *canonical texts*, which are equal for equal expressions.
+ */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { printExpression } from "../../../common/parser/print-expression.ts";

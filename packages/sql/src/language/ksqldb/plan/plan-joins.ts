@@ -1,4 +1,10 @@
-/** FROM and JOIN: the sources of a query. */
+/**
+ * Plans FROM and JOIN of ksqlDB's SELECT. Each join extends a *stage*, which is the plan so far with its columns.
+ *
+ * A join has one equality, whose value becomes the key of the joined records. A key is described by the *canonical
+ * texts* (with column indexes instead of names) of the expressions that have its value. If no column always has that
+ * value, as in a FULL JOIN, a column ROWKEY is appended. Only a foreign-key join of two tables keeps the left key.
+ */
 
 import type { Expression, InfixExpression } from "../../../common/parser/expression-tree.ts";
 import { printExpression } from "../../../common/parser/print-expression.ts";

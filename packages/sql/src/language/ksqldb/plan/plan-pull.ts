@@ -1,4 +1,7 @@
-/** Plans a pull query, which also has ORDER BY and LIMIT. */
+/**
+ * Plans a pull query, which is a one-off SELECT in ksqlDB's dialect. It is planned like any other SELECT, and each
+ * value of ORDER BY becomes a hidden column after the result's columns.
+ */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";

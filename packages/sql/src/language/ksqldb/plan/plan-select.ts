@@ -1,4 +1,12 @@
-/** Plans a SELECT as nodes, clause by clause in the order of evaluation. */
+/**
+ * Plans ksqlDB's SELECT as a tree of nodes, in the order of evaluation: FROM, WHERE, table functions, PARTITION BY,
+ * GROUP BY, HAVING, and the select list. Each clause takes a *stage*, which is the plan so far with its columns and its
+ * key, and returns the next one.
+ *
+ * A query that writes a stream or table must select the columns of its key. These go into the record's key, and the
+ * others into its value. Expressions are matched by their *canonical texts*, which have column indexes instead of
+ * names.
+ */
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { printExpression } from "../../../common/parser/print-expression.ts";

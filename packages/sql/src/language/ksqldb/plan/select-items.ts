@@ -1,4 +1,8 @@
-/** The items of a SELECT, with `*` expanded and a name for each column. */
+/**
+ * Expands `*` and `struct->*` in the select list of ksqlDB's SELECT, and names each column as ksqlDB does. For example,
+ * `SELECT o.id, a + 1 FROM o JOIN u …` has the columns O_ID, if both sources have an `id`, and KSQL_COL_0. A
+ * pseudocolumn, such as ROWTIME, describes the record. A column with the source "" is a key that a join has added.
+ */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";

@@ -1,4 +1,7 @@
-/** The three hidden columns in which the clock operator of a view passes `now()` to an expression. */
+/**
+ * A view with `now()` changes without new input. Its clock operator appends the time to a row as three hidden columns,
+ * and asks the expression when its value changes next. So it can evaluate the row again at exactly that time.
+ */
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { dayOf } from "../expressions/times.ts";
@@ -25,7 +28,7 @@ export const clockColumns: readonly Column[] = [
   { name: "CURRENT_DATE", type: types.date },
 ];
 
-/** Changes the row. */
+/** Writes the time into the row's clock columns, and returns the same row. */
 export function atTime(row: ClockRow, timeMs: number): ClockRow {
   row[row.length - 3] = timeMs;
   row[row.length - 2] = timeMs;

@@ -1,4 +1,12 @@
-/** Tells if an expression of a view is monotonic in `now()`, or changes only at whole hours or days. */
+/**
+ * Tells how an expression of a view moves with the clock, so that the time of its next change can be searched.
+ *
+ * - Its *motion* says that it is monotonic in `now()`, as `now() - interval '7 days'` is. A comparison with such a
+ *   value changes once, and bisection finds that time.
+ * - Its *period* says that it changes only at whole hours or days, as `extract(dow FROM now())` does.
+ *
+ * Both follow the one operand that reads the clock, from `now()` outwards. `bind` gives the type of a part.
+ */
 
 import type { Expression, FunctionCall, InfixExpression } from "../../../common/parser/expression-tree.ts";
 import { partsOf } from "../../../common/values/intervals.ts";

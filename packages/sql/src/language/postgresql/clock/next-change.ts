@@ -1,6 +1,9 @@
 /**
- * Searches the next time at which an expression with `now()` changes, so a view can schedule its row. It evaluates the
- * expression itself, so no function needs an inverse.
+ * Searches the next time at which an expression with `now()` changes, so that a view can schedule its row. The search
+ * evaluates the expression at trial times, so no function needs an inverse.
+ *
+ * A comparison has a `moving` side, which is monotonic in the clock, and a `fixed` one. Its *state* is its result at a
+ * time. The moving side may have short *setbacks*, as when local time repeats an hour. `Motion` bounds their length.
  */
 
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";

@@ -1,4 +1,8 @@
-/** Compiles the values by which a unique constraint or a foreign key compares rows. */
+/**
+ * Compiles the *keys* by which a unique constraint or a foreign key compares rows. For `UNIQUE (team, lower(email))` a
+ * key has two *parts*, a column and an expression. The values of a row's key are turned into one *text*, which is equal
+ * for equal values. Writes lock that text, and an index can store it as a *term* to find the rows that have it.
+ */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { formatPostgresqlType } from "../../../common/values/postgresql-types.ts";

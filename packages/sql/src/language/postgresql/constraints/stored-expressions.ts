@@ -1,4 +1,7 @@
-/** Parses, compiles and edits the expressions of constraints, which the catalogue has as texts. */
+/**
+ * Parses, compiles and edits the expressions of constraints, such as `price > 0` in a CHECK, which the catalogue stores
+ * as texts. They are compiled over *fields*, which name the positions of a table's row.
+ */
 
 import { postgresqlDialect } from "../../../common/dialects.ts";
 import type { ColumnReference, Expression } from "../../../common/parser/expression-tree.ts";

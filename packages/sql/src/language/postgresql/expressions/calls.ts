@@ -1,4 +1,11 @@
-/** Compiles calls and operators. PostgreSQL's functions come first, then those of the registry. */
+/**
+ * Compiles the calls and operators of PostgreSQL's expressions. An operator is a call of its sign, and a function that
+ * returns rows has the name `SETOF name`. A name is looked up in `standardFunctions`, which has PostgreSQL's overloads,
+ * then in the *registry* of ksqlDB's and users' functions, and then among those of `pg_catalog`.
+ *
+ * A value with a `sentText` comes from a program's SQL template. If no overload takes its type, it is tried as that
+ * text.
+ */
 
 import { messageOf } from "@samsa/env";
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
@@ -62,7 +69,7 @@ export function isSetFunction(
 ): boolean {
   if (context.findSystemFunction?.(`SETOF ${name}`) !== undefined) return true;
   const applies = (each: Overload): boolean =>
-    isInDialect(each, context) && !(each.isAdded && context.functions.find(name).length > 0);
+    isInDialect(each, context) && !(each.yieldsToUsers && context.functions.find(name).length > 0);
   return standardFunctions.get(`SETOF ${name}`)?.some(applies) ?? false;
 }
 
@@ -133,11 +140,11 @@ export function compileStandardCall(written: FunctionCall, compiler: ExpressionC
   if (name === "COLLATE" && dialectOf(context).hasCollations && nodes[1]?.type === "text")
     return collated(compiler.compile(nodes[0] as Expression), nodes[1].value, context);
   if (functions.find(name).length > 0) {
-    const earlier = overloads?.filter(({ isAdded }) => !isAdded) ?? [];
+    const earlier = overloads?.filter(({ yieldsToUsers }) => !yieldsToUsers) ?? [];
     const standard = earlier.length > 0 ? tryApply(name, compileArguments(), context, earlier) : undefined;
     return standard ?? compileRegistered(call, compiler);
   }
-  if (overloads?.some((each) => dialectOf(context).hasExtendedFunctions || !each.isAdded))
+  if (overloads?.some((each) => dialectOf(context).hasExtendedFunctions || !each.yieldsToUsers))
     return applyOperator(name, compileArguments(), context);
   const system = context.findSystemFunction?.(name);
   if (system !== undefined) return applyOperator(name, compileArguments(), context, [system]);

@@ -1,4 +1,11 @@
-/** PostgreSQL's casts, where they differ from ksqlDB's: numbers are rounded, and what does not fit is an error. */
+/**
+ * PostgreSQL's casts of single values. Unlike in ksqlDB, numbers are rounded, and what does not fit is an error.
+ *
+ * A type has a `kind`, which is its form in JavaScript, and may have a `variant` of that kind, such as `char` or
+ * `float4`, a `modifier` (its length or its decimals), and a time zone. A cast is a chain of steps: leave the source's
+ * zone and variant, convert the kind, and enter the target's zone and variant. `isExact` marks the types of the dialect
+ * `postgresql`. `objectName` marks `regclass` and its like.
+ */
 
 import { normalizeInteger } from "@samsa/values";
 import { conditionError } from "../../../common/parser/sql-state.ts";

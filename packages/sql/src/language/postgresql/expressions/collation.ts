@@ -1,6 +1,7 @@
 /**
- * COLLATE, and the collations of a query. Some languages have no sort keys here, but Node's ICU can compare two of their
- * texts. So a query numbers those as they come, and such keys are only valid while it runs.
+ * Compiles COLLATE, and finds the collation for a name. A collation normally gives each text a sort key. Some languages
+ * have no sort keys here, but Node's ICU can compare two of their texts. So a query numbers those texts as they come,
+ * and such keys are only valid while it runs. `context.numbering` identifies that query.
  */
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
@@ -25,6 +26,9 @@ interface Level {
   readonly entries: Map<number, { readonly text: string; following?: Level }>;
 }
 
+/**
+ * Returns a function that gives each text a key which sorts correctly among all earlier keys, such as [3] or [3, 0].
+ */
 export function createCollation(locale: string): (text: string) => readonly number[] {
   const { compare } = new Intl.Collator(locale);
   const root: Level = { first: 0, entries: new Map() };

@@ -1,4 +1,8 @@
-/** Maps values to keys that compare correctly without their type, as `jsonb`, enums and `citext` need. */
+/**
+ * Maps values to *keys* that compare correctly without their type, because operators compare values as they are stored.
+ * For example, the key of a `citext` is its lower case, and the key for sorting an enum is the label's position. A
+ * *loose* collation takes different texts as equal.
+ */
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { decimalOfText, type ValueConversion } from "../../../common/values/casts.ts";

@@ -1,4 +1,8 @@
-/** Comparisons with three-valued logic: the result is NULL where a NULL leaves it open. */
+/**
+ * Compiles PostgreSQL's comparisons of values and rows, IS DISTINCT FROM and IN. The result is NULL where a NULL leaves
+ * it open. `unify` converts operands to one type. A `strict` expression is NULL if an operand is, a `lenient` one gets
+ * the NULLs, and a `computed` one evaluates its operands itself.
+ */
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { collationOf } from "../../../common/values/collations/collated-types.ts";

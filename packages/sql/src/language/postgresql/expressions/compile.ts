@@ -1,4 +1,10 @@
-/** Compiles expressions to closures with PostgreSQL's results. `evaluate` throws where PostgreSQL raises an error. */
+/**
+ * Compiles expressions to closures with PostgreSQL's results. `evaluate` throws where PostgreSQL raises an error.
+ *
+ * The compiler walks the syntax tree, and hands each node with its compiled operands to the function for its kind. The
+ * `scope` says where the row has a column, or a part that was computed earlier, such as an aggregate. If the row has
+ * the scales (numbers of decimals) of `numeric` values, a `ScaleCompiler` gives their texts trailing zeros.
+ */
 
 import type { DataType } from "../../../common/parser/data-types.ts";
 import type {
@@ -128,6 +134,7 @@ class StandardCompiler implements ExpressionCompiler {
     return this.#compiled.get(node) as CompiledExpression;
   }
 
+  /** Shows the node to the observer, and refuses the node if it depends on a setting or zone that is not followed. */
   #inspect(node: Expression, result: CompiledExpression): CompiledExpression {
     const { castZone, observer, database } = this.context;
     if (castZone === undefined && observer === undefined && database === undefined) return result;
@@ -143,6 +150,7 @@ class StandardCompiler implements ExpressionCompiler {
     return result;
   }
 
+  /** In the dialect `postgresql`, a type gets its precise rules, the database's collation and the session's zone. */
   #inDialect(value: CompiledExpression): CompiledExpression {
     if (!dialectOf(this.context).hasExactTypes || value.type === null) return value;
     const type = withDefaultCollation(exactType(value.type), this.context);

@@ -1,4 +1,11 @@
-/** Converts compiled expressions to other types. Numbers and dates widen, and a constant text becomes what is needed. */
+/**
+ * Converts compiled expressions to other types, and finds the common type of several, by PostgreSQL's rules. Numbers
+ * and dates widen. An *untyped* value, which is NULL, a text literal or a new parameter, becomes what its place needs:
+ * in `day > '2026-01-01'` the text is a date.
+ *
+ * A type has a `kind`, which is its form in JavaScript, and may have a `variant` of that kind, such as `char`, and a
+ * `modifier`, such as a length. *Exact* types are those of the dialect `postgresql`, and *plain* ones those of ksqlDB.
+ */
 
 import { conditionError, conditionOf, withCondition } from "../../../common/parser/sql-state.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
@@ -31,7 +38,7 @@ export function isUntyped({ type, isLiteral }: CompiledExpression): boolean {
   return type === null || (isLiteral === true && type.kind === "VARCHAR" && type.variant === undefined);
 }
 
-/** The values of a template take the type of the others. */
+/** The `${values}` of a program's SQL template, which have a `sentText`, take the type of the other values. */
 function inTheirPlace(values: readonly CompiledExpression[]): readonly CompiledExpression[] {
   if (values.every(({ sentText }) => sentText === undefined)) return values;
   const typed = values.filter((value) => value.sentText === undefined && !isUntyped(value));

@@ -1,4 +1,4 @@
-/** A cast to a domain checks its constraints. */
+/** A domain is a type with constraints, from CREATE DOMAIN. A cast to a domain, or to an array of one, checks them. */
 
 import type { DataType } from "../../../common/parser/data-types.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";

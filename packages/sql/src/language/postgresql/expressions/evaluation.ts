@@ -1,4 +1,7 @@
-/** Builds the closures of standard expressions. A constant is computed once, and then counts as a literal. */
+/**
+ * Builds the closures that evaluate PostgreSQL's expressions from those of their operands. An expression whose operands
+ * are all literals is computed once, and then counts as a literal.
+ */
 
 import { messageOf } from "@samsa/env";
 import { conditionOf } from "../../../common/parser/sql-state.ts";
@@ -19,7 +22,7 @@ export function constantOf(value: CompiledExpression | undefined): SqlValue | un
   return value?.isLiteral ? value.evaluate([]) : undefined;
 }
 
-/** A constant that fails does so for each row, since it may be in a branch that no row takes. */
+/** `evaluate` reads the parts itself. A constant that fails does so for each row, since no row may take its branch. */
 export function computed(type: SqlType, parts: readonly CompiledExpression[], evaluate: Evaluate): CompiledExpression {
   if (!parts.every((part) => part.isLiteral)) return { type, evaluate };
   try {

@@ -1,6 +1,6 @@
 /**
- * Powers and roots of numerics are doubles here, and numerics in PostgreSQL. So such a double also has its exact value,
- * with which the arithmetic around it continues: `floor(100 * 1.15 ^ 1)` is 115.
+ * Powers and roots of numerics are doubles here, and numerics in PostgreSQL. So such a double also has its `exact`
+ * value as a numeric, with which the arithmetic around it continues: `floor(100 * 1.15 ^ 1)` is 115, and not 114.
  */
 
 import { powerOfTen } from "@samsa/values";

@@ -1,4 +1,7 @@
-/** The arithmetic of intervals. */
+/**
+ * The arithmetic of intervals. An interval has months, days and milliseconds, and is stored as [its whole length with
+ * 30 days to a month, months, days]. `digits` are the decimals of a second that the dialect keeps, 3 or 6.
+ */
 
 import { isInfinite } from "../../../common/values/infinite-times.ts";
 import { wholeParts } from "../../../common/values/interval-text.ts";

@@ -1,6 +1,11 @@
 /**
- * Defines PostgreSQL's functions and operators, and chooses among their overloads. They are apart from the registry,
- * where they would change the calls of ksqlDB's dialect and the users' functions of the same names.
+ * Defines PostgreSQL's functions and operators, and chooses among their overloads. They are apart from the registry of
+ * ksqlDB's functions, where they would change the calls of that dialect and the users' functions of the same names.
+ *
+ *     simple("lpad", "text integer text?", "text", (text, length, fill = " ") => …)
+ *
+ * A parameter is the name of a type, or `any`. `?` marks an optional parameter, and `*` one that repeats. Each argument
+ * has a *cost* for the conversion to its parameter, and the overload with the lowest sum wins.
  */
 
 import { withCollationOf } from "../../../common/values/collations/collated-types.ts";
@@ -25,12 +30,14 @@ import { type Implementation, strict } from "./evaluation.ts";
 import { zoneOfSession } from "./times.ts";
 import { typeName, types, typesByName } from "./types.ts";
 
-/** A user's function of the same name comes before these, because stored views call it. */
-export function added(overloads: readonly Overload[]): Overload[] {
-  return onlyPostgresql(overloads).map((overload) => ({ ...overload, isAdded: true }));
+/**
+ * Like `onlyPostgresql`, but a user's function of the same name comes first, because stored views can call that one.
+ */
+export function unlessUserDefined(overloads: readonly Overload[]): Overload[] {
+  return onlyPostgresql(overloads).map((overload) => ({ ...overload, yieldsToUsers: true }));
 }
 
-/** They replace later overloads with the same parameters. */
+/** Only the dialect `postgresql` has these. There they replace later overloads with the same parameters. */
 export function onlyPostgresql(overloads: readonly Overload[]): Overload[] {
   return overloads.map((overload) => ({ ...overload, isExtended: true }));
 }
@@ -41,7 +48,7 @@ export function takingInfinity(...overloads: readonly Overload[]): Overload[] {
 }
 
 /** For functions whose results depend on the settings of a database. */
-export function bySettings(define: (database: DatabaseSettings) => readonly Overload[]): Overload[] {
+export function byDatabaseSettings(define: (database: DatabaseSettings) => readonly Overload[]): Overload[] {
   const defined = memoizeLast(define);
   return define({}).map((each, at) => ({
     ...each,
@@ -49,7 +56,7 @@ export function bySettings(define: (database: DatabaseSettings) => readonly Over
   }));
 }
 
-/** Commas separate the names, and spaces the parameters. */
+/** Defines an overload by how it compiles its arguments. Commas separate the names, and spaces the parameters. */
 export function prepared(names: string, parameters: string, compile: Overload["compile"]): Overload {
   return { names: names.toUpperCase().split(","), parameters: parameters.split(" "), compile };
 }

@@ -1,4 +1,8 @@
-/** The division of numerics in the dialect `postgresql`. The values decide its places, for at least 16 significant digits. */
+/**
+ * Divides numerics as PostgreSQL does: the values decide the number of decimals, for at least 16 significant digits. A
+ * numeric is a bigint of digits, and its type's `scale` says how many of them follow the point. So the quotient is
+ * rounded to PostgreSQL's places, and then padded with zeros to the scale of its type.
+ */
 import { type Decimal, powerOfTen } from "@samsa/values";
 import { divideRounded } from "../../../common/values/decimals.ts";
 import { numericType } from "../../../common/values/postgresql-types.ts";
@@ -34,6 +38,7 @@ function placesOf(one: Decimal, other: Decimal): number {
 export const quotientScale = (one: Decimal, other: Decimal): number =>
   Math.min(numericType.scale, placesOf(one, other));
 
+/** A `numeric` without a precision is shown without the zeros that pad it. Any other decimal keeps its scale. */
 export function withDisplayScale(digits: bigint, { scale, variant }: DecimalSqlType): Decimal {
   if (variant !== "numeric") return { digits, scale };
   const zeros = Math.min(scale, /0*$/.exec(String(digits))?.[0].length ?? 0);

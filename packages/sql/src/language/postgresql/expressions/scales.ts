@@ -1,7 +1,9 @@
 /**
- * The scale of a `numeric` without a precision, by PostgreSQL's rules: 2 for 1.50. A value does not have it, so equal
- * numbers are identical in keys, indexes and groups. It comes from a column of its own (`binding/kept-scales.ts`), and
- * only adds zeros to the text of a value.
+ * Computes the *scale* of an expression of the type `numeric`, which is the number of decimals that PostgreSQL prints:
+ * 2 for 1.50, and 3 for `1.50 * 1.5`. A value does not have its scale, so that equal numbers are identical in keys,
+ * indexes and groups. The scale of a column is *kept* in a hidden column, and only adds zeros to the text of a value.
+ *
+ * The binder asks for a scale by wrapping an expression in a call that no user can write, `scaleCall` or `pairCall`.
  */
 
 import { type Decimal, formatDecimal, powerOfTen } from "@samsa/values";

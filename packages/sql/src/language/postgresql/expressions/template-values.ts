@@ -1,6 +1,7 @@
 /**
- * A driver sends each parameter as a text, which takes the type of its place. A template's number or boolean does that
- * too, wherever its own type would fail or differ. Elsewhere it keeps its type, so `qty * ${1.5}` needs no cast.
+ * A program can put values into a tagged SQL template: sql`… WHERE name = ${5}`. A driver would send such a value as a
+ * text, which takes the type of its place. A template's number or boolean has that text as its `sentText`, and uses it
+ * wherever its own type would fail or differ. Elsewhere it keeps its type, so `qty * ${1.5}` needs no cast.
  */
 import { type SqlType, varcharType } from "../../../common/values/sql-type.ts";
 import { type CompiledExpression, compiledLiteral } from "../../expressions/compiled.ts";

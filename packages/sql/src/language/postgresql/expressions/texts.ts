@@ -1,4 +1,7 @@
-/** Values as PostgreSQL writes them, as text and as JSON. */
+/**
+ * Writes values as PostgreSQL does, as text and as JSON. Also reads the text of an array, and changes the case of
+ * texts.
+ */
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { infinityText, isInfinite } from "../../../common/values/infinite-times.ts";

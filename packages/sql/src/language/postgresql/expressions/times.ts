@@ -1,4 +1,8 @@
-/** The calendar, time zones, and PostgreSQL's texts of times. All times are milliseconds. */
+/**
+ * The calendar, time zones, and PostgreSQL's texts of times. A time is milliseconds since 1970, with microseconds as a
+ * fraction, and a date is days since 1970. A `Zone` returns its offset from UTC at an instant. `digits` are the
+ * decimals of a second that the dialect keeps, 3 or 6.
+ */
 
 import { ZoneId } from "@js-joda/core";
 import { type CalendarDate, dateOfEpochDay, epochDayOf, formatIsoDate } from "@samsa/values";

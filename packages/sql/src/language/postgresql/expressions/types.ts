@@ -1,4 +1,8 @@
-/** The types of signatures, and of casts in the standard dialect. `exactType` gives those of the dialect `postgresql`. */
+/**
+ * The types that the signatures of PostgreSQL's functions name, and tests of types. A type has a `kind`, which is its
+ * form in JavaScript, and may have a `variant` of that kind: a `uuid` is a VARCHAR with other casts. The dialect
+ * `postgresql` marks its types as `isExact`, for precise rules such as microseconds. The types here lack that mark.
+ */
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { decimalPrecisionMax } from "../../../common/values/limits.ts";
 import type { SecondDigits } from "../../../common/values/microseconds.ts";

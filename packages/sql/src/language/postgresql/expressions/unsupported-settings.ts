@@ -1,4 +1,8 @@
-/** Refuses an expression whose result depends on a setting of its database that queries do not follow here. */
+/**
+ * A query over the imported tables of a database should have that database's results. Some of its settings, such as
+ * `datestyle`, are not followed here. So an expression is refused if such a setting has an unusual value, and would
+ * change the expression's result. Each test gets one compiled node, with its operands and the type of its result.
+ */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";

@@ -1,4 +1,7 @@
-/** The calls whose results do not follow from their arguments. */
+/**
+ * Recognizes and compiles the calls whose results do not follow from their arguments: the clock, `random()` and UUIDs.
+ * As in PostgreSQL, `now()` has one value throughout a statement or a transaction.
+ */
 
 import type { FunctionCall } from "../../../common/parser/expression-tree.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";

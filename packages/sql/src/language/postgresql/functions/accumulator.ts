@@ -1,4 +1,8 @@
-/** How an aggregate function gets from the values of a group to its result. */
+/**
+ * An *accumulator* says how an aggregate function gets from the values of a group to its result. `sum` is a *fold*: it
+ * keeps one running state, to which a value is added with a weight, and a negative weight removes the value again.
+ * `min` in a view cannot do that, because it needs the next value when the least is removed. So it keeps all values.
+ */
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 
 /** The state is immutable. States of parts of a group can be merged, so rows are combined before a repartition. */

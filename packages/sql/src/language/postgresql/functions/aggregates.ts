@@ -1,4 +1,8 @@
-/** PostgreSQL's aggregate functions over one value, by the type of that value. */
+/**
+ * PostgreSQL's aggregate functions over one value. For the type of that value, each gives the type of its result and an
+ * *accumulator*, which computes the result from a group's values. A *fold* is an accumulator with a running state, and
+ * `first` one that keeps all values sorted. `isAppendOnly` says that no row is ever removed from a group.
+ */
 
 import { normalizeInteger, powerOfTen } from "@samsa/values";
 import { withCollationOf } from "../../../common/values/collations/collated-types.ts";

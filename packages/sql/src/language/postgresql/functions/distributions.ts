@@ -1,4 +1,10 @@
-/** The window functions that need the size of the partition. So a change computes all rows of its partition again. */
+/**
+ * `percent_rank`, `cume_dist` and `ntile`, the window functions that need the size of the partition.
+ *
+ * An operator walks the sorted rows of a partition. `stateOf` computes a row's state from the previous row's, and
+ * `rowAt(n)` is the row n places later. *Peers* are rows with equal sort values. `seesLater` is always true here,
+ * because a change of any row can change the results of all rows before it.
+ */
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { type RowAt, type RowRelation, rank, type WindowFunction } from "./window-function.ts";

@@ -1,4 +1,7 @@
-/** The folds of the standard's aggregate functions. Sums are exact, so their order and retractions leave no trace. */
+/**
+ * The *folds* of PostgreSQL's aggregate functions. A fold keeps a running state for a group, and adds each value with a
+ * weight, which is negative for a removed row. Sums are exact, so their order and removals leave no rounding error.
+ */
 import { normalizeInteger } from "@samsa/values";
 import type { BigintValue } from "../../../common/values/bigints.ts";
 import { identityConversion, type ValueConversion } from "../../../common/values/casts.ts";

@@ -1,4 +1,8 @@
-/** The results of aggregate functions that need all values of a group in order. */
+/**
+ * The results of aggregate functions that need all values of a group in order, such as `array_agg` and percentiles.
+ * They get `CountedValues`: each distinct value with its number of rows, sorted. For a list, a value is a *tuple* of
+ * the function's arguments and the values of its ORDER BY.
+ */
 
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import type { SecondDigits } from "../../../common/values/microseconds.ts";

@@ -1,4 +1,7 @@
-/** Parses expressions with PostgreSQL's operators and their precedence. */
+/**
+ * Parses expressions with PostgreSQL's operators, by precedence climbing. A table gives each operator its precedence,
+ * and the function that reads what follows it. An operator without a node of its own becomes a call with its name.
+ */
 
 import type { Expression, InfixOperator } from "../../../common/parser/expression-tree.ts";
 import { nestingDepthMax } from "../../../common/parser/limits.ts";

@@ -1,4 +1,7 @@
-/** Builds and inspects the syntax that the parser stores as calls, such as operators, `$1` and `(a, b)`. */
+/**
+ * Builds and inspects expressions of PostgreSQL's grammar. Syntax without a node of its own is stored as a call: `a @>
+ * b` is a call of `@>`, `$1` a call of `$1`, and `(a, b)` a call of ROW.
+ */
 
 import type { CaseExpression, Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import type { FromItem, QueryBody } from "../../../common/parser/query-tree.ts";

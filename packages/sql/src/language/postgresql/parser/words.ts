@@ -1,4 +1,6 @@
-/** The reserved words of standard queries, and the refusal of what is not built. */
+/**
+ * The reserved words of PostgreSQL's grammar, the quoting of names, schema prefixes, and the refusal of unbuilt syntax.
+ */
 import { readQualifiedName } from "../../../common/parser/qualified-names.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier } from "../../../common/parser/tree.ts";

@@ -1,4 +1,10 @@
-/** Finds the covers of a tsquery in a tsvector: the shortest ranges of positions that match it by themselves. */
+/**
+ * Finds the *covers* of a tsquery in a tsvector, for `ts_headline`: the shortest ranges of word positions that match
+ * the query by themselves. For `a & b` in "a x b a", these are 1 to 3, and 3 to 4.
+ *
+ * The query is turned into an AND of `Places`, each of which lists where an OR of words or phrases occurs. A cover ends
+ * where all of them have occurred, and begins at the latest position that still includes one of each.
+ */
 import { locate, matchesSearch } from "./match.ts";
 import type { SearchQuery } from "./tsquery.ts";
 import type { SearchVector } from "./tsvector.ts";
@@ -52,7 +58,7 @@ function placesOf(vector: SearchVector, query: SearchQuery, spend: Spend): Place
 
 const sorted = (positions: number[]): number[] => [...new Set(positions)].sort((one, other) => one - other);
 
-/** The positions ascend. */
+/** Returns how many of the ascending positions are below the bound. */
 export function countBelow(positions: readonly number[], bound: number): number {
   let low = 0;
   for (let high = positions.length; low < high;) {

@@ -1,6 +1,9 @@
 /**
- * `ts_headline`: the excerpts of a text around the matches of a tsquery, as PostgreSQL chooses them since version 16. An
- * excerpt is a cover that is widened or cut.
+ * `ts_headline`: the excerpts of a text around the matches of a tsquery, as PostgreSQL chooses them since version 16.
+ *
+ * The text becomes a list of *entries*, one for each token, and a *hit* is an entry that matches a term of the query. A
+ * *cover* is a shortest span of entries that matches the whole query. An excerpt is a cover that is widened or cut to
+ * between MinWords and MaxWords, and avoids a *bad end*, such as a number or a short word.
  */
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { checkValueSize } from "../../../common/values/limits.ts";

@@ -1,4 +1,7 @@
-/** Splits a text into the tokens of PostgreSQL's default parser, and normalizes them as a configuration does. */
+/**
+ * Turns a text into *lexemes* for full-text search. The text is split into the tokens of PostgreSQL's default parser,
+ * and a *configuration* normalizes each. `english` turns "The running dogs" into a stop word, `run` and `dog`.
+ */
 
 import { stem } from "porter2";
 import { conditionError } from "../../../common/parser/sql-state.ts";

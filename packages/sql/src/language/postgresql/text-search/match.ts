@@ -1,4 +1,8 @@
-/** Evaluates the operator `@@`: whether a tsvector matches a tsquery. */
+/**
+ * Evaluates the operator `@@`: whether a tsvector matches a tsquery. The vector maps each lexeme (normalized word) to
+ * its positions, each with a weight from A to D. The query is a tree of terms with `!`, `&`, `|`, and `<` for a phrase
+ * whose right side follows at a distance. A term's `flags` have `*` for a prefix, and the weights that it accepts.
+ */
 import type { SearchQuery, SearchTerm } from "./tsquery.ts";
 import type { Occurrence, SearchVector } from "./tsvector.ts";
 

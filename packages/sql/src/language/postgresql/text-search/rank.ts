@@ -1,6 +1,9 @@
 /**
- * `ts_rank` and `ts_rank_cd`. Pages are sorted by them, so they round to `real` at the same steps as PostgreSQL's. The
- * weights are those of D, C, B and A.
+ * `ts_rank` and `ts_rank_cd`, which score how well a tsvector matches a tsquery. The vector maps each lexeme
+ * (normalized word) to its *occurrences*, which are positions with a weight letter. `weights` are the values of D, C, B
+ * and A, and the bits of `norms` choose what the score is divided by, such as the document's length.
+ *
+ * Pages are sorted by these scores, so they round to `real` at the same steps as PostgreSQL's.
  */
 import { compareStandard } from "../expressions/comparisons.ts";
 import { hasWeight, lexemesOf, matchesSearch } from "./match.ts";

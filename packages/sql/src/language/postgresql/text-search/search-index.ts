@@ -1,4 +1,8 @@
-/** The documents of a search index: how CREATE INDEX defines them, how they are printed, and which terms a row has. */
+/**
+ * A search index maps *terms* to rows. It takes them from its *documents*, which are the items of CREATE INDEX: the
+ * lexemes of `to_tsvector('english', body)`, or the trigrams of `name gin_trgm_ops`. A document is stored as a *shape*
+ * with placeholders for its columns and constants. This file defines and prints documents, and finds a row's terms.
+ */
 
 import { postgresqlDialect } from "../../../common/dialects.ts";
 import type { Expression } from "../../../common/parser/expression-tree.ts";

@@ -1,4 +1,8 @@
-/** A tsquery: lexemes with `!`, `<->`, `&` and `|`. Rows have it as PostgreSQL's text. */
+/**
+ * Parses and prints a tsquery, such as `'fat' & ( 'rat' | 'cat':* )`: lexemes (normalized words) with `!`, `&`, `|`,
+ * and `<->` for a phrase. Rows have it as PostgreSQL's text. `lexemesOf` normalizes words, and drops stop words like
+ * "the".
+ */
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { quoteLexeme, type SearchConfiguration, unquoteLexeme } from "./lexemes.ts";
 

@@ -1,4 +1,7 @@
-/** A tsvector: the lexemes of a document with their positions. Rows have it as PostgreSQL's text. */
+/**
+ * Parses and prints a tsvector, such as `'cat':3 'fat':2A`: the lexemes (normalized words) of a document, with their
+ * positions and weights. Rows have it as PostgreSQL's text.
+ */
 import { compareStandard } from "../expressions/comparisons.ts";
 import { quoteLexeme, unquoteLexeme } from "./lexemes.ts";
 

@@ -1,4 +1,9 @@
-/** The operators and functions of arrays with one dimension. Indexes start at 1. */
+/**
+ * PostgreSQL's operators and functions of arrays with one dimension. Indexes start at 1.
+ *
+ * `simple(names, parameters, result, code)` defines a function of values that is NULL if an argument is. `prepared`
+ * defines one that gets its compiled arguments once, and builds a `strict` (NULL for NULL) or `lenient` expression.
+ */
 
 import { conditionError } from "../../../../common/parser/sql-state.ts";
 import { isSameValue } from "../../../../common/values/comparing.ts";
@@ -12,7 +17,7 @@ import { comparisonKeyOf } from "../comparison-keys.ts";
 import { compare, evaluatingOnce, isComparison, quantify } from "../comparisons.ts";
 import { cast, isUntyped, sharedType, type Unified, unify, withoutModifiers } from "../conversions.ts";
 import { constantOf, lenient, strict } from "../evaluation.ts";
-import { added, prepared, simple } from "../overloads.ts";
+import { prepared, simple, unlessUserDefined } from "../overloads.ts";
 import { inPlaceOf } from "../template-values.ts";
 import { textOf } from "../texts.ts";
 import { types } from "../types.ts";
@@ -184,7 +189,7 @@ export const arrayFunctions: readonly Overload[] = [
     }),
   ),
   stringToArray,
-  ...added([
+  ...unlessUserDefined([
     { ...stringToArray, names: ["SETOF STRING_TO_TABLE"] },
     searching("array_positions", (items, isWanted) => items.flatMap((item, at) => (isWanted(item) ? at + 1 : [])), {
       kind: "ARRAY",

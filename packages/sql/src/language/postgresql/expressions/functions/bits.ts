@@ -1,4 +1,4 @@
-/** The bit operators of integers. They wrap around, and never overflow. */
+/** PostgreSQL's bit operators of integers, which never overflow. `simple` defines one that is NULL if an operand is. */
 import { normalizeInteger } from "@samsa/values";
 import type { BigintValue } from "../../../../common/values/bigints.ts";
 import type { Overload } from "../../../expressions/calls/overload.ts";

@@ -1,11 +1,15 @@
-/** The functions that choose among values, and those that test for NULL. */
+/**
+ * PostgreSQL's functions that choose among values, such as `coalesce`, and those that test for NULL. `prepared(names,
+ * parameters, compile)` defines a function that gets its compiled arguments once. `unify` converts these to one type. A
+ * `lenient` expression gets their values with any NULLs, and a `computed` one evaluates them itself.
+ */
 
 import type { Overload } from "../../../expressions/calls/overload.ts";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { compare, evaluatingOnce, testOf } from "../comparisons.ts";
 import { unify } from "../conversions.ts";
 import { computed, lenient } from "../evaluation.ts";
-import { added, prepared } from "../overloads.ts";
+import { prepared, unlessUserDefined } from "../overloads.ts";
 import { types } from "../types.ts";
 
 export const conditionalFunctions: readonly Overload[] = [
@@ -32,7 +36,7 @@ export const conditionalFunctions: readonly Overload[] = [
       ),
     );
   }),
-  ...added(
+  ...unlessUserDefined(
     ["num_nulls", "num_nonnulls"].map((name) =>
       prepared(name, "any any*", (...values) =>
         lenient(

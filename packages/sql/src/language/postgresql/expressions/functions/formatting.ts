@@ -1,4 +1,9 @@
-/** `to_char`, `to_timestamp` and `to_date`, with the usual parts of PostgreSQL's templates. The others are refused. */
+/**
+ * `to_char`, `to_timestamp` and `to_date`. A template such as 'YYYY-MM-DD' is split once into plain texts and
+ * *keywords*, each of which stands for one field of a time. The rarer keywords are refused. `prepared(names,
+ * parameters, compile)` defines a function that gets its compiled arguments once. A `strict` expression is NULL if an
+ * argument is.
+ */
 
 import { formatDecimal } from "@samsa/values";
 import { conditionError } from "../../../../common/parser/sql-state.ts";

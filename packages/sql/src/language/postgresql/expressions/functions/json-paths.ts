@@ -8,7 +8,7 @@ import type { SqlValue } from "../../../../common/values/sql-value.ts";
 import type { Overload } from "../../../expressions/calls/overload.ts";
 import { cast } from "../conversions.ts";
 import { prepareOnce, strict } from "../evaluation.ts";
-import { added, prepared } from "../overloads.ts";
+import { prepared, unlessUserDefined } from "../overloads.ts";
 import { types } from "../types.ts";
 
 /** Returns what it selects of one value. */
@@ -57,7 +57,7 @@ function onPath(name: string, type: SqlType, resultOf: (found: readonly string[]
   });
 }
 
-export const jsonPathFunctions: readonly Overload[] = added([
+export const jsonPathFunctions: readonly Overload[] = unlessUserDefined([
   onPath("SETOF jsonb_path_query", { kind: "ARRAY", items: types.jsonb }, (found) => found),
   onPath("jsonb_path_query_first", types.jsonb, ([first]) => first ?? null),
   onPath("jsonb_path_query_array", types.jsonb, (found) => `[${found.join(", ")}]`),

@@ -1,4 +1,11 @@
-/** The operators of JSON. They also take a text, and the STRUCT, MAP or ARRAY that a source has made of JSON. */
+/**
+ * PostgreSQL's operators and functions of JSON, whose values are texts. They also take a plain text, and the STRUCT,
+ * MAP or ARRAY that a source has made of JSON. `splitJsonObject` and `splitJsonArray` return the texts of the parts, or
+ * undefined for another kind of value.
+ *
+ * `simple(names, parameters, result, code)` defines a function of values that is NULL if an argument is. `prepared`
+ * defines one that gets its compiled arguments once, and builds a `strict` (NULL for NULL) or `lenient` expression.
+ */
 
 import { conditionError, type SqlCondition } from "../../../../common/parser/sql-state.ts";
 import { splitJsonArray, splitJsonObject } from "../../../../common/values/json-parts.ts";
@@ -10,7 +17,7 @@ import type { Argument, Overload } from "../../../expressions/calls/overload.ts"
 import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
 import { cast } from "../conversions.ts";
 import { constantOf, lenient, strict } from "../evaluation.ts";
-import { added, onlyPostgresql, prepared, simple } from "../overloads.ts";
+import { onlyPostgresql, prepared, simple, unlessUserDefined } from "../overloads.ts";
 import { jsonOf, textOf } from "../texts.ts";
 import { typeName, types } from "../types.ts";
 
@@ -280,7 +287,7 @@ export const jsonFunctions: readonly Overload[] = [
   simple("json_array_length,jsonb_array_length", "json", "integer", (json: string) => requireJsonArray(json).length),
   simple("json_array_length,jsonb_array_length", "array", "integer", (items: Row) => items.length),
   ...onlyPostgresql([prepared("row_to_json", "struct", toJson), prepared("array_to_json", "array", toJson)]),
-  ...added([simple("jsonb_pretty", "json", "text", (json: string) => prettyJson(jsonbOf(json)))]),
+  ...unlessUserDefined([simple("jsonb_pretty", "json", "text", (json: string) => prettyJson(jsonbOf(json)))]),
   ...builders("json"),
   ...builders("jsonb"),
 ];

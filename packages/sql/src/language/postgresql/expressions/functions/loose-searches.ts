@@ -1,4 +1,7 @@
-/** Searches in texts whose collation takes different texts as equal, such as `a` and `A`. */
+/**
+ * Searches in texts with a *loose* collation, which takes different texts as equal, such as `a` and `A`. Equal texts
+ * have one sort key. The results are MySQL's, and PostgreSQL's loose collations are refused.
+ */
 
 import { conditionError } from "../../../../common/parser/sql-state.ts";
 import { requireKeys, withCollationOf } from "../../../../common/values/collations/collated-types.ts";

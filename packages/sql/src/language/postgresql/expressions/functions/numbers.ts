@@ -1,4 +1,10 @@
-/** Arithmetic and the functions of numbers. Overflow and division by zero are errors. */
+/**
+ * PostgreSQL's arithmetic and functions of numbers. Overflow and division by zero are errors. A `bigint` is a number
+ * while that is exact, and a `numeric` is a bigint of digits whose type says how many follow the point.
+ *
+ * `simple(names, parameters, result, code)` defines a function of values that is NULL if an argument is. `prepared`
+ * defines one that gets its compiled arguments once, and builds a `strict` (NULL for NULL) or `lenient` expression.
+ */
 
 import { powerOfTen } from "@samsa/values";
 import { conditionError, type SqlCondition } from "../../../../common/parser/sql-state.ts";
@@ -14,7 +20,7 @@ import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { checkedBigint, checkedInt } from "../casts.ts";
 import { cast, numericTypeOf, unify } from "../conversions.ts";
 import { constantOf, strict } from "../evaluation.ts";
-import { added, onlyPostgresql, prepared, simple } from "../overloads.ts";
+import { onlyPostgresql, prepared, simple, unlessUserDefined } from "../overloads.ts";
 import { numericDivision } from "../quotients.ts";
 import { decimalType, types } from "../types.ts";
 
@@ -148,7 +154,7 @@ const lcm = (one: bigint, other: bigint): bigint =>
   one * other === 0n ? 0n : gcd((one * other) / gcd(one, other), 0n);
 
 export const numberFunctions: readonly Overload[] = [
-  ...added(
+  ...unlessUserDefined(
     Object.entries({ gcd, lcm }).flatMap(([name, exact]) =>
       onIntegers(name, (one, other) => Number(exact(BigInt(one), BigInt(other))), exact),
     ),

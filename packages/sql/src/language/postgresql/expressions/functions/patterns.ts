@@ -1,4 +1,8 @@
-/** LIKE and regular expressions. RE2 runs them in linear time, without backreferences and lookaround. */
+/**
+ * PostgreSQL's LIKE and regular expressions. RE2 runs the latter in linear time, without backreferences and lookaround.
+ * `prepared(names, parameters, compile)` defines a function that gets its compiled arguments once. A `strict`
+ * expression is NULL if an argument is. A *loose* collation takes different texts as equal.
+ */
 
 import { messageOf } from "@samsa/env";
 import { RE2JS } from "re2js";
@@ -11,7 +15,7 @@ import type { Overload } from "../../../expressions/calls/overload.ts";
 import { type CompiledExpression, compiledLiteral } from "../../../expressions/compiled.ts";
 import { likeMatcher } from "../../../expressions/like.ts";
 import { constantOf, prepareOnce, strict } from "../evaluation.ts";
-import { added, bySettings, onlyPostgresql, prepared } from "../overloads.ts";
+import { byDatabaseSettings, onlyPostgresql, prepared, unlessUserDefined } from "../overloads.ts";
 import { caseRulesOf } from "../texts.ts";
 import { types } from "../types.ts";
 import { foldingIn, mysqlCollationOf } from "./loose-searches.ts";
@@ -163,7 +167,7 @@ function splitAtMatches({ general, text }: Search): string[] {
 }
 
 export const patternFunctions: readonly Overload[] = [
-  ...bySettings(({ text_case: rules }) => [
+  ...byDatabaseSettings(({ text_case: rules }) => [
     // The padding of a char(n) counts here.
     ...onlyPostgresql(
       ["LIKE", "ILIKE"].map((name) =>
@@ -184,7 +188,7 @@ export const patternFunctions: readonly Overload[] = [
       ({ general, simple, text }) => simple?.test(text) ?? general.matcher(text).find(),
     ),
   ),
-  ...added([
+  ...unlessUserDefined([
     searching("SETOF regexp_matches", "text text text?", { kind: "ARRAY", items: types["text[]"] }, allMatches),
     searching("SETOF regexp_split_to_table", "text text text?", types["text[]"], splitAtMatches),
   ]),

@@ -1,4 +1,8 @@
-/** `jsonb_to_recordset` and its like. The parser passes the name and a NULL of each declared column after the JSON. */
+/**
+ * `jsonb_to_recordset` and its like, which turn JSON objects into rows. The parser passes the declared columns as
+ * further arguments: `jsonb_to_recordset(j) AS t (id int)` becomes `jsonb_to_recordset(j, 'id', NULL::int)`. `SETOF
+ * name` returns the rows as an array, which the query then expands.
+ */
 
 import { conditionError } from "../../../../common/parser/sql-state.ts";
 import type { ValueConversion } from "../../../../common/values/casts.ts";
@@ -11,7 +15,7 @@ import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { findStandardCast } from "../casts.ts";
 import { cast, convertAssigned } from "../conversions.ts";
 import { constantOf, strict } from "../evaluation.ts";
-import { added, prepared } from "../overloads.ts";
+import { prepared, unlessUserDefined } from "../overloads.ts";
 import { types } from "../types.ts";
 import { requireJsonArray, unquotedJson } from "./json.ts";
 
@@ -50,6 +54,6 @@ function toRecords(name: "json" | "jsonb", suffix: "record" | "recordset"): Over
   });
 }
 
-export const recordFunctions: readonly Overload[] = added(
+export const recordFunctions: readonly Overload[] = unlessUserDefined(
   (["json", "jsonb"] as const).flatMap((name) => [toRecords(name, "record"), toRecords(name, "recordset")]),
 );

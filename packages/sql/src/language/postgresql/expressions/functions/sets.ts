@@ -1,4 +1,8 @@
-/** The functions that return rows. `SETOF name` returns them as an array, which the query then expands. */
+/**
+ * PostgreSQL's functions that return rows, such as `unnest`. `SETOF name` returns the rows as an array, which the query
+ * then expands. `prepared(names, parameters, compile)` defines a function that gets its compiled arguments once. A
+ * `strict` expression is NULL if an argument is, and a `lenient` one gets the NULLs.
+ */
 
 import { conditionError } from "../../../../common/parser/sql-state.ts";
 import type { Interval } from "../../../../common/values/intervals.ts";

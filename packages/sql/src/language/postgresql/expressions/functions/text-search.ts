@@ -1,4 +1,11 @@
-/** Full-text search with the configurations `english` and `simple`. The default is that of the database, or `english`. */
+/**
+ * PostgreSQL's functions and operators of full-text search. A `tsvector` (a document's words) and a `tsquery` are texts
+ * in a row. A *configuration*, `english` or `simple`, turns words into lexemes. The default is that of the database, or
+ * `english`.
+ *
+ * `simple(names, parameters, result, code)` defines a function of values that is NULL if an argument is. `prepared`
+ * defines one that gets its compiled arguments once, and builds a `strict` (NULL for NULL) or `lenient` expression.
+ */
 
 import { conditionError } from "../../../../common/parser/sql-state.ts";
 import { opaqueType, postgresqlTypes } from "../../../../common/values/postgresql-types.ts";
@@ -23,7 +30,7 @@ import { parseVector, printVector, readVector, vectorOfLexemes } from "../../tex
 import { compareStandard } from "../comparisons.ts";
 import { cast } from "../conversions.ts";
 import { prepareOnce, strict } from "../evaluation.ts";
-import { added, bySettings, onlyPostgresql, prepared, simple } from "../overloads.ts";
+import { byDatabaseSettings, onlyPostgresql, prepared, simple, unlessUserDefined } from "../overloads.ts";
 import { types } from "../types.ts";
 
 type Conversion = (text: string, configuration: SearchConfiguration) => string;
@@ -97,7 +104,7 @@ function ranking(name: string, rank: Rank): Overload[] {
     return cast(result, postgresqlTypes.real);
   };
   const usual = compiledLiteral(weightsType, defaultWeights);
-  return added([
+  return unlessUserDefined([
     prepared(name, '"tsvector" "tsquery" integer?', (document, search, norms) =>
       compile(usual, document, search, norms),
     ),
@@ -146,7 +153,7 @@ function byDefault(value: CompiledExpression, convert: Conversion, database: Dat
   return strict(types.text, [value], (text: string) => convert(text, configuration));
 }
 
-export const textSearchFunctions: readonly Overload[] = bySettings((database) =>
+export const textSearchFunctions: readonly Overload[] = byDatabaseSettings((database) =>
   onlyPostgresql([
     ...converting("to_tsvector", "tsvector", toVector, database),
     ...converting("to_tsquery", "tsquery", toQuery, database),
@@ -177,7 +184,7 @@ export const textSearchFunctions: readonly Overload[] = bySettings((database) =>
       return printSearchQuery(operand && { operator: "!", operand });
     }),
     simple("length", '"tsvector"', "integer", (vector: string) => readVector(vector).size),
-    ...added([
+    ...unlessUserDefined([
       prepared("ts_headline", 'text text "tsquery" text?', (...values) =>
         headline(database, ...(values as [Argument, Argument, Argument])),
       ),

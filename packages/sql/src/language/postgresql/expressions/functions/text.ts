@@ -1,4 +1,9 @@
-/** The functions of texts. Positions start at 1 and count code points. */
+/**
+ * PostgreSQL's functions of texts. Positions start at 1 and count code points.
+ *
+ * `simple(names, parameters, result, code)` defines a function of values that is NULL if an argument is. `prepared`
+ * defines one that gets its compiled arguments once, and builds a `strict` (NULL for NULL) or `lenient` expression.
+ */
 
 import { hash } from "node:crypto";
 import { conditionError } from "../../../../common/parser/sql-state.ts";
@@ -9,7 +14,7 @@ import type { Argument, Overload } from "../../../expressions/calls/overload.ts"
 import { quoteName } from "../../parser/words.ts";
 import { cast } from "../conversions.ts";
 import { type Implementation, lenient, strict } from "../evaluation.ts";
-import { added, bySettings, prepared, simple } from "../overloads.ts";
+import { byDatabaseSettings, prepared, simple, unlessUserDefined } from "../overloads.ts";
 import { caseRulesOf, textOf } from "../texts.ts";
 import { types } from "../types.ts";
 import { foldingIn, mysqlCollationOf, positionIn } from "./loose-searches.ts";
@@ -160,7 +165,7 @@ export const textFunctions: readonly Overload[] = [
     typeof separator === "string" ? join(present(texts), separator) : null,
   ),
   onTexts("format", "text any*", format),
-  ...bySettings(({ text_case: name }) => {
+  ...byDatabaseSettings(({ text_case: name }) => {
     const { lower, upper } = caseRulesOf(name);
     const first = name === "ascii" ? /(?<![a-z\d])[a-z]/g : /(?<![\p{L}\p{N}])\p{L}/gu;
     return [
@@ -197,7 +202,7 @@ export const textFunctions: readonly Overload[] = [
     if (code >= 0 && code <= 0x10ffff) return String.fromCodePoint(code);
     throw conditionError("program_limit_exceeded", `There is no character with the code ${code}.`);
   }),
-  ...added([
+  ...unlessUserDefined([
     simple("bit_length", "text", "integer", (text: string) => 8 * Buffer.byteLength(text)),
     simple("to_hex", "integer", "text", (value: number) => (value >>> 0).toString(16)),
     simple("to_hex", "bigint", "text", (value: number | bigint) => BigInt.asUintN(64, BigInt(value)).toString(16)),

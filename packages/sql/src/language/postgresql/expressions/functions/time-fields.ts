@@ -1,4 +1,7 @@
-/** The fields of times and intervals, for `extract`, `date_trunc` and `to_char`. */
+/**
+ * Reads and truncates the fields of times and intervals, for `extract`, `date_trunc` and `to_char`. A time is
+ * milliseconds since 1970, and an interval is [its whole length with 30 days to a month, months, days].
+ */
 
 import { conditionError } from "../../../../common/parser/sql-state.ts";
 import { findTimeUnit } from "../../../../common/values/interval-text.ts";

@@ -1,4 +1,10 @@
-/** The operators and functions of dates, times and intervals. */
+/**
+ * PostgreSQL's operators and functions of dates, times and intervals. A time is milliseconds, a date is days, and an
+ * interval is [its whole length, months, days]. `local` is a timestamp without a zone.
+ *
+ * `simple(names, parameters, result, code)` defines a function of values that is NULL if an argument is. `prepared`
+ * defines one that gets its compiled arguments once, and builds a `strict` (NULL for NULL) or `lenient` expression.
+ */
 
 import { conditionError } from "../../../../common/parser/sql-state.ts";
 import { isInfinite } from "../../../../common/values/infinite-times.ts";
@@ -12,7 +18,7 @@ import type { CompiledExpression } from "../../../expressions/compiled.ts";
 import { asInstant, asLocalTime, cast } from "../conversions.ts";
 import { constantOf, prepareOnce, strict } from "../evaluation.ts";
 import { addIntervals, divideInterval, multiplyInterval, negateInterval, shiftTimestamp } from "../intervals.ts";
-import { added, onlyPostgresql, prepared, simple, takingInfinity } from "../overloads.ts";
+import { onlyPostgresql, prepared, simple, takingInfinity, unlessUserDefined } from "../overloads.ts";
 import {
   checkedTimestamp,
   dayMs,
@@ -192,7 +198,7 @@ function makeTimestamptz(own: Zone, ...values: Argument[]): CompiledExpression {
 }
 
 export const timeFunctions: readonly Overload[] = [
-  ...added([
+  ...unlessUserDefined([
     simple("justify_days", "interval", "interval", justifyDays),
     simple("justify_interval", "interval", "interval", ([totalMs]: Interval) => justifyDays(inDays(totalMs))),
     {
@@ -204,7 +210,7 @@ export const timeFunctions: readonly Overload[] = [
     },
   ]),
   ...takingInfinity(...shifts("+", 1).flatMap(commutative), ...shifts("-", -1)),
-  ...added(
+  ...unlessUserDefined(
     takingInfinity(
       ...["timestamp", "date", "interval"].map((type) =>
         simple("isfinite", type, "boolean", (time) => !isInfinite(time)),
