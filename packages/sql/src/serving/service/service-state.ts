@@ -58,7 +58,7 @@ import { InheritanceWatch } from "./selects/inheritance-watch.ts";
 import { prepareStatement } from "./statements/prepare-statement.ts";
 import { fetchExtensionOffsets } from "./topics/extended-tables.ts";
 import { stopCompactionForStreams } from "./topics/streamed-tables.ts";
-import { terminatedViewTopics } from "./views/paused-inputs.ts";
+import { terminatedViewNames, terminatedViewTopics } from "./views/paused-inputs.ts";
 import { requireOwnAccess } from "./views/view-access.ts";
 import { requireAllRecords, requireTableHistory } from "./views/view-history.ts";
 import { authorOfRebuild, type Rebuild, rebuildViews } from "./views/view-rebuilds.ts";
@@ -91,6 +91,8 @@ export class SqlServiceState {
   readonly commits: AcknowledgedCommits;
   /** The names of the streams, tables and views that were not created in PostgreSQL's dialect. */
   readonly ksqldbSources: Set<string> = new Set();
+  /** The names of the views whose query was terminated. Every SELECT checks them. */
+  terminatedViews: ReadonlySet<string> = new Set();
   readonly #options: SqlServiceStateOptions;
   readonly #log: StatementLog<StatementOutcome | Error>;
   readonly #running = new Map<string, RunningQuery>();
@@ -450,6 +452,7 @@ export class SqlServiceState {
     this.epochs.sources = sources;
     this.inheritance.notify(this.#catalogue);
     this.epochs.terminatedTopics = terminatedViewTopics(this.#catalogue);
+    this.terminatedViews = terminatedViewNames(this.#catalogue);
     for (const [id, running] of this.#running) {
       const query = queries.get(id);
       if (query === undefined) {

@@ -9,7 +9,6 @@ import type { Problem } from "@samsa/health/problems";
 import { printIdentifier } from "../../../common/parser/names.ts";
 import { conditionNamed, type SqlCondition, withCondition } from "../../../common/parser/sql-state.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
-import { versionsOfView } from "../../../engine/catalogue/view-versions.ts";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { TrackedQuery } from "../../../engine/epochs/tracked-query.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
@@ -34,7 +33,7 @@ export interface WrongResult extends Pick<Problem, "code" | "details"> {
 
 export class WrongResultError extends Error {}
 
-type State = Pick<SqlServiceState, "catalogue" | "queries" | "tables" | "epochs">;
+type State = Pick<SqlServiceState, "queries" | "tables" | "epochs" | "terminatedViews">;
 type FailedInput = ReturnType<typeof failuresAt>[number];
 
 const condition = "object_not_in_prerequisite_state";
@@ -81,7 +80,7 @@ export function findWrongResult(sources: readonly DataSource[], state: State): W
   }
   const terminated = findTerminatedView(sources, behind, state);
   if (terminated !== undefined)
-    return { code: "view-stopped", details: [terminatedReason], query: { id: "", into: terminated.name }, condition };
+    return { code: "view-stopped", details: [terminatedReason], query: { id: "", into: terminated }, condition };
   for (const source of sources) {
     // The copy of a stored table has these problems itself.
     const reason = source.stored || source.view ? undefined : differenceOf(source, state.epochs);
@@ -111,17 +110,16 @@ function haltOf(
   return undefined;
 }
 
+/** Returns the name of a terminated view among the sources and their inputs. */
 function findTerminatedView(
   sources: readonly DataSource[],
   behind: readonly { readonly query: PersistentQuery }[],
-  { catalogue }: State,
-): DataSource | undefined {
-  const isTerminated = (source: DataSource | undefined): boolean =>
-    source?.view !== undefined && !behind.some(({ query }) => query.into === source.name);
+  { terminatedViews }: State,
+): string | undefined {
+  if (terminatedViews.size === 0) return undefined;
   const names = [...sources.map(({ name }) => name), ...behind.flatMap(({ query }) => query.reads)];
-  const found = names.map((name) => catalogue.sources.get(name)).find(isTerminated);
-  // A new view is in the catalogue a moment before its query runs.
-  return found && versionsOfView(found.name, catalogue).current === undefined ? found : undefined;
+  // A view's next version can already be taking over.
+  return names.find((name) => terminatedViews.has(name) && !behind.some(({ query }) => query.into === name));
 }
 
 /** For the rows of this epoch. A later step can have repaired a row that they still lack. */

@@ -5,6 +5,14 @@ import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
 import type { IntrospectionContext } from "../introspection/introspection-context.ts";
 
+/** The names of the views that have no current query, so that their rows no longer change. */
+export function terminatedViewNames({ sources, queries }: Catalogue): Set<string> {
+  const names = new Set([...sources.values()].flatMap(({ name, view }) => (view ? name : [])));
+  for (const { into, plan, replacement } of queries.values())
+    if ("relation" in plan && !replacement) names.delete(into);
+  return names;
+}
+
 export function terminatedViewTopics({ sources, queries }: Catalogue): Set<string> {
   const written = new Set(Array.from(queries.values(), ({ into }) => into));
   return new Set(
