@@ -17,8 +17,7 @@ import {
 } from "./protocol.ts";
 import { lengthOf, RetainedRows, type RowRetainer } from "./retained-rows.ts";
 import { inPieces, withCommas } from "./text-pieces.ts";
-import type { Transitions } from "./transitions.ts";
-import { assertTransition } from "./transitions.ts";
+import { assertTransition, type Transitions } from "./transitions.ts";
 
 interface SentQuery extends Pick<AddedQuery, "id" | "digest" | "notice"> {
   sent?: LiveResult;

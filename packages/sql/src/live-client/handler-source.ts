@@ -25,8 +25,7 @@ import {
   type Update,
 } from "./protocol.ts";
 import { StreamSlot, suspended } from "./stream-slot.ts";
-import type { Transitions } from "./transitions.ts";
-import { assertTransition } from "./transitions.ts";
+import { assertTransition, type Transitions } from "./transitions.ts";
 
 export interface HandlerSourceOptions {
   readonly together?: boolean | undefined;

@@ -31,8 +31,7 @@ import {
   type Update,
 } from "./protocol.ts";
 import { StreamSlot, suspended } from "./stream-slot.ts";
-import type { Transitions } from "./transitions.ts";
-import { assertTransition } from "./transitions.ts";
+import { assertTransition, type Transitions } from "./transitions.ts";
 
 interface FollowedQuery {
   readonly query: QueryText;

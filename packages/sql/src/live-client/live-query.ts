@@ -59,7 +59,7 @@ export function createLiveQuery<Row>(queries: SharedQueries, text: QueryText): L
       return queries.follow(this.key, listener, lingerMs);
     },
     watch: (listener) => encoded.follow(listener),
-    read: ({ fresh = false, signal }) => queries.read(text, fresh, signal),
+    read: async ({ fresh = false, signal }) => queries.source.read(text, fresh, signal),
     async readCaughtUp(options) {
       const result = await encoded.read(options);
       const shared = queries.active.get(key);

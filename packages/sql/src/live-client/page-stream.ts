@@ -18,8 +18,7 @@ import {
 } from "./protocol.ts";
 import type { RetainedRows } from "./retained-rows.ts";
 import { stillLoading, Together } from "./together.ts";
-import type { Transitions } from "./transitions.ts";
-import { assertTransition } from "./transitions.ts";
+import { assertTransition, type Transitions } from "./transitions.ts";
 
 type EncodedQuery = LiveQuery<unknown>["encoded"];
 

@@ -10,13 +10,11 @@ import {
   type LiveResult,
   type LiveSource,
   type QueryText,
-  type ResultRows,
   type Timers,
   type Update,
   type ViewWarning,
 } from "./protocol.ts";
-import type { Transitions } from "./transitions.ts";
-import { assertTransition } from "./transitions.ts";
+import { assertTransition, type Transitions } from "./transitions.ts";
 import { decodeRow } from "./values.ts";
 
 /** The state of a live query. It stays the same object until one of its members changes. */
@@ -190,10 +188,6 @@ export class SharedQueries {
           this.#timers.setTimer(lingerMs, () => this.#end(key, query)),
         );
     };
-  }
-
-  async read(text: QueryText, isFresh: boolean, signal: AbortSignal | undefined): Promise<ResultRows> {
-    return this.source.read(text, isFresh, signal);
   }
 
   /** Waits for these active queries, except wrong and denied ones. If one cannot catch up, it rejects after the others have. */

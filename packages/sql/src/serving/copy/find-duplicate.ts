@@ -55,7 +55,7 @@ export async function findExistingKey(
   withRows: WithRows,
 ): Promise<KeySearch> {
   if (!hasCaselessKey(source)) return findSameBytes(records, source, withRows);
-  const [readKey, fold] = [createKeyReader(sourceKeyFormatAndColumns(source)), idFolderOf(source)];
+  const [readKey, fold] = [keyReaderOf(source), idFolderOf(source)];
   await using spelled = await records.map(async (batch) => {
     const lines = new Map(batch.map((record) => [fold(idOf(record)), record.line]));
     const keys = batch.map(({ key }) => readKey(key as Buffer));
@@ -65,7 +65,8 @@ export async function findExistingKey(
   return await findSameBytes(spelled, source, withRows);
 }
 
-const idOf = ({ key }: SpooledRecord): string => key?.toString("latin1") ?? "";
+const idOf = ({ key }: Pick<SpooledRecord, "key">): string => key?.toString("latin1") ?? "";
+const keyReaderOf = (source: DataSource) => createKeyReader(sourceKeyFormatAndColumns(source));
 
 function keyRecordOf(id: string, line: number): SpooledRecord {
   return { key: Buffer.from(id, "latin1"), value: null, line, timestamp: undefined };
@@ -91,7 +92,7 @@ async function findSameBytes(records: RecordSpool, source: DataSource, withRows:
 }
 
 function withKey(found: Found | undefined, source: DataSource): DuplicateKey | undefined {
-  const readKey = createKeyReader(sourceKeyFormatAndColumns(source));
+  const readKey = keyReaderOf(source);
   return found && { ...found, key: readKey(Buffer.from(found.id, "latin1")) };
 }
 
@@ -101,22 +102,21 @@ async function searchCopy(
   source: DataSource,
   withRows: WithRows,
 ): Promise<KeySearch | undefined> {
-  const [readKey, pickKey] = [createKeyReader(sourceKeyFormatAndColumns(source)), keyPickerOf(source)];
+  const [readKey, pickKey] = [keyReaderOf(source), keyPickerOf(source)];
   const keptPartitions = new Map<string, number>();
   for await (const batch of records.batches()) {
-    const keys = new Map(batch.map(({ key }) => [key?.toString("latin1") ?? "", readKey(key as Buffer)]));
+    const keys = new Map(batch.map((record) => [idOf(record), readKey(record.key as Buffer)]));
     const existing = await withRows(async (options) => {
       const rows = await readStoredKeys(source, keys, { ...options, keptPartitions });
       if (rows === undefined) return undefined;
       const ids = new Set(rows.map((row) => idOfKey(pickKey(row), source)));
       for await (const loaded of options.pending?.loadedRecordsOf(source, keys) ?? [])
-        for (const { key } of loaded) ids.add(key?.toString("latin1") ?? "");
+        for (const record of loaded) ids.add(idOf(record));
       return ids;
     });
     if (existing === undefined) return undefined;
-    for (const { key, line } of existing.size > 0 ? batch : [])
-      if (existing.has(key?.toString("latin1") ?? ""))
-        return { duplicate: { key: readKey(key as Buffer), line }, keptPartitions };
+    const found = existing.size > 0 ? batch.find((record) => existing.has(idOf(record))) : undefined;
+    if (found) return { duplicate: { key: readKey(found.key as Buffer), line: found.line }, keptPartitions };
   }
   return { duplicate: undefined, keptPartitions };
 }
@@ -127,11 +127,11 @@ async function findRepeated(records: RecordSpool, signal: AbortSignal): Promise<
     const lines = new Map<string, number>();
     for await (const batch of records.withHashes(hashes)) {
       signal.throwIfAborted();
-      for (const { key, line } of batch) {
-        const id = key?.toString("latin1") ?? "";
+      for (const record of batch) {
+        const id = idOf(record);
         const earlierLine = lines.get(id);
-        if (earlierLine !== undefined) return { id, line, earlierLine };
-        lines.set(id, line);
+        if (earlierLine !== undefined) return { id, line: record.line, earlierLine };
+        lines.set(id, record.line);
       }
     }
   }
@@ -148,8 +148,7 @@ async function findExistingInPasses(
   do {
     try {
       const lines = new LatestByKey<number>(source.name, memory, () => 0, share);
-      for await (const batch of records.batches())
-        for (const { key, line } of batch) lines.set(key?.toString("latin1") ?? "", line);
+      for await (const batch of records.batches()) for (const record of batch) lines.set(idOf(record), record.line);
       const found = await findExisting(source, lines.items, options);
       if (found !== undefined) return found;
     } finally {

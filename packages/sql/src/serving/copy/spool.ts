@@ -1,5 +1,5 @@
 /** Blocks of bytes in a temporary file, so that a large load needs little memory. */
-import { type File, messageOf, type World } from "@samsa/env";
+import { completed, type File, messageOf, type World } from "@samsa/env";
 import { conditionError } from "../../common/parser/sql-state.ts";
 
 /** The state of the views is on the same disk. */
@@ -33,7 +33,7 @@ export class Spool implements AsyncDisposable {
   async append(bytes: Uint8Array): Promise<void> {
     this.#unwritten.push(bytes);
     this.sizeBytes += bytes.length;
-    if (this.sizeBytes - this.#writtenBytes < blockBytesMin) return;
+    if (this.memoryBytes < blockBytesMin) return;
     const block = Buffer.concat(this.#unwritten);
     try {
       await this.#write(block);
@@ -83,8 +83,6 @@ export class Spool implements AsyncDisposable {
       this.#checkedBytes = this.sizeBytes;
       if ((await files.space(this.#directory)).usableBytes < freeBytesMin) throw new Error("The disk is nearly full.");
     }
-    await new Promise<void>((resolve, reject) =>
-      this.#file?.write([block], this.#writtenBytes, (error) => (error === undefined ? resolve() : reject(error))),
-    );
+    await completed((done) => this.#file?.write([block], this.#writtenBytes, done));
   }
 }

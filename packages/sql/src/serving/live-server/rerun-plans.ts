@@ -5,6 +5,7 @@
  */
 
 import assert from "node:assert";
+import { BoundedMap } from "@samsa/env";
 import type { FunctionCall } from "../../common/parser/expression-tree.ts";
 import { SqlError } from "../../common/parser/sql-error.ts";
 import type { SyntaxNode } from "../../common/parser/tree.ts";
@@ -72,7 +73,7 @@ const endsInComparison = /(?:^|[\w\s)"])(?:=|<>|!=|<=?|>=?) *$/;
 
 export class RerunPlans {
   /** The templates by their keys, least recently used first, each with its plans that are not in use. */
-  readonly #recent = new Map<string, { readonly template: Template; readonly idle: BoundPlan[] }>();
+  readonly #recent = new BoundedMap<string, { readonly template: Template; readonly idle: BoundPlan[] }>(templatesMax);
 
   /** Returns undefined unless a query like this one was planned recently. `version` names the catalogue. */
   find(query: SqlText, version: number): RerunPlan | undefined {
@@ -123,7 +124,6 @@ export class RerunPlans {
     if (entry.idle.push(bound) > idlePlansMax) entry.idle.shift();
     this.#recent.delete(template.key);
     this.#recent.set(template.key, entry);
-    if (this.#recent.size > templatesMax) this.#recent.delete(this.#recent.keys().next().value as string);
   }
 }
 

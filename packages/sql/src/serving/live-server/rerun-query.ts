@@ -13,8 +13,7 @@ import type { Clock } from "@samsa/env";
 import { entryBytes } from "../../common/values/value-bytes.ts";
 import type { TrackedView } from "../../engine/epochs/tracked-view.ts";
 import type { ResultProgress } from "../../live-client/protocol.ts";
-import type { Transitions } from "../../live-client/transitions.ts";
-import { assertTransition } from "../../live-client/transitions.ts";
+import { assertTransition, type Transitions } from "../../live-client/transitions.ts";
 import type { QueryForwarder } from "../reads/pull/forward-query.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
 import type { PlannedStandardSelect } from "../reads/select/plan-select.ts";
@@ -30,8 +29,7 @@ import type { RunMeter } from "./run-meter.ts";
 import type { PacedRun, RunReason } from "./run-queues.ts";
 import type { StatementCost } from "./statement-costs.ts";
 import type { ChangeTimes } from "./statistics/change-times.ts";
-import type { ResultListener } from "./subscription.ts";
-import { type FollowOptions, liveRowsMax, type Subscription } from "./subscription.ts";
+import { type FollowOptions, liveRowsMax, type ResultListener, type Subscription } from "./subscription.ts";
 import { viewOf } from "./view-progress.ts";
 
 type State = "due" | "running" | "current" | "ended";
@@ -43,8 +41,11 @@ const transitions: Transitions<State> = {
   ended: [],
 };
 
-/** What a run has found so far. */
+/** One run, and what it has found so far. */
 interface Run {
+  readonly readPoint: ReadPoint;
+  readonly memory: MemoryAccount;
+  readonly meter: RunMeter;
   rows: string[];
   steps: readonly ViewProgress[];
   recorder?: ReadRecorder;
@@ -129,26 +130,27 @@ export class RerunQuery implements GroupMember, PacedRun<ReadPoint> {
 
   async run(readPoint: ReadPoint, meter: RunMeter): Promise<void> {
     using memory = this.#options.queryMemory.openAccount();
-    const run: Run = { rows: [], steps: [], nowMs: this.#clock.nowMs(), change: this.#change };
+    const run: Run = {
+      readPoint,
+      memory,
+      meter,
+      rows: [],
+      steps: [],
+      nowMs: this.#clock.nowMs(),
+      change: this.#change,
+    };
     this.#change = undefined;
     this.#become("running");
     try {
-      await this.#plan.use((select) => this.#select(select, run, { readPoint, memory, meter }));
-      this.#finish(run, readPoint);
+      await this.#plan.use((select) => this.#select(select, run));
+      this.#finish(run);
     } catch (error) {
       this.fail(error);
     }
   }
 
-  async #select(
-    select: PlannedStandardSelect,
-    run: Run,
-    {
-      readPoint,
-      memory,
-      meter,
-    }: { readonly readPoint: ReadPoint; readonly memory: MemoryAccount; readonly meter: RunMeter },
-  ): Promise<void> {
+  async #select(select: PlannedStandardSelect, run: Run): Promise<void> {
+    const { readPoint, memory, meter } = run;
     const [clock, { views }, { last }] = [this.#clock, this.#group, this.#results];
     const running = new AbortController();
     // The first run reads the newest steps, like a plain SELECT, and so does a retry. Other runs read the read point.
@@ -197,17 +199,13 @@ export class RerunQuery implements GroupMember, PacedRun<ReadPoint> {
     } finally {
       timer?.cancel();
       this.#running = undefined;
-      this.#recordCost(select, run, meter, rowsReturned);
+      this.#recordCost(select, run, rowsReturned);
     }
   }
 
-  #recordCost(
-    select: PlannedStandardSelect,
-    { recorder }: Run,
-    { costMs, durationMs }: RunMeter,
-    rowsReturned: number | undefined,
-  ): void {
+  #recordCost(select: PlannedStandardSelect, { recorder, meter }: Run, rowsReturned: number | undefined): void {
     if (recorder === undefined) return;
+    const { costMs, durationMs } = meter;
     const { sources } = recorder;
     this.#lastCostMs = costMs;
     this.#statement.expect(costMs);
@@ -220,7 +218,7 @@ export class RerunQuery implements GroupMember, PacedRun<ReadPoint> {
     });
   }
 
-  #finish({ rows, steps, recorder, nowMs, change }: Run, readPoint: ReadPoint): void {
+  #finish({ rows, steps, recorder, nowMs, change, readPoint }: Run): void {
     if (this.#state === "ended") return;
     const [group, before] = [this.#group, this.#results.last];
     group.requireCurrent();

@@ -4,8 +4,7 @@
  */
 import assert from "node:assert";
 import type { LiveResult } from "../../live-client/protocol.ts";
-import type { ResultListener, Subscription } from "./subscription.ts";
-import { Subscriptions } from "./subscription.ts";
+import { type ResultListener, type Subscription, Subscriptions } from "./subscription.ts";
 
 /** The query is `loading` again when deletions have left too few rows to fill its LIMIT. */
 type State = { readonly name: "loading" | "ended" } | { readonly name: "current"; readonly result: LiveResult };

@@ -22,7 +22,7 @@ export interface Session {
   processId?: number;
   /** Lists the open cursors of the connection, for `pg_cursors`. */
   readonly cursors?: SystemConnection["cursors"];
-  /** Its owner ends it with `endSession`, so a transaction can outlast a call of `execute`. */
+  /** Its creator ends it with `endSession`, so a transaction can outlast a call of `execute`. */
   readonly isKept?: true;
   /**
    * Set while the open transaction is that of a text without BEGIN, which has no further change. A SELECT of a view
@@ -49,10 +49,7 @@ export interface SqlEngine extends AsyncDisposable {
     parameterTypes?: readonly (SqlType | undefined)[],
   ): Promise<PreparedStatement>;
   /** Resolves when a view or a sink has everything that was committed before the call, or with the reasons for doubt. */
-  wait?(
-    name: string,
-    options: { readonly timeoutMs: number; readonly signal?: AbortSignal | undefined },
-  ): Promise<readonly string[]>;
+  wait?(name: string, limits: WaitLimits): Promise<readonly string[]>;
   /** Live queries. `ended` aborts when the engine closes. */
   readonly live?: LiveSource & {
     readonly ended: AbortSignal;
@@ -69,6 +66,11 @@ export interface SqlEngine extends AsyncDisposable {
   inserter(target: string): Promise<RowInserter>;
   /** Resolves when this server has replayed the statement log up to that statement. */
   caughtUp(commandSequenceNumber: number): Promise<void>;
+}
+
+export interface WaitLimits {
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface PreparedStatement {
@@ -173,5 +175,5 @@ export interface ApplyRequest {
   readonly dryRun: boolean;
   readonly drop: boolean;
   readonly signal: AbortSignal;
-  readonly onChange?: StatementChangeListener;
+  readonly onChange?: StatementChangeListener | undefined;
 }

@@ -98,11 +98,11 @@ export class SqlServiceState {
   readonly #running = new Map<string, RunningQuery>();
   readonly #closing = new AbortController();
   readonly #endings = new Set<Promise<void>>();
-  readonly #ended: QueryCleanup;
+  readonly #cleanup: QueryCleanup;
   readonly #permissionWatcher: PermissionWatcher | undefined;
   /** Queries that ended before this server started. */
   readonly #endedBefore = new Set<string>();
-  readonly #outdated = new UnavailableSources();
+  readonly #unavailable = new UnavailableSources();
   /** The user-defined overloads that a plan calls although its statement in the log does not name them. */
   readonly #unloggedOverloads = new WeakMap<
     PersistentQuery["plan"],
@@ -131,12 +131,12 @@ export class SqlServiceState {
     this.replacements = new ViewReplacements({ state: this, log: this.#log, logger, signal: this.#closing.signal });
     const isInUse = (name: string): boolean =>
       [...this.#running.values()].some(({ view }) => view?.tail.topic === name);
-    this.#ended = new QueryCleanup({ ...environment, ...world, kafka, logger, isInUse });
+    this.#cleanup = new QueryCleanup({ ...environment, ...world, kafka, logger, isInUse });
     this.tables = new StoredTables({
       environment,
       versions: this.replacements,
       lastStatement: () => this.#log.last,
-      ended: (id, closed) => this.#ended.remove(id, closed),
+      ended: (id, closed) => this.#cleanup.remove(id, closed),
     });
     const { readRules } = environment;
     if (readRules !== undefined)
@@ -190,7 +190,7 @@ export class SqlServiceState {
       logger,
       signal: this.#closing.signal,
     });
-    this.#ended.removeLeftovers(this.#endedBefore).catch((error: unknown) => {
+    this.#cleanup.removeLeftovers(this.#endedBefore).catch((error: unknown) => {
       if (this.#closing.signal.aborted) return;
       logger.warn("Could not search for leftover groups and topics of terminated queries", { error });
     });
@@ -248,6 +248,7 @@ export class SqlServiceState {
     requireQualifiedTables(given, ofSession, this.#catalogue);
     const properties = withStoredTimeZone(ofSession);
     const { kafka, environment, functions, registry } = this.#options;
+    const client = user?.kafka ?? kafka;
     let before = this.#catalogue;
     let checked: StatementOutcome = { catalogue: this.#catalogue, message: "" };
     const done = await this.#log.write(async () => {
@@ -258,16 +259,13 @@ export class SqlServiceState {
         functions.recordOverloads(() => applyStatement(own, before, { ...this.applyOptions(properties), hasRecords }));
       const statement = given.type === "create view" ? withDefaultTasks(given) : given;
       let { result, overloads } = apply(statement);
-      const hasRecords =
-        result.emptyTopic !== undefined && (await topicHasRecords(user?.kafka ?? kafka, result.emptyTopic));
+      const hasRecords = result.emptyTopic !== undefined && (await topicHasRecords(client, result.emptyTopic));
       if (hasRecords) ({ result, overloads } = apply(statement, true));
       await requireOwnAccess(result, before, environment);
       checked = withoutNeedlessReplacement(statement, result, this);
       if (checked.catalogue === before) return undefined;
-      this.#outdated.check(statement);
-      await refuseIgnoredClauses(statement, before, checked.catalogue, (topic) =>
-        topicHasRecords(user?.kafka ?? kafka, topic),
-      );
+      this.#unavailable.check(statement);
+      await refuseIgnoredClauses(statement, before, checked.catalogue, (topic) => topicHasRecords(client, topic));
       requireAdvancingSources(statement, checked, this.epochs);
       if (statement.type === "drop source" && statement.isImported) {
         const copied = [findSource(statement.name, before)].filter(isStoredTable);
@@ -312,19 +310,19 @@ export class SqlServiceState {
     if (done === undefined) return { ...checked, number: -1, before };
     const { outcome, number } = done;
     if (Error.isError(outcome)) throw outcome;
-    for (const topic of outcome.cascadedTopics ?? []) await this.#deleteTopic(topic, user?.kafka ?? kafka);
+    for (const topic of outcome.cascadedTopics ?? []) await this.#deleteTopic(topic, client);
     if (outcome.deletedTopic !== undefined) {
-      await this.#deleteTopic(outcome.deletedTopic, user?.kafka ?? kafka);
+      await this.#deleteTopic(outcome.deletedTopic, client);
       for (const subject of outcome.deletedSubjects ?? []) await registry.delete(subject);
     }
     // The logged text does not show that it is from a definition.
     const { message } = given.type === "create source" && given.isFromDefinition ? checked : outcome;
     const ofRows = outcome.addedColumns?.notices ?? [];
     const altered = ofRows.length > 0 && given.type === "alter table" && findSource(given.name, outcome.catalogue);
-    const isEmpty = altered && !(await topicHasRecords(user?.kafka ?? kafka, altered.topic).catch(() => true));
+    const isEmpty = altered && !(await topicHasRecords(client, altered.topic).catch(() => true));
     const warnings = [
       ...(outcome.warnings ?? []).filter((each) => !isEmpty || !ofRows.includes(each)),
-      ...(await stopCompactionForStreams(user?.kafka ?? kafka, before, outcome.catalogue)),
+      ...(await stopCompactionForStreams(client, before, outcome.catalogue)),
     ];
     return { ...outcome, message, warnings, number, before };
   }
@@ -335,7 +333,7 @@ export class SqlServiceState {
     this.replacements.notify();
     this.#permissionWatcher?.close();
     await this.#log.close();
-    this.#ended.close();
+    this.#cleanup.close();
     await Promise.all([
       this.commits.close(),
       this.tables.close(),
@@ -345,43 +343,12 @@ export class SqlServiceState {
     await Promise.all([this.epochs.close(), this.#options.environment.statusTopic.close()]);
   }
 
-  #replay(
-    {
-      version,
-      statement: text,
-      properties,
-      starts,
-      topicIds,
-      historyStart,
-      hasRecords,
-      missingFields = {},
-      foreignKeys,
-      endOffsets,
-      author,
-      fingerprint,
-      hasCorrections: isCorrected,
-      overloads = [],
-      connector,
-      schema,
-    }: LoggedStatement,
-    number: number,
-  ): StatementOutcome | Error {
-    const outcome = this.#apply({ text, connector, schema }, overloads, {
-      ...this.applyOptions(new Map(Object.entries(properties)), number),
-      starts: starts === undefined ? undefined : new Map(Object.entries(starts)),
-      topicIds: topicIds === undefined ? undefined : new Map(Object.entries(topicIds)),
-      historyStart,
-      hasRecords,
-      missingFields,
-      foreignKeys,
-      endOffsets,
-      version,
-      keepsFunctions: !isCorrected,
-      isReplayed: true,
-    });
+  #replay(logged: LoggedStatement, number: number): StatementOutcome | Error {
+    const { version, statement: text, author, fingerprint } = logged;
+    const outcome = this.#apply(logged, number);
     if (Error.isError(outcome)) {
       this.#options.logger.error(`Statement ${number} cannot be executed here: ${outcome.message}\n${text}`);
-      this.#catalogue = this.#outdated.afterFailure(this.#catalogue, { text, version }, number, outcome);
+      this.#catalogue = this.#unavailable.afterFailure(this.#catalogue, { text, version }, number, outcome);
       if (this.#isReplayed) this.#follow();
       return outcome;
     }
@@ -389,12 +356,12 @@ export class SqlServiceState {
     for (const name of this.ksqldbSources) if (!changed.sources.has(name)) this.ksqldbSources.delete(name);
     if (!dialectOf({ version }).foldsToLowerCase)
       for (const name of changed.sources.keys()) if (!this.#catalogue.sources.has(name)) this.ksqldbSources.add(name);
-    this.#adopt(this.#outdated.afterSuccess(this.#catalogue, changed, { text, version }));
+    this.#adopt(this.#unavailable.afterSuccess(this.#catalogue, changed, { text, version }));
     return outcome;
   }
 
   #replayTransition(transition: ViewTransition, fingerprint: string | undefined): StatementOutcome {
-    const catalogue = this.#outdated.afterTransition(applyTransition(transition, this.#catalogue), transition);
+    const catalogue = this.#unavailable.afterTransition(applyTransition(transition, this.#catalogue), transition);
     const outcome = checkStoredPlan({ catalogue, message: "", queryId: transition.queryId }, fingerprint);
     this.#adopt(outcome.catalogue, transition.reason);
     return outcome;
@@ -411,11 +378,22 @@ export class SqlServiceState {
     this.replacements.notify(cancelReason);
   }
 
-  #apply(
-    { text, connector, schema }: { readonly text: string } & Pick<LoggedStatement, "connector" | "schema">,
-    overloads: readonly string[],
-    options: ApplyStatementOptions,
-  ): StatementOutcome | Error {
+  /** Applies a logged statement to the catalogue, with the facts about the cluster that were logged with it. */
+  #apply(logged: LoggedStatement, number: number): StatementOutcome | Error {
+    const { statement: text, properties, starts, topicIds, overloads = [], connector, schema } = logged;
+    const options: ApplyStatementOptions = {
+      ...this.applyOptions(new Map(Object.entries(properties)), number),
+      starts: starts === undefined ? undefined : new Map(Object.entries(starts)),
+      topicIds: topicIds === undefined ? undefined : new Map(Object.entries(topicIds)),
+      historyStart: logged.historyStart,
+      hasRecords: logged.hasRecords,
+      missingFields: logged.missingFields ?? {},
+      foreignKeys: logged.foreignKeys,
+      endOffsets: logged.endOffsets,
+      version: logged.version,
+      keepsFunctions: !logged.hasCorrections,
+      isReplayed: true,
+    };
     try {
       options.functions.requireOverloads(overloads);
       const [statement] = parseStatements(text, syntaxOf(options));
@@ -460,9 +438,13 @@ export class SqlServiceState {
         const { into, retirement, lineage } = running.query;
         const isReplaced = retirement !== undefined && sources.has(into);
         const ending = this.#end(running, isReplaced ? this.replacements.drain(running) : undefined);
-        for (const owner of new Set([id, lineage?.progressOwnerId ?? id]))
-          if (owner === id || versionsOfView(into, this.#catalogue).current === undefined)
-            this.#ended.remove(owner, running.tableSet ? ending.then(() => running.tableSet?.awaitLeft(id)) : ending);
+        // The versions of a view share a progress topic, which stays as long as the view does.
+        for (const endedId of new Set([id, lineage?.progressOwnerId ?? id]))
+          if (endedId === id || versionsOfView(into, this.#catalogue).current === undefined)
+            this.#cleanup.remove(
+              endedId,
+              running.tableSet ? ending.then(() => running.tableSet?.awaitLeft(id)) : ending,
+            );
       } else if (query.plan === running.query.plan)
         running.follow(query, targetOfQuery(query, this.#catalogue) ?? running.target);
     }
@@ -507,7 +489,7 @@ export class SqlServiceState {
 
   /** Waits for queries that still write to the topic, since they would create it again. */
   async #deleteTopic(name: string, kafka: Kafka): Promise<void> {
-    await this.#ended.settled(endingMsMax);
+    await this.#cleanup.settled(endingMsMax);
     const [deleted] = await kafka.admin().topics.delete([name], { waitForQuota: "within-timeout" });
     if (deleted?.error !== undefined && deleted.error.code !== "UNKNOWN_TOPIC_OR_PARTITION") throw deleted.error;
   }

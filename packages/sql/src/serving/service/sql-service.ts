@@ -11,11 +11,10 @@
  * - `apply/` makes the service equal to a file of statements. It plans the changes on a copy of the catalogue.
  */
 
-import { Deadline, type SourceFault, waitForSink } from "@samsa/client/internals";
+import type { SourceFault } from "@samsa/client/internals";
 import { foregroundSliceMs, TimeSlice, withLineFeeds } from "@samsa/env";
 import type { ProblemSource } from "@samsa/health/problems";
 import { runInSlices, wrapWork } from "../../common/parser/incremental-work.ts";
-import type { Token } from "../../common/parser/lexer.ts";
 import { SqlError } from "../../common/parser/sql-error.ts";
 import { StatementError, throwAsSqlError, withSqlErrors } from "../../common/statement-error.ts";
 import { type SqlType, varcharType } from "../../common/values/sql-type.ts";
@@ -48,13 +47,12 @@ import { printTopic } from "../reads/print-topic.ts";
 import { isForwardedRequest, type QueryForwarder } from "../reads/pull/forward-query.ts";
 import { chooseDialect, type PlannedStandardSelect, sessionPlanContext } from "../reads/select/plan-select.ts";
 import { awaitSwitches } from "../reads/select/replaced-views.ts";
-import { awaitFresh } from "../reads/views/fresh-reads.ts";
 import { pendingColumnsOf } from "../reads/views/table-columns.ts";
 import { decodeLeaseRequest, leaseRequestProperty } from "../writes/lease-messages.ts";
 import { applyStatements } from "./apply/apply-statements.ts";
 import type { ApplyEvent } from "./apply/changes.ts";
 import { withMergedAlterations, withoutPsqlLines } from "./apply/dumped-schema.ts";
-import { awaitSources, findAwaitedSources } from "./await-sources.ts";
+import { awaitViewOrSink } from "./await-sources.ts";
 import { prepareExport } from "./copy/prepare-export.ts";
 import { prepareLoad } from "./copy/prepare-load.ts";
 import type { SqlServiceDependencies } from "./dependencies.ts";
@@ -66,10 +64,11 @@ import type {
   Session,
   SqlEngine,
   StatementChangeListener,
+  WaitLimits,
 } from "./engine.ts";
 import type { Entity } from "./entities.ts";
 import type { ServiceHost } from "./problems/problem-reports.ts";
-import { createQueryProblemSource, findReadWarnings, findViewDoubts } from "./problems/query-problems.ts";
+import { createQueryProblemSource, findReadWarnings } from "./problems/query-problems.ts";
 import { createResultCheck } from "./problems/wrong-results.ts";
 import { declareConnectorTables } from "./schemas/connector-tables.ts";
 import { inferSourceColumns } from "./schemas/infer-source.ts";
@@ -89,6 +88,7 @@ import {
   groupTransactions,
   isImplied,
   retryTransaction,
+  type Written,
   withWholeTransactions,
 } from "./sessions/whole-transactions.ts";
 import { BatchedInserts } from "./statements/batched-inserts.ts";
@@ -116,7 +116,7 @@ export class SqlService implements SqlEngine {
     return this.executeWritten(await this.#parse(text, session), session, onChange);
   }
 
-  /** Unless the session is kept, a transaction ends with the text, because the caller may never send another. */
+  /** A transaction ends with the text unless the session `isKept`, because the caller may never send another. */
   async executeWritten(
     written: Written,
     session: Session,
@@ -127,11 +127,8 @@ export class SqlService implements SqlEngine {
       return this.#execute(written, session, onChange);
     }
     try {
-      return await this.#execute(
-        { ...written, statements: withWholeTransactions(written, session.properties, this.#parts.defaultDialect) },
-        session,
-        onChange,
-      );
+      const statements = withWholeTransactions(written, session.properties, this.#parts.defaultDialect);
+      return await this.#execute({ ...written, statements }, session, onChange);
     } finally {
       await endSession(session);
     }
@@ -144,23 +141,11 @@ export class SqlService implements SqlEngine {
     signal?: AbortSignal,
   ): Promise<readonly Entity[]> {
     const entities: Entity[] = [];
-    const state = withPlannedCatalogue(await this.#state(), session);
-    const statements = await this.#inferred(given, state, session).catch((error: unknown) =>
+    const state = withPlannedCatalogue(await this.#visibleState(), session);
+    const statements = await this.#withInferredColumns(given, state, session).catch((error: unknown) =>
       throwAsSqlError(text, error),
     );
-    const context: StatementContext = {
-      ...this.#parts,
-      state,
-      session,
-      written: text,
-      tokens,
-      entities,
-      transientQueries: this.#transientQueries,
-      countLiveQueries: (source) => this.live.reports.countOf(source),
-      writing: { ...this.#parts, session },
-      onChange,
-      signal,
-    };
+    const context: StatementContext = { ...this.#contextOf(text, state, session), tokens, entities, onChange, signal };
     const { clock } = this.#parts.world;
     const validation = wrapWork(validateStatements(statements, context), (resume) => withSqlErrors(text, resume));
     await runInSlices(validation, clock);
@@ -183,20 +168,14 @@ export class SqlService implements SqlEngine {
   async *apply(given: string, session: Session, request: ApplyRequest): AsyncGenerator<ApplyEvent> {
     if (dialectNameOf(session.properties) === undefined) session.properties.set(dialectSetting, "postgresql");
     const { text, statements } = await this.#parse(withoutPsqlLines(withLineFeeds(given)), session);
-    const state = await this.#state();
+    const state = await this.#visibleState();
     try {
       yield* applyStatements(withMergedAlterations(statements), {
-        ...this.#parts,
+        ...this.#contextOf(text, state, session),
         ...request,
-        state,
-        session,
-        written: text,
-        entities: [],
-        transientQueries: this.#transientQueries,
-        writing: { ...this.#parts, session },
         principal: this.#parts.user?.principal,
         epochs: this.#parts.state.epochs,
-        infer: ({ statement, properties }) => this.#inferred([statement], state, { ...session, properties }),
+        infer: ({ statement, properties }) => this.#withInferredColumns([statement], state, { ...session, properties }),
       });
     } catch (error) {
       throwAsSqlError(text, error);
@@ -243,13 +222,10 @@ export class SqlService implements SqlEngine {
   }
 
   /** Runs one SELECT or PRINT. Rejects with an SqlError if it is invalid. */
-  async runQuery(
-    { text, tokens, statements }: Written,
-    session: Session,
-    signal: AbortSignal,
-  ): Promise<QueryResult | PrintResult> {
+  async runQuery(written: Written, session: Session, signal: AbortSignal): Promise<QueryResult | PrintResult> {
+    const { text, tokens, statements } = written;
     const [statement, second] = statements;
-    const state = await this.#state();
+    const state = await this.#visibleState();
     if (second === undefined && (statement?.type === "select" || statement?.type === "standard select")) {
       const { user, functions } = this.#parts;
       const { catalogue } = state;
@@ -271,7 +247,7 @@ export class SqlService implements SqlEngine {
       if (user !== undefined && "root" in select)
         await requirePermissions(user, { reads: select.sources.map(({ topic }) => topic) });
       if ("root" in select && (await awaitSwitches(select, this.#parts.state, session.properties, signal)))
-        return this.runQuery({ text, statements, ...(tokens && { tokens }) }, session, signal);
+        return this.runQuery(written, session, signal);
       return withSqlErrors(text, () => this.#select(select, { state, session, signal, text }));
     }
     const topics = statement?.type === "print topic" ? await this.#parts.kafka.admin().topics.list() : [];
@@ -309,7 +285,7 @@ export class SqlService implements SqlEngine {
   }
 
   get problems(): ProblemSource {
-    return createQueryProblemSource(() => this.#state(), this.#parts.user, this.#parts.expiringTables);
+    return createQueryProblemSource(() => this.#visibleState(), this.#parts.user, this.#parts.expiringTables);
   }
 
   /** Lets `samsa health` see the problems of a server that no node runs. */
@@ -334,40 +310,8 @@ export class SqlService implements SqlEngine {
     return this.#parts.state.queries;
   }
 
-  async wait(
-    name: string,
-    { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal?: AbortSignal | undefined },
-  ): Promise<readonly string[]> {
-    const {
-      kafka,
-      world,
-      user,
-      forwardQuery,
-      state: { epochs, tables },
-    } = this.#parts;
-    const deadline = new Deadline(world.clock, timeoutMs, signal);
-    const state = await this.#state();
-    const { catalogue, queries } = state;
-    const warnings = new Set<string>();
-    const awaitTopics = async (topics: readonly string[]): Promise<void> => {
-      const sources = topics.map((topic) => ({ topic }));
-      for (const { reason } of await awaitFresh(sources, { epochs, queries, deadline, isOfSink: true }))
-        warnings.add(reason);
-    };
-    const named = [name, name.toUpperCase()].map((each) => findAwaitedSources(each, catalogue));
-    const sources = named.find(({ length }) => length > 0);
-    if (sources !== undefined) {
-      if (user !== undefined) await requirePermissions(user, { reads: sources.map(({ topic }) => topic) });
-      for (const { reason } of await awaitSources(sources, { epochs, queries, tables, deadline, forwardQuery }))
-        warnings.add(reason);
-      for (const doubt of findViewDoubts(sources, state))
-        if (![...warnings].some((each) => doubt.includes(each))) warnings.add(doubt);
-      // A sink often has the name of its view.
-      const groups = await kafka.admin().groups.list({ ...deadline.remaining, onMissing() {} });
-      if (!groups.some((group) => group.groupId === `connect-${name}` && group.state !== "Empty")) return [...warnings];
-    }
-    const ofSink = await waitForSink(kafka, name, deadline, awaitTopics);
-    return [...warnings, ...ofSink];
+  wait(name: string, limits: WaitLimits): Promise<readonly string[]> {
+    return awaitViewOrSink(name, limits, this.#parts);
   }
 
   closeQuery(queryId: string): boolean {
@@ -378,7 +322,7 @@ export class SqlService implements SqlEngine {
     const { producer, world, logger, functions } = this.#parts;
     const { note: log } = new QueryErrorLog("INSERT", { clock: world.clock, logger });
     return createRowInserter(target, {
-      state: await this.#state(),
+      state: await this.#visibleState(),
       producer: withAcknowledgement(producer, this.#parts.state.commits),
       log,
       functions,
@@ -417,8 +361,12 @@ export class SqlService implements SqlEngine {
     return { text, statements: await parseStatementsInSlices(text, this.#parts.world.clock, options) };
   }
 
-  /** A SET before a statement applies to it. */
-  async #inferred(given: readonly Statement[], state: CatalogueAndQueries, session: Session): Promise<Statement[]> {
+  /** Completes each CREATE and expands each import. A SET before a statement applies to it. */
+  async #withInferredColumns(
+    given: readonly Statement[],
+    state: CatalogueAndQueries,
+    session: Session,
+  ): Promise<Statement[]> {
     const properties = new Map(session.properties);
     const recordsOf = (topic: string) => fetchNewestRecords(this.#parts.kafka, topic);
     const { sendToConnect, kafka, world } = this.#parts;
@@ -449,7 +397,20 @@ export class SqlService implements SqlEngine {
     return statements;
   }
 
-  #state(): Promise<CatalogueAndQueries> {
+  #contextOf(text: string, state: CatalogueAndQueries, session: Session): StatementContext {
+    return {
+      ...this.#parts,
+      state,
+      session,
+      written: text,
+      entities: [],
+      transientQueries: this.#transientQueries,
+      countLiveQueries: (source) => this.live.reports.countOf(source),
+      writing: { ...this.#parts, session },
+    };
+  }
+
+  #visibleState(): Promise<CatalogueAndQueries> {
     return stateVisibleToUser(this.#parts.state, this.#parts.user);
   }
 
@@ -536,11 +497,4 @@ interface Selecting {
 
 function sourcesOf({ from, joins }: SelectStatement, { sources }: Catalogue): DataSource[] {
   return [from, ...joins.map(({ source }) => source)].flatMap(({ name }) => sources.get(name.name) ?? []);
-}
-
-/** Statements, and the text that they were parsed from. */
-interface Written {
-  readonly text: string;
-  readonly tokens?: readonly Token[];
-  readonly statements: readonly Statement[];
 }

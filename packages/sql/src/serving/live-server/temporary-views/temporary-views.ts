@@ -3,7 +3,7 @@
  * that reads too much in one run of its SELECT. Equal queries share a view, even those of different users.
  */
 
-import { type Clock, TimeSlice } from "@samsa/env";
+import { BoundedMap, type Clock, TimeSlice } from "@samsa/env";
 import { sqlStateOf } from "../../../common/parser/sql-state.ts";
 import { LiveError } from "../../../live-client/protocol.ts";
 import type { QueryMemory } from "../../reads/query-memory.ts";
@@ -22,7 +22,7 @@ export class TemporaryViews {
   readonly #slice: TimeSlice;
   readonly #views = new Map<string, TemporaryView>();
   /** The recent failures by the keys of their views, oldest first. */
-  readonly #failures = new Map<string, { readonly error: unknown; readonly untilMs: number }>();
+  readonly #failures = new BoundedMap<string, { readonly error: unknown; readonly untilMs: number }>(failuresMax);
 
   constructor(clock: Clock, queryMemory: QueryMemory) {
     this.#clock = clock;
@@ -68,7 +68,6 @@ export class TemporaryViews {
   #remember(key: string, error: unknown, workMs: number): void {
     const pauseMs = Math.max(pause.factor * workMs, error instanceof CostlyQueryError ? pause.afterLimitMs : 0);
     this.#failures.set(key, { error, untilMs: this.#clock.monotonicMs() + pauseMs });
-    if (this.#failures.size > failuresMax) this.#failures.delete(this.#failures.keys().next().value as string);
   }
 }
 

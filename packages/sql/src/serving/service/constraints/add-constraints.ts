@@ -27,8 +27,7 @@ import type { DataSource } from "../../../language/sources/source.ts";
 import { parseStatements } from "../../../language/statements/read-statements.ts";
 import { requireParents, requireUniqueRows, scanRows } from "../../writes/constraints/scan-rows.ts";
 import { PendingWrites } from "../../writes/pending-writes.ts";
-import { fetchStableEnds } from "../../writes/table-records.ts";
-import { withCurrentRows } from "../copy/whole-table.ts";
+import { fetchTableEnds } from "../copy/whole-table.ts";
 import type { ExecutedStatement } from "../service-state.ts";
 import { waitingSourcesOf } from "../sessions/planned-catalogue.ts";
 import { stateOfSession } from "../sessions/session-state.ts";
@@ -151,8 +150,7 @@ export async function lockAndCheck(addition: Addition, checked?: string): Promis
   if (user !== undefined) await requirePermissions(user, { reads: topics, writes: topics });
   return withOwner(pending, locked.length > 0, addition, async (lease) => {
     await lockTables(locked, { ...addition, lease });
-    const endsOf = (source: DataSource) =>
-      withCurrentRows({ ...addition, source }, async (options) => (await fetchStableEnds(source.topic, options)).ends);
+    const endsOf = (source: DataSource) => fetchTableEnds({ ...addition, source });
     const ends = JSON.stringify(rules.length > 0 ? await Promise.all(locked.map(endsOf)) : []);
     if (ends !== checked) for (const each of rules) await checkRows(each, addition);
     return ends;

@@ -10,10 +10,11 @@ import type { DataSource } from "../../../language/sources/source.ts";
 import type { RowBatches } from "../../reads/pull/execute-node.ts";
 import { uniqueKeysOf } from "../../writes/constraints/changed-values.ts";
 import { decodeEach, requireParents, requireUniqueRows, type ScanOptions } from "../../writes/constraints/scan-rows.ts";
+import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { tableLockOf } from "../../writes/row-locks.ts";
-import { withCurrentRows } from "../copy/whole-table.ts";
+import { type TableAccess, withCurrentRows } from "../copy/whole-table.ts";
 import { requireUsableSources } from "../sessions/planned-catalogue.ts";
-import { lockWaitOf, type WriteContext } from "../sessions/write-owner.ts";
+import { lockWaitOf, type WriteContext, withOwner } from "../sessions/write-owner.ts";
 import { contextOfConstraints, type Enforcement, guardTables } from "./enforce-constraints.ts";
 
 /** Guards the tables twice. The second round confirms each fence, so this server has held all of them at one time. */
@@ -44,6 +45,19 @@ export function parentsOf(table: DataSource, context: WriteContext): DataSource[
   const parents = table.constraints?.foreignKeys.flatMap(({ parent }) => sources.get(parent) ?? []) ?? [];
   requireUsableSources(parents);
   return parents;
+}
+
+/** Like `checkLoads`, after locking the table and its parents. */
+export function lockAndCheckLoads(
+  access: TableAccess,
+  pending: PendingWrites,
+  isChosen: (constraint: Constraint) => boolean,
+): Promise<void> {
+  return withOwner(pending, true, access, async (lease) => {
+    const enforcement = { ...access, pending, lease };
+    await lockTables([access.source, ...parentsOf(access.source, access)], enforcement);
+    await checkLoads(access.source, isChosen, enforcement);
+  });
 }
 
 /** Checks the transaction's loads of the table against the chosen constraints. The parent tables must not change. */

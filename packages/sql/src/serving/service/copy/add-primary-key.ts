@@ -23,8 +23,7 @@ import { columnValuesToRecord, encodeKey } from "../../writes/insert-values.ts";
 import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { rowNameOf } from "../../writes/row-locks.ts";
 import { highestNumber, keyIdentifier, serialColumnsOf } from "../../writes/table-records.ts";
-import type { ColumnValues } from "../../writes/write-target.ts";
-import { formatKey } from "../../writes/write-target.ts";
+import { type ColumnValues, formatKey } from "../../writes/write-target.ts";
 import { type SessionTransaction, stateOfSession } from "../sessions/session-state.ts";
 import { fetchKeptPartitions, type TableAccess, withLockedTable, withWholeTable } from "./whole-table.ts";
 

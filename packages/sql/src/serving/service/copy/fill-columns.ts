@@ -6,8 +6,7 @@
  */
 
 import type { FilledColumn } from "../../../engine/catalogue/catalogue-statement.ts";
-import type { StoredRecord } from "../../../engine/topics/topic-records.ts";
-import { hasRecords } from "../../../engine/topics/topic-records.ts";
+import { hasRecords, type StoredRecord } from "../../../engine/topics/topic-records.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { compileAssignment } from "../../../language/postgresql/binding/row-expressions.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";

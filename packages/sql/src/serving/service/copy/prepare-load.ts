@@ -36,14 +36,13 @@ import type { KeptPartitions, PendingWrites } from "../../writes/pending-writes.
 import { reserveNumbers } from "../../writes/serial-numbers.ts";
 import { highestNumber, serialColumnsOf } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
-import { checkLoads, lockTables, parentsOf } from "../constraints/whole-tables.ts";
+import { lockAndCheckLoads } from "../constraints/whole-tables.ts";
 import type { PreparedStatement, StatementRun } from "../engine.ts";
 import { executeWrite } from "../sessions/execute-write.ts";
-import { plannedCatalogueOf, requireUsableSources } from "../sessions/planned-catalogue.ts";
+import { catalogueOfSession, requireUsableSources } from "../sessions/planned-catalogue.ts";
 import { requireUsableSession, requireWritableSession, stateOfSession } from "../sessions/session-state.ts";
 import { withTransaction } from "../sessions/whole-transactions.ts";
-import { leaseWaitOf, type WriteContext, withOwner } from "../sessions/write-owner.ts";
-import { stateVisibleToUser } from "../visible-state.ts";
+import { leaseWaitOf, type WriteContext } from "../sessions/write-owner.ts";
 import { requireUnchanged, type TableAccess, withCurrentRows, withLockedTable, withWholeTable } from "./whole-table.ts";
 
 interface Load extends TableAccess {
@@ -64,10 +63,10 @@ export async function prepareLoad(
   rows: CopyLoad,
   context: WriteContext & { readonly text: string },
 ): Promise<PreparedStatement> {
-  const { state, user, functions, session, text } = context;
+  const { user, functions, session, text } = context;
   const { properties } = session;
   const createPlan = async (): Promise<LoadPlan> => {
-    const catalogue = plannedCatalogueOf((await stateVisibleToUser(state, user)).catalogue, session);
+    const catalogue = await catalogueOfSession(context);
     const plan = sessionPlanContext(catalogue, functions, properties, postgresqlVersion);
     return withSqlErrors(text, () => {
       requireQualifiedTables(statement, properties, catalogue);
@@ -138,13 +137,8 @@ async function insert(data: Spool, load: Load): Promise<number> {
 }
 
 async function addGuardedLoad(data: Spool, pending: PendingWrites, load: Load): Promise<number> {
-  const { source } = load;
   const count = await addLoad(data, pending, load);
-  await withOwner(pending, true, load, async (lease) => {
-    const enforcement = { ...load, pending, lease };
-    await lockTables([source, ...parentsOf(source, load)], enforcement);
-    await checkLoads(source, ({ timing }) => timing !== "deferred", enforcement);
-  });
+  await lockAndCheckLoads(load, pending, ({ timing }) => timing !== "deferred");
   return count;
 }
 

@@ -60,6 +60,11 @@ export async function withCurrentRows<Result>(
   });
 }
 
+/** Returns the end offsets of the table's topic, once every acknowledged commit can be read. */
+export function fetchTableEnds(access: TableAccess): Promise<readonly number[]> {
+  return withCurrentRows(access, async (options) => (await fetchStableEnds(access.source.topic, options)).ends);
+}
+
 /** Calls `work` again if another server takes the table before the commit. */
 export async function withWholeTable<Result>(
   access: TableAccess,

@@ -25,19 +25,19 @@ export async function describeSources(
 ): Promise<SourceDescription[]> {
   const topics = sources.map(({ topic }) => topic);
   const metrics = isExtended ? await fetchTopicMetrics(context.kafka, context.world.clock, topics) : undefined;
-  const descriptions = sources.map((source) =>
-    metrics ? describeExtended(source, metrics.get(source.topic), context) : describePlain(source, context),
-  );
   return Promise.all(
-    descriptions.map(async (description, index) => {
-      const ofView = await describeView(sources[index] as DataSource, context);
+    sources.map(async (source) => {
+      const description = metrics
+        ? describeExtended(source, metrics.get(source.topic), context)
+        : describeBriefly(source, context);
+      const ofView = await describeView(source, context);
       if (ofView === undefined) return description;
       return { ...description, view: ofView.view, statistics: `${description.statistics}\n${ofView.text}`.trim() };
     }),
   );
 }
 
-function describePlain(source: DataSource, context: IntrospectionContext): SourceDescription {
+function describeBriefly(source: DataSource, context: IntrospectionContext): SourceDescription {
   const { name, kind, columns, topic, keyFormat, valueFormat, window, timestamp } = source;
   const { readers, writers } = queriesUsingSource(source, context.state.catalogue);
   return {
@@ -61,7 +61,7 @@ function describePlain(source: DataSource, context: IntrospectionContext): Sourc
   };
 }
 
-/** It has no topic and no queries. */
+/** A plain view (CREATE VIEW) has no topic and no queries. */
 export function describePlainView({ create, columns }: PlainView): SourceDescription {
   const { name } = create.name;
   return {
@@ -122,7 +122,7 @@ function describeExtended(
   const { readers, writers } = queriesUsingSource(source, context.state.catalogue);
   const queries = [...new Set([...writers, ...readers])];
   return {
-    ...describePlain(source, context),
+    ...describeBriefly(source, context),
     extended: true,
     partitions: metrics?.partitions ?? 0,
     replication: metrics?.replicas ?? 0,

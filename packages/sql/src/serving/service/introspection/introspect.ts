@@ -1,34 +1,29 @@
 /** Read-only statements: SHOW, DESCRIBE and EXPLAIN. */
+import type { Dialect } from "../../../common/dialects.ts";
+import { defaultSpelling } from "../../../common/parser/names.ts";
+import { printPostgresqlType } from "../../../common/values/postgresql-types.ts";
+import type { SqlType } from "../../../common/values/sql-type.ts";
 import { findSource } from "../../../engine/catalogue/catalogue.ts";
 import { type FunctionList, listPostgresqlFunctions } from "../../../language/postgresql/function-list.ts";
-import { sessionDialectOf } from "../../../language/settings/settings.ts";
+import { normalizeSettingName, sessionDialectOf, sessionSettings } from "../../../language/settings/settings.ts";
 import type { DescribeFunctionOrConnector, DescribeStatement } from "../../../language/statements/describe.ts";
 import type { ShowStatement } from "../../../language/statements/show.ts";
 import type { ExplainStatement, Statement } from "../../../language/statements/statement.ts";
-import type { KsqlEntityBody, SourceDescriptions } from "../entities.ts";
+import type { KsqlEntityBody, PropertiesEntity, SourceDescriptions, TypesEntity } from "../entities.ts";
 import { describePlainView, describeSources } from "./describe-sources.ts";
 import { explainStatement } from "./explain.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
+import { toSchemaInfo } from "./schema-info.ts";
 import { describeConnector, showConnectorPlugins, showConnectors } from "./show-connectors.ts";
 import { describeFunction, showFunctions } from "./show-functions.ts";
-import { showProperties } from "./show-properties.ts";
 import { showQueries } from "./show-queries.ts";
 import { showSources, sourcesOfKind } from "./show-sources.ts";
 import { showTopics } from "./show-topics.ts";
-import { showTypes } from "./show-types.ts";
-import { showVariables } from "./show-variables.ts";
 
 export type IntrospectionStatement = ShowStatement | DescribeStatement | DescribeFunctionOrConnector | ExplainStatement;
 
-const types: ReadonlySet<string> = new Set<IntrospectionStatement["type"]>([
-  "show",
-  "describe",
-  "describe other",
-  "explain",
-]);
-
 export function isIntrospectionStatement(statement: Statement): statement is IntrospectionStatement {
-  return types.has(statement.type);
+  return ["show", "describe", "describe other", "explain"].includes(statement.type);
 }
 
 /** Rejects with StatementError if the object does not exist, and with an Error if no broker responds. */
@@ -74,7 +69,7 @@ async function show(statement: ShowStatement, context: IntrospectionContext): Pr
     case "PROPERTIES":
       return showProperties(session.properties);
     case "VARIABLES":
-      return showVariables(session.variables);
+      return { "@type": "variables", variables: Array.from(session.variables, ([name, value]) => ({ name, value })) };
     case "CONNECTORS":
       return showConnectors(statement, context);
     case "SOURCE CONNECTORS":
@@ -99,4 +94,31 @@ async function describe(statement: DescribeStatement, context: IntrospectionCont
   if (view !== undefined) return { "@type": "sourceDescription", sourceDescription: describePlainView(view) };
   const [sourceDescription] = await describeSources([findSource(what, context.state.catalogue)], statement, context);
   return { "@type": "sourceDescription", ...(sourceDescription === undefined ? {} : { sourceDescription }) };
+}
+
+/** Lists all properties, with their values in the session. */
+function showProperties(session: ReadonlyMap<string, string>): PropertiesEntity {
+  const given = new Map(Array.from(session, ([name, value]) => [normalizeSettingName(name), value]));
+  return {
+    "@type": "properties",
+    properties: Array.from(sessionSettings, ([name, setting]) => ({
+      name,
+      scope: "KSQL",
+      value: given.get(name) ?? setting.default ?? null,
+      editable: true,
+    })),
+    overwrittenProperties: [...given.keys()],
+  };
+}
+
+/** Lists the types of CREATE TYPE. */
+function showTypes(types: ReadonlyMap<string, SqlType>, dialect: Dialect): TypesEntity {
+  const entryOf = ([name, type]: [string, SqlType]) =>
+    dialect.hasPostgresqlTypeNames
+      ? [defaultSpelling(name), { type: printPostgresqlType(type), fields: null, memberSchema: null }]
+      : [name, toSchemaInfo(type)];
+  return {
+    "@type": "type_list",
+    types: Object.fromEntries(Array.from(types, entryOf)),
+  };
 }

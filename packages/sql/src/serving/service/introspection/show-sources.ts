@@ -23,7 +23,7 @@ export async function showSources(
     isWindowed: source.window !== undefined,
     ...(source.stored && { stored: { name: defaultSpelling(source.name), set: source.stored.set.name.toLowerCase() } }),
   }));
-  // They have no topic.
+  // A plain view has no topic.
   const plain = Array.from((kind === "VIEW" && context.state.catalogue.plainViews?.keys()) || [], (name) => {
     return { type: "TABLE", name, topic: "", keyFormat: "", valueFormat: "", isWindowed: false } as const;
   });

@@ -214,11 +214,6 @@ export class StatementLog<Outcome> {
     for (const { reject } of this.#own.values()) reject(reason);
   }
 
-  #take({ value, offset }: ReplayedRecord): void {
-    const command = this.#commandOf(value ?? "", offset);
-    if (command !== undefined) this.#count(command, offset);
-  }
-
   #commandOf(value: string, offset: number): Envelope | undefined {
     try {
       const command = JSON.parse(value) as Partial<Envelope> | null;
@@ -233,7 +228,9 @@ export class StatementLog<Outcome> {
     return undefined;
   }
 
-  #count(command: Envelope, number: number): void {
+  #take({ value, offset: number }: ReplayedRecord): void {
+    const command = this.#commandOf(value ?? "", number);
+    if (command === undefined) return;
     const own = this.#own.get(command.id);
     this.#own.delete(command.id);
     if (command.after < this.#last) {
@@ -241,19 +238,15 @@ export class StatementLog<Outcome> {
       return;
     }
     this.#last = number;
-    if (!isReadable(command)) {
-      this.#fallBehind(number);
-      return;
+    if (isReadable(command)) {
+      const outcome = this.#options.replay(command, number);
+      own?.resolve({ number, outcome });
+    } else {
+      // Later statements may depend on one that this server cannot read, so it accepts no new ones.
+      const message = `Statement ${number} was written by a newer release. Update this server, or use another one.`;
+      this.#options.logger.error(message);
+      this.#error ??= new Error(message);
     }
-    const outcome = this.#options.replay(command, number);
-    own?.resolve({ number, outcome });
-  }
-
-  /** Later statements may depend on one that this server cannot read, so it accepts no new ones. */
-  #fallBehind(number: number): void {
-    const message = `Statement ${number} was written by a newer release. Update this server, or use another one.`;
-    this.#options.logger.error(message);
-    this.#error ??= new Error(message);
   }
 }
 

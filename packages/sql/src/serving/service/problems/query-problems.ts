@@ -21,8 +21,7 @@ import { requirePermissions } from "../../../engine/users/require-permissions.ts
 import type { AuthenticatedUser } from "../../../engine/users/user.ts";
 import { type DataSource, kindInWords } from "../../../language/sources/source.ts";
 import type { ViewWarning } from "../../../live-client/protocol.ts";
-import type { IntrospectionContext, QueryStatus } from "../introspection/introspection-context.ts";
-import { hiddenReason } from "../introspection/introspection-context.ts";
+import { hiddenReason, type IntrospectionContext, type QueryStatus } from "../introspection/introspection-context.ts";
 import type { ExpiringTables } from "../topics/expiring-tables.ts";
 import { describePausedInputs } from "../views/paused-inputs.ts";
 import type { CatalogueAndQueries } from "../visible-state.ts";

@@ -50,7 +50,7 @@ export async function findStatementWarnings(
   if (statement.type === "show" && statement.what === "QUERIES")
     return [
       ...findViewDoubts([...catalogue.sources.values()], context.state),
-      ...problemsOf([...catalogue.queries.values()], context),
+      ...rowErrorsOf([...catalogue.queries.values()], context),
     ];
   if (statement.type === "create view") return warningsOfView(statement, context);
   const isDescribed = statement.type === "describe" && typeof statement.what !== "string";
@@ -76,13 +76,12 @@ export async function findStatementWarnings(
   if (isDescribed) ofColumns.unshift(...findViewDoubts([source], context.state));
   // EXTENDED has the problems in its result.
   if (statement.type !== "describe" || statement.isExtended) return ofColumns;
-  return [...ofColumns, ...problemsOf([...new Set([...writers, ...readers])], context)];
+  return [...ofColumns, ...rowErrorsOf([...new Set([...writers, ...readers])], context)];
 }
 
 const hasSameColumns = ({ columns }: DataSource, old: DataSource | undefined): boolean =>
   old !== undefined && isSameType({ kind: "STRUCT", fields: columns }, { kind: "STRUCT", fields: old.columns });
 
-/** The statement has succeeded already, so this does not fail. */
 async function warningsOfColumns(
   source: DataSource,
   { kafka, state, session }: IntrospectionContext,
@@ -126,7 +125,7 @@ async function warningsOfView(
   return (await Promise.all(found)).flat();
 }
 
-/** The view exists already, so its statement does not fail. */
+/** The statement has succeeded already, so a failed check is only a warning. */
 const failedLocaleWarnings = (error: unknown): string[] => [
   `The view could not be compared with the time zone and collation of its database: ${messageOf(error)}`,
 ];
@@ -135,7 +134,7 @@ const failedComparisonWarnings = (error: unknown): string[] => [
   `The columns could not be compared with the topic: ${messageOf(error)}`,
 ];
 
-function problemsOf(queries: readonly PersistentQuery[], { state }: IntrospectionContext): string[] {
+function rowErrorsOf(queries: readonly PersistentQuery[], { state }: IntrospectionContext): string[] {
   return queries.flatMap(({ id }) => {
     const summary = queryStatusOf({ state }, id)?.problems.summary;
     return summary === undefined ? [] : [`In ${id}, ${summary}`];

@@ -56,6 +56,11 @@ export interface PreparedSelectContext extends WriteContext {
   readonly allowsSetval?: boolean;
 }
 
+interface SelectRunOptions extends StatementRunOptions {
+  /** Gets the faults of the sources, if the run has waited for all earlier commits. */
+  readonly onFresh?: (faults: readonly SourceFault[]) => void;
+}
+
 interface Plan {
   readonly select: PlannedStandardSelect;
   readonly parameters: QueryParameters;
@@ -132,25 +137,13 @@ export class PreparedSelect implements PreparedStatement {
     return this.#planAgain(values).then((plan) => this.#keep(plan));
   }
 
-  async *run(
-    values: Row,
-    {
-      signal,
-      onNotice,
-      onFresh,
-    }: StatementRunOptions & { readonly onFresh?: (faults: readonly SourceFault[]) => void },
-  ): StatementRun {
-    const {
-      kafka,
-      state,
-      user,
-      forwardQuery,
-      session: { properties },
-    } = this.#context;
-    requireUsableSession(this.#context.session);
+  async *run(values: Row, { signal, onNotice, onFresh }: SelectRunOptions): StatementRun {
+    const { kafka, state, user, forwardQuery, session } = this.#context;
+    const { properties } = session;
+    requireUsableSession(session);
     const { clock } = kafka.cluster.world;
-    const { transaction } = stateOfSession(this.#context.session);
-    if (transaction && this.#context.session.hasOnlyReadsLeft && this.#needsCommit)
+    const { transaction } = stateOfSession(session);
+    if (transaction && session.hasOnlyReadsLeft && this.#needsCommit)
       await commitTransaction(transaction, this.#context, onNotice);
     const plan = this.#takeIdlePlan(values) ?? (await this.#planAgain(values));
     const { select, visible, delay, restarts, lockKeys } = plan;
@@ -186,7 +179,7 @@ export class PreparedSelect implements PreparedStatement {
         await requirePermissions(user, { reads: select.sources.map(({ topic }) => topic) });
         plan.checkedMs = clock.monotonicMs();
       }
-      noteReadSources(this.#context.session, select.sources);
+      noteReadSources(session, select.sources);
       let faults: SourceFault[] | undefined;
       if (transaction?.isolation === "repeatable read" && select.sources.length > 0)
         faults = await admitRepeatableRead(transaction, select, this.#context, options);
@@ -203,7 +196,6 @@ export class PreparedSelect implements PreparedStatement {
       let count = 0;
       const hasRequests = (): boolean => delay.ms > 0 || restarts.size > 0 || lockKeys.length > 0;
       const wait = async (): Promise<void> => {
-        const { session } = this.#context;
         for (const key of lockKeys.splice(0))
           await stateOfSession(session).advisoryLocks.lock(key, this.#context, lockWaitOf(session, signal));
         for (const restart of restarts.values()) await restartSequence(restart, { ...this.#context, state: visible });
@@ -227,12 +219,8 @@ export class PreparedSelect implements PreparedStatement {
   }
 
   hold(values: Row, options: StatementRunOptions, account: HeldRowsOptions["account"]): StatementRun {
-    const { kafka, state } = this.#context;
-    return holdRows(this.run(values, options), {
-      world: kafka.cluster.world,
-      directory: state.stateDirectory,
-      account,
-    });
+    const { world, state } = this.#context;
+    return holdRows(this.run(values, options), { world, directory: state.stateDirectory, account });
   }
 
   get #needsCommit(): boolean {
@@ -275,7 +263,7 @@ export class PreparedSelect implements PreparedStatement {
 async function createPlan(
   statement: StandardSelect,
   parameters: QueryParameters,
-  { state, user, functions, text, allowsSetval, session, session: { properties } }: PreparedSelectContext,
+  { state, user, world, functions, text, allowsSetval, session, session: { properties } }: PreparedSelectContext,
   earlier?: Plan,
 ): Promise<Plan> {
   const { catalogue } = earlier ?? state;
@@ -333,10 +321,7 @@ async function createPlan(
       },
     });
   });
-  const expiresMs =
-    user && select.sources.length === 0
-      ? state.kafka.cluster.world.clock.monotonicMs() + permissionsValidMs
-      : undefined;
+  const expiresMs = user && select.sources.length === 0 ? world.clock.monotonicMs() + permissionsValidMs : undefined;
   const isInterim = select.sources.some((source) =>
     source.columns.some(({ name }) => plan.isPendingColumn?.(source, name)),
   );

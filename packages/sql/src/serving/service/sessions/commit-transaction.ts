@@ -84,7 +84,7 @@ async function runDefinitions(
     }
 }
 
-function requireValidDefinitions(deferred: NonNullable<SessionTransaction["deferred"]>, { state }: WriteContext): void {
+function requireValidDefinitions(deferred: readonly DeferredDefinition[], { state }: WriteContext): void {
   try {
     applyDeferred(state.catalogue, deferred);
   } catch (cause) {

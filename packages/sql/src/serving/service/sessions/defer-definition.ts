@@ -132,13 +132,7 @@ async function newTableOf(
   const table = statement.type === "create source" ? catalogue.sources.get(statement.name.name) : undefined;
   if (table?.kind !== "TABLE" || newTopic?.isAdopted !== false || !hasJsonFields(table)) return undefined;
   const former = committed.sources.get(table.name);
-  const read = [
-    ...readTopics,
-    ...upstreamTopics(
-      Array.from(readTopics, (topic) => ({ topic })),
-      committed,
-    ),
-  ];
+  const read = [...readTopics, ...upstreamTopics(readTopics, committed)];
   const replacesReadRows =
     former !== undefined && read.includes(former.topic) && (await hasRecords(kafka, former.topic));
   return { name: table.name, topic: uncommittedTopicOf(table.topic, number), highest: new Map(), replacesReadRows };

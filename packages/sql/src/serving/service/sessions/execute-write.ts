@@ -154,8 +154,8 @@ export async function executeWrite(
 }
 
 export async function commitWrites(pending: PendingWrites, context: WriteContext): Promise<void> {
-  const isOwned = [...pending.sources.values()].some(needsOwner) || pending.locked.size > 0;
-  await withOwner(pending, isOwned, context, (lease) => commitWith(lease, pending, context));
+  const needsLocks = [...pending.sources.values()].some(needsOwner) || pending.locked.size > 0;
+  await withOwner(pending, needsLocks, context, (lease) => commitWith(lease, pending, context));
   const restarted = pending.loads.filter(({ truncation }) => truncation === "restart identity");
   for (const { source } of restarted) await restartSequencesOf(source, context);
 }

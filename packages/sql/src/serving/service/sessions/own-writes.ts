@@ -12,8 +12,7 @@ import { waitsForCommits } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import type { LookupKey } from "../../reads/pull/key-lookup.ts";
-import type { EpochReadOptions, OwnTables } from "../../reads/views/common-epoch.ts";
-import { waitDeadlineOf } from "../../reads/views/common-epoch.ts";
+import { type EpochReadOptions, type OwnTables, waitDeadlineOf } from "../../reads/views/common-epoch.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import { type CurrentRowsOptions, hasCurrentCopy } from "../../writes/current-copy.ts";
 import { readCurrentRows } from "../../writes/current-rows.ts";
@@ -42,7 +41,7 @@ export function findViewOfOpenWrites(
 ): readonly [view: DataSource, table: DataSource] | undefined {
   const open = stateOfSession(session).transaction?.pending.sources;
   for (const source of open?.size ? sources : []) {
-    const [table] = upstreamTopics([source], state.catalogue).flatMap((topic) => open?.get(topic) ?? []);
+    const [table] = upstreamTopics([source.topic], state.catalogue).flatMap((topic) => open?.get(topic) ?? []);
     if (table !== undefined) return [source, table];
   }
   return undefined;
@@ -69,7 +68,7 @@ export function awaitOwnWrites(
   if (freshSources.size === freshSourcesMax) freshSources.clear();
   // Other sources need not be fresh: their database may be down.
   const isAwaited = (topic: string): boolean =>
-    [topic, ...upstreamTopics([{ topic }], state.catalogue)].some((each) => written.has(each));
+    [topic, ...upstreamTopics([topic], state.catalogue)].some((each) => written.has(each));
   // Such a table needs no wait here, because each read of it waits for the commits of all sessions.
   const hasAllCommits = ({ stored, topic }: DataSource): boolean =>
     stored !== undefined && state.commits.follows(topic) && waitsForCommits(session.properties);
@@ -130,9 +129,9 @@ function keysOf(lookups: readonly LookupKey[] | undefined): Row[] | undefined {
   return lookups?.some(({ isAmbiguous }) => isAmbiguous) ? undefined : lookups?.map(({ values }) => values);
 }
 
-/** The topics from which queries compute the sources, directly or not. */
-export function upstreamTopics(given: readonly Pick<DataSource, "topic">[], { sources, queries }: Catalogue): string[] {
-  const own = new Set(given.map(({ topic }) => topic));
+/** The topics from which queries compute these topics, directly or not. */
+export function upstreamTopics(topics: Iterable<string>, { sources, queries }: Catalogue): string[] {
+  const own = new Set(topics);
   const all = new Set(own);
   for (const topic of all)
     for (const { into, reads } of queries.values())

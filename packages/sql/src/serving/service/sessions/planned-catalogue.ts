@@ -13,8 +13,9 @@ import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import type { Session } from "../engine.ts";
-import type { CatalogueAndQueries } from "../visible-state.ts";
+import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
 import { type DeferredDefinition, stateOfSession, type UncommittedTable } from "./session-state.ts";
+import type { WriteContext } from "./write-owner.ts";
 
 const planned = new WeakMap<readonly DeferredDefinition[], Readonly<Record<"committed" | "catalogue", Catalogue>>>();
 /** For each source that a deferred definition has changed, the source that other sessions see. */
@@ -42,6 +43,11 @@ export function plannedCatalogueOf(committed: Catalogue, session: Session): Cata
   const catalogue = { ...applied, sources };
   planned.set(deferred, { committed, catalogue });
   return catalogue;
+}
+
+/** The planned catalogue without what the session's user may not see. */
+export async function catalogueOfSession({ state, user, session }: WriteContext): Promise<Catalogue> {
+  return plannedCatalogueOf((await stateVisibleToUser(state, user)).catalogue, session);
 }
 
 /** Returns the unusable sources and the new tables by name, after all definitions. A new table can be unusable too. */

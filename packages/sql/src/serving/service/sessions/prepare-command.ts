@@ -27,12 +27,11 @@ import type { PreparedStatement, QueryResultColumn, Session, StatementRunOptions
 import type { Entity } from "../entities.ts";
 import { explainWithParameters } from "../introspection/explain.ts";
 import { isIntrospectionStatement } from "../introspection/introspect.ts";
-import { stateVisibleToUser } from "../visible-state.ts";
 import { ChangedColumnsError } from "./changed-columns.ts";
 import { controlSession } from "./control-session.ts";
 import { executeWriteStatement } from "./empty-tables.ts";
 import { entityTableOf, planColumns, planRowsOf } from "./entity-rows.ts";
-import { plannedCatalogueOf } from "./planned-catalogue.ts";
+import { catalogueOfSession, plannedCatalogueOf } from "./planned-catalogue.ts";
 import { changeDriverSetting, showSetting } from "./session-settings.ts";
 import { requireUsableSession, stateOfSession } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
@@ -66,7 +65,7 @@ export async function prepareCommand(
     revalidate = () => undefined,
     columns,
     parameterTypes = new QueryParameters(types).types,
-  } = await commandWithTypes(statement, types, context);
+  } = await commandOf(statement, types, context);
   return {
     parameterTypes,
     columns,
@@ -81,26 +80,14 @@ export async function prepareCommand(
   };
 }
 
-function commandWithTypes(
-  statement: Statement,
-  types: GivenTypes,
-  context: CommandContext,
-): Command | Promise<Command> {
-  if (statement.type === "write rows") return prepareWrite(statement, types, context);
-  const what = statement.type === "explain" ? statement.what : undefined;
-  if (what?.type === "standard select" && allNodes(what.query).some(isParameter))
-    return prepareExplain(what, types, context);
-  return commandOf(statement, context);
-}
-
 const isParameter = (node: ReturnType<typeof allNodes>[number]): boolean =>
   node.type === "call" && parameterIndexOf(node) !== undefined;
 
 /** EXPLAIN with parameters shows the plan for the values of each execution. */
 async function prepareExplain(select: StandardSelect, types: GivenTypes, context: CommandContext): Promise<Command> {
-  const { state, user, functions, text, session } = context;
+  const { functions, text, session } = context;
   const explain = async (parameters: QueryParameters): Promise<string> => {
-    const catalogue = plannedCatalogueOf((await stateVisibleToUser(state, user)).catalogue, session);
+    const catalogue = await catalogueOfSession(context);
     const { properties } = session;
     const plan = { ...sessionPlanContext(catalogue, functions, properties, postgresqlVersion), parameters };
     return withSqlErrors(text, () => explainWithParameters(select, { text, properties, catalogue, plan }));
@@ -119,19 +106,12 @@ async function prepareExplain(select: StandardSelect, types: GivenTypes, context
 }
 
 async function prepareWrite(statement: WriteRows, types: GivenTypes, context: CommandContext): Promise<Command> {
-  const {
-    state,
-    user,
-    functions,
-    text,
-    session: { properties },
-  } = context;
-  const visible = async (): Promise<Catalogue> =>
-    plannedCatalogueOf((await stateVisibleToUser(state, user)).catalogue, context.session);
+  const { state, functions, text, session } = context;
+  const { properties } = session;
   const slice = new TimeSlice(context.world.clock, foregroundSliceMs);
   const planWith = async (parameters: QueryParameters, catalogue: Catalogue): Promise<PlannedWrite> => {
     slice.begin();
-    parameters.transactionStartMs = stateOfSession(context.session).transaction?.startMs;
+    parameters.transactionStartMs = stateOfSession(session).transaction?.startMs;
     const plan = { ...createPlanContext(catalogue, functions, postgresqlVersion), parameters };
     const planning = wrapWork(planWrite(statement, { text, properties, catalogue, plan }), (resume) =>
       withSqlErrors(text, resume),
@@ -142,13 +122,13 @@ async function prepareWrite(statement: WriteRows, types: GivenTypes, context: Co
   };
   const columnsOf = ({ columns }: PlannedWrite) => columns?.map(({ name, type }) => ({ name, type, isKey: false }));
   const preparedAt = state.catalogue;
-  const [inferring, catalogue] = [new QueryParameters(types), await visible()];
+  const [inferring, catalogue] = [new QueryParameters(types), await catalogueOfSession(context)];
   const first = await planWith(inferring, catalogue);
   const parameterTypes = inferring.types;
   const columns = first.columns && columnsOf(await planWith(new QueryParameters(parameterTypes), catalogue));
   // Planning again costs little beside the requests of a write.
   const planAgain = async (values: Row): Promise<PlannedWrite> => {
-    const plan = await planWith(new QueryParameters(parameterTypes, values), await visible());
+    const plan = await planWith(new QueryParameters(parameterTypes, values), await catalogueOfSession(context));
     if (JSON.stringify(columnsOf(plan)) !== JSON.stringify(columns)) throw new ChangedColumnsError();
     return plan;
   };
@@ -167,9 +147,14 @@ async function prepareWrite(statement: WriteRows, types: GivenTypes, context: Co
 
 const textColumn = (name: string): QueryResultColumn => ({ name, type: varcharType, isKey: false });
 
-function commandOf(statement: Statement, context: CommandContext): Command {
+function commandOf(statement: Statement, types: GivenTypes, context: CommandContext): Command | Promise<Command> {
   const { session } = context;
+  const explained = statement.type === "explain" ? statement.what : undefined;
+  if (explained?.type === "standard select" && allNodes(explained.query).some(isParameter))
+    return prepareExplain(explained, types, context);
   switch (statement.type) {
+    case "write rows":
+      return prepareWrite(statement, types, context);
     case "session control":
       return { execute: async ({ onNotice }) => ({ tag: await controlSession(statement, context, onNotice) }) };
     case "show setting":

@@ -14,8 +14,7 @@ import { advancingViews, TransactionSnapshot } from "../../reads/views/transacti
 import type { PreparedSelectContext } from "../selects/prepared-select.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
 import { awaitOwnWrites } from "./own-writes.ts";
-import type { SessionTransaction } from "./session-state.ts";
-import { stateOfSession } from "./session-state.ts";
+import { type SessionTransaction, stateOfSession } from "./session-state.ts";
 
 /** Sets `transaction.snapshot`. Returns the problems of the sources that the wait of a fresh read has found. */
 export async function admitRepeatableRead(

@@ -9,10 +9,10 @@ import type { DataSource } from "../../../language/sources/source.ts";
 import { RecordSpool } from "../../copy/record-spool.ts";
 import type { PendingRecord } from "../../writes/pending-writes.ts";
 import { serialColumnsOf } from "../../writes/table-records.ts";
-import { checkLoads, lockTables, parentsOf } from "../constraints/whole-tables.ts";
+import { lockAndCheckLoads } from "../constraints/whole-tables.ts";
 import { withLockedTable } from "../copy/whole-table.ts";
 import { withTransaction } from "./whole-transactions.ts";
-import { type WriteContext, withOwner } from "./write-owner.ts";
+import type { WriteContext } from "./write-owner.ts";
 
 const recordsPerBlock = 1000;
 
@@ -41,10 +41,6 @@ export async function commitUncommittedRows(
       pending.addLoad({ source, spool, ends, highest: serialColumnsOf(source), timestamp });
     });
     if (source.constraints?.foreignKeys.length)
-      await withOwner(pending, true, context, async (lease) => {
-        const enforcement = { ...access, pending, lease };
-        await lockTables([source, ...parentsOf(source, context)], enforcement);
-        await checkLoads(source, ({ kind }) => kind === "foreign key", enforcement);
-      });
+      await lockAndCheckLoads(access, pending, ({ kind }) => kind === "foreign key");
   });
 }

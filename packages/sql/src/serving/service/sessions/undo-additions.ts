@@ -27,7 +27,7 @@ import { decodeEach } from "../../writes/constraints/scan-rows.ts";
 import { PendingWrites } from "../../writes/pending-writes.ts";
 import { fetchStableEnds, readBetween } from "../../writes/table-records.ts";
 import { lockTables } from "../constraints/whole-tables.ts";
-import { type TableAccess, withCurrentRows } from "../copy/whole-table.ts";
+import { fetchTableEnds, type TableAccess, withCurrentRows } from "../copy/whole-table.ts";
 import type { ExecutedStatement } from "../service-state.ts";
 import { changedNames } from "./planned-catalogue.ts";
 import { type SessionTransaction, stateOfSession, type Undo } from "./session-state.ts";
@@ -68,7 +68,8 @@ export async function logWithUndo(
   if (transaction === undefined) return log();
   const addsColumns = statement.type === "alter table" && statement.changes.some(({ type }) => type === "add");
   const altered = addsColumns ? context.state.catalogue.sources.get(statement.name.name) : undefined;
-  const starts = altered?.ownsTopic ? await fetchEnds(altered, context) : [];
+  const { signal } = new AbortController();
+  const starts = altered?.ownsTopic ? await fetchTableEnds({ ...context, source: altered, signal }) : [];
   const done = await log();
   if (done.number === -1) return done;
   const { before, catalogue: after } = done;
@@ -95,11 +96,6 @@ function forget(name: string, { undos, created }: SessionTransaction): void {
   created.delete(name);
 }
 
-function fetchEnds(source: DataSource, context: WriteContext): Promise<readonly number[]> {
-  const access = { ...context, source, signal: new AbortController().signal };
-  return withCurrentRows(access, async (options) => (await fetchStableEnds(source.topic, options)).ends);
-}
-
 function removalOfNew(name: string, { sources, plainViews }: Catalogue): Removal {
   const source = sources.get(name);
   const kind = source ? (source.view ? "MATERIALIZED VIEW" : source.kind) : plainViews?.has(name) ? "VIEW" : "TYPE";
@@ -117,7 +113,7 @@ function removalOfNew(name: string, { sources, plainViews }: Catalogue): Removal
 
 async function hasRows(access: TableAccess): Promise<boolean> {
   // This waits until an acknowledged commit can be read.
-  await fetchEnds(access.source, access);
+  await fetchTableEnds(access);
   return hasRecords(access.kafka, access.source.topic);
 }
 

@@ -4,6 +4,7 @@
  * after a conflict with another server.
  */
 
+import type { Token } from "../../../common/parser/lexer.ts";
 import { SqlError } from "../../../common/parser/sql-error.ts";
 import { sessionDialectOf, waitTimeoutOf } from "../../../language/settings/settings.ts";
 import {
@@ -23,6 +24,13 @@ import { commitWrites } from "./execute-write.ts";
 import { discardTransaction, stateOfSession } from "./session-state.ts";
 import type { WriteContext } from "./write-owner.ts";
 
+/** Statements, and the text that they were parsed from. */
+export interface Written {
+  readonly text: string;
+  readonly tokens?: readonly Token[];
+  readonly statements: readonly Statement[];
+}
+
 const implied = (command: "BEGIN" | "COMMIT"): SessionControl => ({
   type: "session control",
   command,
@@ -41,13 +49,7 @@ export const isImplied = (statement: Statement): boolean => statement === implie
  * text has only one half of a transaction, because the session ends with the text.
  */
 export function withWholeTransactions(
-  {
-    text,
-    statements,
-  }: {
-    readonly text: string;
-    readonly statements: readonly Statement[];
-  },
+  { text, statements }: Written,
   ofSession: ReadonlyMap<string, string>,
   defaultDialect: string | undefined,
 ): Statement[] {

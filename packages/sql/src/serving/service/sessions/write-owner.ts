@@ -33,12 +33,12 @@ export function lockWaitOf({ properties }: Session, signal: AbortSignal): LeaseW
 }
 
 /**
- * Calls `work` with the transaction's lease, and again after OwnerChanged or ReadOutdated. `isOwned` is false if the
+ * Calls `work` with the transaction's lease, and again after OwnerChanged or ReadOutdated. `needsLocks` is false if the
  * work writes only streams, which need no owner.
  */
 export function withOwner<Result>(
   pending: PendingWrites,
-  isOwned: boolean,
+  needsLocks: boolean,
   context: WriteContext,
   work: (lease: WriteLease) => Promise<Result>,
 ): Promise<Result> {
@@ -46,13 +46,13 @@ export function withOwner<Result>(
   let lease: WriteLease | undefined;
   return retryWrite(world, waitTimeoutOf(session.properties), async (previous) => {
     // The session has ended meanwhile.
-    if (isOwned && previous !== undefined && pending.lease !== lease) throw takeoversError();
+    if (needsLocks && previous !== undefined && pending.lease !== lease) throw takeoversError();
     const failed = previous instanceof OwnerChanged ? lease : undefined;
     const [locked] = pending.locked.values();
     if (failed !== undefined && locked !== undefined) throw lostLockError(locked);
     if (failed !== undefined) pending.hasChangedOwner ||= !pending.isEmpty;
-    if (isOwned && (pending.lease === undefined || failed)) pending.lease = await writer.openLease(context, failed);
-    lease = (isOwned && pending.lease) || writer.localLease(context);
+    if (needsLocks && (pending.lease === undefined || failed)) pending.lease = await writer.openLease(context, failed);
+    lease = (needsLocks && pending.lease) || writer.localLease(context);
     try {
       return await work(lease);
     } finally {

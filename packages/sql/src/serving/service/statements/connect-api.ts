@@ -101,12 +101,11 @@ export class ConnectApi {
   /** `planned`: a connector that may not exist yet. The key that may create it can list before it has any. */
   async names(planned?: string): Promise<readonly string[]> {
     const query = planned === undefined ? "" : `?planned=${encodeURIComponent(planned)}`;
-    return (await this.#send("GET", `/connectors${query}`)) as readonly string[];
+    return this.#get(`/connectors${query}`);
   }
 
   async all(): Promise<readonly ExpandedConnector[]> {
-    const all = await this.#send("GET", "/connectors?expand=info&expand=status");
-    return Object.values(all as Readonly<Record<string, ExpandedConnector>>);
+    return Object.values(await this.#get<object>("/connectors?expand=info&expand=status"));
   }
 
   /** `defaults` names the settings that the worker has added. Kafka Connect adds none. `planned` is as in `names`. */
@@ -114,17 +113,16 @@ export class ConnectApi {
     planned: string,
   ): Promise<readonly { readonly info: ConnectorInfo; readonly defaults?: readonly string[] }[]> {
     const path = `/connectors?expand=info&expand=defaults&planned=${encodeURIComponent(planned)}`;
-    return Object.values((await this.#send("GET", path)) as object);
+    return Object.values(await this.#get<object>(path));
   }
 
   /** The transactions for which a source waits, as sentences. Kafka Connect has no such route. */
   async blockers(name: string): Promise<string[]> {
-    const problems = await this.#send("GET", problemsPath).catch(() => []);
-    return blockedSourceDetails(problems as readonly OwnedProblem[], name);
+    return blockedSourceDetails(await this.#get<OwnedProblem[]>(problemsPath).catch(() => []), name);
   }
 
   async plugins(): Promise<readonly { readonly class: string; readonly type: string; readonly version: string }[]> {
-    return (await this.#send("GET", "/connector-plugins")) as Awaited<ReturnType<ConnectApi["plugins"]>>;
+    return this.#get("/connector-plugins");
   }
 
   async create(name: string, config: Readonly<Record<string, string>>): Promise<ConnectorInfo> {
@@ -149,18 +147,20 @@ export class ConnectApi {
   /** The worker queries the database. Kafka Connect lacks the route. */
   async tables(name: string, topic?: string): Promise<ConnectorTables> {
     const query = topic === undefined ? "" : `?topic=${encodeURIComponent(topic)}`;
-    return (await this.#send("GET", `${pathOf(name)}/tables${query}`)) as ConnectorTables;
+    return this.#get(`${pathOf(name)}/tables${query}`);
   }
 
   async describe(name: string): Promise<ExpandedConnector & { readonly topics: readonly string[] }> {
     const [info, status, used] = await Promise.all([
-      this.#send("GET", pathOf(name)) as Promise<ConnectorInfo>,
-      this.#send("GET", `${pathOf(name)}/status`) as Promise<ConnectorStateInfo>,
-      this.#send("GET", `${pathOf(name)}/topics`) as Promise<
-        Readonly<Record<string, { readonly topics: readonly string[] }>>
-      >,
+      this.#get<ConnectorInfo>(pathOf(name)),
+      this.#get<ConnectorStateInfo>(`${pathOf(name)}/status`),
+      this.#get<Record<string, { readonly topics: readonly string[] }>>(`${pathOf(name)}/topics`),
     ]);
     return { info, status, topics: used[name]?.topics ?? [] };
+  }
+
+  #get<Body>(path: string): Promise<Body> {
+    return this.#send("GET", path) as Promise<Body>;
   }
 }
 

@@ -14,7 +14,6 @@ import { guaranteeOf } from "../../../engine/catalogue/view-tasks.ts";
 import { withCompletedReplacements } from "../../../engine/catalogue/view-versions.ts";
 import { expiredRowNotices } from "../../../engine/status/deleted-history.ts";
 import { hasRecords } from "../../../engine/topics/topic-records.ts";
-import type { RecordProducer } from "../../../engine/users/user-producer.ts";
 import type { FunctionRegistry } from "../../../language/expressions/calls/registry.ts";
 import { refusingAt } from "../../../language/postgresql/expressions/evaluation.ts";
 import { allNodes } from "../../../language/postgresql/parser/nodes.ts";
@@ -41,14 +40,13 @@ import {
 import { isQueryStatement, type Statement } from "../../../language/statements/statement.ts";
 import type { StandardSelect } from "../../../language/statements/views.ts";
 import { SchemaNotReady } from "../../../storage/formats/registry/subject.ts";
-import type { QueryForwarder } from "../../reads/pull/forward-query.ts";
 import type { SelectContext } from "../../reads/select/plan-select.ts";
 import { evaluateInsertedValues, insertStatementToRecord } from "../../writes/insert-values.ts";
 import { type PlannedWrite, planWrite, resolveInsert } from "../../writes/plan-write.ts";
 import { logWithConstraints } from "../constraints/add-constraints.ts";
 import { addPrimaryKey } from "../copy/add-primary-key.ts";
 import { fillColumns } from "../copy/fill-columns.ts";
-import type { Session, StatementChangeListener } from "../engine.ts";
+import type { Session, StatementChange, StatementChangeListener } from "../engine.ts";
 import type { CommandStatusEntity, Entity, KsqlEntityBody } from "../entities.ts";
 import { executeIntrospection, isIntrospectionStatement } from "../introspection/introspect.ts";
 import type { IntrospectionContext } from "../introspection/introspection-context.ts";
@@ -79,14 +77,12 @@ import { createConnector, dropConnector } from "./change-connectors.ts";
 import { withAcknowledgement } from "./inserter.ts";
 import { restartSequence } from "./restart-sequence.ts";
 
-export interface StatementContext extends IntrospectionContext {
-  readonly producer: RecordProducer;
+export interface StatementContext extends IntrospectionContext, Pick<WriteContext, "defaultDialect"> {
+  /** The same context with the whole catalogue. `state` has only what the user and the session see. */
   readonly writing: WriteContext;
   readonly state: CatalogueAndQueries;
   readonly transientQueries: TransientQueries;
-  readonly forwardQuery?: QueryForwarder | undefined;
   readonly onChange?: StatementChangeListener | undefined;
-  readonly defaultDialect?: string | undefined;
   readonly signal?: AbortSignal | undefined;
   /** The results so far. */
   readonly entities: readonly Entity[];
@@ -144,10 +140,10 @@ async function runSetval(
   statement: StandardSelect,
   { writing, written: text, signal = new AbortController().signal }: StatementContext,
 ): Promise<Body> {
-  const losses: string[] = [];
+  const remarks: string[] = [];
   const select = await PreparedSelect.create(statement, [], { ...writing, text, allowsSetval: true });
-  for await (const _ of select.run([], { signal, onNotice: (notice) => losses.push(notice) }));
-  return { ...succeeded("sequence/execute", "Done."), losses };
+  for await (const _ of select.run([], { signal, onNotice: (notice) => remarks.push(notice) }));
+  return { ...succeeded("sequence/execute", "Done."), remarks };
 }
 
 function checkInsert(statement: InsertValues, catalogue: Catalogue, functions: FunctionRegistry): void {
@@ -169,14 +165,12 @@ export async function executeStatement(given: Statement, context: StatementConte
     if (deferred !== undefined) return { ...deferred, statementText, warnings: [] };
     const before = context.state.catalogue;
     const {
-      losses = [],
+      remarks = [],
       notices = "notices" in statement ? (statement.notices ?? []) : [],
       ...body
     } = await bodyOf(statement, context);
     const found = await findStatementWarnings(statement, context, before);
-    const warnings = [...notices, ...losses, ...found].map((message) => ({
-      message,
-    }));
+    const warnings = [...notices, ...remarks, ...found].map((message) => ({ message }));
     return { ...body, statementText, warnings };
   } catch (error) {
     // With a position, if it has one.
@@ -203,8 +197,8 @@ async function tryDefer(statement: Statement, context: StatementContext): Promis
   return message === undefined ? undefined : succeeded(commandIdOf(statement), message);
 }
 
-/** `losses` are the inserted values that the formats do not keep, or what a replaced query does not update. `notices` replace the statement's. */
-type Body = KsqlEntityBody & { readonly notices?: readonly string[]; readonly losses?: readonly string[] };
+/** A result without its warnings. These are made of `remarks`, and of `notices`, which replace the statement's own. */
+type Body = KsqlEntityBody & { readonly notices?: readonly string[]; readonly remarks?: readonly string[] };
 
 async function bodyOf(statement: Statement, context: StatementContext): Promise<Body> {
   const { state, session, transientQueries } = context;
@@ -216,32 +210,7 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
     return succeeded(`terminate/${transientId}/execute`, "Query terminated.");
   }
   if (statement.type === "drop source" && statement.others !== undefined) return dropSeveral(statement, context);
-  if (isCatalogueStatement(statement)) {
-    const notify = (hasFailed: boolean): void =>
-      context.onChange?.({
-        commandId: commandIdOf(statement),
-        statementText: `${printStatement(statement)};`,
-        hasFailed,
-      });
-    const before = state.catalogue;
-    const readers = statement.type === "drop source" ? await findDroppedViewReaders(statement, context) : [];
-    const done = await changeCatalogue(statement, context).catch((error: unknown) => {
-      notify(true);
-      throw error;
-    });
-    if (done.number === -1 && "isImported" in statement && done.warnings === undefined)
-      return succeeded("statement/skip", "Index unchanged");
-    if (done.number === -1 && statement.type.endsWith(" index"))
-      return { ...succeeded("statement/skip", "Skipped."), losses: done.warnings ?? [done.message] };
-    if (done.number === -1) return { "@type": "warning_entity", message: done.message, losses: done.warnings ?? [] };
-    notify(false);
-    const ofQuery =
-      statement.type === "create index"
-        ? await awaitNewIndex(statement, done.number, context)
-        : await findNewQueryWarnings(done.queryId, context, before);
-    const ofCopy = await awaitCopies(before, done.catalogue, context);
-    return { ...statusOf(statement, done), losses: [...(done.warnings ?? []), ...ofQuery, ...ofCopy, ...readers] };
-  }
+  if (isCatalogueStatement(statement)) return executeDefinition(statement, context);
   if (isIntrospectionStatement(statement)) return executeIntrospection(statement, context);
   if (session.isKept && (statement.type === "set" || statement.type === "unset"))
     return setInTransaction(statement, session);
@@ -258,26 +227,21 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
       if (statement.failure !== undefined) throw new StatementError(statement, statement.failure);
       return succeeded("statement/skip", statement.status ?? "Skipped.");
     case "session control": {
-      const losses: string[] = [];
-      return {
-        ...succeeded(
-          "session/execute",
-          await controlSession(statement, context.writing, (notice) => losses.push(notice)),
-        ),
-        losses,
-      };
+      const remarks: string[] = [];
+      const tag = await controlSession(statement, context.writing, (notice) => remarks.push(notice));
+      return { ...succeeded("session/execute", tag), remarks };
     }
     case "show setting":
       return { "@type": "variables", variables: [showSetting(statement, session)] };
     case "set":
       if (statement.scope === "local") {
-        const losses: string[] = [];
+        const remarks: string[] = [];
         changeSetting(propertyNameOf(statement), statement.value.value, {
           session,
           isLocal: true,
-          notify: (each) => losses.push(each),
+          notify: (each) => remarks.push(each),
         });
-        return { ...succeeded("property/set", "SET"), losses };
+        return { ...succeeded("property/set", "SET"), remarks };
       }
       applySetting(statement, session.properties);
       return succeeded("property/set", settingText(statement.name.value, statement.value.value));
@@ -303,6 +267,28 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
   }
 }
 
+/** Logs a statement that changes the catalogue, and waits until reads can use what it has added. */
+async function executeDefinition(statement: CatalogueStatement, context: StatementContext): Promise<Body> {
+  const before = context.state.catalogue;
+  const readers = statement.type === "drop source" ? await findDroppedViewReaders(statement, context) : [];
+  const done = await changeCatalogue(statement, context).catch((error: unknown) => {
+    context.onChange?.(changeOf(statement, true));
+    throw error;
+  });
+  if (done.number === -1 && "isImported" in statement && done.warnings === undefined)
+    return succeeded("statement/skip", "Index unchanged");
+  if (done.number === -1 && statement.type.endsWith(" index"))
+    return { ...succeeded("statement/skip", "Skipped."), remarks: done.warnings ?? [done.message] };
+  if (done.number === -1) return { "@type": "warning_entity", message: done.message, remarks: done.warnings ?? [] };
+  context.onChange?.(changeOf(statement, false));
+  const ofQuery =
+    statement.type === "create index"
+      ? await awaitNewIndex(statement, done.number, context)
+      : await findNewQueryWarnings(done.queryId, context, before);
+  const ofCopy = await awaitCopies(before, done.catalogue, context);
+  return { ...statusOf(statement, done), remarks: [...(done.warnings ?? []), ...ofQuery, ...ofCopy, ...readers] };
+}
+
 /** As for a driver, the dialect stays: the others have no COMMIT. */
 function setInTransaction(statement: SetProperty | UnsetProperty, session: Session): Body {
   const [name, value] = [propertyNameOf(statement), statement.type === "set" ? statement.value.value : undefined];
@@ -318,8 +304,8 @@ async function dropSeveral(statement: DropSource, context: StatementContext): Pr
   const bodies: Body[] = [];
   for (const each of drops) bodies.push(await bodyOf(each, context));
   const last = bodies.findLast((body) => body["@type"] === "currentStatus") ?? succeeded("statement/skip", "Skipped.");
-  const losses = bodies.flatMap((body) => (body["@type"] === "warning_entity" ? body.message : (body.losses ?? [])));
-  return { ...last, losses };
+  const remarks = bodies.flatMap((body) => (body["@type"] === "warning_entity" ? body.message : (body.remarks ?? [])));
+  return { ...last, remarks };
 }
 
 /** A replacement has ended when its statement returns, so the next statement finds the new columns. */
@@ -330,7 +316,7 @@ async function changeCatalogue(
   const checking = { ...writing, signal: signal ?? new AbortController().signal };
   const undo = async (own: CatalogueStatement, ofUndo: ReadonlyMap<string, string>): Promise<void> => {
     await state.change(own, ofUndo);
-    onChange?.({ commandId: commandIdOf(own), statementText: `${printStatement(own)};`, hasFailed: false });
+    onChange?.(changeOf(own, false));
   };
   const log = (): Promise<ExecutedStatement> =>
     logWithConstraints(statement, checking, () =>
@@ -361,13 +347,13 @@ async function changeCatalogue(
 async function awaitNewIndex(
   { searched, isImported }: Statement & { readonly type: "create index" },
   number: number,
-  { state, session, world, signal, forwardQuery }: StatementContext,
+  { state, session, world, signal, writing }: StatementContext,
 ): Promise<string[]> {
   if (searched && isImported) return [];
   const id = searched ? idOfSearchIndex(number) : number;
   const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
   const queries = () => [...state.queries.values(), ...(state.tables?.copies.values() ?? [])];
-  if (await awaitIndex(id, queries, deadline, forwardQuery)) return [];
+  if (await awaitIndex(id, queries, deadline, writing.forwardQuery)) return [];
   return ["The index is still being built. Reads use it when it is complete."];
 }
 
@@ -392,26 +378,20 @@ function settingText(name: string, value: string): string {
 }
 
 async function insertValues(statement: InsertValues, context: StatementContext): Promise<Body> {
-  const { producer, state, functions, writing } = context;
+  const { state, functions, writing } = context;
+  const planContext = () => createPlanContext(state.catalogue, functions);
   const source = findSource(statement.into, state.catalogue);
   const inserted = succeeded(`insert/${statement.into.name}/create`, "Row inserted.");
   if (checksWrites(source)) {
-    const { given, losses } = evaluateInsertedValues(statement, source, createPlanContext(state.catalogue, functions));
+    const { given, losses } = evaluateInsertedValues(statement, source, planContext());
     const written = await writeRows(insertOfValues(statement.into, [given]), context);
-    return { ...inserted, losses: [...losses, ...(written.losses ?? [])] };
+    return { ...inserted, remarks: [...losses, ...(written.remarks ?? [])] };
   }
   await fetchWriterSchemas(source);
-  const { key, value, timestamp, losses } = insertStatementToRecord(
-    statement,
-    source,
-    createPlanContext(state.catalogue, functions),
-  );
-  await withAcknowledgement(producer, writing.state.commits).send(source.topic, {
-    key,
-    value,
-    ...(timestamp === undefined ? {} : { timestamp }),
-  });
-  return { ...inserted, losses };
+  const { key, value, timestamp, losses } = insertStatementToRecord(statement, source, planContext());
+  const producer = withAcknowledgement(writing.producer, writing.state.commits);
+  await producer.send(source.topic, { key, value, ...(timestamp === undefined ? {} : { timestamp }) });
+  return { ...inserted, remarks: losses };
 }
 
 function planWithoutRows(
@@ -440,13 +420,13 @@ async function writeRows(
     );
   const plan = await planWith(state);
   const { user, state: newest } = writing;
-  const losses: string[] = [];
+  const remarks: string[] = [];
   const { tag } = await executeWriteStatement(statement, plan, writing, {
     signal: new AbortController().signal,
-    onNotice: (notice) => losses.push(notice),
+    onNotice: (notice) => remarks.push(notice),
     planAgain: async () => planWith(withPlannedCatalogue(await stateVisibleToUser(newest, user), session)),
   });
-  return { ...succeeded(`${statement.action.command.toLowerCase()}/${plan.source.name}/execute`, tag), losses };
+  return { ...succeeded(`${statement.action.command.toLowerCase()}/${plan.source.name}/execute`, tag), remarks };
 }
 
 function succeeded(commandId: string, message: string, queryId?: string, number = -1): CommandStatusEntity {
@@ -469,10 +449,23 @@ function statusOf(
   };
 }
 
+function changeOf(statement: CatalogueStatement, hasFailed: boolean): StatementChange {
+  return { commandId: commandIdOf(statement), statementText: `${printStatement(statement)};`, hasFailed };
+}
+
+/** ksqlDB's name of a statement: the kind of its object, the object and the action, as in `stream/ORDERS/create`. */
 function commandIdOf(statement: CatalogueStatement): string {
+  const [action] = statement.type.split(" ");
   switch (statement.type) {
     case "create source":
-      return `${statement.kind.toLowerCase()}/${statement.name.name}/create`;
+    case "alter source":
+    case "alter table":
+    case "drop source":
+      return `${statement.kind.toLowerCase()}/${statement.name.name}/${action}`;
+    case "create type":
+    case "alter type":
+    case "drop type":
+      return `type/${statement.name.name}/${action}`;
     case "create view":
     case "create plain view":
       return `table/${statement.name.name}/create`;
@@ -482,17 +475,6 @@ function commandIdOf(statement: CatalogueStatement): string {
       return `index/${statement.name?.name ?? statement.on.name}/create`;
     case "drop index":
       return `index/${statement.names[0]?.name}/drop`;
-    case "alter type":
-      return `type/${statement.name.name}/alter`;
-    case "alter table":
-    case "alter source":
-      return `${statement.kind.toLowerCase()}/${statement.name.name}/alter`;
-    case "drop source":
-      return `${statement.kind.toLowerCase()}/${statement.name.name}/drop`;
-    case "create type":
-      return `type/${statement.name.name}/create`;
-    case "drop type":
-      return `type/${statement.name.name}/drop`;
     case "insert select":
       return `stream/${statement.into.name}/create`;
     case "control query":

@@ -18,7 +18,7 @@ import type { AclLoader, AuthenticatedUser, TopicAccess } from "../../../engine/
 import type { DataSource, StatementAuthor } from "../../../language/sources/source.ts";
 import type { StatementToLog } from "../log/statement-log.ts";
 import { registerSchemas } from "../schemas/register-schemas.ts";
-import { requireLastingTopics } from "../topics/lasting-topics.ts";
+import { requireLastingTopics } from "../topics/expiring-tables.ts";
 import { checkQueryTopics, ensureTopic, fetchQueryStartOffsets, fetchTopicIds } from "../topics/source-topics.ts";
 import { fetchHistoryStart, requireHistory, requireTableHistory } from "../views/view-history.ts";
 import { planViewTopic, requireLegalViewTopic, requireOwnableTopic } from "../views/view-topic.ts";
@@ -45,18 +45,19 @@ export async function prepareStatement(
     emptyTopic,
     allowsRowLoss = false,
   }: StatementOutcome,
-  { kafka: own, readRules, user, before, statementTopic }: PrepareStatementContext,
+  { kafka: asServer, readRules, user, before, statementTopic }: PrepareStatementContext,
 ): Promise<Pick<StatementToLog, "starts" | "topicIds" | "historyStart" | "author">> {
-  const kafka = user?.kafka ?? own;
-  const writes = user === undefined ? [] : topicsOfOtherAuthors(before, catalogue, user.principal, statementTopic);
-  if (user !== undefined)
+  const kafka = user?.kafka ?? asServer;
+  if (user !== undefined) {
+    const writes = topicsOfOtherAuthors(before, catalogue, user.principal, statementTopic);
     await requirePermissions(user, { writes, deletes: [deletedTopic ?? [], cascadedTopics].flat() });
-  // The next REFRESH by another user would copy what the view reads into a topic that its author may read.
-  if (user !== undefined) await requirePermissions(user, { reads: topicsOfNewPlainViews(before, catalogue) });
+    // The next REFRESH by another user would copy what the view reads into a topic that its author may read.
+    await requirePermissions(user, { reads: topicsOfNewPlainViews(before, catalogue) });
+  }
   // A replacement can refresh other views with it.
   const added = [...catalogue.queries.values()].filter(({ id, plan }) => before.queries.get(id)?.plan !== plan);
   const [query] = added;
-  if (query !== undefined) await own.admin().cluster.requireCapability("streams groups", "A persistent query");
+  if (query !== undefined) await asServer.admin().cluster.requireCapability("streams groups", "A persistent query");
   const target = query === undefined ? undefined : targetOfQuery(query, catalogue);
   const isView = target?.view !== undefined;
   if (givenTopic && isView) requireLegalViewTopic(givenTopic.name);
@@ -65,11 +66,11 @@ export async function prepareStatement(
   if (user !== undefined) await requirePermissions(user, { reads: use.reads });
   // The server reads the topic of a stored table with its own permissions.
   const stored = tablesWithNewCopies(before, catalogue);
-  if (stored.length > 0) await own.admin().cluster.requireCapability("streams groups", "A stored table");
+  if (stored.length > 0) await asServer.admin().cluster.requireCapability("streams groups", "A stored table");
   if (user !== undefined) await requirePermissions(user, { reads: stored.map((table) => table.topic) });
-  const isShared = query !== undefined && query.id === queryId;
-  if (isShared && target !== undefined) await checkQueryTopics(kafka, query, target);
-  for (const each of added) await requireHistory(own, each, catalogue);
+  const isOwnQuery = query !== undefined && query.id === queryId;
+  if (isOwnQuery && target !== undefined) await checkQueryTopics(kafka, query, target);
+  for (const each of added) await requireHistory(asServer, each, catalogue);
   if (newTopic !== undefined) await requireOwnableTopic(kafka, newTopic);
   if (emptyTopic !== undefined && (await hasRecords(kafka, emptyTopic)))
     throw new Error(
@@ -78,19 +79,19 @@ export async function prepareStatement(
   const topic = givenTopic && isView ? await planViewTopic(kafka, givenTopic) : givenTopic;
   if (topic !== undefined) await ensureTopic(kafka, topic).catch((error: unknown) => refuse(error, topic.name, user));
   await requireLastingTopics(kafka, before, catalogue);
-  const tableStart = stored.length > 0 && (await requireTableHistory(own, stored, before, allowsRowLoss));
+  const tableStart = stored.length > 0 && (await requireTableHistory(asServer, stored, before, allowsRowLoss));
   if (user && query && target) await ensureLateRowsTopic(user, query, target);
   for (const source of catalogue.sources.values()) {
     const old = before.sources.get(source.name);
     if (old !== source)
-      await registerSchemas(source, { old, isResult: isShared, mayWrite: () => mayWrite(user, source) });
+      await registerSchemas(source, { old, isResult: isOwnQuery, mayWrite: () => mayWrite(user, source) });
   }
-  const author = user && (await authorOf(user, use, own, readRules));
+  const author = user && (await authorOf(user, use, asServer, readRules));
   const copied = stored.map((table) => table.topic);
   const topicIds = query
     ? await fetchTopicIds(kafka, use.reads)
-    : tableStart && (await fetchTopicIds(own, copied).catch(() => undefined));
-  const starts = isShared ? await fetchQueryStartOffsets(kafka, query) : undefined;
+    : tableStart && (await fetchTopicIds(asServer, copied).catch(() => undefined));
+  const starts = isOwnQuery ? await fetchQueryStartOffsets(kafka, query) : undefined;
   return {
     // Without it the view counts from offset 0, which can only refuse a replacement.
     ...(isView && { historyStart: await fetchHistoryStart(kafka, use.reads).catch(() => undefined) }),

@@ -9,8 +9,6 @@ import type { SqlEngine, StatementChangeListener } from "../engine.ts";
 import type { Entity } from "../entities.ts";
 import { StatementFailed } from "../statement-failed.ts";
 
-const nowhere = { at: { start: 0, end: 0 } };
-
 /** `deletedTopics` has topic names, or regular expressions that match whole names. */
 export async function terminateCluster(
   engine: Pick<SqlEngine, "execute">,
@@ -24,10 +22,8 @@ export async function terminateCluster(
   const views = (shown?.["@type"] === "tables" && shown.tables) || [];
   const unlisted = views.map(({ topic }) => topic).filter((topic) => !isListed(topic));
   if (unlisted.length > 0)
-    throw new StatementFailed(
+    throw refusal(
       `A view's topic is deleted with it, so add these to deleteTopicList: ${unlisted.join(", ")}. Nothing was changed.`,
-      "TERMINATE CLUSTER;",
-      [],
     );
   const written = new Set<string>();
   const drops: string[] = [];
@@ -36,7 +32,7 @@ export async function terminateCluster(
       for (const { sinks } of entity.queries) for (const name of sinks) written.add(name);
     if (entity["@type"] !== "streams" && entity["@type"] !== "tables") continue;
     for (const { type, name, topic } of [...(entity.streams ?? []), ...(entity.tables ?? [])]) {
-      const source = printIdentifier({ name, ...nowhere });
+      const source = printIdentifier({ name });
       if (views.some((view) => view.name === name)) drops.push(`DROP MATERIALIZED VIEW ${source};`);
       else drops.push(`DROP ${type} ${source}${written.has(name) && isListed(topic) ? " DELETE TOPIC" : ""};`);
     }
@@ -48,11 +44,8 @@ function patternOf(text: string): RE2JS {
   try {
     return RE2JS.compile(checkedRe2Pattern(text));
   } catch (error) {
-    const reason = messageOf(error);
-    throw new StatementFailed(
-      `${printTextLiteral(text)} is not a valid regular expression: ${reason}`,
-      "TERMINATE CLUSTER;",
-      [],
-    );
+    throw refusal(`${printTextLiteral(text)} is not a valid regular expression: ${messageOf(error)}`);
   }
 }
+
+const refusal = (reason: string): StatementFailed => new StatementFailed(reason, "TERMINATE CLUSTER;", []);

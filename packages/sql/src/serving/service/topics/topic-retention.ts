@@ -1,8 +1,6 @@
 /** Reads what topics delete by themselves. */
 
 import type { Kafka, KafkaError } from "@samsa/client";
-import { readableDuration } from "@samsa/env";
-import type { DataSource } from "../../../language/sources/source.ts";
 
 /** Both limits are infinite if the topic is only compacted. */
 export type TopicRetention = { readonly name: string } & (
@@ -27,15 +25,4 @@ export async function fetchRetentions(kafka: Kafka, topics: readonly string[]): 
     const isSetForTopic = topic.configs.some(({ source }) => source === "DYNAMIC_TOPIC_CONFIG");
     return { name: topic.name, ms: limitOf(ms), bytes: limitOf(bytes), isSetForTopic };
   });
-}
-
-/** Whether it is a table whose rows are meant to stay, although its topic decides that. */
-export function canLoseRows({ kind, view, window, hasStatedCleanup }: DataSource): boolean {
-  return kind === "TABLE" && !view && !window && !hasStatedCleanup;
-}
-
-/** What a table loses; undefined if nothing. */
-export function describeExpiry({ ms, bytes }: { readonly ms: number; readonly bytes: number }): string | undefined {
-  if (Number.isFinite(ms)) return `each row that has not changed for ${readableDuration(ms)}`;
-  return Number.isFinite(bytes) ? "its oldest rows above retention.bytes" : undefined;
 }
