@@ -1,4 +1,7 @@
-/** The HTTP requests of both live clients: it fails over between addresses, and parses event streams. */
+/**
+ * The HTTP side of both live clients: posts requests, changes to the next address after a failure, and parses the
+ * response as server-sent events. An event is a list of *frames*, each with the news of one query.
+ */
 import {
   type Failure,
   type Frame,
@@ -93,6 +96,7 @@ export async function readEvents(
   }
 }
 
+/** Returns the result after a frame. Its rows are new rows, or runs `{ from, count }` of the rows in `before`. */
 export function applyFrame(before: ResultRows | undefined, frame: ResultFrame): LiveResult {
   const { view, step, completeMs, warning, epochs, columns = before?.columns ?? [] } = frame;
   const old = before?.rows ?? [];

@@ -1,4 +1,8 @@
-/** A SQL server's event stream to a client that asks for epochs. One frame advances all results of a frontier. */
+/**
+ * A SQL server's event stream to a client that needs to know at which epochs each result holds. Most results do not
+ * change from one epoch to the next. They share a *frontier*, which is an advancing range of epochs. The stream numbers
+ * each frontier, and one frame such as `{ frontier: 1, epochs: [7, 9] }` advances all its results.
+ */
 import { EventStream } from "./event-stream.ts";
 import type { EpochRange, Frontier } from "./frontier.ts";
 import type { Frame, LiveResult, ResultFrame } from "./protocol.ts";

@@ -1,6 +1,9 @@
 /**
  * Sends the results of live queries as server-sent events, for a SQL server and for an application's handler. It keeps
  * two results of each query: the client's and the newest. So a slow client skips steps, and nothing queues up.
+ *
+ * An event is a list of *frames*, one for each query that is *due* because it has news. A frame's rows are *edits*: new
+ * rows, and runs of the rows that the client has, as in `[{ "from": 0, "count": 9 }, [10, "new"]]`.
  */
 
 import {
@@ -23,7 +26,7 @@ interface SentQuery extends Pick<AddedQuery, "id" | "digest" | "notice"> {
   sent?: LiveResult;
   newest?: Update;
   stop?: () => void;
-  /** At least that of the rows in `sent` that `newest` lacks, while the client is busy. */
+  /** The memory that this client alone keeps alive: at least the length of the rows in `sent` that `newest` lacks. */
   retainedLength: number;
 }
 

@@ -1,10 +1,12 @@
 /**
- * The connection of `connectLive` from a page to its application's handler. A handler keeps nothing between requests,
- * so each request has all queries. A long poll is a stream that ends after its first change, which flushes a proxy.
+ * The connection of `connectLive` from a page to its application's *handler*, the route that serves named queries. A
+ * handler keeps nothing between requests, so each request has all queries, and a change of them starts a new request.
+ * The response has a *frame* for each query with news. There are three kinds of request:
  *
- *     streaming ── a heartbeat is late ──▶ polling ── the start of a response arrives long before its end ──▶ streaming
- *
- * Without a slot for a stream (`stream-slot.ts`) it sends short polls, which end as soon as each query has had a frame.
+ * - A *stream* stays open. If its heartbeat is late, a proxy is buffering it, so long polls take over.
+ * - A *long poll* ends after its first change, which flushes the proxy. If its start arrives early, streams resume.
+ * - A *short poll* ends once each query has had a frame. It is for a tab without a *slot*, one of the browser's few
+ *   connections to a host.
  */
 
 import { applyFrame, type Endpoint, readEvents, replaced, retryDelayMs, silenceMsMax, streamOf } from "./endpoint.ts";
@@ -41,6 +43,7 @@ interface FollowedQuery {
   notice?: string | undefined;
 }
 
+/** A call of `caughtUp`, which waits until its queries have all earlier commits. */
 interface FreshWaiter {
   readonly keys: readonly string[];
   readonly resolve: (failures: readonly Failure[]) => void;

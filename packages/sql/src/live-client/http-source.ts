@@ -1,8 +1,10 @@
 /**
  * The connection of `connectSql` to SQL servers. It sends one request at a time, and any server behind a load balancer
  * may answer it. A server adds the queries to its event stream for this client, or else opens one. So a further query
- * costs the same beside thousands. In a browser without a slot (`stream-slot.ts`), it ends its streams once each query has
- * had a frame, and opens another one after a pause.
+ * costs the same beside thousands. A query is `waiting` until a request takes it, and again when its stream fails.
+ *
+ * A browser has few connections to a host, so only tabs with a *slot* keep a stream open. Another tab ends its streams
+ * once each query has had a *frame* (a message with its result), and opens a new stream after a pause.
  */
 
 import {

@@ -1,4 +1,7 @@
-/** A query that can be followed or read. It has no state of its own, so it can be created in each render. */
+/**
+ * The `LiveQuery` that a user holds. It is only a key into the client's cache of subscriptions, and has no state of its
+ * own, so it can be created in each render. Its `encoded` side passes rows on as JSON, without decoding them.
+ */
 import type { QueryText, ResultRows, Update, ViewWarning } from "./protocol.ts";
 import { type LiveSnapshot, loadingSnapshot, type SharedQueries } from "./shared-queries.ts";
 import { decodeRow } from "./values.ts";

@@ -1,4 +1,6 @@
-/** A SQL server's open event streams for one user. Later requests add queries to them, and remove others. */
+/**
+ * A SQL server's open event streams of live queries for one user. Later requests add queries to them, or remove some.
+ */
 import { EpochStream } from "./epoch-stream.ts";
 import { EventStream } from "./event-stream.ts";
 import type { FollowRequest, LiveSource, Timers } from "./protocol.ts";

@@ -1,4 +1,12 @@
-/** The event stream with which an application's handler answers one request of a page for its live queries. */
+/**
+ * The event stream with which an application's handler answers one request of a web page for its live queries. Each
+ * *frame* has the news of one query. The request chooses how the stream behaves:
+ *
+ * - `poll` ends it after the first change, and with `short` once each query has had a frame.
+ * - `together` holds results back until all queries have one for the same epoch.
+ * - `known` has the hashes of the page's rows, which are then not sent again.
+ * - `fresh` asks for a frame when the queries have everything that was committed before the request.
+ */
 
 import { EventStream } from "./event-stream.ts";
 import { editsOfKnownRows } from "./known-rows.ts";

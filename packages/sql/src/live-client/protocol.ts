@@ -1,6 +1,10 @@
 /**
- * What clients, handlers and SQL servers exchange. A request is a POST of JSON. The response to `add` is an event
- * stream, whose events are lists of frames; docs/reference/live-queries.md#protocol has an example.
+ * The messages of live queries. A web page asks its application's *handler* for queries by name, and the handler sends
+ * their SQL to a SQL server. A request is a POST of JSON. The response to `add` is a stream of server-sent events, each
+ * a list of *frames*; docs/reference/live-queries.md#protocol has an example.
+ *
+ * A *fresh* result has everything that was committed before its request. A *frontier* is an advancing range of epochs
+ * that unchanged results share. *Exact* JSON also has dates, bigints and bytes, as tagged strings.
  */
 import type { EpochRange, ResultEpochs } from "./frontier.ts";
 

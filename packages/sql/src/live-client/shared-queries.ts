@@ -1,4 +1,8 @@
-/** A client's cache of its live queries. Equal ones share a subscription, whose result never goes back in time. */
+/**
+ * A client's cache of its live queries. Equal queries share one subscription at the `LiveSource`, which is a connection
+ * or the embedded engine. The cache turns the source's updates into snapshots for listeners, and ignores an update that
+ * would go back in time.
+ */
 
 import { epochsOf, type Frontier } from "./frontier.ts";
 import {

@@ -1,10 +1,12 @@
 /**
- * The option `together`: a handler delays results until all queries of a page have one for the same epoch. It then
- * publishes those of the newest such epoch. While nothing changes, a step costs nothing.
+ * The option `together`: a handler (the application's route for live queries) delays results until all queries of a
+ * page have one for the same epoch. It then publishes those of the newest such epoch. Each result holds for a range of
+ * epochs, which its *frontier* extends while its rows do not change.
  *
  *     loading, awaited ──▶ joined ◀──▶ late        A failure leads back to `loading`.
  *
- * Only `awaited` and `joined` queries hold up others, and only for `waitMsMax`.
+ * Only `awaited` and `joined` queries hold up others, and only for `waitMsMax`. A query that takes longer becomes
+ * `late`, and is published by itself, with a warning.
  */
 import { type EpochRange, epochsOf, type Frontier } from "./frontier.ts";
 import type { AddedQuery, Failure, LiveResult, Timers, Update } from "./protocol.ts";

@@ -1,4 +1,7 @@
-/** Converts between JSON and the values of rows, inputs and parameters. */
+/**
+ * Converts between JSON and the values of a live query's rows, inputs and parameters. *Exact* JSON has the values that
+ * JSON lacks, such as dates and bigints, as tagged strings. A column's *form* says how its values are encoded.
+ */
 import { bytesOfBase64, hasExactTags, isDateObject, parseExact, stringifyExact } from "./exact-json.ts";
 import type { NamedText, ResultColumn, ValueForm } from "./protocol.ts";
 

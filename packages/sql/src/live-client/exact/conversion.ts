@@ -1,4 +1,10 @@
-/** Passes each new row of a live query through its builder once, and keeps the updates in order while a plugin waits. */
+/**
+ * Converts the rows of a live query as its builder (Drizzle or Kysely) would convert those of a driver. `Conversion`
+ * converts each new row once, and keeps the objects of unchanged rows. A plugin of Kysely can be asynchronous, so
+ * `Follower` keeps the updates in order meanwhile.
+ *
+ * A result's *frontier* promises that its rows also hold at later epochs. So it is removed while newer rows wait.
+ */
 import { parseExact } from "../exact-json.ts";
 import { withoutFrontier } from "../frontier.ts";
 import {

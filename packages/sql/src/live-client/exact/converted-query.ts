@@ -1,6 +1,7 @@
 /**
- * A live query whose rows a builder converts. Equal SQL shares one subscription, but each query object converts for
- * itself, because two builders with the same SQL can have other names, modes or functions.
+ * A live query whose rows a query builder (Drizzle or Kysely) converts. Equal SQL shares one subscription, but each
+ * query object converts for itself, because two builders with the same SQL can have other names, modes or functions.
+ * Subscribers in this process get the builder's objects. The `encoded` side serializes them for a web page.
  */
 import { createLiveQuery, type LiveQuery } from "../live-query.ts";
 import { type Failure, LiveError, type LiveResult, type ResultColumn, type SqlText } from "../protocol.ts";
@@ -52,7 +53,7 @@ interface Subscription {
   readonly shared: { readonly phase: string } | undefined;
 }
 
-/** Those in this process. They get the builder's own objects, also instances that no page could get. */
+/** The subscribers in this process, and the snapshot that they share. */
 class Subscribers<Row> {
   readonly #start: () => Subscription;
   readonly #listeners = new Set<() => void>();

@@ -1,4 +1,11 @@
-/** Checks the PRIMARY KEY of a large COPY: finds a key that its records repeat, or that the table has already. */
+/**
+ * Checks the PRIMARY KEY of a large COPY, whose records wait in a temporary file: finds a key that the records repeat,
+ * or that the table has already. Keys are compared by their *id*, which is their bytes as a Latin-1 text. A *caseless*
+ * key (`citext`) is first *folded* to one spelling.
+ *
+ * Existing keys are looked up in the table's copy if it has a current one. Otherwise the topic is read in *passes*,
+ * each for as many keys as fit in memory.
+ */
 
 import type { Row } from "../../common/values/sql-value.ts";
 import { createKeyReader } from "../../engine/records/key-writer.ts";
@@ -25,7 +32,7 @@ export interface DuplicateKey {
 
 export interface KeySearch {
   readonly duplicate: DuplicateKey | undefined;
-  /** The partitions of deleted rows with the keys of the records. */
+  /** The partitions of earlier rows with these keys. A new row must go there too, wherever its key's hash points. */
   readonly keptPartitions: KeptPartitions;
 }
 

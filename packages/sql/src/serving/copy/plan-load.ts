@@ -1,4 +1,8 @@
-/** COPY FROM as an INSERT: the records of its rows, with their defaults and serial numbers, and their duplicate keys. */
+/**
+ * Plans a *load* (COPY FROM) as an INSERT, and turns its parsed rows into records with their defaults and serial
+ * numbers. A `WriteWork` is a generator that yields requests, such as for the existing rows with some keys, and gets
+ * the answers from its caller. So this file does no I/O.
+ */
 
 import { messageOf } from "@samsa/env";
 import { mapIncrementally } from "../../common/parser/incremental-work.ts";
@@ -31,7 +35,7 @@ import { copyFormatOf } from "./copy-format.ts";
 import type { LoadedRow, LoadPlan } from "./loaded-columns.ts";
 import { lineError } from "./split-rows.ts";
 
-/** Throws StatementError. */
+/** Resolves the table, the columns and the format. Throws StatementError. */
 export function planLoad(
   copy: CopyStatement,
   { into, columns: names }: CopyLoad,

@@ -1,11 +1,14 @@
-/** Keeps the Kafka records of a large COPY or TRUNCATE in a temporary file until their commit. */
+/**
+ * Keeps the Kafka records of a large COPY or TRUNCATE in a *spool*, a temporary file of blocks, until their commit. An
+ * index from the hashes of keys to blocks finds single records without reading the whole file.
+ */
 import type { World } from "@samsa/env";
 import type { RecordToInsert } from "../writes/insert-values.ts";
 import { hashOfKey, KeyIndex } from "./key-index.ts";
 import { Spool } from "./spool.ts";
 
 export interface SpooledRecord<Bytes extends Uint8Array = Buffer> extends Pick<RecordToInsert, "timestamp"> {
-  /** Of the input. */
+  /** The line of the input that an error about the record names. */
   readonly line: number;
   readonly key: Bytes | null;
   readonly value: Bytes | null;
@@ -78,7 +81,7 @@ export class RecordSpool extends Spool {
     for await (const batch of this.batches()) yield batch.map(({ key }) => key ?? noKey);
   }
 
-  /** One for each block. */
+  /** Yields the records of each block as one batch. */
   async *batches(only?: ReadonlySet<number>): AsyncGenerator<SpooledRecord[], void, undefined> {
     for await (const block of this.blocks(only)) {
       const records: SpooledRecord[] = [];

@@ -1,4 +1,4 @@
-/** Blocks of bytes in a temporary file, so that a large load needs little memory. */
+/** An append-only temporary file, so that a large COPY needs little memory. Small appends are gathered into blocks. */
 import { completed, type File, messageOf, type World } from "@samsa/env";
 import { conditionError } from "../../common/parser/sql-state.ts";
 

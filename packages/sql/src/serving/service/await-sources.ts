@@ -1,4 +1,7 @@
-/** `samsa wait`: waits until a SELECT of a table or a view has all earlier commits, and uses its newest copy and ordered indexes. */
+/**
+ * `samsa wait`: waits until a table, a view or a sink connector is *fresh*, which means that it has everything that was
+ * committed before the call. For a table or view, it also waits until a SELECT uses the newest copy and indexes.
+ */
 
 import { KafkaError } from "@samsa/client";
 import { Deadline, type SourceFault, waitForSink } from "@samsa/client/internals";

@@ -1,4 +1,4 @@
-/** What the statements of a server share, and the user for whom they run. */
+/** The long-lived parts of a server that its statements use. Each authenticated user gets an own set of them. */
 import type { Kafka } from "@samsa/client";
 import type { FileLock, Logger, World } from "@samsa/env";
 import type { AuthenticatedUser } from "../../engine/users/user.ts";
@@ -14,16 +14,19 @@ import type { ExpiringTables } from "./topics/expiring-tables.ts";
 export interface SqlServiceDependencies {
   readonly kafka: Kafka;
   readonly producer: RecordProducer;
+  /** The memory budget that all queries of the server share. */
   readonly memory: QueryMemory;
   readonly writer: TableWriter;
   readonly expiringTables: ExpiringTables;
   readonly world: World;
   readonly logger: Logger;
   readonly functions: FunctionRegistry;
+  /** The whole catalogue and the running queries, including those that the user may not see. */
   readonly state: SqlServiceState;
   readonly stateLock: FileLock | undefined;
   readonly serviceId: string;
   readonly clusterId: string;
+  /** Sends a query to another server of the service. */
   readonly forwardQuery: QueryForwarder | undefined;
   readonly sendToConnect: ConnectRequestSender | undefined;
   /** The dialect of sessions that choose none. */

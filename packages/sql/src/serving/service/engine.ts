@@ -1,4 +1,7 @@
-/** The interface for servers, prompts and programs: a service that executes statements and runs queries. */
+/**
+ * The interface through which the HTTP server, PostgreSQL's protocol and the prompt use SQL. `execute` and `query` take
+ * a whole text, as the HTTP API does. `prepare` takes one statement with parameters, as a driver does.
+ */
 
 import type { ProblemSource } from "@samsa/health/problems";
 import type { SqlType } from "../../common/values/sql-type.ts";

@@ -1,6 +1,4 @@
-/**
- * The results of statements in ksqlDB's JSON format. `@type` is the kind of result, and `statementText` the statement.
- */
+/** The types of *entities*: the results of statements, in the JSON of ksqlDB's REST API. `@type` names the kind. */
 
 interface EntityBase {
   readonly statementText: string;

@@ -1,4 +1,4 @@
-/** Starts a server of a service, which joins the others with the same id. */
+/** Builds and starts one SQL server. Servers with the same `serviceId` form a *service*, and share one catalogue. */
 
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { loggerFromOptions, topicSizeLimits } from "@samsa/client/internals";
@@ -19,7 +19,7 @@ import { SqlService } from "./sql-service.ts";
 import { type LockedStateDirectory, lockStateDirectory } from "./state-directory.ts";
 import { ExpiringTables } from "./topics/expiring-tables.ts";
 
-/** `openSql` does not have these. */
+/** The options that only a server process passes, and a program with `openSql` does not. */
 interface ServerOnlyOptions extends Pick<QueryEnvironment, "viewEndpoint"> {
   /** The setting `samsa.sql.await.import`. */
   readonly awaitsImport?: boolean;

@@ -1,6 +1,7 @@
 /**
- * The state of a service as an authenticated user sees it: without streams and tables over topics that the user may not
- * describe, and without their schemas.
+ * Filters the catalogue for an authenticated user. The user sees a stream or table if Kafka's ACLs let them DESCRIBE
+ * its topic, and a query or view only if they see all its inputs. An error of a query can quote a record, so its reason
+ * needs READ on the inputs.
  */
 import { permittedTopics } from "@samsa/client/internals";
 import type { Catalogue } from "../../engine/catalogue/catalogue.ts";
@@ -8,7 +9,7 @@ import { withSchemaAuthorization } from "../../engine/users/readable-schemas.ts"
 import type { AuthenticatedUser } from "../../engine/users/user.ts";
 import type { SqlServiceState } from "./service-state.ts";
 
-/** The parts of the state that statements use. */
+/** The service's state as one user or session sees it. */
 export type CatalogueAndQueries = Pick<SqlServiceState, "catalogue" | "queries" | "applyOptions" | "change"> & {
   readonly replacements?: SqlServiceState["replacements"];
   readonly tables?: SqlServiceState["tables"];

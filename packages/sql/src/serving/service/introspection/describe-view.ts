@@ -1,4 +1,10 @@
-/** What DESCRIBE adds for a materialized view or a stored table: as fields for programs such as the console, and as text. */
+/**
+ * What DESCRIBE adds for a materialized view or a stored table: its guarantee, progress, indexes, problems and plan.
+ * The result has them as fields for programs such as the console, and as lines of text.
+ *
+ * A view over stored tables can *share* the task of their *set* (the tables that are stored together). When a table
+ * gets a new copy, such a view keeps the *former copy* until the view is refreshed.
+ */
 
 import type { Problem } from "@samsa/health/problems";
 import { defaultSpelling, printIdentifier } from "../../../common/parser/names.ts";

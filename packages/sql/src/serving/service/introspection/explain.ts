@@ -1,4 +1,8 @@
-/** EXPLAIN of a running query, by its id or its view's name, or of a statement as if it were executed now. */
+/**
+ * EXPLAIN of a running query, by its id or its view's name, or of a statement as if it were executed now. A *standard*
+ * SELECT has PostgreSQL's dialect. A *pull* query returns the current rows, and a *push* query (EMIT CHANGES) keeps
+ * running.
+ */
 
 import { Builder } from "@samsa/streams";
 import { StatementError } from "../../../common/statement-error.ts";

@@ -1,4 +1,4 @@
-/** The state that read-only statements use. */
+/** What SHOW, DESCRIBE and EXPLAIN need of a server, and the status of a query as their user may see it. */
 
 import type { Kafka } from "@samsa/client";
 import type { World } from "@samsa/env";

@@ -1,4 +1,7 @@
-/** What SHOW, DESCRIBE and EXPLAIN return about a persistent query. */
+/**
+ * What SHOW, DESCRIBE and EXPLAIN return about a persistent query. The plan of a materialized view has a `relation`,
+ * and that of a ksqlDB query has a `node`. A *keeper* only stores an existing table for reads, so it has no sink.
+ */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";

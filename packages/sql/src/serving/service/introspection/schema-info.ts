@@ -1,4 +1,4 @@
-/** Columns and types in the results of statements. */
+/** Converts columns and SQL types to the JSON with which ksqlDB's API describes them. */
 
 import { plainType } from "../../../common/values/plain-types.ts";
 import { formatSqlType, type SqlType } from "../../../common/values/sql-type.ts";

@@ -1,4 +1,8 @@
-/** Finds what in a view's query depends on a time zone or on the order of texts. */
+/**
+ * Finds the expressions of a view's query that depend on a time zone, such as `date_trunc('day', at)`, or on the order
+ * of texts, such as `max(name)`. It plans the query again with an observer that sees the type of each expression. The
+ * caller warns of them if the source database has another zone or collation.
+ */
 
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { printTextLiteral } from "../../../common/parser/names.ts";

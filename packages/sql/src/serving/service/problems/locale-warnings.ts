@@ -1,6 +1,7 @@
 /**
- * A table that an earlier release has imported lacks the settings of its database, so its views compute in UTC and sort
- * by code points. CREATE warns if such a query has other rows in the database.
+ * An imported table can lack the time zone and collation of its database. Its views then compute in UTC, and sort texts
+ * by code points. CREATE asks the table's connector for these settings, and warns if the view's query would give other
+ * rows in the database.
  */
 
 import { Deadline } from "@samsa/client/internals";

@@ -1,4 +1,12 @@
-/** The problems of the persistent queries on this server, as one user may see and acknowledge them. */
+/**
+ * Reports what is wrong with the persistent queries on this server, in two forms:
+ *
+ * - as problems that `samsa health` lists, and that a user can acknowledge;
+ * - as warnings of a SELECT, DESCRIBE or SHOW about the views that it reads. A *doubt* is a reason why a view may be
+ *   wrong.
+ *
+ * A reason can quote a record, so it is hidden from users who may not read the query's input.
+ */
 
 import type { SourceFault } from "@samsa/client/internals";
 import {
@@ -156,7 +164,7 @@ function pausedInputsOf(behind: readonly QueryBehind[], state: IntrospectionCont
   return readers.length === 0 ? [] : describePausedInputs(readers, state);
 }
 
-/** It has no names and no reason, so a page may see it. `faults`: those that a fresh read has found. */
+/** The warning of a live query. It has no names, so a web page may see it. `faults` are those that a wait has found. */
 export function findViewWarning(
   sources: readonly DataSource[],
   epochs: ServiceEpochs,

@@ -1,4 +1,7 @@
-/** The warnings in the results of statements: rows that queries could not process, and columns that lose something. */
+/**
+ * Finds the warnings that a successful CREATE, ALTER, DESCRIBE or SHOW QUERIES returns: columns that do not fit the
+ * topic's schema or newest records, results that would expire, and rows that queries could not process.
+ */
 
 import { messageOf } from "@samsa/env";
 import { isSameType } from "../../../common/values/sql-type.ts";

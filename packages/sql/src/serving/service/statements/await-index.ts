@@ -1,4 +1,4 @@
-/** CREATE INDEX and `samsa wait` return when reads use the index. */
+/** Waits until a new index of a view or stored table is built, here or at its owner, so that reads use it. */
 
 import type { Deadline } from "@samsa/client/internals";
 import type { TrackedQuery } from "../../../engine/epochs/tracked-query.ts";

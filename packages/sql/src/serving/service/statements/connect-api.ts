@@ -1,4 +1,7 @@
-/** Kafka Connect's REST API, as far as statements need it. */
+/**
+ * The client of Kafka Connect's REST API, for the statements about connectors and for IMPORT FOREIGN SCHEMA. Samsa's
+ * worker has further routes. One of them describes the tables that a source connector reads from its database.
+ */
 import { blockedSourceDetails, type OwnedProblem, problemsPath } from "@samsa/health/problems";
 import type { ColumnSqlType } from "@samsa/values";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";

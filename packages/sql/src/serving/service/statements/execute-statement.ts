@@ -1,4 +1,11 @@
-/** Executes statements in order, and returns their results. */
+/**
+ * Executes any statement but a query, and returns its result as an *entity*, the JSON object of the HTTP API.
+ * `validateStatements` first tries a whole text on a scratch catalogue, so that an invalid text changes nothing.
+ * `executeStatement` then runs one statement, and adds its warnings.
+ *
+ * A *definition* (CREATE, ALTER, DROP) takes effect when it is appended to the service's log of statements. In a
+ * transaction it can be *deferred*, which means that it waits for COMMIT.
+ */
 
 import { Deadline } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
@@ -131,7 +138,7 @@ export function* validateStatements(
   }
 }
 
-/** Such a SELECT is a statement too, whose rows are dropped. */
+/** A dump restores a sequence with `SELECT setval(…)`. Such a SELECT runs here, and its rows are dropped. */
 const callsSetval = (statement: Statement): boolean =>
   statement.type === "standard select" &&
   allNodes(statement.query).some((node) => node.type === "call" && node.name.name === "SETVAL");
@@ -139,7 +146,7 @@ const callsSetval = (statement: Statement): boolean =>
 async function runSetval(
   statement: StandardSelect,
   { writing, written: text, signal = new AbortController().signal }: StatementContext,
-): Promise<Body> {
+): Promise<StatementResult> {
   const remarks: string[] = [];
   const select = await PreparedSelect.create(statement, [], { ...writing, text, allowsSetval: true });
   for await (const _ of select.run([], { signal, onNotice: (notice) => remarks.push(notice) }));
@@ -167,13 +174,13 @@ export async function executeStatement(given: Statement, context: StatementConte
     const {
       remarks = [],
       notices = "notices" in statement ? (statement.notices ?? []) : [],
-      ...body
-    } = await bodyOf(statement, context);
+      ...result
+    } = await resultOf(statement, context);
     const found = await findStatementWarnings(statement, context, before);
     const warnings = [...notices, ...remarks, ...found].map((message) => ({ message }));
-    return { ...body, statementText, warnings };
+    return { ...result, statementText, warnings };
   } catch (error) {
-    // With a position, if it has one.
+    // An invalid statement is reported with its position in the text.
     if (error instanceof StatementError) throwAsSqlError(context.written, error);
     const reason = messageOf(error);
     throw new StatementFailed(reason, statementText, context.entities, { cause: error });
@@ -181,7 +188,7 @@ export async function executeStatement(given: Statement, context: StatementConte
 }
 
 /** Returns undefined unless the statement waits for the COMMIT of the open transaction. */
-async function tryDefer(statement: Statement, context: StatementContext): Promise<Body | undefined> {
+async function tryDefer(statement: Statement, context: StatementContext): Promise<StatementResult | undefined> {
   const { session, writing, transientQueries } = context;
   if (!isCatalogueStatement(statement) || transientQueries.terminatedBy(statement) !== undefined) return undefined;
   requireWritableSession(session);
@@ -198,12 +205,12 @@ async function tryDefer(statement: Statement, context: StatementContext): Promis
 }
 
 /** A result without its warnings. These are made of `remarks`, and of `notices`, which replace the statement's own. */
-type Body = KsqlEntityBody & { readonly notices?: readonly string[]; readonly remarks?: readonly string[] };
+type StatementResult = KsqlEntityBody & { readonly notices?: readonly string[]; readonly remarks?: readonly string[] };
 
-async function bodyOf(statement: Statement, context: StatementContext): Promise<Body> {
+async function resultOf(statement: Statement, context: StatementContext): Promise<StatementResult> {
   const { state, session, transientQueries } = context;
   if (state.committed && isCatalogueStatement(statement))
-    return bodyOf(statement, { ...context, state: state.committed });
+    return resultOf(statement, { ...context, state: state.committed });
   const transientId = transientQueries.terminatedBy(statement);
   if (transientId !== undefined) {
     transientQueries.end(transientId);
@@ -268,7 +275,7 @@ async function bodyOf(statement: Statement, context: StatementContext): Promise<
 }
 
 /** Logs a statement that changes the catalogue, and waits until reads can use what it has added. */
-async function executeDefinition(statement: CatalogueStatement, context: StatementContext): Promise<Body> {
+async function executeDefinition(statement: CatalogueStatement, context: StatementContext): Promise<StatementResult> {
   const before = context.state.catalogue;
   const readers = statement.type === "drop source" ? await findDroppedViewReaders(statement, context) : [];
   const done = await changeCatalogue(statement, context).catch((error: unknown) => {
@@ -289,26 +296,32 @@ async function executeDefinition(statement: CatalogueStatement, context: Stateme
   return { ...statusOf(statement, done), remarks: [...(done.warnings ?? []), ...ofQuery, ...ofCopy, ...readers] };
 }
 
-/** As for a driver, the dialect stays: the others have no COMMIT. */
-function setInTransaction(statement: SetProperty | UnsetProperty, session: Session): Body {
+/** SET and RESET in a transaction. The dialect must stay, because the other dialects have no COMMIT. */
+function setInTransaction(statement: SetProperty | UnsetProperty, session: Session): StatementResult {
   const [name, value] = [propertyNameOf(statement), statement.type === "set" ? statement.value.value : undefined];
   if (isDialectSetting(name)) throw new StatementError(statement, "The dialect cannot change in a transaction.");
   changeSetting(name, value, { session, isLocal: statement.scope === "local" });
   return succeeded("property/set", value === undefined ? "RESET" : "SET");
 }
 
-async function dropSeveral(statement: DropSource, context: StatementContext): Promise<Body> {
+async function dropSeveral(statement: DropSource, context: StatementContext): Promise<StatementResult> {
   const { state, session } = context;
   const [{ catalogue }, options] = [state, state.applyOptions(session.properties)];
   const drops = splitDrop(statement, catalogue, options);
-  const bodies: Body[] = [];
-  for (const each of drops) bodies.push(await bodyOf(each, context));
-  const last = bodies.findLast((body) => body["@type"] === "currentStatus") ?? succeeded("statement/skip", "Skipped.");
-  const remarks = bodies.flatMap((body) => (body["@type"] === "warning_entity" ? body.message : (body.remarks ?? [])));
+  const results: StatementResult[] = [];
+  for (const each of drops) results.push(await resultOf(each, context));
+  const last =
+    results.findLast((result) => result["@type"] === "currentStatus") ?? succeeded("statement/skip", "Skipped.");
+  const remarks = results.flatMap((result) =>
+    result["@type"] === "warning_entity" ? result.message : (result.remarks ?? []),
+  );
   return { ...last, remarks };
 }
 
-/** A replacement has ended when its statement returns, so the next statement finds the new columns. */
+/**
+ * Logs the statement, and first rewrites the rows of a table that gets a key or a generated column. It waits until a
+ * view is replaced, so that the next statement finds the new columns.
+ */
 async function changeCatalogue(
   statement: CatalogueStatement,
   { state, session: { properties }, signal, writing, onChange }: StatementContext,
@@ -377,7 +390,7 @@ function settingText(name: string, value: string): string {
   return isSettingEffective(name) ? text : `${text} It has no effect here.`;
 }
 
-async function insertValues(statement: InsertValues, context: StatementContext): Promise<Body> {
+async function insertValues(statement: InsertValues, context: StatementContext): Promise<StatementResult> {
   const { state, functions, writing } = context;
   const planContext = () => createPlanContext(state.catalogue, functions);
   const source = findSource(statement.into, state.catalogue);
@@ -411,7 +424,7 @@ function planWithoutRows(
 async function writeRows(
   statement: WriteRows,
   { written, state, session, functions, writing }: StatementContext,
-): Promise<Body> {
+): Promise<StatementResult> {
   const startMs = stateOfSession(session).transaction?.startMs;
   const planWith = ({ catalogue }: CatalogueAndQueries): Promise<PlannedWrite> =>
     runInSlices(

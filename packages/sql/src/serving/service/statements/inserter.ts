@@ -1,4 +1,7 @@
-/** Inserts many rows into one stream or table, as objects with its column names. */
+/**
+ * Inserts the objects of a program or an HTTP stream, such as `{ id: 7, city: "Oslo" }`, into one stream or table. A
+ * table that checks its keys or constraints takes them as batches of INSERT. Other rows are simply produced.
+ */
 import { isMap, isOpaqueObject } from "@samsa/values";
 import { findClosestName } from "../../../common/parser/nearest-name.ts";
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
@@ -30,7 +33,7 @@ import type { BatchedInserts } from "./batched-inserts.ts";
 
 const nowhere: SyntaxNode = { at: { start: 0, end: 0 } };
 
-/** For the rows that take no lock. Later statements still see them in stored tables. */
+/** Wraps a producer so that it notes each written offset. A later read of a stored table waits for that offset. */
 export function withAcknowledgement(producer: RecordProducer, commits: AcknowledgedCommits): RecordProducer<void> {
   return {
     async send(topic, row) {

@@ -1,5 +1,9 @@
 /**
- * Checks and prepares a statement before it is written to the log: the user has the permissions, and its query can run.
+ * Does the work in the cluster that a CREATE, ALTER or DROP needs before it is appended to the log of statements. It
+ * checks the user's permissions, checks that the new query can run, creates topics and registers schemas.
+ *
+ * It returns the facts that are logged with the statement, so that every server replays it alike: where the query
+ * starts, the ids of its topics, and its *author*, whose permissions the query keeps needing.
  */
 
 import { type Kafka, KafkaError } from "@samsa/client";
@@ -33,7 +37,7 @@ export interface PrepareStatementContext {
   readonly statementTopic: string;
 }
 
-/** Creates the topic of a new stream or table, and registers its schemas. Rejects with an Error whose message is shown to the user. */
+/** Rejects with an Error whose message is shown to the user. */
 export async function prepareStatement(
   {
     catalogue,

@@ -1,4 +1,7 @@
-/** `setval` and ALTER SEQUENCE RESTART. As in PostgreSQL, a rollback does not undo them. */
+/**
+ * `setval`, ALTER SEQUENCE RESTART and TRUNCATE RESTART IDENTITY. A sequence exists only as the counter of a serial
+ * column, so a restart is logged as an ALTER TABLE of that column. As in PostgreSQL, a rollback does not undo it.
+ */
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { applyStatement } from "../../../engine/catalogue/apply-statement.ts";
 import { findSource } from "../../../engine/catalogue/catalogue.ts";

@@ -1,4 +1,7 @@
-/** Finds the tables whose topic deletes the rows that do not change. */
+/**
+ * Protects tables from the retention of their topic. A table needs the last record of each key, however old it is, so a
+ * topic with `retention.ms` or `retention.bytes` silently deletes the rows that do not change.
+ */
 
 import { type Kafka, KafkaError } from "@samsa/client";
 import { readableDuration } from "@samsa/env";

@@ -1,4 +1,6 @@
-/** Creates the missing topics of new streams, tables and queries, and checks that existing ones match. */
+/**
+ * Creates the topic of a new stream, table or query, checks the topics that a query reads, and finds where it starts.
+ */
 import { type Kafka, KafkaError } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { checkTopics } from "@samsa/streams";
@@ -13,7 +15,7 @@ import type { DataSource } from "../../../language/sources/source.ts";
 const newTopicTimeoutMs = 10_000;
 const newTopicPollMs = 20;
 
-/** Rejects with an Error whose message is shown to the user. */
+/** Creates the topic unless it exists. It has the partitions of `likeTopic`, unless the statement gives a number. */
 export async function ensureTopic(
   kafka: Kafka,
   { name, properties, likeTopic, isTable, isOwned, isCreatedIfMissing, configs: given, optionalConfigs }: SourceTopic,
@@ -44,6 +46,7 @@ export async function ensureTopic(
     topics.tryCreate([{ ...topic, configs: { ...configs, ...more } }], { waitForQuota: "within-timeout" });
   const lag = compactionLagMs === undefined ? [] : [{ "min.compaction.lag.ms": String(compactionLagMs) }];
   const choices = isOwned ? tableTopicSettings(properties.isStored === true) : (optionalConfigs ?? lag);
+  // A cluster can refuse an optional setting, so the last attempt has none.
   let error: KafkaError | undefined;
   for (const choice of [...choices, {}]) {
     error = (await create(choice))[0]?.error;

@@ -1,4 +1,4 @@
-/** Reads what topics delete by themselves. */
+/** Reads the retention of topics: after which time, or above which size, the brokers delete their records. */
 
 import type { Kafka, KafkaError } from "@samsa/client";
 
