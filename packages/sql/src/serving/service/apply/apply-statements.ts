@@ -3,7 +3,8 @@
  *
  *     source connectors ─▶ columns of tables ─▶ plan ─▶ its steps ─▶ the views catch up ─▶ sink connectors ─▶ drops
  *
- * Nothing is kept about a run. One that was interrupted is continued by the next.
+ * A statement is *completed* when it has the columns and formats that the file leaves to inference. A *step* here is
+ * one statement of the plan. Nothing is kept about a run. One that was interrupted is continued by the next.
  */
 
 import { Deadline } from "@samsa/client/internals";
@@ -139,13 +140,8 @@ async function complete(
   all: readonly InSession[],
   context: ApplyContext,
 ): Promise<Statement[]> {
-  const {
-    state: { catalogue },
-    sendToConnect,
-    kafka,
-    world: { clock },
-    infer,
-  } = context;
+  const { state, sendToConnect, kafka, world, infer } = context;
+  const { catalogue } = state;
   if (statement.type === "import schema") return [statement, ...(await infer({ statement, properties }))];
   // The CREATE of its table adds the changes that are still open.
   if (statement.type === "alter table") return [{ ...statement, changes: [] }];
@@ -159,8 +155,8 @@ async function complete(
       ? await infer({ statement: create, properties })
       : await declareConnectorTables(create, {
           catalogue,
-          applyOptions: context.state.applyOptions(properties),
-          clock,
+          applyOptions: state.applyOptions(properties),
+          clock: world.clock,
           listTopics,
           sendToConnect: old.declaration && sendToConnect,
         });

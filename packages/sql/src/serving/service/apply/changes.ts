@@ -1,4 +1,4 @@
-/** What `apply` reports. */
+/** The events that `samsa sql apply` reports while it makes a service equal to a file of CREATE statements. */
 
 /** A change that makes a service equal to its statements. */
 export interface AppliedChange {

@@ -1,6 +1,7 @@
 /**
- * The ALTER TABLE statements that give a table with a topic of its own its declared columns. A CREATE shows a new type,
- * but a rename looks like a drop, and a drop loses values. So the file must state these two.
+ * For `samsa sql apply`: finds the ALTER TABLE statements that give an existing table the columns that a file declares.
+ * A CREATE shows a new type, but a rename looks like a drop, and a drop loses values. So the file must state these two,
+ * and they are skipped once the table has them.
  */
 
 import type { ColumnDefinition } from "../../../common/parser/columns.ts";

@@ -6,8 +6,7 @@ import { StatementError } from "../../../common/statement-error.ts";
 import { printPostgresqlType } from "../../../common/values/postgresql-types.ts";
 import { resolveType } from "../../../common/values/resolve-type.ts";
 import { isSameType } from "../../../common/values/sql-type.ts";
-import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
-import { queriesUsingSource } from "../../../engine/catalogue/catalogue.ts";
+import { type Catalogue, queriesUsingSource } from "../../../engine/catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
 import { asReadFor } from "../../../engine/catalogue/query-expressions.ts";
 import { withDefaultStorage } from "../../../engine/catalogue/stored-tables.ts";
@@ -89,28 +88,14 @@ export function isSourceUnchanged(create: CreateSource, old: DataSource, catalog
     );
   return (
     create.columns.every(hasColumn) &&
-    isSameSyntax(
-      [
-        kind,
-        isReadOnly,
-        topic,
-        keyFormat,
-        valueFormat,
-        timestampColumn?.toUpperCase(),
-        watermark?.column.name,
-        watermark?.delayMs,
-      ],
-      [
-        old.kind,
-        old.isReadOnly,
-        old.topic,
-        old.keyFormat.name,
-        old.valueFormat.name,
-        old.timestamp?.column.toUpperCase(),
-        old.watermark?.column,
-        old.watermark?.delayMs,
-      ],
-    )
+    kind === old.kind &&
+    isReadOnly === old.isReadOnly &&
+    topic === old.topic &&
+    keyFormat === old.keyFormat.name &&
+    valueFormat === old.valueFormat.name &&
+    timestampColumn?.toUpperCase() === old.timestamp?.column.toUpperCase() &&
+    watermark?.column.name === old.watermark?.column &&
+    watermark?.delayMs === old.watermark?.delayMs
   );
 }
 

@@ -1,4 +1,7 @@
-/** For `samsa sql apply`: compares a declared view with the existing one, and writes interim versions of its query. */
+/**
+ * For `samsa sql apply`: compares a view that a file declares with the existing view. If views block each other's
+ * replacement, it also writes interim queries, with only the columns that stay, or with both the old and the new ones.
+ */
 
 import { printPostgresqlType } from "../../../common/values/postgresql-types.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";

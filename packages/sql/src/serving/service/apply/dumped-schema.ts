@@ -1,4 +1,4 @@
-/** Reads a schema as pg_dump writes it. */
+/** Lets `samsa sql apply` take a schema from pg_dump, which has psql's commands and adds keys with ALTER TABLE. */
 import { applyChanges } from "../../../engine/catalogue/alter-table.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { TableChange } from "../../../language/statements/postgresql/alter-table.ts";

@@ -1,6 +1,7 @@
 /**
- * For `samsa sql apply`: decides whether a view may stay on a former copy of its table. Each such copy costs as much as
- * the table, so a table keeps at most one, and only to spare its views a replacement after a new column.
+ * For `samsa sql apply`: decides whether a view must be replaced although its text is unchanged. When a table's columns
+ * change, it gets a new copy, and its views keep reading the *former copy*. Each such copy costs as much as the table,
+ * so a table keeps at most one, and only if it merely lacks new columns that the views do not read.
  */
 
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";

@@ -1,9 +1,12 @@
 /**
- * Finds the statements that make a catalogue equal to its declarations. It has no side effects.
+ * For `samsa sql apply`: finds the *steps* (statements) that make a catalogue equal to the CREATE statements of a file.
+ * It only works on copies of the catalogue, and has no side effects.
  *
- * The goals are tried in the order of their dependencies, and one that is refused waits for the others. So a reader is
- * replaced first if its source loses a column. A first round without the declared views finds their final columns,
- * and the errors of the file itself.
+ * A *goal* adds the steps for one object, or throws if these are not possible yet. The goals are tried in the order of
+ * their dependencies, and one that is refused waits for the others. So a reader is replaced first if its source loses a
+ * column. If all goals are refused, a *detour* gives a view an interim query that unblocks them.
+ *
+ * A first round without the existing views finds the *target*, the catalogue at the end, and the errors of the file.
  */
 
 import { defaultSpelling, printIdentifier } from "../../../common/parser/names.ts";
@@ -249,7 +252,7 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
       (haveSameColumns(findSource(name, each), findSource(name, declared.target)) &&
         plainViewsTextOf(versionsOfView(name.name, each).current) ===
           plainViewsTextOf(versionsOfView(name.name, declared.target).current) &&
-        readsOf(name.name, each) === readsOf(name.name, declared.target) &&
+        sortedReadsOf(name.name, each) === sortedReadsOf(name.name, declared.target) &&
         readsFinalTypes(name.name, each, declared) &&
         !mustLeaveFormerCopy(name.name, each, declared.target) &&
         !blocksSource(name.name, each, declared) &&
@@ -263,7 +266,7 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
 }
 
 /** The same query reads other tables once its table has other descendants. */
-const readsOf = (view: string, catalogue: Catalogue): string =>
+const sortedReadsOf = (view: string, catalogue: Catalogue): string =>
   String(versionsOfView(view, catalogue).current?.reads.toSorted());
 
 /** Whether it and the plain views below it are as they will be at the end. */

@@ -1,4 +1,8 @@
-/** For `samsa sql apply`: decides whether a view can be replaced yet, or must wait for its sources or readers. */
+/**
+ * For `samsa sql apply`: decides whether a view can be replaced yet, or must wait for its sources or readers.
+ * `catalogue` is the state that the plan has reached, and `target` the state at its end. A view *stops at a migration*
+ * when its database table loses a column that the view reads, or gets another key.
+ */
 
 import { printAsWritten } from "../../../common/parser/names.ts";
 import { type Catalogue, findSource } from "../../../engine/catalogue/catalogue.ts";

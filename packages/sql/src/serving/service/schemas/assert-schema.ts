@@ -16,19 +16,15 @@ export async function assertSchema(
   { registry, world }: { readonly registry?: SchemaRegistry; readonly world: Pick<World, "clock"> },
 ): Promise<AssertionResult> {
   const { isNegated, subject: { value: subject } = {}, id, timeout } = statement;
+  const schemaId = id === undefined ? undefined : Number(id);
   if (subject === undefined && id === undefined)
     throw new StatementError(statement, "ASSERT SCHEMA needs a SUBJECT, an ID, or both.");
   if (registry === undefined) throw new StatementError(statement, "ASSERT SCHEMA needs a schema registry.");
   const { clock } = world;
   const endMs = clock.monotonicMs() + (timeout === undefined ? defaultTimeoutMs : durationToMs(timeout));
   for (;;) {
-    if ((await registry.has(subject, id === undefined ? undefined : Number(id))) !== isNegated)
-      return {
-        "@type": "assert_schema",
-        subject: subject ?? null,
-        id: id === undefined ? null : Number(id),
-        exists: !isNegated,
-      };
+    if ((await registry.has(subject, schemaId)) !== isNegated)
+      return { "@type": "assert_schema", subject: subject ?? null, id: schemaId ?? null, exists: !isNegated };
     if (clock.monotonicMs() >= endMs) {
       const what = [
         ...(subject === undefined ? [] : [`subject ${subject}`]),

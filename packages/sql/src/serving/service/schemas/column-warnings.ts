@@ -1,4 +1,8 @@
-/** Names the columns of a stream or table that do not get everything that its topic has. */
+/**
+ * Compares the columns of a stream or table with the schema and newest records of its topic. It warns of what they
+ * silently lose or misread: times cut to milliseconds, columns without a field, keys in another format, and texts that
+ * sort differently in their database.
+ */
 
 import { findRetypedFields, hasOtherNumbers, schemaToAnnotatedType } from "@samsa/registry/types";
 import { isPlainObject, type Type } from "@samsa/values";

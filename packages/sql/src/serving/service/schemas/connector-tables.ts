@@ -1,4 +1,8 @@
-/** Turns IMPORT FOREIGN SCHEMA, and a CREATE without columns over a database's topic, into complete CREATE statements. */
+/**
+ * Declares tables with the definitions that a source connector reads from its database. IMPORT FOREIGN SCHEMA becomes a
+ * CREATE TABLE for each table, and a last statement "without effect" that carries the warnings. A CREATE without
+ * columns over a connector's topic gets the columns of that topic's table.
+ */
 
 import { type Clock, messageOf, sleep } from "@samsa/env";
 import { nameInSchema } from "../../../common/parser/qualified-names.ts";

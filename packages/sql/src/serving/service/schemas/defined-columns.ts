@@ -1,4 +1,8 @@
-/** Completes a CREATE with the columns, key and formats that a connector reports for a table of its database. */
+/**
+ * Completes a CREATE with the columns, key and formats that a connector reports for a table of its database. If the
+ * table exists here already, `migrate` follows the database's added, dropped, renamed and retyped columns. It gives a
+ * notice for each change that affects readers, and refuses a change that they cannot follow.
+ */
 
 import { type Field, parseType, withSqlType } from "@samsa/values";
 import { postgresqlDialect } from "../../../common/dialects.ts";

@@ -1,4 +1,4 @@
-/** Where the tables of an import differ from their database: what is left out, and what does not apply here. */
+/** Words the warnings of IMPORT FOREIGN SCHEMA: what it leaves out, and where its tables differ from the database. */
 
 import { formatCommaList } from "@samsa/env";
 import { defaultSpelling } from "../../../common/parser/names.ts";

@@ -1,4 +1,8 @@
-/** What the options of IMPORT FOREIGN SCHEMA add to a table: its properties. */
+/**
+ * Turns the options of IMPORT FOREIGN SCHEMA into the WITH properties of each table. For example, `OPTIONS
+ * (omit_columns 'users.password')` gives `users` the property `OMIT_COLUMNS = 'password'`. An omitted column can be a
+ * secret, so the import fails where a wrong or changed name would let that column through.
+ */
 
 import { parseType } from "@samsa/values";
 import { printAsWritten } from "../../../common/parser/names.ts";

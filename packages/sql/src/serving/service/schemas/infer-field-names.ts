@@ -1,4 +1,7 @@
-/** The spelling of the fields of an inferred stream or table of JSON, so that INSERT writes what consumers expect. */
+/**
+ * Finds how the JSON records of a topic spell their fields, such as `orderId` for the column ORDERID. The spellings
+ * become the property KEY_FIELD_NAMES or VALUE_FIELD_NAMES, so that INSERT writes what consumers expect.
+ */
 
 import { resolveType } from "../../../common/values/resolve-type.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";

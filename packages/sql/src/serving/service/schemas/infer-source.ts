@@ -1,6 +1,11 @@
 /**
- * Completes CREATE STREAM and CREATE TABLE with the formats and columns of their topic. The log gets the completed
- * statement, so its meaning never depends on later records or schemas.
+ * Completes CREATE STREAM and CREATE TABLE with the formats and columns that they leave out, from their topic's schemas
+ * and newest records. The log gets the completed statement, so its meaning never depends on later records or schemas.
+ * For records like `{"id":7}`, `WITH (KAFKA_TOPIC = 'orders')` gains the column `id` and `VALUE_FORMAT = 'JSON'`.
+ *
+ * An *envelope* says that the records are a database's changes: DEBEZIUM has the row in `before` and `after`, and
+ * UNWRAPPED has the row alone. A statement is *open* if ksqlDB would refuse it, so that ksqlDB's defaults need not
+ * apply.
  */
 
 import { type Field, isPlainObject, type Type } from "@samsa/values";
@@ -53,7 +58,7 @@ export async function inferSourceColumns(statement: Statement, context: SchemaIn
     // This checks the user's permissions. Later steps have those of the server.
     for (const id of [given.keySchemaId, given.valueSchemaId])
       if (id !== undefined) await context.formats.registry?.fetch(id);
-    return statement.query === undefined ? await completed(statement, given, context) : statement;
+    return statement.query === undefined ? await withInferredParts(statement, given, context) : statement;
   } catch (error) {
     throw error instanceof StatementError || !Error.isError(error)
       ? error
@@ -61,7 +66,7 @@ export async function inferSourceColumns(statement: Statement, context: SchemaIn
   }
 }
 
-async function completed(
+async function withInferredParts(
   create: CreateSource,
   given: SourceProperties,
   context: SchemaInferenceContext,
@@ -236,20 +241,11 @@ function valueColumns(
         ? "The values of the topic are not rows in Debezium's envelope."
         : "The values of the topic have no fields. List the columns, or add WRAP_SINGLE_VALUE = FALSE for a single column.",
     );
-  const operation: Field[] =
-    envelope === "DEBEZIUM" && kind === "STREAM"
-      ? [
-          {
-            name:
-              options.dialect.foldsToLowerCase && !fields.some(({ name }) => name === "__op")
-                ? "__op"
-                : operationColumnName,
-            type: { kind: "string" },
-          },
-        ]
-      : [];
-  // It comes first, because CREATE OR REPLACE can only add columns at the end. A field `__op` keeps its case.
-  return columnsOfFields([...operation, ...fields], options);
+  const isLowerCase = options.dialect.foldsToLowerCase && !fields.some(({ name }) => name === "__op");
+  const operation: Field = { name: isLowerCase ? "__op" : operationColumnName, type: { kind: "string" } };
+  const hasOperation = envelope === "DEBEZIUM" && kind === "STREAM";
+  // The operation comes first, because CREATE OR REPLACE can only add columns at the end. A field `__op` keeps its case.
+  return columnsOfFields(hasOperation ? [operation, ...fields] : fields, options);
 }
 
 interface InferredKey extends Pick<DetectedKeyOrValueType, "format" | "fullName"> {

@@ -1,4 +1,7 @@
-/** CREATE OR REPLACE cannot change a column, although a field can be read with several types, as a time with BIGINT. */
+/**
+ * Keeps the types of existing columns when CREATE OR REPLACE infers them again. It cannot change a column, and a field
+ * can be read with several types: a time that was declared as BIGINT must not become a TIMESTAMP.
+ */
 import type { SqlType, StructField } from "../../../common/values/sql-type.ts";
 
 /** Gives the inferred fields the types of the old ones. A promoted number keeps its type, so that it is refused. */

@@ -87,7 +87,7 @@ function schemaOf(own: PartOfSource, latest: StoredSchema | undefined): SchemaSo
   return generateSchema(schemaTypesByFormat[format.name], wholeType(own), {
     fullName: format.fullName ?? (part === "key" && format.name === "AVRO" ? keyName : undefined),
     nullable: format.nullable ?? "OPTIONAL",
-    // Earlier releases wrote these, and entries are not compatible with them.
+    // A subject that has Protobuf's own maps keeps them, because lists of entries are not compatible with them.
     hasOwnMaps: latest !== undefined && /\bmap\s*</.test(latest.source.schema),
     isNullable: format.name === "JSON_SR" && !hasWrappedColumns(format, columns, part),
   });

@@ -1,4 +1,8 @@
-/** What IMPORT FOREIGN SCHEMA does with one table of a database. */
+/**
+ * Decides what IMPORT FOREIGN SCHEMA does with one table of a database. The table is *declared* by a CREATE OR REPLACE
+ * TABLE and its indexes, *skipped* as one without a key is, or *refused* until the user acts. `old` is the table of an
+ * earlier import. If its key has changed, it is dropped first, or its views are refreshed.
+ */
 
 import type { Identifier } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";

@@ -1,4 +1,8 @@
-/** The formats and types of a topic, in this order: from the header `samsa.types`, a schema, or JSON's own types. */
+/**
+ * Detects the format and the type of a topic's keys or values from its newest records. The type comes from the first of
+ * these that exists: the header `samsa.types` that Samsa's producers write, a schema in the registry or in the record,
+ * and the JSON values themselves. `plain` is a decoded value, and an *envelope* is Debezium's change event.
+ */
 import { type AnnotatedType, schemaToAnnotatedType } from "@samsa/registry/types";
 import type { StoredSchema } from "@samsa/registry/values";
 import {

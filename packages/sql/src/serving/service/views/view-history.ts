@@ -1,4 +1,8 @@
-/** Refuses to rebuild a view or a stored table from topics that have since deleted some of its records. */
+/**
+ * Refuses to rebuild a view or a stored table from topics that have since deleted some of its records, because the
+ * result would silently shrink. Each view and copy is logged with its *history start*: the offsets at which its topics
+ * began. A topic has lost records if it begins later now, or has another id.
+ */
 
 import type { Kafka } from "@samsa/client";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
@@ -98,19 +102,11 @@ export async function requireTableHistory(
     const old = sources.get(name);
     return old && isStoredTable(old) && old.topic === topic && !hasStatedCleanup && !allowsRowLoss ? old : [];
   });
-  const fetching = fetchHistoryStart(
-    kafka,
-    tables.map(({ topic }) => topic),
-  );
+  const topicsOf = (all: readonly StoredTable[]): string[] => all.map(({ topic }) => topic);
+  const fetching = fetchHistoryStart(kafka, topicsOf(tables));
   // A broker may not know a new topic yet. Its copy then counts from offset 0, which can only refuse a later one.
   if (replaced.length === 0) return fetching.catch(() => undefined);
-  const [now, ids] = await Promise.all([
-    fetching,
-    fetchTopicIds(
-      kafka,
-      replaced.map(({ topic }) => topic),
-    ),
-  ]);
+  const [now, ids] = await Promise.all([fetching, fetchTopicIds(kafka, topicsOf(replaced))]);
   for (const old of replaced) {
     const [{ topic }, name] = [old, statementNameOf(old)];
     const { clusterId, topicId = ids[topic] } = old.stored.origin;

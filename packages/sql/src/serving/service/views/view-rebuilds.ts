@@ -1,6 +1,8 @@
 /**
- * Refreshes a view or a stored table that is in doubt only about its own state. Its sources must be whole, because the
- * old state may be all that is left of their lost records. The statement checks that, as it does for a user.
+ * Refreshes a view or stored table by itself if it is *in doubt* (may be wrong) only because of its own state. The
+ * owner checks every two seconds, and runs REFRESH in the name of the view's author. The sources must have all their
+ * records, because the old state may be all that is left of lost ones. The statement checks that, as it does for a
+ * user.
  */
 
 import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";

@@ -1,4 +1,8 @@
-/** Writes the transitions of replaced views to the log of statements, and lets statements wait for their end. */
+/**
+ * Supports CREATE OR REPLACE and REFRESH of a materialized view. The new *version* of the view is built beside the
+ * current one, and then takes over. Each *transition* on that way, such as the switch or a cancel, is written to the
+ * log of statements, so that all servers agree on it. The statement waits here until the new version is current.
+ */
 
 import { type Kafka, KafkaError } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
