@@ -1,21 +1,13 @@
 /**
  * Converts the rows of a live query as its builder (Drizzle or Kysely) would convert those of a driver. `Conversion`
  * converts each new row once, and keeps the objects of unchanged rows. A plugin of Kysely can be asynchronous, so
- * `Follower` keeps the updates in order meanwhile.
+ * `followConverted` keeps the updates in order meanwhile.
  *
  * A result's *frontier* promises that its rows also hold at later epochs. So it is removed while newer rows wait.
  */
 import { parseExact } from "../exact-json.ts";
 import { withoutFrontier } from "../frontier.ts";
-import {
-  type Failure,
-  failureOf,
-  haveSameColumns,
-  LiveError,
-  type LiveResult,
-  type ResultRows,
-  type Update,
-} from "../protocol.ts";
+import { failureOf, haveSameColumns, LiveError, type LiveResult, type ResultRows, type Update } from "../protocol.ts";
 import type { SharedQueries } from "../shared-queries.ts";
 import { restoreMicroseconds } from "./restore-microseconds.ts";
 
@@ -65,82 +57,62 @@ export function followConverted<Row>(
   listener: (update: Update, rows: readonly Row[]) => void,
   lingerMs?: number,
 ): () => void {
-  const follower = new Follower(conversion, listener, queries.conversions);
-  const stop = queries.follow(key, (update) => follower.take(update), lingerMs);
-  return () => {
-    follower.stop();
-    stop();
-  };
-}
-
-class Follower<Row> {
-  readonly #conversion: Conversion<Row>;
-  readonly #conversions: Set<Promise<void>>;
-  #listener: ((update: Update, rows: readonly Row[]) => void) | undefined;
-  #shown: { readonly update: Update; readonly rows: readonly Row[] } | undefined;
+  let isStopped = false;
+  let shown: { readonly update: Update; readonly rows: readonly Row[] } | undefined;
   /** The rows whose conversion has failed. They are not tried again for mere progress. */
-  #refused: readonly string[] | undefined;
+  let refused: readonly string[] | undefined;
   /** The result that a plugin is converting, and the newest update since then. */
-  #waiting: { result: LiveResult; next?: Update } | undefined;
+  let waiting: { result: LiveResult; next?: Update } | undefined;
 
-  constructor(
-    conversion: Conversion<Row>,
-    listener: (update: Update, rows: readonly Row[]) => void,
-    conversions: Set<Promise<void>>,
-  ) {
-    this.#conversion = conversion;
-    this.#listener = listener;
-    this.#conversions = conversions;
+  function show(update: Update, rows: readonly Row[]): void {
+    [shown, refused] = [{ update, rows }, undefined];
+    if (!isStopped) listener(update, rows);
+  }
+
+  function showFailure(result: LiveResult, error: unknown): void {
+    show(failureOf(error), []);
+    refused = result.rows;
+  }
+
+  function showLater(result: LiveResult, rows: Promise<readonly Row[]>): Promise<void> {
+    const own: NonNullable<typeof waiting> = { result };
+    waiting = own;
+    const converted = rows.then(
+      (each) => show(own.result, each),
+      (error) => showFailure(result, error),
+    );
+    // `caughtUp` also waits for the update that has arrived meanwhile, but not for those after it.
+    const withNext = converted.then(() => {
+      waiting = undefined;
+      queries.conversions.delete(withNext);
+      return isStopped ? undefined : own.next && take(own.next);
+    });
+    queries.conversions.add(withNext);
+    // The frontier moves on to epochs at which the shown rows are outdated.
+    if (shown && "rows" in shown.update && shown.update.frontier) show(withoutFrontier(shown.update), shown.rows);
+    return converted;
   }
 
   /** Returns a promise if the listener gets the update later. */
-  take(update: Update): Promise<void> | undefined {
-    if (this.#waiting !== undefined) {
-      this.#waiting.result = withoutFrontier(this.#waiting.result);
-      this.#waiting.next = update;
-    } else if ("error" in update) this.#show(update, []);
-    else if (update.rows !== this.#refused)
+  function take(update: Update): Promise<void> | undefined {
+    if (waiting !== undefined) {
+      waiting.result = withoutFrontier(waiting.result);
+      waiting.next = update;
+    } else if ("error" in update) show(update, []);
+    else if (update.rows !== refused)
       try {
-        const rows = this.#conversion.rowsOf(update);
-        if ("then" in rows) return this.#showLater(update, rows);
-        this.#show(update, rows);
+        const rows = conversion.rowsOf(update);
+        if ("then" in rows) return showLater(update, rows);
+        show(update, rows);
       } catch (error) {
-        this.#refuse(update, failureOf(error));
+        showFailure(update, error);
       }
     return undefined;
   }
 
-  stop(): void {
-    this.#listener = undefined;
-  }
-
-  #showLater(result: LiveResult, rows: Promise<readonly Row[]>): Promise<void> {
-    const waiting: { result: LiveResult; next?: Update } = { result };
-    const shown = this.#shown;
-    this.#waiting = waiting;
-    const converted = rows.then(
-      (own) => this.#show(waiting.result, own),
-      (error) => this.#refuse(result, failureOf(error)),
-    );
-    // `caughtUp` also waits for the update that has arrived meanwhile, but not for those after it.
-    const withNext = converted.then(() => {
-      this.#waiting = undefined;
-      this.#conversions.delete(withNext);
-      return this.#listener && waiting.next && this.take(waiting.next);
-    });
-    this.#conversions.add(withNext);
-    // The frontier moves on to epochs at which the shown rows are outdated.
-    if (shown && "rows" in shown.update && shown.update.frontier) this.#show(withoutFrontier(shown.update), shown.rows);
-    return converted;
-  }
-
-  #refuse(result: LiveResult, failure: Failure): void {
-    this.#show(failure, []);
-    this.#refused = result.rows;
-  }
-
-  #show(update: Update, rows: readonly Row[]): void {
-    [this.#shown, this.#refused] = [{ update, rows }, undefined];
-    this.#listener?.(update, rows);
-  }
+  const stop = queries.follow(key, take, lingerMs);
+  return () => {
+    isStopped = true;
+    stop();
+  };
 }

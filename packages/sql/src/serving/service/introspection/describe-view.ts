@@ -35,7 +35,7 @@ export async function describeView(
   const { catalogue, queries } = context.state;
   const { current, next } = versionsOfView(source.name, catalogue);
   const [running, successor] = [current, next].map((query) => query && queries.get(query.id));
-  const [statistics, ofNext] = await Promise.all([running?.describeView?.(), successor?.describeView?.()]);
+  const [statistics, ofNext] = await Promise.all([running?.describeView(), successor?.describeView()]);
   if (current === undefined || !("relation" in current.plan) || statistics === undefined) return undefined;
   const { sizes, ...progress } = statistics;
   const view: DescribedView = {
@@ -44,7 +44,7 @@ export async function describeView(
     queryId: current.id,
     guarantee: guaranteeOf(source, catalogue),
     hasLiveQueries: source.view.hasEpochs,
-    liveQueryCount: (await context.countLiveQueries?.(source)) ?? 0,
+    liveQueryCount: await context.countLiveQueries(source),
     indexes: (source.view.indexes ?? []).map((index) => printIndex(index, source)),
     problems: running?.viewProblems ?? [],
     replacement: next && [replacementLine(next), ...(ofNext?.progress ?? [])].join("\n  "),
@@ -82,7 +82,7 @@ async function describeStoredTable(
     queryId: running.query.id,
     guarantee: `It is stored in the set ${set.name.toLowerCase()}, and is read at one epoch with other stored tables and consistent views.`,
     hasLiveQueries: true,
-    liveQueryCount: (await countLiveQueries?.(source)) ?? 0,
+    liveQueryCount: await countLiveQueries(source),
     indexes: indexes.map((index) => printIndex(index, source)),
     problems: [...running.viewProblems.map(hide), ...(running.watch?.sources.columnProblems ?? [])],
     replacement: ofNext && ["A new copy is being built.", ...ofNext.progress].join("\n  "),

@@ -76,16 +76,18 @@ async function execute(statement: Statement, written: string, service: TestServi
     functions,
     session: { properties, variables: new Map([["CITY", "Oslo"]]) },
     transientQueries: { push: new Map([["transient_1", "SELECT * FROM ORDERS EMIT CHANGES;"]]) },
+    countLiveQueries: async () => 0,
+    sendToConnect: undefined,
     state: {
       catalogue,
       queries: new Map([...catalogue.queries.keys()].slice(0, 1).map((id) => [id, failed])),
-      applyOptions: (settings) => ({
+      applyOptions: (settings: ReadonlyMap<string, string>) => ({
         functions,
         number: 100,
         formats: defaultFormats(settings),
         properties: settings,
       }),
-    },
+    } as unknown as IntrospectionContext["state"],
   };
   try {
     const result = inspect(await executeIntrospection(statement, context), {

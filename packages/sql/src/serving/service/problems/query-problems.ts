@@ -23,13 +23,12 @@ import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { TrackedQuery } from "../../../engine/epochs/tracked-query.ts";
 import type { ProcessingError } from "../../../engine/records/graph-context.ts";
 import type { RunningQuery } from "../../../engine/running/running-query.ts";
-import type { StoredTables } from "../../../engine/running/stored-tables.ts";
 import { findStaleness, warningsOfFaults } from "../../../engine/status/staleness.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import type { AuthenticatedUser } from "../../../engine/users/user.ts";
 import { type DataSource, kindInWords } from "../../../language/sources/source.ts";
 import type { ViewWarning } from "../../../live-client/protocol.ts";
-import { hiddenReason, type IntrospectionContext, type QueryStatus } from "../introspection/introspection-context.ts";
+import { hiddenReason } from "../introspection/introspection-context.ts";
 import type { ExpiringTables } from "../topics/expiring-tables.ts";
 import { describePausedInputs } from "../views/paused-inputs.ts";
 import type { CatalogueAndQueries } from "../visible-state.ts";
@@ -100,17 +99,15 @@ function withReaders(problem: Problem, queryId: string, { catalogue: { queries }
   return readers === "" ? problem : { ...problem, details: [...problem.details, `This also affects ${readers}.`] };
 }
 
-type QueryBehind<Running = QueryStatus> = (Running & { readonly query: PersistentQuery }) | RunningQuery;
-
 /**
  * The queries of these views and stored tables, and of the views that they are computed from. The user's catalogue can
  * lack some of them.
  */
-export function queriesBehind<Running extends QueryStatus>(
+export function queriesBehind(
   sources: readonly DataSource[],
-  { queries, tables }: { readonly queries: ReadonlyMap<string, Running>; readonly tables?: StoredTables | undefined },
-): QueryBehind<Running>[] {
-  const found: QueryBehind<Running>[] = [];
+  { queries, tables }: Pick<CatalogueAndQueries, "queries" | "tables">,
+): RunningQuery[] {
+  const found: RunningQuery[] = [];
   for (const source of sources) {
     const copy = tables?.copyOf(source);
     if (copy !== undefined) found.push(copy);
@@ -120,9 +117,9 @@ export function queriesBehind<Running extends QueryStatus>(
   for (const name of names)
     for (const running of queries.values()) {
       const { query } = running;
-      if (query?.into !== name || query.replacement?.stage === "building") continue;
+      if (query.into !== name || query.replacement?.stage === "building") continue;
       for (const read of query.reads) names.add(read);
-      found.push(running as QueryBehind<Running>);
+      found.push(running);
     }
   return found;
 }
@@ -137,7 +134,7 @@ const effects: Partial<Record<Problem["code"], string>> = {
 export function describeDoubt(
   query: Pick<PersistentQuery, "id" | "into">,
   { code, details }: Pick<Problem, "code" | "details">,
-  state: Pick<IntrospectionContext["state"], "catalogue" | "mayReadInputOf">,
+  state: Pick<CatalogueAndQueries, "catalogue" | "mayReadInputOf">,
 ): string {
   const source = state.catalogue.sources.get(query.into);
   const subject = source ? `The ${kindInWords(source)} ${defaultSpelling(query.into)}` : "An input";
@@ -148,15 +145,15 @@ export function describeDoubt(
 const hiddenDoubt = "Users who may read its input see the reason and the remedy.";
 
 /** Why reads of these views fail, or of those that they are computed from, and which of their inputs are paused. */
-export function findViewDoubts(sources: readonly DataSource[], state: IntrospectionContext["state"]): string[] {
+export function findViewDoubts(sources: readonly DataSource[], state: CatalogueAndQueries): string[] {
   const behind = queriesBehind(sources, state);
-  const doubts = behind.flatMap(({ query, viewProblems = [], watch }) =>
+  const doubts = behind.flatMap(({ query, viewProblems, watch }) =>
     [...viewProblems, ...(watch?.status.rowProblems ?? [])].map((problem) => describeDoubt(query, problem, state)),
   );
   return [...doubts, ...pausedInputsOf(behind, state)];
 }
 
-function pausedInputsOf(behind: readonly QueryBehind[], state: IntrospectionContext["state"]): string[] {
+function pausedInputsOf(behind: readonly RunningQuery[], state: CatalogueAndQueries): string[] {
   // Only an input that is a view can be paused.
   const readers: PersistentQuery[] = [];
   for (const { query } of behind)
@@ -173,7 +170,7 @@ export function findViewWarning(
   return (faults ?? findStaleness(sources, epochs)).length > 0 ? "view-stale" : undefined;
 }
 
-/** All warnings of a SELECT about its sources. `faults`: those that a fresh read has found. */
+/** All warnings of a SELECT about its sources. `faults` are those that a wait for earlier commits has found. */
 export function findReadWarnings(
   sources: readonly DataSource[],
   state: CatalogueAndQueries,

@@ -113,7 +113,7 @@ function haltOf(
 /** Returns the name of a terminated view among the sources and their inputs. */
 function findTerminatedView(
   sources: readonly DataSource[],
-  behind: readonly { readonly query: PersistentQuery }[],
+  behind: readonly RunningQuery[],
   { terminatedViews }: State,
 ): string | undefined {
   if (terminatedViews.size === 0) return undefined;

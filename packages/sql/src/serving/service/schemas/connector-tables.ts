@@ -160,7 +160,7 @@ function selectOtherRelations(
   const own = others.filter(({ name }) => isInSchema(name) && !isIn(except, name));
   const unknown = only?.filter((each) => !tables.some(({ table }) => isInSchema(table) && isIn([each], table)));
   const named = own.find(({ name }) => isIn(unknown ?? [], name));
-  if (named !== undefined) throw new Error(otherRelationText(named.kind, [named.name]));
+  if (named !== undefined) throw new Error(otherRelationText(named.kind, [named]));
   return only === undefined ? own : [];
 }
 

@@ -21,18 +21,11 @@ const remedies: Readonly<Record<OtherRelation["kind"], string>> = {
   "foreign table": "Import it from a connector of its own database.",
 };
 
-export const otherRelationText = (kind: OtherRelation["kind"], names: readonly string[]): string =>
-  `Not imported: ${listed(names)}. PostgreSQL sends no changes of ${kind.startsWith("u") ? "an" : "a"} ${kind}. ${remedies[kind]}`;
+export const otherRelationText = (kind: OtherRelation["kind"], relations: readonly OtherRelation[]): string =>
+  `Not imported: ${listed(relations.map(({ name }) => name))}. PostgreSQL sends no changes of ${kind.startsWith("u") ? "an" : "a"} ${kind}. ${remedies[kind]}`;
 
 export function otherRelationNotices(relations: readonly OtherRelation[]): string[] {
-  return Array.from(
-    Map.groupBy(relations, ({ kind }) => kind),
-    ([kind, own]) =>
-      otherRelationText(
-        kind,
-        own.map(({ name }) => name),
-      ),
-  );
+  return [...Map.groupBy(relations, ({ kind }) => kind)].map(([kind, own]) => otherRelationText(kind, own));
 }
 
 export function inheritanceNotices(

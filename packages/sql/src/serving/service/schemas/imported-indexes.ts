@@ -58,12 +58,9 @@ export function importedIndexesOf(
       skip(`a table can have at most ${indexesMax} indexes`);
     else statements.push({ type: "create index", name, on, ...flags, ...items, text, at });
   }
-  return notices.length === 0
-    ? statements
-    : [
-        ...statements,
-        { type: "without effect", text: statement.text, status: `Indexes of ${table.table} skipped`, notices, at },
-      ];
+  if (notices.length === 0) return statements;
+  const status = `Indexes of ${table.table} skipped`;
+  return [...statements, { type: "without effect", text: statement.text, status, notices, at }];
 }
 
 function keptOf(indexes: readonly ViewIndex[], source: DataSource): Candidate[] {

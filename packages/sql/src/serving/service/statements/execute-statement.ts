@@ -85,9 +85,8 @@ import { withAcknowledgement } from "./inserter.ts";
 import { restartSequence } from "./restart-sequence.ts";
 
 export interface StatementContext extends IntrospectionContext, Pick<WriteContext, "defaultDialect"> {
-  /** The same context with the whole catalogue. `state` has only what the user and the session see. */
+  /** For writes. It has the whole catalogue, whereas `state` has only what the user and the session see. */
   readonly writing: WriteContext;
-  readonly state: CatalogueAndQueries;
   readonly transientQueries: TransientQueries;
   readonly onChange?: StatementChangeListener | undefined;
   readonly signal?: AbortSignal | undefined;

@@ -3,7 +3,7 @@
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
-import type { IntrospectionContext } from "../introspection/introspection-context.ts";
+import type { RunningQuery } from "../../../engine/running/running-query.ts";
 
 /** The names of the views that have no current query, so that their rows no longer change. */
 export function terminatedViewNames({ sources, queries }: Catalogue): Set<string> {
@@ -23,7 +23,7 @@ export function terminatedViewTopics({ sources, queries }: Catalogue): Set<strin
 /** Returns a sentence for each such input, also an indirect one that a query waits for. It names only what the user's catalogue has. */
 export function describePausedInputs(
   readers: readonly PersistentQuery[],
-  { catalogue, queries }: IntrospectionContext["state"],
+  { catalogue, queries }: { readonly catalogue: Catalogue; readonly queries: ReadonlyMap<string, RunningQuery> },
 ): string[] {
   const nameOf = (name: string): string | undefined =>
     catalogue.sources.has(name) ? defaultSpelling(name) : undefined;
@@ -36,7 +36,7 @@ export function describePausedInputs(
       const { name, view } = input;
       const waits = keepsEpochs && view?.hasEpochs === true;
       if (view === undefined || !(waits || plan.sources.includes(input))) continue;
-      const writers = [...queries.values()].flatMap(({ query }) => (query?.into === name ? [query] : []));
+      const writers = [...queries.values()].flatMap(({ query }) => (query.into === name ? [query] : []));
       const active = writers.find((query) => !query.isPaused && query.replacement?.stage !== "building");
       if (active === undefined) {
         const subject = nameOf(name) === undefined ? "An input" : `The view ${nameOf(name)}`;
