@@ -2,9 +2,8 @@
  * Produces the records of a SQL transaction to Kafka, all or none.
  *
  * A server takes a table's *fence* before it reads the table for a write. An exclusive fence is lost when another
- * server takes it, and a commit then throws OwnerChanged. Several servers can also share a fence, and then each commit
- * searches the log for a concurrent write of its rows. The *owner* here is the server that holds a table's fence and
- * its locks.
+ * server takes it, and a commit then throws LeaseLost. Several servers can also share a fence, and then each commit
+ * searches the log for a concurrent write of its rows.
  *
  * A commit of several records is a Kafka transaction. It appends its records first and checks its fences afterwards, so
  * a server that takes a fence later finds the open transaction.
@@ -30,7 +29,7 @@ import { explainRefusal, type RecordProducer } from "../../engine/users/user-pro
 import { type AcknowledgedCommits, endsOfRecord } from "../reads/commits/acknowledged-commits.ts";
 import { awaitStable } from "../reads/views/fresh-reads.ts";
 import { explainFenceRefusal } from "./fence-refusals.ts";
-import { OwnerChanged } from "./retry-write.ts";
+import { LeaseLost } from "./retry-write.ts";
 import { hasConcurrentWrite, type ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
 import type { TableFence } from "./table-fences.ts";
@@ -80,7 +79,7 @@ const deliveryTimeoutMs = 120_000;
  * How long COMMIT waits until its records are visible. Another producer's open transaction can hide them for longer.
  */
 const visibleTimeoutMs = 1000;
-/** The time that the former owner of a table has to end its commit. */
+/** The time that the former holder of a table's fence has to end its commit. */
 const handoverMs = 2000;
 /** Records of one commit that are in flight at a time. */
 const sendsMax = 1000;
@@ -154,10 +153,10 @@ export class Commits {
 
   /**
    * Ends the commits that other servers have open, before this server relies on its row locks in the topic. A former
-   * owner's commit can depend on locks in this table while all its records are in other topics. Such a commit checks
-   * the fence after it has appended these records, so it is open by now, or will fail.
+   * holder's commit can depend on locks in this table while all its records are in other topics. Such a commit
+   * checks the fence after it has appended these records, so it is open by now, or will fail.
    */
-  async awaitFormerOwners(topic: string, fence: TopicFence): Promise<void> {
+  async awaitFormerHolders(topic: string, fence: TopicFence): Promise<void> {
     if (this.#settled.has(fence)) return;
     const open = await this.#openCommitsOfOthers().catch((error: unknown) =>
       Promise.reject(explainFenceRefusal(error, topic, this.#idPrefix)),
@@ -192,7 +191,7 @@ export class Commits {
       }
     const outcome = await fence.append(kafka, recordToSend(record), this.#deadline(deliveryTimeoutMs));
     if (outcome.status === "stored") return outcome;
-    if (outcome.status === "fenced") throw new OwnerChanged();
+    if (outcome.status === "fenced") throw new LeaseLost();
     if (outcome.status === "unknown") throw unknownOutcomeError(outcome.error);
     throw user === undefined ? outcome.error : explainRefusal(outcome.error, user, topic);
   }
@@ -205,7 +204,7 @@ export class Commits {
     if (credentials.user !== undefined) await requirePermissions(credentials.user, { writes: topics });
     const othersOf = (): Promise<void>[] => topics.flatMap((topic) => this.#open.get(topic) ?? []);
     for (let others = othersOf(); others.length > 0; others = othersOf()) await others[0];
-    if (topics.some((topic) => fences.get(topic)?.isLost)) throw new OwnerChanged();
+    if (topics.some((topic) => fences.get(topic)?.isLost)) throw new LeaseLost();
     const done = Promise.withResolvers<void>();
     for (const topic of topics) this.#open.set(topic, done.promise);
     let ends: TopicEnds;
@@ -236,7 +235,7 @@ export class Commits {
         const sent = endsOf(parts);
         await Promise.all([
           ...Array.from(sent.keys(), (topic) => this.#verify(topic, records, sent, scope)),
-          // A new owner fences all partitions, so checking the first partition is enough.
+          // A new holder fences all partitions, so checking the first partition is enough.
           ...Array.from(scope.locked, (topic) =>
             sent.has(topic) ? undefined : this.#verify(topic, records, new Map([[topic, [1]]]), scope),
           ),
@@ -255,7 +254,7 @@ export class Commits {
       this.#keep(producer, records);
       return ends;
     } catch (cause) {
-      if (cause instanceof OwnerChanged) {
+      if (cause instanceof LeaseLost) {
         this.#keep(producer, records);
         throw cause;
       }
@@ -263,13 +262,13 @@ export class Commits {
       if (isCommitting) throw unknownOutcomeError(cause);
       const code = KafkaError.is(cause) ? cause.code : "";
       if (idle !== undefined && expiredCodes.has(code)) return this.#transact(records, scope, done);
-      // The next owner has aborted the transaction.
-      if (code === "PRODUCER_FENCED") throw new OwnerChanged();
+      // The next holder of a fence has aborted the transaction.
+      if (code === "PRODUCER_FENCED") throw new LeaseLost();
       throw new Error(`No row was written: ${messageOf(cause)}`, { cause });
     }
   }
 
-  /** Throws OwnerChanged if the transaction must be aborted. */
+  /** Throws LeaseLost if the transaction must be aborted. */
   async #verify(topic: string, records: SeveralRecords, ends: TopicEnds, scope: CommitScope): Promise<void> {
     const fence = scope.fences.get(topic);
     if (fence === undefined) return;
@@ -281,7 +280,7 @@ export class Commits {
     const isValid = await checking.catch((error: unknown) =>
       Promise.reject(explainFenceRefusal(error, topic, this.#idPrefix)),
     );
-    if (!isValid) throw new OwnerChanged();
+    if (!isValid) throw new LeaseLost();
   }
 
   async #verifyShared(

@@ -1,10 +1,9 @@
 /**
- * The messages by which a transaction locks and commits at the *owner* of the writes: the one server that writes all
- * tables, whichever server has their copies. A request is a SELECT with the JSON of a `LeaseRequest` in a property, so
- * it has the user's login. The response has an empty row for each second of waiting, and then the JSON of a
- * `LeaseReply`.
+ * The messages by which a transaction locks and commits at the *lock server*: the one server that writes all tables,
+ * whichever server has their copies. A request is a SELECT with the JSON of a `LeaseRequest` in a property, so it has
+ * the user's login. The response has an empty row for each second of waiting, and then the JSON of a `LeaseReply`.
  *
- * A *lease* is what the owner keeps for one transaction: its row locks, and the records that it has added. Most
+ * A *lease* is what the lock server keeps for one transaction: its row locks, and the records that it has added. Most
  * operations are the methods of `WriteLease`. `begin` precedes a statement that writes a table, and `guard` one that
  * reads a table for a constraint. `reserve` takes serial numbers, and `add` sends records before `commit`.
  */
@@ -47,7 +46,7 @@ export type LeaseOperation =
   | { readonly type: "renew" | "close" };
 
 export type LeaseRequest = LeaseOperation & {
-  /** The owner's id, because another process can have its endpoint by now. */
+  /** The lock server's id, because another process can have its endpoint by now. */
   readonly server: string;
   readonly lease: string;
   readonly isFirst: boolean;
@@ -59,12 +58,12 @@ export type LeaseResult = string | boolean | undefined;
 
 /** With `changed` and `unavailable`, the request has had no effect. */
 export type LeaseReply =
-  /** `after` is the number of the last change of the catalogue that the owner has replayed. */
+  /** `after` is the number of the last change of the catalogue that the lock server has replayed. */
   | { readonly status: "done"; readonly result: LeaseResult; readonly lockCount: number; readonly after: number }
   | { readonly status: "failed"; readonly message: string; readonly condition: string | undefined }
   | { readonly status: "changed" | "unavailable" };
 
-/** The owner ends a lease after this time without a request, because the sender may be dead. */
+/** The lock server ends a lease after this time without a request, because the sender may be dead. */
 export const leaseTimeoutMs = 8000;
 
 type Check = (value: unknown) => boolean;

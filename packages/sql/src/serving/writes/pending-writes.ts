@@ -3,7 +3,7 @@
  * records stay in memory. A *load* (a large COPY, or the tombstones of a truncation) has a spool, which can be on disk.
  * A savepoint is a `WriteMark`: the numbers of records, loads and locks at that time.
  *
- * The transaction's locks are kept in a *lease* at the *owner*, the one server that writes all tables.
+ * The transaction's locks are kept in a *lease* at the *lock server*, the one server that writes all tables.
  */
 
 import assert from "node:assert";
@@ -18,9 +18,9 @@ import { headerBytesOf, type TableRecord } from "./table-records.ts";
 import type { WriteLease } from "./write-lease.ts";
 
 /**
- * What must be checked for a record if the owner changes, and the locks are lost. Offsets are the table's ends when the
- * row was read, and the row must have no later record. `serial` marks a serial number that is not checked as a key, and
- * that another owner can have given out too.
+ * What must be checked for a record if the lock server changes, and the locks are lost. Offsets are the table's ends
+ * when the row was read, and the row must have no later record. `serial` marks a serial number that is not checked as a
+ * key, and that another lock server can have given out too.
  */
 export type WriteBasis = "none" | readonly number[] | "serial";
 
@@ -98,10 +98,10 @@ export class PendingWrites {
   readonly latest: Map<string, PendingRecord> = new Map();
   /** The written streams and tables, by their topics. */
   readonly sources: Map<string, DataSource> = new Map();
-  /** Opened by the first statement that needs an owner. */
+  /** Opened by the first statement that needs a lock server. */
   lease: WriteLease | undefined;
   /** Some records were computed under an earlier lease, so their locks may be lost. */
-  hasChangedOwner = false;
+  hasLostLease = false;
   /** The tables in which SELECT … FOR UPDATE has locked rows, by their topics. These locks end with the lease. */
   readonly locked: Map<string, DataSource> = new Map();
   readonly #memory: MemoryAccount;
@@ -200,7 +200,7 @@ export class PendingWrites {
 
   /** Keeps the first `records` and `loads`, and all locks. */
   dropRecords(records: number, loads = 0): void {
-    if (records + loads === 0) this.hasChangedOwner = false;
+    if (records + loads === 0) this.hasLostLease = false;
     if (records === this.records.length && loads === this.loads.length) return;
     for (const load of this.loads.splice(loads)) this.#close(load);
     for (const record of this.records.splice(records)) this.#memory.add(-pendingBytesOf(record));

@@ -1,16 +1,16 @@
-/** A lease at an owner that has replayed more statements. */
+/** A lease at a lock server that has replayed more statements. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSimulation } from "@samsa/env/simulated";
 import type { LeaseReply } from "./lease-messages.ts";
 import { RemoteLease } from "./remote-lease.ts";
 
-test("a server that is behind the owner replays its statements before it uses a lock", async () => {
+test("a server that is behind the lock server replays its statements before it uses a lock", async () => {
   const awaited: number[] = [];
   const reply: LeaseReply = { status: "done", result: true, lockCount: 1, after: 7 };
   const lockAfter = (last: number): Promise<boolean> =>
     new RemoteLease({
-      owner: { id: "one", endpoint: "one:1" },
+      lockServer: { id: "one", endpoint: "one:1" },
       world: createSimulation({ seed: 1 }).world("two"),
       async *forwardQuery() {
         yield JSON.stringify([JSON.stringify(reply)]);

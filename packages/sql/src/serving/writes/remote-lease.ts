@@ -1,6 +1,6 @@
 /**
- * Forwards a transaction's locks, serial numbers and commit to the *owner* of the writes, the one server that keeps all
- * locks. The transaction's statements still run here. The owner keeps the locks as a *lease*, which expires unless this
+ * Forwards a transaction's locks, serial numbers and commit to the *lock server*, the one server that keeps all locks.
+ * The transaction's statements still run here. The lock server keeps the locks as a *lease*, which expires unless this
  * server renews it.
  *
  * Invariant: after a request without a reply, the lease sends no further request, because the first could still arrive.
@@ -23,18 +23,18 @@ import {
   leaseRequestProperty,
   leaseTimeoutMs,
 } from "./lease-messages.ts";
-import { OwnerChanged } from "./retry-write.ts";
+import { LeaseLost } from "./retry-write.ts";
 import { headerBytesOf, type TableRecord } from "./table-records.ts";
 import type { LeaseWait, SerialRequest, WriteLease } from "./write-lease.ts";
 
-/** The owner, as its entry in the status topic names it. */
-export interface WriteOwner {
+/** The lock server, as its entry in the status topic names it. */
+export interface LockServer {
   readonly id: string;
   readonly endpoint: string;
 }
 
 interface RemoteLeaseOptions {
-  readonly owner: WriteOwner;
+  readonly lockServer: LockServer;
   readonly world: World;
   readonly forwardQuery: QueryForwarder;
   readonly lastStatement: () => number;
@@ -42,7 +42,7 @@ interface RemoteLeaseOptions {
   readonly onUnreachable: (error: unknown) => void;
 }
 
-/** The owner sends a line each second. */
+/** The lock server sends a line each second. */
 const lineTimeoutMs = 3000;
 /** With its escapes, a request stays far below the size that a server accepts. */
 const chunkCharactersMax = 256 * 1024;
@@ -54,7 +54,7 @@ export class RemoteLease implements WriteLease {
   readonly #mutex = new Mutex();
   #state: "new" | "open" | "ended" = "new";
   #renewal: Timer | undefined;
-  #ownersStatement = 0;
+  #lockServerStatement = 0;
   #expiresMs = Number.POSITIVE_INFINITY;
 
   constructor(options: RemoteLeaseOptions) {
@@ -79,7 +79,7 @@ export class RemoteLease implements WriteLease {
     const { column, count, above, isAboveRows, isRetiring } = request;
     const fields = {
       source: name,
-      // The column is sent as its field in the records, because the owner can know the column by another name.
+      // The column is sent as its field in the records, because the lock server can know the column by another name.
       column: fieldNameOf(columns.find((each) => each.name === column) ?? { name: column }),
       count,
       above: String(above),
@@ -100,9 +100,9 @@ export class RemoteLease implements WriteLease {
     }
     // The rows can have a column that this server does not know yet, and would not write back.
     const { world, lastStatement, caughtUp } = this.#options;
-    if (lastStatement() < this.#ownersStatement)
+    if (lastStatement() < this.#lockServerStatement)
       await new Deadline(world.clock, timeoutMs, signal).within(
-        caughtUp(this.#ownersStatement),
+        caughtUp(this.#lockServerStatement),
         "this server has not read the latest statements",
       );
     return isCurrent;
@@ -129,7 +129,7 @@ export class RemoteLease implements WriteLease {
 
   #request(operation: LeaseOperation, signal?: AbortSignal): Promise<LeaseResult> {
     return this.#mutex.run(async () => {
-      if (this.#state === "ended") throw new OwnerChanged();
+      if (this.#state === "ended") throw new LeaseLost();
       this.#renewal?.cancel();
       const isFirst = this.#state === "new";
       this.#state = operation.type === "commit" || operation.type === "close" ? "ended" : "open";
@@ -142,7 +142,7 @@ export class RemoteLease implements WriteLease {
         signal?.throwIfAborted();
         this.#state = "ended";
         this.#options.onUnreachable(error);
-        throw operation.type === "commit" ? unknownOutcomeError(error) : new OwnerChanged();
+        throw operation.type === "commit" ? unknownOutcomeError(error) : new LeaseLost();
       }
       return this.#resultOf(reply);
     });
@@ -152,12 +152,12 @@ export class RemoteLease implements WriteLease {
     if (reply.status !== "done" && reply.status !== "failed") {
       this.#state = "ended";
       if (reply.status !== "changed") this.#options.onUnreachable(new Error("It does not take these writes."));
-      throw new OwnerChanged();
+      throw new LeaseLost();
     }
     this.#scheduleRenewal();
     if (reply.status === "failed") throw conditionError(conditionNamed(reply.condition), reply.message);
     this.lockCount = reply.lockCount;
-    this.#ownersStatement = reply.after;
+    this.#lockServerStatement = reply.after;
     return reply.result;
   }
 
@@ -169,19 +169,25 @@ export class RemoteLease implements WriteLease {
   }
 
   async #send(operation: LeaseOperation, isFirst: boolean, signal: AbortSignal | undefined): Promise<LeaseReply> {
-    const { owner, world, forwardQuery, lastStatement } = this.#options;
-    const request: LeaseRequest = { ...operation, server: owner.id, lease: this.#id, isFirst, after: lastStatement() };
+    const { lockServer, world, forwardQuery, lastStatement } = this.#options;
+    const request: LeaseRequest = {
+      ...operation,
+      server: lockServer.id,
+      lease: this.#id,
+      isFirst,
+      after: lastStatement(),
+    };
     const body = JSON.stringify({ sql: "SELECT 1;", properties: { [leaseRequestProperty]: JSON.stringify(request) } });
     const ending = new AbortController();
-    const lines = forwardQuery({ endpoint: owner.endpoint, body, signal: ending.signal })[Symbol.asyncIterator]();
+    const lines = forwardQuery({ endpoint: lockServer.endpoint, body, signal: ending.signal })[Symbol.asyncIterator]();
     let reply: LeaseReply | undefined;
     try {
       // The response is read to its end, so that its connection can be used again.
       for (;;) {
         const deadline = new Deadline(world.clock, lineTimeoutMs, signal);
-        const { done, value: line } = await deadline.within(lines.next(), `${owner.endpoint} did not respond`);
+        const { done, value: line } = await deadline.within(lines.next(), `${lockServer.endpoint} did not respond`);
         if (done) break;
-        if (!isRowLine(owner.endpoint, line)) continue;
+        if (!isRowLine(lockServer.endpoint, line)) continue;
         const [text] = JSON.parse(line) as [string];
         if (text !== "") reply = JSON.parse(text) as LeaseReply;
       }
@@ -190,7 +196,7 @@ export class RemoteLease implements WriteLease {
       lines.return?.().catch(() => {});
       if (reply === undefined) throw error;
     }
-    if (reply === undefined) throw new Error(`${owner.endpoint} ended its response early.`);
+    if (reply === undefined) throw new Error(`${lockServer.endpoint} ended its response early.`);
     return reply;
   }
 }

@@ -1,8 +1,8 @@
 /**
  * Keeps a serial column from reusing the numbers of deleted rows. The column continues above the highest number in its
- * rows, so after the row 9 is deleted, the next row would get 9 again. So before a statement removes a number, the
- * server that owns the writes *retires* it: it stores an upper bound in the status topic. An INSERT need not store
- * anything, and a restart of the server leaves no gap.
+ * rows, so after the row 9 is deleted, the next row would get 9 again. So before a statement removes a number, the lock
+ * server *retires* it: it stores an upper bound in the status topic. An INSERT need not store anything, and a restart
+ * of the server leaves no gap.
  */
 
 import type { Kafka } from "@samsa/client";

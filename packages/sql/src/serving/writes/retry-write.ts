@@ -1,6 +1,6 @@
 /**
  * The one loop that runs a write again, and the two errors that ask for that. After either error, nothing was written.
- * The *owner* is the server that keeps the transaction's locks, and its *lease* is the transaction's hold on them.
+ * One server, the *lock server*, keeps all locks. A *lease* is a transaction's hold on its locks there.
  */
 
 import { Deadline } from "@samsa/client/internals";
@@ -8,8 +8,8 @@ import type { World } from "@samsa/env";
 import { conditionError } from "../../common/parser/sql-state.ts";
 
 /** The lease is no longer valid, because another server has taken over or has written one of the locked rows. */
-export class OwnerChanged extends Error {
-  override readonly name = "OwnerChanged";
+export class LeaseLost extends Error {
+  override readonly name = "LeaseLost";
 }
 
 /**
@@ -27,19 +27,19 @@ const backoffMs = { first: 4, max: 250 };
 export const takeoversError = (): Error =>
   conditionError("serialization_failure", "Other servers keep taking over the writes. Try again.");
 
-/** `attempt` gets the error of the previous attempt. The timeout begins with the first change of the owner. */
+/** `attempt` gets the error of the previous attempt. The timeout begins with the first change of the lock server. */
 export async function retryWrite<Result>(
   { clock, random }: World,
   timeoutMs: number,
-  attempt: (previous: OwnerChanged | ReadOutdated | undefined) => Promise<Result>,
+  attempt: (previous: LeaseLost | ReadOutdated | undefined) => Promise<Result>,
 ): Promise<Result> {
   let deadline: Deadline | undefined;
-  let previous: OwnerChanged | ReadOutdated | undefined;
+  let previous: LeaseLost | ReadOutdated | undefined;
   for (let changes = 0; ;)
     try {
       return await attempt(previous);
     } catch (error) {
-      if (!(error instanceof OwnerChanged || error instanceof ReadOutdated)) throw error;
+      if (!(error instanceof LeaseLost || error instanceof ReadOutdated)) throw error;
       previous = error;
       if (error instanceof ReadOutdated) continue;
       deadline ??= new Deadline(clock, timeoutMs);

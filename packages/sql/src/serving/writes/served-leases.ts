@@ -1,8 +1,8 @@
 /**
- * Executes the locks and commits that other servers forward to this server while it is the *owner* of the writes, the
- * one server that keeps all locks. For each remote transaction it keeps a *lease*: the transaction's locks and the
- * records sent so far. A lease ends with its commit, or expires without requests. Each request has the user's login,
- * and is checked against that user's permissions.
+ * Executes the locks and commits that other servers forward to this server while it is the *lock server*, the one
+ * server that keeps all locks. For each remote transaction it keeps a *lease*: the transaction's locks and the records
+ * sent so far. A lease ends with its commit, or expires without requests. Each request has the user's login, and is
+ * checked against that user's permissions.
  */
 
 import type { Kafka } from "@samsa/client";
@@ -29,11 +29,11 @@ import {
   leaseTimeoutMs,
 } from "./lease-messages.ts";
 import { pendingBytesOf } from "./pending-writes.ts";
-import { OwnerChanged } from "./retry-write.ts";
+import { LeaseLost } from "./retry-write.ts";
 import { advisoryTopic, topicOfRow } from "./row-locks.ts";
-import { needsOwner } from "./table-fences.ts";
+import { needsLease } from "./table-fences.ts";
 import type { TableRecord } from "./table-records.ts";
-import { LocalLease, type OwnerState } from "./write-lease.ts";
+import { LocalLease, type LockServerState } from "./write-lease.ts";
 
 export interface LeaseContext extends WriteCredentials {
   readonly memory: QueryMemory;
@@ -62,16 +62,16 @@ const replayTimeoutMs = 2000;
 
 export class ServedLeases {
   readonly #serverId: string;
-  readonly #owner: OwnerState;
+  readonly #state: LockServerState;
   readonly #kafka: Kafka;
   readonly #clock: Clock;
   #probe: Promise<boolean> | undefined;
   /** The leases, by the user's principal and the lease's id. */
   readonly #leases = new Map<string, ServedLease>();
 
-  constructor(serverId: string, owner: OwnerState, kafka: Kafka) {
+  constructor(serverId: string, state: LockServerState, kafka: Kafka) {
     this.#serverId = serverId;
-    this.#owner = owner;
+    this.#state = state;
     this.#kafka = kafka;
     this.#clock = kafka.cluster.world.clock;
   }
@@ -80,7 +80,7 @@ export class ServedLeases {
     const replying = this.#reply(request, context, signal);
     for (;;) {
       const reply = await new Deadline(this.#clock, heartbeatMs).within(replying, "no reply").catch(() => undefined);
-      // An owner without brokers stays silent, so that the other server takes over.
+      // A lock server without brokers stays silent, so that the other server takes over.
       if (reply === undefined && !(await this.#reachesBrokers())) continue;
       yield { columns: [JSON.stringify(reply) ?? ""] };
       if (reply !== undefined) return;
@@ -105,7 +105,7 @@ export class ServedLeases {
     const id = JSON.stringify([context.user?.principal, request.lease]);
     if (request.isFirst && !this.#leases.has(id)) {
       if (this.#leases.size >= leasesMax) return { status: "unavailable" };
-      const [lease, memory] = [new LocalLease(this.#owner, context), context.memory.openAccount()];
+      const [lease, memory] = [new LocalLease(this.#state, context), context.memory.openAccount()];
       this.#leases.set(id, { lease, memory, topics: new Set(), guarded: new Set(), records: [], mutex: new Mutex() });
     }
     const served = this.#leases.get(id);
@@ -118,7 +118,7 @@ export class ServedLeases {
         const result = await execute(request, served, context, signal);
         return { status: "done", result, lockCount: served.lease.lockCount, after: context.state.lastStatement };
       } catch (error) {
-        if (!(error instanceof OwnerChanged))
+        if (!(error instanceof LeaseLost))
           return { status: "failed", message: messageOf(error), condition: conditionOf(error) };
         isOver = true;
         return { status: "changed" };
@@ -203,7 +203,7 @@ function addRecord(
   context: LeaseContext,
 ): void {
   const source = writableSource(name, context);
-  if (needsOwner(source)) requireBegun(source.topic, served);
+  if (needsLease(source)) requireBegun(source.topic, served);
   const decode = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text, "base64"));
   const record = {
     source,

@@ -53,7 +53,7 @@ const entriesMax = 1000;
 const idleMsMax = 3_600_000;
 
 /** Whether writes need locks and a fence. A stream has no keys, serial columns or locks. */
-export const needsOwner = (source: DataSource): boolean => source.kind === "TABLE" && !isUncommitted(source);
+export const needsLease = (source: DataSource): boolean => source.kind === "TABLE" && !isUncommitted(source);
 
 /**
  * Conflicts are found by the bytes of keys. So no constraint may compare other values, and a serial number must be the

@@ -1,7 +1,8 @@
 /**
- * Validates a transaction whose locks may be lost, because another server has become the *owner* that keeps all locks.
- * The transaction can still commit if nobody has written its rows since it read them. Each pending record has a `basis`
- * for this check: the table's end offsets at that read, or `serial` for a number that both owners can have given out.
+ * Validates a transaction whose locks may be lost, because another server has become the *lock server* that keeps all
+ * locks. The transaction can still commit if nobody has written its rows since it read them. Each pending record has a
+ * `basis` for this check: the table's end offsets at that read, or `serial` for a number that both lock servers can
+ * have given out.
  */
 
 import { defaultSpelling } from "../../common/parser/names.ts";
@@ -15,7 +16,7 @@ import { fetchStableEnds, readBetween, type TableReadOptions } from "./table-rec
 /** Nothing was written, and the whole transaction can run again. */
 export class WriteConflict extends Error {}
 
-/** The caller has locked the rows at the new owner. */
+/** The caller has locked the rows at the new lock server. */
 export async function requireNoConflict(all: readonly PendingRecord[], options: TableReadOptions): Promise<void> {
   for (const [source, records] of Map.groupBy(all, (record) => record.source))
     if (records.some(({ basis }) => basis === "serial") || (await hasChangedRow(source, records, options)))

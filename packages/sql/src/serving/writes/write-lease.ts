@@ -1,10 +1,10 @@
 /**
- * A *lease* is what one transaction holds at the server that owns the writes: its row locks and the fences of its
- * tables. A *fence* keeps other servers from writing a table, unless it is a `SharedFence`, under which each commit
- * checks for conflicts instead. The lease also gives out serial numbers, and commits.
+ * A *lease* is what one transaction holds at the lock server: its row locks and the fences of its tables. A *fence*
+ * keeps other servers from writing a table, unless it is a `SharedFence`, under which each commit checks for conflicts
+ * instead. The lease also gives out serial numbers, and commits.
  *
  * A statement calls `begin`, reads and computes its rows, and calls `lock`. If `lock` returns false, the statement runs
- * again. `LocalLease` is the lease on the owning server itself, and `RemoteLease` forwards the same calls to it.
+ * again. `LocalLease` is the lease on the lock server itself, and `RemoteLease` forwards the same calls to it.
  */
 
 import assert from "node:assert";
@@ -14,11 +14,11 @@ import type { DataSource } from "../../language/sources/source.ts";
 import type { CommitScope, Commits, LargeCommit, WriteCredentials } from "./commits.ts";
 import { randomSlot } from "./interleaved-numbers.ts";
 import type { RetiredNumbers } from "./retired-numbers.ts";
-import { OwnerChanged } from "./retry-write.ts";
+import { LeaseLost } from "./retry-write.ts";
 import { LockHolder, type RowLocks } from "./row-locks.ts";
 import { ReadOffsets } from "./shared-writes.ts";
 import type { TableCache } from "./table-cache.ts";
-import { needsOwner, type TableFence, type TableFences } from "./table-fences.ts";
+import { needsLease, type TableFence, type TableFences } from "./table-fences.ts";
 import { highestNumber, type TableRecord } from "./table-records.ts";
 
 export interface LeaseWait {
@@ -36,7 +36,7 @@ export interface SerialRequest {
   readonly isRetiring?: boolean | undefined;
 }
 
-/** The asynchronous methods reject with OwnerChanged if the lease is no longer valid. */
+/** The asynchronous methods reject with LeaseLost if the lease is no longer valid. */
 export interface WriteLease {
   readonly lockCount: number;
   /**
@@ -58,7 +58,7 @@ export interface WriteLease {
   close(): void;
 }
 
-export interface OwnerState {
+export interface LockServerState {
   readonly locks: RowLocks;
   readonly fences: TableFences;
   readonly tables: TableCache;
@@ -69,7 +69,7 @@ export interface OwnerState {
 }
 
 export class LocalLease implements WriteLease {
-  readonly #state: OwnerState;
+  readonly #state: LockServerState;
   readonly #credentials: WriteCredentials;
   readonly #holder = new LockHolder();
   /** The fences that the transaction relies on, by topic. */
@@ -80,7 +80,7 @@ export class LocalLease implements WriteLease {
   /** The topics of SELECT … FOR UPDATE. */
   readonly #locked = new Set<string>();
 
-  constructor(state: OwnerState, credentials: WriteCredentials) {
+  constructor(state: LockServerState, credentials: WriteCredentials) {
     this.#state = state;
     this.#credentials = credentials;
   }
@@ -97,15 +97,15 @@ export class LocalLease implements WriteLease {
     const { topic } = source;
     const deadline = this.#deadline(wait);
     const held = this.#fences.get(topic);
-    if (held?.isLost) throw new OwnerChanged();
+    if (held?.isLost) throw new LeaseLost();
     // The servers that share a table know only of each other's records.
     const acquire = () => this.#state.fences.acquire(source, deadline, isLock ? "exclusive" : "any");
     if ((isLock || isGuarded(source)) && held instanceof SharedFence)
-      return acquire().then(() => Promise.reject(new OwnerChanged()));
+      return acquire().then(() => Promise.reject(new LeaseLost()));
     const fence = held ?? (await acquire());
     this.#fences.set(topic, fence);
     if (isLock && fence instanceof TopicFence) {
-      await this.#state.commits.awaitFormerOwners(topic, fence);
+      await this.#state.commits.awaitFormerHolders(topic, fence);
       this.#locked.add(topic);
     }
     this.#state.locks.watch(this.#holder);
@@ -122,7 +122,7 @@ export class LocalLease implements WriteLease {
       held instanceof SharedFence ||
       (fence instanceof TopicFence && !(await fences.confirm(source.topic, fence, deadline)))
     )
-      throw new OwnerChanged();
+      throw new LeaseLost();
     this.#fences.set(source.topic, fence);
   }
 
@@ -144,7 +144,7 @@ export class LocalLease implements WriteLease {
       const checking =
         fence instanceof TopicFence ? fence.verify([0], options.deadline) : fence.verify(options.deadline);
       // The commit reports a refusal.
-      if (!(await checking.catch(() => true))) throw new OwnerChanged();
+      if (!(await checking.catch(() => true))) throw new LeaseLost();
     }
     if (!(fence instanceof SharedFence)) return tables.reserve(source, request, options);
     this.#numbered.add(fence);
@@ -162,12 +162,12 @@ export class LocalLease implements WriteLease {
 
   async commit(records: readonly TableRecord[]): Promise<void> {
     for (const { source } of records)
-      assert(!needsOwner(source) || this.#fences.has(source.topic), "a table is fenced before its commit");
+      assert(!needsLease(source) || this.#fences.has(source.topic), "a table is fenced before its commit");
     try {
       await this.#state.commits.write(records, this.#scope);
     } catch (error) {
       const { random } = this.#credentials.kafka.cluster.world;
-      if (error instanceof OwnerChanged)
+      if (error instanceof LeaseLost)
         for (const fence of this.#numbered) this.#state.slots.set(fence, randomSlot(random));
       throw error;
     }

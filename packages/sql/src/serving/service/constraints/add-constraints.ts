@@ -31,7 +31,7 @@ import { fetchTableEnds } from "../copy/whole-table.ts";
 import type { ExecutedStatement } from "../service-state.ts";
 import { waitingSourcesOf } from "../sessions/planned-catalogue.ts";
 import { stateOfSession } from "../sessions/session-state.ts";
-import { type WriteContext, withOwner } from "../sessions/write-owner.ts";
+import { type WriteContext, withLease } from "../sessions/with-lease.ts";
 import type { Enforcement } from "./enforce-constraints.ts";
 import { lockTables, withScans } from "./whole-tables.ts";
 
@@ -148,7 +148,7 @@ export async function lockAndCheck(addition: Addition, checked?: string): Promis
   const { pending, locked, rules, user } = addition;
   const topics = locked.map(({ topic }) => topic);
   if (user !== undefined) await requirePermissions(user, { reads: topics, writes: topics });
-  return withOwner(pending, locked.length > 0, addition, async (lease) => {
+  return withLease(pending, locked.length > 0, addition, async (lease) => {
     await lockTables(locked, { ...addition, lease });
     const endsOf = (source: DataSource) => fetchTableEnds({ ...addition, source });
     const ends = JSON.stringify(rules.length > 0 ? await Promise.all(locked.map(endsOf)) : []);

@@ -30,7 +30,7 @@ import type { WriteLease } from "../../writes/write-lease.ts";
 import type { WrittenRow } from "../../writes/write-target.ts";
 import { withCurrentRows } from "../copy/whole-table.ts";
 import { committedSourceOf, plannedCatalogueOf, requireUsableSources } from "../sessions/planned-catalogue.ts";
-import { leaseWaitOf, lockWaitOf, type WriteContext } from "../sessions/write-owner.ts";
+import { leaseWaitOf, lockWaitOf, type WriteContext } from "../sessions/with-lease.ts";
 
 export interface Enforcement extends WriteContext {
   readonly pending: PendingWrites;

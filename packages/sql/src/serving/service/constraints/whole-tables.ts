@@ -14,7 +14,7 @@ import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { tableLockOf } from "../../writes/row-locks.ts";
 import { type TableAccess, withCurrentRows } from "../copy/whole-table.ts";
 import { requireUsableSources } from "../sessions/planned-catalogue.ts";
-import { lockWaitOf, type WriteContext, withOwner } from "../sessions/write-owner.ts";
+import { lockWaitOf, type WriteContext, withLease } from "../sessions/with-lease.ts";
 import { contextOfConstraints, type Enforcement, guardTables } from "./enforce-constraints.ts";
 
 /** Guards the tables twice. The second round confirms each fence, so this server has held all of them at one time. */
@@ -53,7 +53,7 @@ export function lockAndCheckLoads(
   pending: PendingWrites,
   isChosen: (constraint: Constraint) => boolean,
 ): Promise<void> {
-  return withOwner(pending, true, access, async (lease) => {
+  return withLease(pending, true, access, async (lease) => {
     const enforcement = { ...access, pending, lease };
     await lockTables([access.source, ...parentsOf(access.source, access)], enforcement);
     await checkLoads(access.source, isChosen, enforcement);

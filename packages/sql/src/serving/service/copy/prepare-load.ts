@@ -42,7 +42,7 @@ import { executeWrite } from "../sessions/execute-write.ts";
 import { catalogueOfSession, requireUsableSources } from "../sessions/planned-catalogue.ts";
 import { requireUsableSession, requireWritableSession, stateOfSession } from "../sessions/session-state.ts";
 import { withTransaction } from "../sessions/whole-transactions.ts";
-import { leaseWaitOf, type WriteContext } from "../sessions/write-owner.ts";
+import { leaseWaitOf, type WriteContext } from "../sessions/with-lease.ts";
 import { requireUnchanged, type TableAccess, withCurrentRows, withLockedTable, withWholeTable } from "./whole-table.ts";
 
 interface Load extends TableAccess {

@@ -1,9 +1,9 @@
 /**
  * Writes under the lock of a whole table, for a large COPY, TRUNCATE or ALTER TABLE, whose rows exceed the memory.
  *
- * The lock is taken at the *owner* of the writes, the one server that keeps all locks, and makes other writers wait.
- * This server then takes the table's exclusive *fence*, after which the brokers refuse the records of its former
- * holder. So the records need not pass through the owner, and they stay correct if the lock is lost. A *lease* holds a
+ * The lock is taken at the *lock server*, the one server that keeps all locks, and makes other writers wait. This
+ * server then takes the table's exclusive *fence*, after which the brokers refuse the records of its former holder. So
+ * the records need not pass through the lock server, and they stay correct if the lock is lost. A *lease* holds a
  * transaction's locks and fences at one server.
  */
 
@@ -18,12 +18,12 @@ import type { CurrentRowsOptions } from "../../writes/current-copy.ts";
 import { keptPartitionsInTopic } from "../../writes/current-rows.ts";
 import { type KeptPartitions, PendingWrites } from "../../writes/pending-writes.ts";
 import { rowNameOf, tableLockOf } from "../../writes/row-locks.ts";
-import { needsOwner } from "../../writes/table-fences.ts";
+import { needsLease } from "../../writes/table-fences.ts";
 import { fetchStableEnds, keyIdentifier, type TableRecord } from "../../writes/table-records.ts";
 import type { LocalLease, WriteLease } from "../../writes/write-lease.ts";
 import { committedSourceOf } from "../sessions/planned-catalogue.ts";
 import { stateOfSession } from "../sessions/session-state.ts";
-import { leaseWaitOf, lockWaitOf, type WriteContext, withOwner, withOwnLease } from "../sessions/write-owner.ts";
+import { leaseWaitOf, lockWaitOf, type WriteContext, withLease, withOwnLease } from "../sessions/with-lease.ts";
 
 export interface TableAccess extends WriteContext {
   readonly source: DataSource;
@@ -74,7 +74,7 @@ export async function withWholeTable<Result>(
   const pending = stateOfSession(access.session).transaction?.pending ?? new PendingWrites(access.memory.openAccount());
   try {
     return await withOwnLease(access, async (lease) => {
-      await withOwner(pending, needsOwner(access.source), access, (atOwner) => lockTable(atOwner, access));
+      await withLease(pending, needsLease(access.source), access, (atLockServer) => lockTable(atLockServer, access));
       return work(await fenceTable(lease, access));
     });
   } finally {
@@ -82,7 +82,7 @@ export async function withWholeTable<Result>(
   }
 }
 
-/** Locks the table until the open transaction ends. `work` adds a load to it, and runs again at a new owner. */
+/** Locks the table until the open transaction ends. `work` adds a load to it, and runs again at a new lock server. */
 export async function withLockedTable<Result>(
   access: TableAccess,
   pending: PendingWrites,
@@ -90,7 +90,7 @@ export async function withLockedTable<Result>(
 ): Promise<Result> {
   const { source, session, kafka, world, signal } = access;
   try {
-    return await withOwner(pending, needsOwner(source), access, async (lease) => {
+    return await withLease(pending, needsLease(source), access, async (lease) => {
       await lockTable(lease, access);
       if (!checksWrites(source)) return work(lease, []);
       const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
@@ -104,21 +104,21 @@ export async function withLockedTable<Result>(
 
 /**
  * Returns the partitions of the rows that are not where their key's hash points. It reads the whole topic, unless this
- * server has done so, and waits for the open commits of the former owner.
+ * server has done so, and waits for the open commits of the former lock server.
  */
 export function fetchKeptPartitions(access: TableAccess): Promise<KeptPartitions> {
   return withCurrentRows(access, (options) => keptPartitionsInTopic(access.source, options));
 }
 
 async function lockTable(lease: WriteLease, { source, session, signal }: TableAccess): Promise<void> {
-  if (!needsOwner(source)) return;
+  if (!needsLease(source)) return;
   await lease.begin(source, leaseWaitOf(session, signal));
   await lease.lock([tableLockOf(source.topic)], lockWaitOf(session, signal));
 }
 
 async function fenceTable(lease: LocalLease, access: TableAccess): Promise<FencedTable> {
   const { source, session, signal, world } = access;
-  if (needsOwner(source)) await lease.beginLoad(source, leaseWaitOf(session, signal));
+  if (needsLease(source)) await lease.beginLoad(source, leaseWaitOf(session, signal));
   const idOf = keyIdentifier(source);
   async function* batchesOf(spools: readonly RecordSpool[], kept: KeptPartitions): AsyncGenerator<TableRecord[]> {
     for (const spool of spools)

@@ -42,7 +42,7 @@ import {
   type SessionTransaction,
   stateOfSession,
 } from "../sessions/session-state.ts";
-import { lockWaitOf, type WriteContext } from "../sessions/write-owner.ts";
+import { lockWaitOf, type WriteContext } from "../sessions/with-lease.ts";
 import { restartSequence } from "../statements/restart-sequence.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
 import { type HeldRowsOptions, holdRows } from "./held-rows.ts";

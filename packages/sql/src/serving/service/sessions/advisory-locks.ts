@@ -1,9 +1,9 @@
 /**
  * The advisory locks of a session (`pg_advisory_lock`), with which migration tools keep out of each other's way.
  *
- * One server, the *owner* of the writes, keeps all locks in its memory. Each advisory lock is held there through a
- * *lease* of its own, so it outlasts transactions. If another server becomes the owner, the lock is lost, and the
- * session's next statement fails.
+ * One server, the *lock server*, keeps all locks in its memory. Each advisory lock is held there through a *lease* of
+ * its own, so it outlasts transactions. If another server becomes the lock server, the lock is lost, and the session's
+ * next statement fails.
  */
 
 import { conditionError, conditionOf } from "../../../common/parser/sql-state.ts";
@@ -34,7 +34,7 @@ export class AdvisoryLocks {
       throw conditionError("program_limit_exceeded", `A session can have at most ${locksMax} advisory locks.`);
     await retryWrite(world, wait.timeoutMs, async () => {
       const lease = await writer.openLease(context);
-      const { ownerId } = writer;
+      const { lockServerId } = writer;
       try {
         await lease.lock([advisoryLockOf(key)], wait);
         wait.signal.throwIfAborted();
@@ -43,7 +43,8 @@ export class AdvisoryLocks {
         if (conditionOf(cause) !== "lock_not_available") throw cause;
         throw conditionError("lock_not_available", `Another session still has the advisory lock ${key}.`, { cause });
       }
-      const isLost = (): boolean => writer.ownerId !== ownerId || (lease instanceof RemoteLease && lease.hasEnded);
+      const isLost = (): boolean =>
+        writer.lockServerId !== lockServerId || (lease instanceof RemoteLease && lease.hasEnded);
       this.#held.set(key, { lease, isLost, count: 1 });
     });
     this.requireHeld();

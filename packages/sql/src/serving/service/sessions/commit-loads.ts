@@ -1,10 +1,10 @@
 /**
  * Commits a transaction with *loads*: large COPY statements or truncations, whose records wait in a spool.
  *
- * Other commits go through the transaction's *lease* at the *owner*, the one server that keeps all locks. Large loads
- * are written by this server instead, as one Kafka transaction. It takes the tables' exclusive *fences*, which keep
- * other servers from writing, while the transaction keeps its locks at the owner. A new fence says nothing about the
- * time before it, so the log is searched for conflicting writes.
+ * Other commits go through the transaction's *lease* at the *lock server*, the one server that keeps all locks. Large
+ * loads are written by this server instead, as one Kafka transaction. It takes the tables' exclusive *fences*, which
+ * keep other servers from writing, while the transaction keeps its locks at the lock server. A new fence says nothing
+ * about the time before it, so the log is searched for conflicting writes.
  */
 
 import { Deadline } from "@samsa/client/internals";
@@ -12,14 +12,17 @@ import { conditionError } from "../../../common/parser/sql-state.ts";
 import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import { type PendingWrites, pendingBytesOf } from "../../writes/pending-writes.ts";
 import { rowNameOf } from "../../writes/row-locks.ts";
-import { needsOwner } from "../../writes/table-fences.ts";
+import { needsLease } from "../../writes/table-fences.ts";
 import { keyIdentifier, type TableRecord } from "../../writes/table-records.ts";
 import { requireNoConflict, requireNoWriteSince } from "../../writes/write-conflicts.ts";
 import { LocalLease, type WriteLease } from "../../writes/write-lease.ts";
 import { checkAgain, checkDeferred } from "../constraints/commit-checks.ts";
-import { leaseWaitOf, type WriteContext, withOwnLease } from "./write-owner.ts";
+import { leaseWaitOf, type WriteContext, withOwnLease } from "./with-lease.ts";
 
-/** Up to this size, as for the tombstones of a small table, records go through the owner, which so keeps its fence. */
+/**
+ * Up to this size, as for the tombstones of a small table, records go through the lock server, which so keeps its
+ * fence.
+ */
 const passedBytesMax = 128 * 1024;
 
 /** `requireValid` throws if a table no longer takes the records. */
@@ -72,8 +75,8 @@ export async function commitLoads(
       "A transaction with FOR UPDATE and a large load is only supported on the server that owns the writes.",
     );
   await withOwnLease(context, async (own) => {
-    for (const source of sources.values()) if (needsOwner(source)) await own.beginLoad(source, wait);
-    // The owner has given out the serial numbers, and it is still the same.
+    for (const source of sources.values()) if (needsLease(source)) await own.beginLoad(source, wait);
+    // The lock server has given out the serial numbers, and it is still the same.
     const checked = records.filter(({ basis }) => basis !== "serial");
     await requireNoConflict(checked, readOptions());
     await requireNoWriteSince(loads, readOptions());

@@ -19,7 +19,7 @@ import { applyDeferred } from "./planned-catalogue.ts";
 import { type DeferredDefinition, type SessionTransaction, stateOfSession } from "./session-state.ts";
 import { commitUncommittedRows } from "./uncommitted-rows.ts";
 import { widenWrittenColumns } from "./widen-columns.ts";
-import type { WriteContext } from "./write-owner.ts";
+import type { WriteContext } from "./with-lease.ts";
 
 /** The transaction has no changes and no locks afterwards, also after an error. */
 export async function commitTransaction(

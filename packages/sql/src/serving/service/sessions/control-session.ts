@@ -21,7 +21,7 @@ import {
   stateOfSession,
   undoAdditions,
 } from "./session-state.ts";
-import type { WriteContext } from "./write-owner.ts";
+import type { WriteContext } from "./with-lease.ts";
 
 type Notify = StatementRunOptions["onNotice"];
 

@@ -35,7 +35,7 @@ import {
   stateOfSession,
   type UncommittedTable,
 } from "./session-state.ts";
-import type { WriteContext } from "./write-owner.ts";
+import type { WriteContext } from "./with-lease.ts";
 
 /** The statements that keep the topic of each table that they change. */
 const alterations: readonly CatalogueStatement["type"][] = [

@@ -34,7 +34,7 @@ import {
 } from "./planned-catalogue.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
 import { withTransaction } from "./whole-transactions.ts";
-import { leaseWaitOf, type WriteContext, withOwner } from "./write-owner.ts";
+import { leaseWaitOf, type WriteContext, withLease } from "./with-lease.ts";
 
 /** Up to this number, the rows are locked one by one and wait in memory. */
 const lockedRowsMax = 10_000;
@@ -76,7 +76,7 @@ export async function executeWriteStatement(
   const isInTransaction = stateOfSession(session).transaction !== undefined;
   return withTransaction(context, async (pending) => {
     if (hasForeignKeys)
-      await withOwner(pending, true, context, (lease) => lockTables(tables, { ...context, pending, lease, signal }));
+      await withLease(pending, true, context, (lease) => lockTables(tables, { ...context, pending, lease, signal }));
     let count = 0;
     for (const [, each] of plans)
       if (whole.has(each)) count += await addTombstones(action, pending, { ...context, signal, source: each.source });
@@ -129,10 +129,10 @@ function addTombstones(
     let count = 0;
     await fetchWriterSchemas(source);
     await withCurrentRows(access, async (options) => {
-      const atOwner = { lease, wait: leaseWaitOf(session, signal) };
+      const atLockServer = { lease, wait: leaseWaitOf(session, signal) };
       for (const column of restartsIdentity ? [] : serialColumnsOf(source).keys()) {
-        const next = await reserveNumbers(source, { column, count: 0, above: 0n }, atOwner, options);
-        await retireNumbers(source, { column, highest: next - 1n }, atOwner);
+        const next = await reserveNumbers(source, { column, count: 0, above: 0n }, atLockServer, options);
+        await retireNumbers(source, { column, highest: next - 1n }, atLockServer);
       }
       async function addAll(batches: ReturnType<typeof readCurrentKeys>): Promise<void> {
         for await (const keys of batches)

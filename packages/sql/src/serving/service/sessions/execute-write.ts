@@ -2,9 +2,9 @@
  * Executes INSERT, UPDATE and DELETE of the dialect `postgresql`, in the session's transaction or in one of their own.
  *
  * A statement first computes its rows: its plan yields requests for rows and serial numbers, which `rowsFor` answers.
- * It then locks the rows through the transaction's *lease* at the *owner*, the one server that keeps all locks. If a
- * row has changed in between, ReadOutdated makes the statement run again. Otherwise its records join `pending`, the
- * transaction's uncommitted writes, which reach Kafka at the commit.
+ * It then locks the rows through the transaction's *lease* at the *lock server*, the one server that keeps all locks.
+ * If a row has changed in between, ReadOutdated makes the statement run again. Otherwise its records join `pending`,
+ * the transaction's uncommitted writes, which reach Kafka at the commit.
  *
  * A *guarded* table has constraints that depend on other rows. A *kept partition* is that of a row whose records are
  * not where the hash of its key points, and which must stay there.
@@ -46,7 +46,7 @@ import { rowNameOf } from "../../writes/row-locks.ts";
 import { reserveNumbers, retireNumbers } from "../../writes/serial-numbers.ts";
 import { tableChangedError } from "../../writes/served-leases.ts";
 import type { CachedTable, TableReader } from "../../writes/table-cache.ts";
-import { needsOwner } from "../../writes/table-fences.ts";
+import { needsLease } from "../../writes/table-fences.ts";
 import { highestNumber, keyIdentifier } from "../../writes/table-records.ts";
 import type { WriteLease } from "../../writes/write-lease.ts";
 import type { WriteRequest, WrittenRow } from "../../writes/write-target.ts";
@@ -62,7 +62,7 @@ import { awaitOwnWrites, ownRowsOptions } from "./own-writes.ts";
 import { committedSourceOf, refilledTableError, uncommittedTableOf } from "./planned-catalogue.ts";
 import { createRowErrorLog } from "./row-error-log.ts";
 import { noteReadSources, requireWritableSession, stateOfSession } from "./session-state.ts";
-import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withOwner } from "./write-owner.ts";
+import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withLease } from "./with-lease.ts";
 
 export interface WriteOptions {
   readonly signal: AbortSignal;
@@ -117,12 +117,12 @@ export async function executeWrite(
   try {
     if (user !== undefined) await requirePermissions(user, { writes: [plan.source.topic] });
     await fetchWriterSchemas(plan.source);
-    const written = await withOwner(
+    const written = await withLease(
       pending,
-      needsOwner(plan.source) || isGuarded(plan.source),
+      needsLease(plan.source) || isGuarded(plan.source),
       context,
       async (lease) => {
-        // A statement that is its own transaction simply runs again at a new owner.
+        // A statement that is its own transaction simply runs again at a new lock server.
         if (isImplicit) pending.dropRecords(0);
         const add = (each: PlannedWrite, lockValues?: ValueLocker) =>
           addRecords(each, pending, lease, context, {
@@ -154,8 +154,8 @@ export async function executeWrite(
 }
 
 export async function commitWrites(pending: PendingWrites, context: WriteContext): Promise<void> {
-  const needsLocks = [...pending.sources.values()].some(needsOwner) || pending.locked.size > 0;
-  await withOwner(pending, needsLocks, context, (lease) => commitWith(lease, pending, context));
+  const needsLocks = [...pending.sources.values()].some(needsLease) || pending.locked.size > 0;
+  await withLease(pending, needsLocks, context, (lease) => commitWith(lease, pending, context));
   const restarted = pending.loads.filter(({ truncation }) => truncation === "restart identity");
   for (const { source } of restarted) await restartSequencesOf(source, context);
 }
@@ -169,7 +169,7 @@ async function commitWith(lease: WriteLease, pending: PendingWrites, context: Wr
   for (const topic of sources.keys()) written.add(topicAfterCommit(topic));
   freshSources.clear();
   const enforcement = (): Enforcement => ({ ...context, pending, lease, signal: new AbortController().signal });
-  if (pending.hasChangedOwner) {
+  if (pending.hasLostLease) {
     await resumeTransaction(pending, lease, context);
     await checkAgain(enforcement(), "needs locks");
   }
@@ -207,7 +207,7 @@ async function addRecords(
   const idOf = keyIdentifier(source);
   const nameOf = ({ key }: RecordToInsert): string | undefined =>
     source.kind === "TABLE" && key !== null ? rowNameOf(source, idOf(key)) : undefined;
-  if (needsOwner(source)) await lease.begin(source, leaseWaitOf(session, options.signal), plan.isLock);
+  if (needsLease(source)) await lease.begin(source, leaseWaitOf(session, options.signal), plan.isLock);
   const reads = trackReads(source, lease, pending, context);
   const { candidates } = options;
   const reading = { kafka: context.kafka, signal: options.signal, pending };

@@ -15,7 +15,7 @@ import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import type { Session } from "../engine.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
 import { type DeferredDefinition, stateOfSession, type UncommittedTable } from "./session-state.ts";
-import type { WriteContext } from "./write-owner.ts";
+import type { WriteContext } from "./with-lease.ts";
 
 const planned = new WeakMap<readonly DeferredDefinition[], Readonly<Record<"committed" | "catalogue", Catalogue>>>();
 /** For each source that a deferred definition has changed, the source that other sessions see. */

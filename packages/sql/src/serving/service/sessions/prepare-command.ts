@@ -34,7 +34,7 @@ import { entityTableOf, planColumns, planRowsOf } from "./entity-rows.ts";
 import { catalogueOfSession, plannedCatalogueOf } from "./planned-catalogue.ts";
 import { changeDriverSetting, showSetting } from "./session-settings.ts";
 import { requireUsableSession, stateOfSession } from "./session-state.ts";
-import type { WriteContext } from "./write-owner.ts";
+import type { WriteContext } from "./with-lease.ts";
 
 interface CommandContext extends WriteContext {
   /** What the statement was parsed from. */

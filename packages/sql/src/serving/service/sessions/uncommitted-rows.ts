@@ -12,7 +12,7 @@ import { serialColumnsOf } from "../../writes/table-records.ts";
 import { lockAndCheckLoads } from "../constraints/whole-tables.ts";
 import { withLockedTable } from "../copy/whole-table.ts";
 import { withTransaction } from "./whole-transactions.ts";
-import type { WriteContext } from "./write-owner.ts";
+import type { WriteContext } from "./with-lease.ts";
 
 const recordsPerBlock = 1000;
 

@@ -31,7 +31,7 @@ import { fetchTableEnds, type TableAccess, withCurrentRows } from "../copy/whole
 import type { ExecutedStatement } from "../service-state.ts";
 import { changedNames } from "./planned-catalogue.ts";
 import { type SessionTransaction, stateOfSession, type Undo } from "./session-state.ts";
-import { type WriteContext, withOwner } from "./write-owner.ts";
+import { type WriteContext, withLease } from "./with-lease.ts";
 
 interface UndoContext extends WriteContext {
   /** Logs a statement of the session's user. */
@@ -210,7 +210,7 @@ async function remove(
   if (source?.declaration?.name !== added?.declaration?.name) return source && "It was declared again.";
   if (source !== undefined && hasValues !== undefined) {
     const access = { ...context, source, signal: new AbortController().signal };
-    await withOwner(pending, true, context, (lease) => lockTables([source], { ...access, pending, lease }));
+    await withLease(pending, true, context, (lease) => lockTables([source], { ...access, pending, lease }));
     if (await hasValues(access)) return "It has values that another session has committed.";
   }
   await context.change(parseStatements(text, { dialect: "postgresql" })[0] as CatalogueStatement, properties);

@@ -16,13 +16,13 @@ import {
 import { applySetting } from "../../../language/statements/settings.ts";
 import type { Statement } from "../../../language/statements/statement.ts";
 import type { PendingWrites } from "../../writes/pending-writes.ts";
-import { OwnerChanged, retryWrite } from "../../writes/retry-write.ts";
+import { LeaseLost, retryWrite } from "../../writes/retry-write.ts";
 import { WriteConflict } from "../../writes/write-conflicts.ts";
 import { StatementFailed } from "../statement-failed.ts";
 import { beginTransaction } from "./control-session.ts";
 import { commitWrites } from "./execute-write.ts";
 import { discardTransaction, stateOfSession } from "./session-state.ts";
-import type { WriteContext } from "./write-owner.ts";
+import type { WriteContext } from "./with-lease.ts";
 
 /** Statements, and the text that they were parsed from. */
 export interface Written {
@@ -134,7 +134,7 @@ function retryAfterConflict<Result>({ session, world }: WriteContext, work: () =
   return retryWrite(world, waitTimeoutOf(session.properties), () =>
     work().catch((error: unknown) => {
       const isConflict = (error instanceof StatementFailed ? error.cause : error) instanceof WriteConflict;
-      throw isConflict ? new OwnerChanged(undefined, { cause: error }) : error;
+      throw isConflict ? new LeaseLost(undefined, { cause: error }) : error;
     }),
   );
 }

@@ -19,7 +19,7 @@ import { parseStatements } from "../../../language/statements/read-statements.ts
 import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { applyDeferred, committedSourceOf } from "./planned-catalogue.ts";
 import type { DeferredDefinition } from "./session-state.ts";
-import type { WriteContext } from "./write-owner.ts";
+import type { WriteContext } from "./with-lease.ts";
 
 /** Returns the warnings. */
 export async function widenWrittenColumns(

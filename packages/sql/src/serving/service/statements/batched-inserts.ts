@@ -14,7 +14,7 @@ import { tableChangedError } from "../../writes/served-leases.ts";
 import type { ColumnValues } from "../../writes/write-target.ts";
 import type { SqlServiceDependencies } from "../dependencies.ts";
 import { executeWrite } from "../sessions/execute-write.ts";
-import type { WriteContext } from "../sessions/write-owner.ts";
+import type { WriteContext } from "../sessions/with-lease.ts";
 
 interface WaitingRow extends PromiseWithResolvers<void> {
   readonly values: ColumnValues;

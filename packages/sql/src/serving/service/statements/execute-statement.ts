@@ -74,7 +74,7 @@ import {
   transactionStatusOf,
 } from "../sessions/session-state.ts";
 import { logWithUndo } from "../sessions/undo-additions.ts";
-import type { WriteContext } from "../sessions/write-owner.ts";
+import type { WriteContext } from "../sessions/with-lease.ts";
 import { StatementFailed } from "../statement-failed.ts";
 import { findDroppedViewReaders } from "../views/view-readers.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";

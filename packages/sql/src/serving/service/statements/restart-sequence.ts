@@ -13,7 +13,7 @@ import type { AlterTable } from "../../../language/statements/postgresql/alter-t
 import { isSerialNumber, type SequenceRestart } from "../../../language/statements/postgresql/sequences.ts";
 import type { Session } from "../engine.ts";
 import { type DeferredDefinition, requireWritableSession, stateOfSession } from "../sessions/session-state.ts";
-import type { WriteContext } from "../sessions/write-owner.ts";
+import type { WriteContext } from "../sessions/with-lease.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
 
 /** Throws if no serial column has the sequence, because a later one would not get the number. With IF EXISTS it returns false. */

@@ -1,20 +1,20 @@
 /**
- * Verifies that the owner of the writes (the server to which other servers forward their locks and commits) is really a
- * server of this service, because forwarded requests have the user's password. The status topic names the owner's
- * endpoint, but operators can write that topic too. So the owner also creates a transactional id with its endpoint in
- * the name, which only servers may do.
+ * Verifies that the lock server (the server to which other servers forward their locks and commits) is really a server
+ * of this service, because forwarded requests have the user's password. The status topic names the lock server's
+ * endpoint, but operators can write that topic too. So the lock server also creates a transactional id with its
+ * endpoint in the name, which only servers may do.
  */
 
 import type { Kafka } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { isPermanentRefusal } from "./fence-refusals.ts";
 
-/** An owner registers its endpoint while it names itself in the status topic, so the id can appear a little later. */
+/** A server registers while it names itself in the status topic, so its id can appear a little later. */
 const timeoutMs = 3000;
 const retryMs = 100;
 const renewAfterMs = 300_000;
 
-export class OwnerRegistry {
+export class LockServerRegistry {
   readonly #kafka: Kafka;
   readonly #idPrefix: string;
   /** The endpoints whose transactional ids were found. */

@@ -1,8 +1,7 @@
 /**
- * Runs a transaction's work with its *lease*, which holds its locks at the *owner* of the writes: the one server that
- * keeps all locks, whichever servers have the tables' copies. If another server becomes the owner, the locks are lost.
- * The transaction then opens a new lease, and at its commit locks its rows again and checks that nobody has written
- * them.
+ * Runs a transaction's work with its *lease*, which holds its locks at the *lock server*: the one server that keeps all
+ * locks, whichever servers have the tables' copies. If another server becomes the lock server, the locks are lost. The
+ * transaction then opens a new lease, and at its commit locks its rows again and checks that nobody has written them.
  */
 
 import { Deadline } from "@samsa/client/internals";
@@ -10,9 +9,9 @@ import { durationSettingMs } from "../../../language/settings/postgresql-setting
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";
 import { lockNamerOf } from "../../writes/caseless-keys.ts";
 import type { PendingWrites } from "../../writes/pending-writes.ts";
-import { OwnerChanged, retryWrite, takeoversError } from "../../writes/retry-write.ts";
+import { LeaseLost, retryWrite, takeoversError } from "../../writes/retry-write.ts";
 import { tableLockOf } from "../../writes/row-locks.ts";
-import { needsOwner } from "../../writes/table-fences.ts";
+import { needsLease } from "../../writes/table-fences.ts";
 import { lostLockError, requireNoConflict, requireNoWriteSince } from "../../writes/write-conflicts.ts";
 import type { LeaseWait, LocalLease, WriteLease } from "../../writes/write-lease.ts";
 import type { SqlServiceDependencies } from "../dependencies.ts";
@@ -33,10 +32,10 @@ export function lockWaitOf({ properties }: Session, signal: AbortSignal): LeaseW
 }
 
 /**
- * Calls `work` with the transaction's lease, and again after OwnerChanged or ReadOutdated. `needsLocks` is false if the
- * work writes only streams, which need no owner.
+ * Calls `work` with the transaction's lease, and again after LeaseLost or ReadOutdated. `needsLocks` is false if the
+ * work writes only streams, which need no lock server.
  */
-export function withOwner<Result>(
+export function withLease<Result>(
   pending: PendingWrites,
   needsLocks: boolean,
   context: WriteContext,
@@ -47,10 +46,10 @@ export function withOwner<Result>(
   return retryWrite(world, waitTimeoutOf(session.properties), async (previous) => {
     // The session has ended meanwhile.
     if (needsLocks && previous !== undefined && pending.lease !== lease) throw takeoversError();
-    const failed = previous instanceof OwnerChanged ? lease : undefined;
+    const failed = previous instanceof LeaseLost ? lease : undefined;
     const [locked] = pending.locked.values();
     if (failed !== undefined && locked !== undefined) throw lostLockError(locked);
-    if (failed !== undefined) pending.hasChangedOwner ||= !pending.isEmpty;
+    if (failed !== undefined) pending.hasLostLease ||= !pending.isEmpty;
     if (needsLocks && (pending.lease === undefined || failed)) pending.lease = await writer.openLease(context, failed);
     lease = (needsLocks && pending.lease) || writer.localLease(context);
     try {
@@ -72,7 +71,9 @@ export function withOwnLease<Result>(
   });
 }
 
-/** Takes the transaction's locks at a new owner. Rejects if another transaction has written its rows meanwhile. */
+/**
+ * Takes the transaction's locks at a new lock server. Rejects if another transaction has written its rows meanwhile.
+ */
 export async function resumeTransaction(
   { records, loads, sources, latest }: PendingWrites,
   lease: WriteLease,
@@ -80,8 +81,8 @@ export async function resumeTransaction(
 ): Promise<void> {
   const { signal } = new AbortController();
   const wait = leaseWaitOf(session, signal);
-  for (const source of sources.values()) if (needsOwner(source)) await lease.begin(source, wait);
-  const tables = new Set(loads.flatMap(({ source }) => (needsOwner(source) ? tableLockOf(source.topic) : [])));
+  for (const source of sources.values()) if (needsLease(source)) await lease.begin(source, wait);
+  const tables = new Set(loads.flatMap(({ source }) => (needsLease(source) ? tableLockOf(source.topic) : [])));
   const rows = [...Map.groupBy(latest.values(), ({ source }) => source)].flatMap(([source, own]) => {
     const lockOf = lockNamerOf(source);
     return own.map(({ key }) => lockOf(key as Buffer));
