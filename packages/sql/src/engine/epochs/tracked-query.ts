@@ -71,9 +71,9 @@ export interface ViewChecks {
     acceptsFirstStep(ends: TopicEnds): boolean;
   };
   readonly sources: {
-    readonly repairs: { note(boundaries: ReadonlyMap<string, SourceBoundary>): void };
     readonly stopReason: string | undefined;
     readonly lacksColumn: boolean;
+    noteBoundaries(boundaries: ReadonlyMap<string, SourceBoundary>): void;
     stopsAt(topic: string): boolean;
     confirmStop(deadline: Deadline): Promise<void>;
     confirmColumns(deadline: Deadline): Promise<void>;

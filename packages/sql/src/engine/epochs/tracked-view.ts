@@ -530,7 +530,7 @@ export class TrackedView implements BarrierSource {
     const { sample } = this.#epochs.log;
     if (sample !== undefined) {
       this.running.watch?.migrations.noteBoundaries(sample.boundaries);
-      this.running.watch?.sources.repairs.note(sample.boundaries);
+      this.running.watch?.sources.noteBoundaries(sample.boundaries);
     }
     this.task?.notify(sampled);
     const step = this.steps.at(-1);

@@ -6,7 +6,7 @@
  *     missing ─▶ present              the column is new
  *     present ─▶ missing              it was dropped or renamed
  *     present ─▶ missing ─▶ present   harmless among the records from before the view, where only the end counts, and
- *                                     where the connector has reported the absence (`ReturnedColumns`)
+ *                                     where the connector has reported the absence (`#returned`)
  *
  * A *boundary* is a connector's report of its topic's end offsets between two transactions of its database.
  */
@@ -25,7 +25,8 @@ import {
   statementNameOf,
   widerValueReasonOf,
 } from "./remedies.ts";
-import { ReturnedColumns } from "./returned-columns.ts";
+import { PendingSnapshots } from "./pending-snapshots.ts";
+import { isAmong } from "../epochs/read-columns.ts";
 
 interface WatchedColumn {
   readonly source: DataSource;
@@ -56,7 +57,11 @@ export class MigrationWatch implements MigrationGuard {
   readonly #options: WatchOptions;
   readonly #epochs: ServiceEpochs;
   readonly #columns = new Map<DataSource, WatchedColumn[]>();
-  readonly #returned = new ReturnedColumns();
+  /**
+   * The snapshots after a table has lost columns and got them back, as when a reset of the database replays its
+   * migrations. The records without these columns are harmless, as long as the view's next step includes the snapshot.
+   */
+  readonly #returned = new PendingSnapshots();
   #wait: ConnectorSnapshotWait | undefined;
 
   constructor(options: WatchOptions, epochs: ServiceEpochs) {
@@ -83,7 +88,8 @@ export class MigrationWatch implements MigrationGuard {
           column.faults.delete(partition);
         if (fit.state !== "unfit") continue;
       }
-      if (fit.state === "missing" && this.#returned.explains(column, place)) continue;
+      const canReturn = fit.state === "missing" && source.kind === "TABLE";
+      if (canReturn && this.#returned.follows(column.name, source.topic, partition, offset)) continue;
       const fault = { ...fit, ...place };
       column.faults.set(partition, fault);
       if (this.#isHistory(source, place)) continue;
@@ -108,12 +114,16 @@ export class MigrationWatch implements MigrationGuard {
   /** Must be called whenever the end offsets of a consistent view's sources have been sampled. */
   noteBoundaries(boundaries: ReadonlyMap<string, SourceBoundary>): void {
     const { view, query } = this.#options.running;
-    if (view !== undefined && query.stopsAtSchemaChanges) this.#returned.note(boundaries, view.readColumns);
+    if (view === undefined || !query.stopsAtSchemaChanges) return;
+    const topics = new Set(view.readColumns.map(({ source }) => source.topic));
+    this.#returned.note(boundaries, topics, ({ droppedColumns }, topic) =>
+      droppedColumns ? view.readColumns.flatMap((each) => (isAmong(each, topic, droppedColumns) ? each.name : [])) : [],
+    );
   }
 
   /** Whether a consistent view may read up to these ends. */
   allows(ends: TopicEnds): boolean {
-    if (this.isStopped || !this.#returned.allows(ends)) return false;
+    if (this.isStopped || this.#returned.missingIn(ends).length > 0) return false;
     if (this.#wait === undefined) return true;
     const { name, ends: own } = this.#wait;
     return name === "waiting" ? !covers(own, ends) : covers(ends, own);

@@ -4,7 +4,7 @@
  * `boundaries` has the connectors' current reports. Nothing is stored, so the view continues when the table or the
  * column is back. The copy of a stored table is watched like a view.
  */
-import { type Deadline, isUnread } from "@samsa/client/internals";
+import { type Deadline, isUnread, type SourceBoundary } from "@samsa/client/internals";
 import { createProblem, type Problem, problemIfAny } from "@samsa/health/problems";
 import type { DataSource } from "../../language/sources/source.ts";
 import { allNodes } from "../dataflow/nodes.ts";
@@ -14,7 +14,7 @@ import { badColumnsReadBy, findMigratedColumn } from "../views/table/migrated-co
 import { changedDescendantsReasonOf } from "./changed-descendants.ts";
 import { changedKeyReasonOf } from "./changed-key.ts";
 import type { WatchOptions } from "./input-watch.ts";
-import { PendingRepairs } from "./pending-repairs.ts";
+import { PendingSnapshots } from "./pending-snapshots.ts";
 import {
   columnNameOf,
   migrationRemedyOf,
@@ -36,7 +36,8 @@ const unappliedRepairReasonOf = (topic: string): string =>
   `The connector is repairing the topic ${topic}, or has just done so. Reads work again when the repair has been applied here.`;
 
 export class SourceWatch {
-  readonly repairs: PendingRepairs = new PendingRepairs();
+  /** The snapshots with which connectors *repair* a topic that differs from its table. */
+  readonly #repairs = new PendingSnapshots();
   readonly #boundaries: ServiceEpochs["boundaries"];
   readonly #epochs: ServiceEpochs;
   readonly #running: WatchOptions["running"];
@@ -60,6 +61,12 @@ export class SourceWatch {
     this.#stopping = stored.flatMap(({ kind, topic }) => (canStop && kind === "TABLE" ? topic : []));
     this.#sources = stored;
     this.#stopsAtKeys = canStop || running.target.stored !== undefined;
+  }
+
+  /** Must be called whenever the end offsets of a consistent view's sources have been sampled. */
+  noteBoundaries(boundaries: ReadonlyMap<string, SourceBoundary>): void {
+    const topics = this.#running.view?.allSourceTopics ?? [];
+    this.#repairs.note(boundaries, topics, ({ fault }) => (fault?.kind === "differs" ? [fault.kind] : []));
   }
 
   /** Whether the view takes no step while this topic is not read. */
@@ -120,8 +127,8 @@ export class SourceWatch {
       problems.push(createProblem(code, topic, fault.reason));
     }
     const step = this.#running.view?.steps.at(-1);
-    for (const topic of step === undefined ? [] : this.repairs.missingIn(step.sources))
-      if (this.#boundaries.faultOf(topic) === undefined)
+    for (const topic of step === undefined ? [] : this.#repairs.missingIn(step.sources))
+      if (step?.sources.has(topic) && this.#boundaries.faultOf(topic) === undefined)
         problems.push(createProblem("source-differs", topic, unappliedRepairReasonOf(topic)));
     // A record without the column can have stopped the view already.
     const reason = this.#running.watch?.migrations.isStopped ? undefined : this.#columnReason;
