@@ -32,7 +32,7 @@ export interface ViewLineage {
   /** The queries that may have written the view's topic just before this one. */
   readonly predecessorIds: readonly string[];
   /** The query after which the progress topic is named. Sinks and tables keep reading that. */
-  readonly progressOwnerId: string;
+  readonly progressQueryId: string;
 }
 
 /** The oldest records that a view has counted. */

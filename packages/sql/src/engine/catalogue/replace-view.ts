@@ -141,7 +141,7 @@ function addVersion(
   const writer = superseded?.replacement?.stage === "switching" ? superseded : undefined;
   const lineage: ViewLineage = {
     predecessorIds: writer ? [...(writer.lineage?.predecessorIds ?? []), writer.id] : [current.id],
-    progressOwnerId: (writer ?? current).lineage?.progressOwnerId ?? (old.view?.hasEpochs ? current.id : query.id),
+    progressQueryId: (writer ?? current).lineage?.progressQueryId ?? (old.view?.hasEpochs ? current.id : query.id),
   };
   const replacement: ViewReplacement = { stage: writer ? "switching" : "building", target, allowsHistoryLoss };
   const queries = withoutMapEntry(catalogue.queries, superseded?.id ?? "").set(query.id, {

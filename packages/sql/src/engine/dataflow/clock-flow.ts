@@ -25,7 +25,6 @@ import type { OperatorContext } from "./nodes.ts";
 import { ClockOperator, type ClockOptions } from "./operators/clock.ts";
 import { concatRows } from "./operators/operator.ts";
 
-type Evaluation = Omit<ClockOptions, "nowMs">;
 type Layout = Pick<Flow, "layout">;
 
 const unsetClock: Row = clockColumns.map(() => null);
@@ -62,7 +61,7 @@ export function clockExtendFlow({ input, column, definition }: Extend, demand: D
   });
 }
 
-function filtering(conditions: readonly Scalar[], layout: Layout, context: OperatorContext): Evaluation {
+function filtering(conditions: readonly Scalar[], layout: Layout, context: OperatorContext): ClockOptions {
   const parts = conditions.map((condition) => ({
     holds: evaluator(condition, layout, context),
     next: (condition.clock as ClockUse).compile(indexIn(layout)),
@@ -91,7 +90,7 @@ function withClockNode(
   scalars: readonly Scalar[],
   added: readonly Column[],
   context: FlowContext,
-  evaluation: (own: OperatorContext) => Evaluation,
+  evaluation: (own: OperatorContext) => ClockOptions,
 ): Flow {
   const placed = flow.partitionedBy.length > 0 ? flow : repartition(flow, flow.layout, context);
   const texts = [...new Set(scalars.map(labelOf))].join(" AND ");
@@ -99,6 +98,6 @@ function withClockNode(
     text: `CLOCK ${added.length === 0 ? "FILTER" : "VALUE"} ${texts}`,
     state: { kind: "clock", keeps: "the rows that time can still change" },
     signature: scalars.map((scalar) => scalarSignature(scalar, indexIn(flow))),
-    create: (own) => new ClockOperator({ ...evaluation(own), nowMs: own.nowMs }, own),
+    create: (own) => new ClockOperator(evaluation(own), own),
   });
 }

@@ -137,10 +137,8 @@ export function project(flow: Flow, layout: readonly Column[]): Flow {
 
 /** Keeps only these columns, as far as the flow has them. */
 export function narrow(flow: Flow, columns: readonly Column[]): Flow {
-  return project(
-    flow,
-    flow.layout.filter((column) => columns.includes(column)),
-  );
+  const layout = flow.layout.filter((column) => columns.includes(column));
+  return project(flow, layout);
 }
 
 export function withoutLateRows(flow: Flow, times: readonly TimeIndex[], text = ""): Flow {

@@ -98,6 +98,10 @@ export function allNodes(node: DataflowNode): DataflowNode[] {
   return [...nodes];
 }
 
+export function allScans(root: DataflowNode): ScanNode[] {
+  return allNodes(root).filter((node) => node.type === "scan");
+}
+
 export function hasClock(root: DataflowNode): boolean {
   return allNodes(root).some((node) => node.type === "operator" && node.state?.kind === "clock");
 }

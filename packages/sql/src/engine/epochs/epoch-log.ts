@@ -156,13 +156,10 @@ export class EpochLog {
     const [offset, commits] = [this.#endOffset, this.#commits];
     const newest = this.recent.at(-1);
     const timeMs = Math.floor(clock.nowMs());
-    const {
-      ends: available,
-      heldMs,
-      metadata,
-    } = await this.#sampling.run(() =>
+    const stable = await this.#sampling.run(() =>
       this.#stableEnds.sample(topics, timeMs, new Deadline(clock, sampleTimeoutMs, signal)),
     );
+    const { ends: available, heldMs, metadata } = stable;
     await this.onMetadata(metadata);
     const ends = new Map<string, readonly number[]>(available);
     const completeMs = new Map<string, number>();
@@ -278,11 +275,8 @@ export class EpochLog {
   /** Returns the stable ends of the available topics, which split no recorded commit. Writes no epoch. */
   async sampleWholeCommits(topics: readonly string[], outer: Deadline): Promise<TopicEnds> {
     const { cluster } = this.#kafka;
-    const deadline = new Deadline(
-      cluster.world.clock,
-      Math.min(sampleTimeoutMs, Math.ceil(outer.leftMs)),
-      outer.signal,
-    );
+    const timeoutMs = Math.min(sampleTimeoutMs, Math.ceil(outer.leftMs));
+    const deadline = new Deadline(cluster.world.clock, timeoutMs, outer.signal);
     const fetchEnds = (names: readonly string[]): Promise<TopicEnds> =>
       fetchAvailableEnds(cluster, names, { isReadCommitted: true, deadline });
     const ends = new Map(await this.#sampling.run(() => fetchEnds(topics)).catch(ignoreKafkaError));
@@ -411,12 +405,10 @@ export class EpochLog {
     const epoch = decodeEpoch(json, offset);
     if (epoch === undefined) return;
     // The numbers ascend also if the topic was created again.
-    const number = Math.max(epoch.number, (this.recent.at(-1)?.number ?? -1) + 1);
-    const fullNumber = Math.max(
-      epoch.fullNumber,
-      (this.recent.at(-1)?.fullNumber ?? -1) + Number(epoch.only === undefined),
-    );
-    this.breaks.note(this.recent.at(-1), epoch);
+    const newest = this.recent.at(-1);
+    const number = Math.max(epoch.number, (newest?.number ?? -1) + 1);
+    const fullNumber = Math.max(epoch.fullNumber, (newest?.fullNumber ?? -1) + Number(epoch.only === undefined));
+    this.breaks.note(newest, epoch);
     const kept = this.recent.filter(
       (each) =>
         this.breaks.nextMs.has(each.number) ||

@@ -5,7 +5,8 @@
 
 import { relationOfSource } from "../../language/planning/read-source.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import { allNodes, type DataflowNode, type ScanNode } from "../dataflow/nodes.ts";
+import { columnNamesOf } from "../dataflow/lookup-plan.ts";
+import { allScans, type DataflowNode, type ScanNode } from "../dataflow/nodes.ts";
 import { timeColumnsOf } from "../records/source-changes.ts";
 
 /** Columns match in any case, and Avro and Protobuf replace some characters. So similar names count as equal. */
@@ -13,9 +14,7 @@ const comparableName = (name: string): string => name.toUpperCase().replaceAll(/
 
 /** Returns a test of whether the dataflow reads one of these columns of a topic. */
 export function createColumnTest(root: DataflowNode): (topic: string, columns: readonly string[]) => boolean {
-  const scans = allNodes(root).flatMap((node) =>
-    node.type === "scan" ? { topic: node.source.topic, names: namesReadBy(node) } : [],
-  );
+  const scans = allScans(root).map((scan) => ({ topic: scan.source.topic, names: namesReadBy(scan) }));
   return (topic, columns) =>
     scans.some(
       ({ topic: own, names }) =>
@@ -34,13 +33,13 @@ export const isAmong = ({ source, name }: ReadColumn, topic: string, names: read
 
 /** Returns the columns that the dataflow reads from the tables of databases, without key columns. */
 export function listReadColumns(root: DataflowNode): ReadColumn[] {
-  return allNodes(root).flatMap((node) => {
-    if (node.type !== "scan" || node.source.envelope !== "DEBEZIUM" || node.source.kind !== "TABLE") return [];
-    const { source, columns } = node;
-    const read = relationOfSource(source, source.name).columns.filter((_, index) => columns.includes(index));
-    return source.columns
-      .filter(({ name, role }) => role === "value" && read.some((each) => each.name === name))
-      .map(({ name }) => ({ source, name }));
+  return allScans(root).flatMap((scan) => {
+    const { source } = scan;
+    if (source.envelope !== "DEBEZIUM" || source.kind !== "TABLE") return [];
+    const read = columnNamesOf(scan);
+    return source.columns.flatMap(({ name, role }) =>
+      role === "value" && read.includes(name) ? { source, name } : [],
+    );
   });
 }
 

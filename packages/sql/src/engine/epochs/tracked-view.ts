@@ -128,7 +128,7 @@ export class TrackedView implements BarrierSource {
     const { target, problems } = running;
     const progressTopic =
       shared?.tail.topic ??
-      running.applicationIdOf(query.lineage?.progressOwnerId ?? query.id) + progressTopicSuffix(target.topic);
+      running.applicationIdOf(query.lineage?.progressQueryId ?? query.id) + progressTopicSuffix(target.topic);
     this.running = running;
     this.#isTable = shared !== undefined;
     this.#copyIds = sharedTablesOf(query).map(({ stored }) => stored.id);

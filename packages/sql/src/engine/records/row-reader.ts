@@ -93,7 +93,8 @@ export function createRowReader(source: DataSource, needed?: readonly number[], 
     losses: new Set(),
     firstMeanings: new Map(),
   };
-  const headersAt = columnsWithRole(source, "value").length;
+  const valueColumns = columnsWithRole(source, "value");
+  const headersAt = valueColumns.length;
   const timeAt = headersAt + headerColumns.length;
   const keysAt = timeAt + 3;
   const width = keysAt + columnsWithRole(source, "key").length + (source.window === undefined ? 0 : 2);
@@ -105,8 +106,8 @@ export function createRowReader(source: DataSource, needed?: readonly number[], 
   const isDeletedByNull =
     source.kind === "TABLE" &&
     source.valueFormat.name.startsWith("JSON") &&
-    hasWrappedColumns(source.valueFormat, columnsWithRole(source, "value"), "value");
-  const readNullDocuments = nullDocumentsReader(columnsWithRole(source, "value"));
+    hasWrappedColumns(source.valueFormat, valueColumns, "value");
+  const readNullDocuments = nullDocumentsReader(valueColumns);
   return {
     keysAt,
     timeAt,
@@ -274,11 +275,7 @@ function decodersOf(
   };
   return {
     key: keys.length === 0 ? undefined : namingTextKeys(createRowFormat(keyFormat, keys, "key", keyOptions), source),
-    value: withFormerFields(
-      values,
-      source,
-      (fields) => createRowFormat(valueFormat, fields, "value", valueOptions).decode,
-    ),
+    value: withFormerFields(values, source, (fields) => createRowFormat(valueFormat, fields, "value", valueOptions)),
   };
 }
 
@@ -292,7 +289,7 @@ const absent: SqlValue = [];
 function withFormerFields(
   columns: readonly SourceColumn[],
   { missingFields }: DataSource,
-  decoderOf: (fields: readonly FormatColumn[]) => RowFormat["decode"],
+  formatOf: (fields: readonly FormatColumn[]) => RowFormat,
 ): RowFormat["decode"] {
   const formers = columns.flatMap(({ formerFields = [] }, at) => formerFields.map((former) => ({ ...former, at })));
   const withMissing = (field: FormatColumn, column: SourceColumn | undefined): FormatColumn => {
@@ -301,7 +298,7 @@ function withFormerFields(
     const hasOlder = column?.formerFields?.some(({ name }) => missingFields?.has(name));
     return hasOlder ? { ...field, ifMissing: absent } : field;
   };
-  const decode = decoderOf([
+  const { decode } = formatOf([
     ...columns.map((column) => withMissing(column, column)),
     ...formers.map((former) => withMissing(former, columns[former.at])),
   ]);

@@ -3,7 +3,7 @@
  * who do not.
  */
 import type { Kafka } from "@samsa/client";
-import type { Clock, Logger, Timer } from "@samsa/env";
+import { type Clock, type Logger, sleep } from "@samsa/env";
 import type { AclLoader } from "../users/user.ts";
 import type { RunningQuery } from "./running-query.ts";
 
@@ -16,37 +16,23 @@ export interface PermissionWatcherOptions {
   readonly logger: Logger;
   readonly readRules: AclLoader;
   readonly queries: ReadonlyMap<string, RunningQuery>;
+  readonly signal: AbortSignal;
 }
 
-export class PermissionWatcher {
-  readonly #options: PermissionWatcherOptions;
-  #timer: Timer | undefined;
-  #isClosed = false;
-
-  constructor(options: PermissionWatcherOptions) {
-    this.#options = options;
-    this.#checkLater();
-  }
-
-  close(): void {
-    this.#isClosed = true;
-    this.#timer?.cancel();
-  }
-
-  #checkLater(): void {
-    if (!this.#isClosed) this.#timer = this.#options.clock.setTimer(checkIntervalMs, () => void this.#check());
-  }
-
-  async #check(): Promise<void> {
-    const { kafka, logger, readRules, queries } = this.#options;
+/** Resolves after the abort, and never rejects. */
+export async function watchPermissions(options: PermissionWatcherOptions): Promise<void> {
+  const { kafka, clock, logger, readRules, queries, signal } = options;
+  for (;;) {
+    await sleep(clock, checkIntervalMs, { signal });
+    if (signal.aborted) return;
     const ofAuthors = [...queries.values()].filter(({ query }) => query.author !== undefined);
+    if (ofAuthors.length === 0) continue;
     try {
-      const authorize = ofAuthors.length === 0 ? () => undefined : await readRules(kafka);
+      const authorize = await readRules(kafka);
       for (const running of ofAuthors) running.checkAccess(authorize);
     } catch (error) {
       // This failure is not critical, because the queries cannot continue without the cluster either.
       logger.warn("Could not read the permissions of the queries' authors", { error });
     }
-    this.#checkLater();
   }
 }

@@ -1,7 +1,4 @@
-/**
- * Keeps a query's problems in a JSON file beside its state, so that they outlast a restart of the server. `#owner` says
- * whose problems they are: the cluster, and the text of the query.
- */
+/** Keeps a query's problems in a JSON file beside its state, so that they outlast a restart of the server. */
 import { type FileSystem, type Logger, messageOf } from "@samsa/env";
 import { createProblem, isProblemCode, type Problem } from "@samsa/health/problems";
 
@@ -10,7 +7,8 @@ export class ProblemFile {
   readonly #logger: Logger;
   readonly #directory: string;
   readonly #path: string;
-  #owner: { readonly clusterId: string | null; readonly statement: string } | undefined;
+  /** Whose problems they are: the cluster, and the text of the query. */
+  #origin: { readonly clusterId: string | null; readonly statement: string } | undefined;
   #writing = Promise.resolve();
 
   constructor(files: FileSystem, logger: Logger, directory: string) {
@@ -30,7 +28,7 @@ export class ProblemFile {
    * errors in rows if the statement has changed, because that is their remedy.
    */
   async read(clusterId: string | null, statement: string): Promise<Problem[]> {
-    this.#owner = { clusterId, statement };
+    this.#origin = { clusterId, statement };
     try {
       if ((await this.#files.status(this.#path)) === undefined) return [];
       const text = (await this.#files.readWhole(this.#path)).toString();
@@ -49,7 +47,7 @@ export class ProblemFile {
   write(problems: readonly Problem[]): void {
     this.#writing = this.#writing
       .then(() => this.#files.makeDirectory(this.#directory))
-      .then(() => this.#files.replace(this.#path, JSON.stringify({ ...this.#owner, problems })))
+      .then(() => this.#files.replace(this.#path, JSON.stringify({ ...this.#origin, problems })))
       .catch((error) => this.#logger.warn(`The problems are not stored in ${this.#path}: ${messageOf(error)}`));
   }
 }

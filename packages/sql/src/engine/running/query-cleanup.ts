@@ -53,8 +53,8 @@ export class QueryCleanup {
       admin.groups.list({ onMissing: () => {} }),
       admin.topics.list(),
     ]);
-    const owners = topics.map(({ name }) => this.#ownerOf(name));
-    const left = new Set([...directories, ...groups.map(({ groupId }) => groupId), ...owners]);
+    const ofTopics = topics.map(({ name }) => this.#applicationOf(name));
+    const left = new Set([...directories, ...groups.map(({ groupId }) => groupId), ...ofTopics]);
     for (const queryId of queryIds) if (left.has(this.#applicationId(queryId))) this.remove(queryId, Promise.resolve());
   }
 
@@ -89,13 +89,15 @@ export class QueryCleanup {
     const { groups, topics, configs } = this.#options.kafka.admin();
     const [group] = await groups.delete([applicationId]);
     if (group?.error !== undefined && group.error.code !== "GROUP_ID_NOT_FOUND") throw group.error;
-    const own = (await topics.list()).map(({ name }) => name).filter((name) => this.#ownerOf(name) === applicationId);
+    const own = (await topics.list())
+      .map(({ name }) => name)
+      .filter((name) => this.#applicationOf(name) === applicationId);
     if (own.length > 0) await topics.delete(own, { waitForQuota: "within-timeout" });
     await configs.alter([{ type: "group", name: applicationId, remove: initialRebalanceDelayConfigs }]);
   }
 
   /** Returns the id of the application that an internal topic belongs to. Any other topic gives its own name. */
-  #ownerOf(topic: string): string {
+  #applicationOf(topic: string): string {
     const { prefix, isInUse } = this.#options;
     return topic.startsWith(prefix) && !isInUse(topic) ? topic.slice(0, topic.indexOf("-", prefix.length)) : topic;
   }

@@ -48,15 +48,12 @@ export function buildQueryTopology(
   );
   builder.topologyBuilder.hasStrictGrace = true;
   builder.topologyBuilder.keepsOriginals = lateRecordsTopic !== undefined;
+  const sources = sourcesReadByNode(plan.node);
   // A stream and a table over the same topic share one source, and the table needs all records.
-  const tableTopics = new Set(
-    sourcesReadByNode(plan.node).flatMap(({ kind, topic }) => (kind === "TABLE" ? [topic] : [])),
-  );
-  const firstOffsets = new Map([...(starts ?? [])].filter(([topic]) => tableTopics.has(topic)));
+  const isOfTable = (topic: string): boolean => sources.some((each) => each.kind === "TABLE" && each.topic === topic);
+  const firstOffsets = new Map([...(starts ?? [])].filter(([topic]) => isOfTable(topic)));
   const hashedTopics = new Map<string, number | undefined>();
-  const partitionSamples = new Map(
-    sourcesReadByNode(plan.node).map(({ topic }) => [topic, new PartitionSample(topic)]),
-  );
+  const partitionSamples = new Map(sources.map(({ topic }) => [topic, new PartitionSample(topic)]));
   const context: TopologyContext = {
     builder,
     keyFormat: innerKeyFormat(target, inheritsKeyFormat),
@@ -92,13 +89,12 @@ function lateRowsHintOf({ topology }: Builder): string {
 function keptRows(
   { key, window: keyWindow }: RowTable,
   { rowOf, ...rows }: MaterializedStore,
-  isWhole = false,
+  isWhole: boolean | undefined,
 ): MaterializedRows {
   const read = createKeyReader(key);
-  const areSame = rows.hasOwnKeys === true || key.format.name === "KAFKA";
   return {
     ...rows,
-    hasOwnKeys: areSame,
+    hasOwnKeys: rows.hasOwnKeys === true || key.format.name === "KAFKA",
     keyOf: keyWindow === undefined || rows.hasWindows ? createKeyWriter(key) : undefined,
     rowOf(recordKey, { value, timestamp }) {
       const row = rowOf(recordKey, value);

@@ -8,8 +8,7 @@
  * of a table, and writes no topic. A *doubt* is a reason why a view that continues may be wrong.
  */
 
-import type { CompressionName, Kafka, KafkaOptions } from "@samsa/client";
-import { KafkaError } from "@samsa/client";
+import { type CompressionName, type Kafka, KafkaError, type KafkaOptions } from "@samsa/client";
 import { missingTopicOperations } from "@samsa/client/internals";
 import { backoffMs, type Logger, messageOf, sleep, type Timer, type World } from "@samsa/env";
 import { mergeProblems, type Problem, problemIfAny } from "@samsa/health/problems";
@@ -147,22 +146,19 @@ export class RunningQuery implements TrackedQuery {
     versions: ViewVersionLog,
     tableSet?: TableSet,
   ) {
+    const { world, logger, epochs, stateDirectory } = environment;
     this.tableSet = tableSet;
     this.#versions = versions;
     this.#query = query;
     this.target = target;
     this.#environment = environment;
-    this.diskFailure = tableSet?.diskFailure ?? new DiskFailure(environment.world, environment.stateDirectory);
+    this.diskFailure = tableSet?.diskFailure ?? new DiskFailure(world, stateDirectory);
     const isStrict = "relation" in query.plan && dialectOf(query).hasStrictReads;
-    this.problems = new QueryErrorLog(query.id, {
-      clock: environment.world.clock,
-      logger: environment.logger,
-      isStrict,
-    });
+    this.problems = new QueryErrorLog(query.id, { clock: world.clock, logger, isStrict });
     this.watch = watchView(this, environment, this.#closing.signal);
     this.view =
       target.view?.hasEpochs || tableSet
-        ? new TrackedView(this, query, environment.epochs, versions, target.stored && tableSet?.progress)
+        ? new TrackedView(this, query, epochs, versions, target.stored && tableSet?.progress)
         : undefined;
     this.graph =
       this.view?.graph ??
@@ -176,9 +172,8 @@ export class RunningQuery implements TrackedQuery {
         },
         { closing: this.closing, failuresOf: isStrict ? this.watch?.status.failuresOf : undefined },
       );
-    this.completeness = new QueryCompleteness(this, environment.epochs, this.#closing.signal);
-    const directory = `${environment.stateDirectory}/${this.applicationId}`;
-    this.#problemFile = new ProblemFile(environment.world.files, environment.logger, directory);
+    this.completeness = new QueryCompleteness(this, epochs, this.#closing.signal);
+    this.#problemFile = new ProblemFile(world.files, logger, `${stateDirectory}/${this.applicationId}`);
     this.#work = before.then(() => this.#restoreProblems()).then(() => this.#start());
     if (tableSet === undefined) this.#sampleProgress();
     if (query.retirement) void this.#retire();
@@ -370,10 +365,8 @@ export class RunningQuery implements TrackedQuery {
   }
 
   async #restoreProblems(): Promise<void> {
-    const earlier = await this.#problemFile.read(
-      this.#environment.admin.cluster.metadata.clusterId,
-      this.#query.statement,
-    );
+    const { clusterId } = this.#environment.admin.cluster.metadata;
+    const earlier = await this.#problemFile.read(clusterId, this.#query.statement);
     this.problems.restore(earlier, (problems) => this.#problemFile.write(problems));
   }
 
@@ -398,11 +391,6 @@ export class RunningQuery implements TrackedQuery {
   #refusalBy(authorize: TopicAccessAuthorizer): string | undefined {
     const { author } = this.#query;
     return author && authorize(author, topicsAccessedByQuery(this.#query, this.target));
-  }
-
-  /** Fetches the newest schemas of the result's topic, with which the query writes. */
-  async #readySchema(): Promise<void> {
-    if (this.#query.isKeeper !== true) await fetchWriterSchemas(this.target);
   }
 
   /** The application reports missing topics. */
@@ -437,7 +425,7 @@ export class RunningQuery implements TrackedQuery {
   }
 
   async #reportLostOffsets(group: string): Promise<void> {
-    const { admin } = this.#environment;
+    const { admin, logger } = this.#environment;
     const options = { timeoutMs: startTimeoutMs };
     try {
       for (const error of await lateStartErrors(admin, { applicationId: group, query: this.#query }, options))
@@ -455,9 +443,7 @@ export class RunningQuery implements TrackedQuery {
       }
     } catch (error) {
       if (!this.#isClosed)
-        this.#environment.logger.warn(
-          `${this.#query.id} could not check whether its offsets were lost: ${messageOf(error)}`,
-        );
+        logger.warn(`${this.#query.id} could not check whether its offsets were lost: ${messageOf(error)}`);
     }
   }
 
@@ -485,7 +471,7 @@ export class RunningQuery implements TrackedQuery {
       if (!this.target.stored) await this.view?.createProgressTopic();
       await this.watch?.input.start();
       if (this.tableSet !== undefined) return await this.#join(this.tableSet);
-      await this.#readySchema();
+      if (!this.#query.isKeeper) await fetchWriterSchemas(this.target);
       await this.#fetchPartitionCounts();
       const options = this.#options();
       if (this.view !== undefined) {
@@ -518,14 +504,11 @@ export class RunningQuery implements TrackedQuery {
         },
         () => {},
       );
-      application.ended.then(
-        () => {},
-        (error: unknown) => {
-          if (this.#application !== application) return;
-          if (error instanceof RefusedStateError) this.#work = this.#work.then(() => this.#raiseLimitsAndStart(error));
-          else this.#failed(error);
-        },
-      );
+      application.ended.catch((error: unknown) => {
+        if (this.#application !== application) return;
+        if (error instanceof RefusedStateError) this.#work = this.#work.then(() => this.#raiseLimitsAndStart(error));
+        else this.#failed(error);
+      });
     } catch (error) {
       this.#failed(error);
     }

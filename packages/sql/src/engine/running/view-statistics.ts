@@ -87,6 +87,9 @@ function readLine(name: string, all: number, left: number): string {
   return `read of ${name}: ${left === 0 ? 100 : Math.floor((100 * (all - left)) / all)} % (${all - left} of ${all} offsets)`;
 }
 
+const unfinishedPercent = (done: number, all: number): number =>
+  Math.min(99, Math.floor((100 * done) / Math.max(1, all)));
+
 const timeLines = (subject: string, seconds: number | undefined): string[] =>
   seconds === undefined ? [] : [`time left for ${subject}: about ${readableDuration(1000 * seconds)}`];
 
@@ -102,8 +105,7 @@ async function sharedProgressLines({ view, longWork }: TrackedQuery, kafka: Kafk
   }
   const lines = (await Promise.all(copies.map((copy) => tableProgressLines(copy, kafka)))).flat();
   const { position = 0, rows = 0 } = longWork ?? {};
-  const share = Math.min(99, Math.floor((100 * position) / Math.max(1, rows)));
-  const load = `load from its stored tables: ${share} % (${position} of ${rows} rows)`;
+  const load = `load from its stored tables: ${unfinishedPercent(position, rows)} % (${position} of ${rows} rows)`;
   const stored = longWork?.storedPercent === undefined ? [] : [`sorted groups: ${longWork.storedPercent} % stored`];
   return [...lines, load, ...stored, ...timeLines("the load", longWork?.secondsLeft)];
 }
@@ -124,9 +126,11 @@ async function tableProgressLines({ target, view, longWork }: TrackedQuery, kafk
   const position = last && view?.isNewest(last) ? "end" : Math.max(longWork?.position ?? 0, sumOf(last?.ends));
   const ofIndexes = (longWork?.indexes ?? []).flatMap(([id, built, seconds]) => {
     const name = view?.indexes.find((index) => index.id === id)?.name;
-    const share = Math.min(99, Math.floor((100 * built) / Math.max(1, longWork?.rows ?? 0)));
     const index = `index ${name === undefined ? "for a view" : defaultSpelling(name)}`;
-    return [`${index}: ${share} % built`, ...timeLines(`the ${index}`, seconds)];
+    return [
+      `${index}: ${unfinishedPercent(built, longWork?.rows ?? 0)} % built`,
+      ...timeLines(`the ${index}`, seconds),
+    ];
   });
   const [table, percent] = [defaultSpelling(target.name), longWork?.storedPercent];
   return [

@@ -14,10 +14,12 @@ import { coversEnds, Deadline, type SourceBoundary, type TopicEnds } from "@sams
 import { sleep } from "@samsa/env";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { ColumnFit } from "../../storage/formats/column-fits.ts";
+import { isAmong } from "../epochs/read-columns.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import type { RetypedColumn } from "../records/retyped-columns.ts";
 import type { MigrationGuard, RecordPlace } from "../views/source-decoder.ts";
 import type { WatchOptions } from "./input-watch.ts";
+import { PendingSnapshots } from "./pending-snapshots.ts";
 import {
   columnNameOf,
   migrationRemedyOf,
@@ -25,8 +27,6 @@ import {
   statementNameOf,
   widerValueReasonOf,
 } from "./remedies.ts";
-import { PendingSnapshots } from "./pending-snapshots.ts";
-import { isAmong } from "../epochs/read-columns.ts";
 
 interface WatchedColumn {
   readonly source: DataSource;

@@ -1,7 +1,7 @@
 /**
- * Reads and writes the compacted topic in which the servers of a service share their status. An entry has a name and an
- * `owner`, which is here the entry's subject, such as a query or a lease. `sql-status.ts` in the package `health` lists
- * all entries. There are two ways to write:
+ * Reads and writes the compacted topic in which the servers of a service share their status. An entry has a name and a
+ * subject, such as a query or a lease, which its key calls `owner`. `sql-status.ts` in the package `health` lists all
+ * entries. There are two ways to write:
  *
  * - `set` is for plain values, which `entriesOf` returns. This server sees the value at once, and sends it later.
  * - `append` is for read leases and write notices, whose order in the topic matters. They go only to the `follower`.
@@ -99,23 +99,23 @@ export class StatusTopic {
     return this.#state === "followed";
   }
 
-  entriesOf(owner: string): ReadonlyMap<string, unknown> {
-    return this.#entries.get(owner) ?? noEntries;
+  entriesOf(subject: string): ReadonlyMap<string, unknown> {
+    return this.#entries.get(subject) ?? noEntries;
   }
 
   /** Undefined deletes the entry. A failed write is repeated with the next one, and by `stored`. */
-  set(owner: string, name: string, value: unknown): void {
+  set(subject: string, name: string, value: unknown): void {
     if (this.#state === "closed") return;
-    this.#apply(owner, name, value);
-    this.#unsent.set(sqlStatusKey(owner, name), { value: JSON.stringify(value) ?? null });
+    this.#apply(subject, name, value);
+    this.#unsent.set(sqlStatusKey(subject, name), { value: JSON.stringify(value) ?? null });
     this.stored().catch((error: unknown) => {
       if (this.#state !== "closed") this.#logger.warn(`${this.#replayed.name} is not written: ${messageOf(error)}`);
     });
   }
 
   /** Resolves when the follower has got the entry. Undefined deletes the entry. A failure is not retried. */
-  async append(owner: string, name: string, value: unknown): Promise<void> {
-    const { offset } = await this.#produce(sqlStatusKey(owner, name), JSON.stringify(value) ?? null);
+  async append(subject: string, name: string, value: unknown): Promise<void> {
+    const { offset } = await this.#produce(sqlStatusKey(subject, name), JSON.stringify(value) ?? null);
     await this.#replayed.reached(offset + 1);
   }
 
@@ -126,8 +126,8 @@ export class StatusTopic {
     return this.isLoaded && this.#replayed.nextOffset >= end;
   }
 
-  forget(owner: string): void {
-    for (const name of [...this.entriesOf(owner).keys()]) this.set(owner, name, undefined);
+  forget(subject: string): void {
+    for (const name of [...this.entriesOf(subject).keys()]) this.set(subject, name, undefined);
   }
 
   /** Resolves when the brokers have all values of `set`. */
@@ -175,11 +175,11 @@ export class StatusTopic {
     else if (this.#state === "followed" && entry.value) this.onAcknowledge?.(entry.value as AcknowledgeRequest);
   }
 
-  #apply(owner: string, name: string, value: unknown): void {
-    const entries = this.#entries.get(owner) ?? new Map<string, unknown>();
+  #apply(subject: string, name: string, value: unknown): void {
+    const entries = this.#entries.get(subject) ?? new Map<string, unknown>();
     if (value === undefined) entries.delete(name);
     else entries.set(name, value);
-    if (entries.size === 0) this.#entries.delete(owner);
-    else this.#entries.set(owner, entries);
+    if (entries.size === 0) this.#entries.delete(subject);
+    else this.#entries.set(subject, entries);
   }
 }

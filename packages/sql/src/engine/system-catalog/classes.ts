@@ -1,4 +1,9 @@
-/** The streams, tables, views and indexes of a catalogue, as the classes of `pg_class`. */
+/**
+ * Describes the streams, tables, views and indexes of the catalogue in PostgreSQL's terms, for `pg_catalog` and
+ * `information_schema`. PostgreSQL calls each of them a *class*, and a column an *attribute*. A *plain* view is one
+ * that is not materialized. `CREATE TABLE t (id int PRIMARY KEY)` gives two classes: the table `t`, and the index
+ * `t_pkey`.
+ */
 
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { withoutSchema } from "../../common/parser/qualified-names.ts";
@@ -18,16 +23,18 @@ import { keyNameOf } from "../catalogue/constraints/define-constraint.ts";
 import { indexNameOf } from "../catalogue/constraints/unique-indexes.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 
+type IndexKind = "primary" | "unique" | "plain";
+
 export interface Class {
   readonly schema: string;
   readonly name: string;
-  /** A table or stream, a materialized view, an index, or a plain view. */
+  /** PostgreSQL's letters: `r` is a table or stream, `m` a materialized view, `i` an index, and `v` a plain view. */
   readonly kind: "r" | "m" | "i" | "v";
   readonly attributes: readonly Attribute[];
   readonly source?: DataSource;
   readonly plainView?: PlainView;
   readonly query?: PersistentQuery | undefined;
-  readonly index?: { readonly table: Class; readonly kind: "primary" | "unique" | "plain" };
+  readonly index?: { readonly table: Class; readonly kind: IndexKind };
   readonly unique?: UniqueConstraint;
   /** The items of a search index, as in CREATE INDEX. */
   readonly documents?: readonly string[];
@@ -42,11 +49,11 @@ export interface Attribute {
   readonly isComputed?: boolean;
   /** The expression of DEFAULT, of a computed column, or of an index. */
   readonly expression?: string | undefined;
-  /** In an index, such as ` DESC`. */
+  /** The sort order of an index's column as SQL, such as ` DESC`. */
   readonly order?: string;
 }
 
-/** The query of a view of either kind. */
+/** Returns the text of the query of a materialized or plain view. */
 export function definitionOf({ query, plainView }: Partial<Class> = {}): string | undefined {
   if (plainView !== undefined) return ` ${plainView.create.queryText};`;
   const [create] = query === undefined ? [] : parseStatements(query.statement, syntaxOf(query));
@@ -82,6 +89,7 @@ export function classesOf({ sources, queries, plainViews }: Catalogue): Class[] 
   return [...tables, ...views];
 }
 
+/** A view's column is NOT NULL if its plan proves that from such columns of its sources, which `namesOf` returns. */
 function findNotNullNames(
   { kind, view, columns }: DataSource,
   query: PersistentQuery | undefined,
@@ -126,10 +134,10 @@ function indexesOf(table: Class, source: DataSource): Class[] {
     table.attributes.flatMap(({ name, type }) =>
       name === spellingOfColumn(source, column) ? { name, type, order } : [],
     );
-  const index = (name: string, kind: "primary" | "unique" | "plain", attributes: Attribute[]): Class[] =>
+  const index = (name: string, kind: IndexKind, attributes: Attribute[], details: Partial<Class> = {}): Class[] =>
     attributes.length === 0
       ? []
-      : [{ ...placeOfIndex(name, table), kind: "i", attributes, source, index: { table, kind } }];
+      : [{ ...placeOfIndex(name, table), kind: "i", attributes, source, index: { table, kind }, ...details }];
   if (source.kind === "STREAM") return [];
   const key = [...declaredKeyOf(source), ...windowNamesOf(source)].flatMap((name) => attributeOf(name));
   const uniques = source.constraints?.uniques ?? [];
@@ -141,16 +149,13 @@ function indexesOf(table: Class, source: DataSource): Class[] {
       const column = ordered?.find(({ name }) => name === item.column);
       return attributeOf(item.column, column && orderOf(column));
     });
-    return index(unique.name, "unique", attributes).map((each) => ({ ...each, unique }));
+    return index(unique.name, "unique", attributes, { unique });
   });
   const created = all.flatMap((own) => {
     if (uniques.some((unique) => indexNameOf(unique) === own.name)) return [];
     const attributes = own.columns.flatMap((each) => attributeOf(each.name, orderOf(each)));
     const documents = own.search && printDocuments(own, (column) => quoteName(spellingOfColumn(source, column)));
-    return index(defaultSpelling(own.name), "plain", attributes).map((each) => ({
-      ...each,
-      ...(documents && { documents }),
-    }));
+    return index(defaultSpelling(own.name), "plain", attributes, documents && { documents });
   });
   if (source.view === undefined) return [...index(keyNameOf(source), "primary", key), ...ofConstraints, ...created];
   return [...index(`${table.name}_key`, "unique", key), ...created];

@@ -1,4 +1,9 @@
-/** The constraints of tables, for `pg_constraint` and `information_schema`. Those that are not enforced are left out. */
+/**
+ * Lists the enforced constraints of tables, for `pg_constraint` and `information_schema`. `SystemObjects` has all
+ * *classes*, which is PostgreSQL's word for tables, views and indexes, by their numbers (*OIDs*). A primary key comes
+ * from its index, and any other constraint from its table's declaration. The *parent* of a foreign key is the table
+ * that it references.
+ */
 
 import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
 import { type Constraint, isUniqueIndex, type ReferentialAction } from "../../language/sources/constraints.ts";
@@ -74,6 +79,7 @@ const actionLetters: Readonly<Record<ReferentialAction, string>> = {
   "SET DEFAULT": "d",
 };
 
+/** The positions of the columns in their table, from 1. */
 const numbersOf = ({ table, columns }: NonNullable<SystemConstraint["parent"]>): number[] =>
   columns.map((column) => table.attributes.findIndex(({ name }) => name === column) + 1);
 

@@ -1,4 +1,8 @@
-/** Defines a table of `pg_catalog` or `information_schema` by its columns and a function for its rows. */
+/**
+ * Defines a table of `pg_catalog` or `information_schema` by its columns and a function for its rows:
+ *
+ *     defineRelation("pg_am", "oid:oid amname", () => [{ oid: 403, amname: "btree" }])
+ */
 
 import { postgresqlTypes } from "../../common/values/postgresql-types.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
@@ -12,7 +16,7 @@ export interface SystemClass extends Class {
   readonly rowsOf: (session: Pick<SystemSession, "objects" | "properties" | "connection">) => Row[];
 }
 
-/** Takes a name in `pg_type`, also with `[]`. */
+/** Returns the type with this name in `pg_type`, such as `int4` or `text[]`. */
 export function typeNamed(name = "text"): SqlType {
   if (name.endsWith("[]")) return { kind: "ARRAY", items: typeNamed(name.slice(0, -2)) };
   return driverTypes.find((each) => each.name === name)?.type ?? postgresqlTypes.text;
@@ -20,7 +24,7 @@ export function typeNamed(name = "text"): SqlType {
 
 const absentValues: Readonly<Record<string, SqlValue>> = { bool: false, oid: 0, int2: 0, char: "" };
 
-/** A column is `name:type`, or the name of a text. One that a row lacks has its type's absent value, or else NULL. */
+/** A column is `name:type`, or only `name` for a text. A missing value is that of `absentValues`, or else NULL. */
 export function defineRelation(
   qualifiedName: string,
   columns: string,

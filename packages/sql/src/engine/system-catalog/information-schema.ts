@@ -1,4 +1,8 @@
-/** The relations of `information_schema`. Unlike PostgreSQL's they have the materialized views, as views. */
+/**
+ * Defines the relations of `information_schema`. Unlike PostgreSQL's, they also list the materialized views, as views.
+ * Each `defineRelation` gets the columns as `name:type`, and a function that makes the rows from what the user may see.
+ * A `Class` is a table (kind `r`), a materialized view (`m`), a plain view (`v`) or an index (`i`).
+ */
 
 import type { SqlType } from "../../common/values/sql-type.ts";
 import { driverTypeOf, modifierOfType } from "../../common/values/type-oids.ts";

@@ -1,4 +1,8 @@
-/** The types `regclass`, `regtype` and `regnamespace`: the name of an object, which converts to and from its OID. */
+/**
+ * Implements PostgreSQL's types `regclass`, `regtype` and `regnamespace`. A value of these types names a table, a type
+ * or a schema, and converts to and from that object's number, its *OID*. Tools write `WHERE attrelid =
+ * 'orders'::regclass`. Here such a value is the name as a text, and its type has the conversions in `objectName`.
+ */
 
 import { conditionError } from "../../common/parser/sql-state.ts";
 import { postgresqlTypes } from "../../common/values/postgresql-types.ts";
@@ -10,7 +14,7 @@ interface NamedObject {
   readonly oid: number;
   readonly schema?: string;
   readonly name: string;
-  /** It is only found with its schema. */
+  /** Set if `search_path` does not find the object, so that its name needs the schema. */
   readonly isHidden?: boolean;
   readonly displayName: string;
 }

@@ -1,9 +1,15 @@
-/** The relations of `pg_catalog`, with the columns that psql, drivers and tools read. */
+/**
+ * Defines the relations of `pg_catalog`, with the columns that psql, drivers and tools read. Each `defineRelation` gets
+ * the columns as `name:type`, and a function that makes the rows from `objects`, which is what the user may see. A
+ * column that a row leaves out is false, 0, empty or NULL.
+ *
+ * As in PostgreSQL, a *class* is a table (kind `r`), a materialized view (`m`), a plain view (`v`) or an index (`i`).
+ * An *attribute* is a column, and an *OID* is the number of an object.
+ */
 
 import { modifierOfType } from "../../common/values/type-oids.ts";
 import { postgresqlSettingOf, postgresqlSettings } from "../../language/settings/postgresql-settings.ts";
-import type { Attribute, Class } from "./classes.ts";
-import { definitionOf } from "./classes.ts";
+import { type Attribute, definitionOf } from "./classes.ts";
 import { constraintsIn, pgConstraintRowOf } from "./constraints.ts";
 import { defineRelation, type SystemClass } from "./define-relation.ts";
 import { authorOf, databaseName, indexDefinitionOf, roleOf, type SystemObjects } from "./system-objects.ts";
@@ -11,7 +17,7 @@ import { authorOf, databaseName, indexDefinitionOf, roleOf, type SystemObjects }
 const [btreeOid, ginOid] = [403, 2742];
 export const utf8Encoding = 6;
 
-const ownerOid = (objects: SystemObjects, principal?: string): number => objects.oidOf("role", roleOf(principal));
+const roleOid = (objects: SystemObjects, principal?: string): number => objects.oidOf("role", roleOf(principal));
 
 const attributesIn = ({ classes }: SystemObjects) =>
   [...classes].flatMap(([oid, { attributes }]) => attributes.map((each, at) => ({ ...each, oid, number: at + 1 })));
@@ -46,7 +52,7 @@ const listOf = (noun: string, kind: string): SystemClass =>
 
 export const pgCatalog: readonly SystemClass[] = [
   defineRelation("pg_namespace", "oid:oid nspname nspowner:oid nspacl:text[]", (objects) =>
-    [...objects.schemas].map(([nspname, oid]) => ({ oid, nspname, nspowner: ownerOid(objects) })),
+    [...objects.schemas].map(([nspname, oid]) => ({ oid, nspname, nspowner: roleOid(objects) })),
   ),
   defineRelation(
     "pg_class",
@@ -60,21 +66,21 @@ export const pgCatalog: readonly SystemClass[] = [
         ({ table }) => table,
       );
       const indexed = new Set(indexesIn(objects).map(({ tableOid }) => tableOid));
-      return [...objects.classes].map(([oid, { schema, name, kind, index, attributes, documents }]) => ({
+      return [...objects.classes].map(([oid, each]) => ({
         oid,
-        relname: name,
-        relnamespace: objects.schemas.get(schema),
-        relowner: ownerOid(objects, authorOf(objects.classes.get(oid) as Class)),
-        relam: index && (documents ? ginOid : btreeOid),
+        relname: each.name,
+        relnamespace: objects.schemas.get(each.schema),
+        relowner: roleOid(objects, authorOf(each)),
+        relam: each.index && (each.documents ? ginOid : btreeOid),
         relhasindex: indexed.has(oid),
-        relchecks: checks.get(objects.classes.get(oid) as Class)?.length,
+        relchecks: checks.get(each)?.length,
         relpersistence: "p",
-        relkind: kind,
+        relkind: each.kind,
         relreplident: "d",
         // PostgreSQL has these for a table that was never analyzed.
         relpages: 0,
         reltuples: -1,
-        relnatts: attributes.length,
+        relnatts: each.attributes.length,
         relispopulated: true,
       }));
     },
@@ -177,7 +183,7 @@ export const pgCatalog: readonly SystemClass[] = [
     (objects) => [
       {
         datname: databaseName,
-        datdba: ownerOid(objects),
+        datdba: roleOid(objects),
         encoding: utf8Encoding,
         datlocprovider: "c",
         datcollate: "C",

@@ -1,4 +1,11 @@
-/** The functions that describe the session and the objects of `pg_catalog`. */
+/**
+ * Defines PostgreSQL's functions that describe the session and the objects of `pg_catalog`, such as `current_user` and
+ * `format_type`. Unlike other functions, they get the session. Its `objects` are the schemas, types, roles and
+ * *classes* (tables, views and indexes) that the user may see, by their numbers (*OIDs*).
+ *
+ * `define` takes the names, the types of the parameters, the result's type and the implementation. `?` marks an
+ * optional parameter, and `SETOF` a function whose array becomes rows.
+ */
 
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { conditionError } from "../../common/parser/sql-state.ts";
@@ -13,7 +20,7 @@ import { postgresqlSettingOf } from "../../language/settings/postgresql-settings
 import { settingNameError, settingValueOf } from "../../language/settings/settings.ts";
 import { type SequenceRestart, sequenceNameOf } from "../../language/statements/postgresql/sequences.ts";
 import { sequenceOf } from "../catalogue/sequences.ts";
-import { definitionOf } from "./classes.ts";
+import { type Class, definitionOf } from "./classes.ts";
 import { constraintsIn } from "./constraints.ts";
 import { typeNamed } from "./define-relation.ts";
 import { isWritable } from "./information-schema.ts";
@@ -46,7 +53,7 @@ export interface SystemConnection {
     unlock(key: string): boolean;
     unlockAll(): void;
   };
-  /** It takes effect before the next rows of the result. */
+  /** The restart takes effect before the next rows of the result. */
   readonly restartSequence?: ((restart: SequenceRestart) => void) | undefined;
 }
 
@@ -91,8 +98,13 @@ function viewDefinitionOf({ objects }: SystemSession, view: string | number): st
   return definitionOf(objects.classes.get(oid ?? 0));
 }
 
+/** Takes a name or an OID. Throws if no class has the name. */
+function classNamed(text: string, objects: SystemObjects): Class | undefined {
+  return objects.classes.get(objectNamesOf("REGCLASS", objects).type.objectName?.oidOf?.(text) ?? 0);
+}
+
 function serialSequenceOf({ objects }: SystemSession, table: string, name: string): string | undefined {
-  const { source } = objects.classes.get(objectNamesOf("REGCLASS", objects).type.objectName?.oidOf?.(table) ?? 0) ?? {};
+  const { source } = classNamed(table, objects) ?? {};
   const column = source?.declaration?.columns.find((each) => defaultSpelling(each.name.name) === name);
   const sequence = source && column && sequenceOf(source, column);
   return sequence && `public.${quoteName(sequence)}`;
@@ -141,18 +153,18 @@ function connectionOf({ connection }: SystemSession, caller: string): SystemConn
   return connection;
 }
 
-/** The user is an optional first argument. It tells what the table allows, since only a broker knows the ACLs. */
+/** The user is an optional first argument. The result is what the table allows, since only a broker knows the ACLs. */
 function hasTablePrivilege({ objects }: SystemSession, ...values: (string | number | null)[]): boolean | undefined {
   if (values.includes(null)) return undefined;
   const [table, privileges] = values.slice(-2).map(String) as [string, string];
-  const found = objects.classes.get(objectNamesOf("REGCLASS", objects).type.objectName?.oidOf?.(table) ?? 0);
+  const found = classNamed(table, objects);
   return found && (/select/i.test(privileges) || (isWritable(found) && /insert|update|delete/i.test(privileges)));
 }
 
 const keywordType: SqlType = { kind: "STRUCT", fields: [{ name: "word", type: typeNamed("text") }] };
 const keywords = [...standardReservedWords].map((word) => [word.toLowerCase()]);
 
-/** Each item with its position. */
+/** `_pg_expandarray` returns each item with its position. */
 const expandArray = prepared("", "array", (array) => {
   const items = array.type.kind === "ARRAY" ? array.type.items : array.type;
   const fields = [

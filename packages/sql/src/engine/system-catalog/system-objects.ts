@@ -1,4 +1,8 @@
-/** The schemas, classes, types and roles that one user sees, with their OIDs. */
+/**
+ * Collects what one user sees in `pg_catalog`: the schemas, types, roles and *classes*, which is PostgreSQL's word for
+ * tables, views and indexes. Each object gets an *OID*, the number by which the system's tables refer to it. Nothing is
+ * stored: the objects are made from the catalogue for each query that needs them.
+ */
 
 import { hash } from "node:crypto";
 import type { SqlType } from "../../common/values/sql-type.ts";
@@ -65,7 +69,7 @@ export class SystemObjects {
     for (const role of [undefined, principal, ...Array.from(this.classes.values(), authorOf)].map(roleOf))
       this.roles.set(this.oidOf("role", role), role);
     for (const type of driverTypes) this.#addType({ ...type, schema: "pg_catalog" });
-    // The first one of a name is in `public`. A view comes last, since it can have the enum of any schema.
+    // Of several enums with one name, the first is in `public`. Views come last, since they can use any schema's enum.
     const rankOf = ({ declaration }: DataSource): number => (declaration?.name.schema ? 1 : declaration ? 0 : 2);
     const used = sources.flatMap((source) =>
       source.columns.map(({ type }) => ({
@@ -82,7 +86,7 @@ export class SystemObjects {
     for (const { type, schema } of named) this.#addNamedType(type, schema);
   }
 
-  /** It follows from the name, so it is the same in the next query and on any server. */
+  /** An OID is a hash of the name, so it is the same in the next query and on any server. */
   oidOf(kind: string, name: string): number {
     const key = `${kind} ${name}`;
     const known = this.#oids.get(key);
@@ -99,7 +103,7 @@ export class SystemObjects {
     return this.oidOf(index.kind, schema === "public" ? name : `${schema}.${name}`);
   }
 
-  /** Whether its name finds it without its schema. */
+  /** Whether `search_path` finds the class by its name alone. */
   isVisible({ schema, name }: Class): boolean {
     const position = this.searchPath.indexOf(schema);
     if (position <= 0) return position === 0 || schema === "pg_catalog";
@@ -107,7 +111,7 @@ export class SystemObjects {
     return ![...this.classes.values()].some((each) => each.name === name && earlier.includes(each.schema));
   }
 
-  /** Unlike in a result, an enum or an opaque type is itself here. */
+  /** An enum or an opaque type has its own OID here, unlike in the description of a query's result. */
   typeOf(type: SqlType): SystemType {
     const item = isDriverArray(type) ? type.items : type;
     const namesakes = this.#namedTypes.get(item.name ?? "");
@@ -115,7 +119,7 @@ export class SystemObjects {
     return this.types.get((item === type ? found?.oid : found?.arrayOid) ?? oidOfType(type)) as SystemType;
   }
 
-  /** An enum is only in the schema of its table if an earlier one of its name lacks some of its labels. */
+  /** A further enum with a known name is added to the schema of its table, but only if it has other labels. */
   #addNamedType(type: SqlType, schemaOfTable: string | undefined): void {
     const { name, labels } = type;
     if (!name) return;

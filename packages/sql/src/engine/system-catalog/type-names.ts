@@ -18,7 +18,7 @@ const longNames: ReadonlyMap<string, string> = new Map(
   }),
 );
 
-/** `name` is that in `pg_type`, and `modifier` that of `modifierOfType`. */
+/** `name` and `modifier` are as in `pg_type` and `pg_attribute`. So `varchar` and 14 give `character varying(10)`. */
 export function formatBuiltInType(name: string, modifier: number): string {
   const [before, after = ""] = (longNames.get(name) ?? name).split("%");
   if (modifier < 0) return `${before}${after}`;

@@ -4,7 +4,7 @@
  * computed from them when it is passed on or looked up. A *flow* is the stream or table of rows from the node before.
  */
 import { messageOf } from "@samsa/env";
-import { bytes, hopping, session, type Table, type ValueType } from "@samsa/streams";
+import { bytes, hopping, type Stream, session, type Table, type ValueType } from "@samsa/streams";
 import type { Row } from "../../common/values/sql-value.ts";
 import { type AggregateNode, toKeyWindow } from "../../language/planning/plan-nodes.ts";
 import { rowValueType } from "../../storage/formats/row-bytes.ts";
@@ -27,8 +27,9 @@ export function aggregateRows(node: AggregateNode, flow: RowStreamOrTable, conte
   const columns = groupBy.map(({ type }, index) => ({ name: `KEY_${index}`, type }));
   const key = node.isKey ? flow.key : { format: context.keyFormat, columns };
   const totals = createGroupAggregator(node.calls, context.log);
+  const grouping = groupingOf(node, key, context.log);
   const stored =
-    flow.kind === "stream" ? ofStream(node, flow, key, totals, context) : ofTable(node, flow, key, totals, context);
+    flow.kind === "stream" ? ofStream(node, flow, grouping, totals, context) : ofTable(flow, grouping, totals, context);
   const rowOf = rowMaker(totals, key, context.log);
   return {
     kind: "table",
@@ -42,23 +43,28 @@ export function aggregateRows(node: AggregateNode, flow: RowStreamOrTable, conte
   };
 }
 
-/** The group key of a row, and the arguments of the aggregate functions. A null key excludes the row. */
-function grouping(
-  { groupBy, calls }: AggregateNode,
-  key: KeyFormatAndColumns,
-  log: ProcessingLog,
-): { readonly keyOf: (row: Row) => Uint8Array | null; readonly valuesOf: (row: Row) => Row } {
+interface Grouping {
+  /** Returns the key of the row's group. Null excludes the row. */
+  readonly keyOf: (row: Row) => Uint8Array | null;
+  /** Returns the arguments of the aggregate functions. */
+  readonly valuesOf: (row: Row) => Row;
+  readonly logNullKey: () => void;
+}
+
+function groupingOf({ groupBy, calls }: AggregateNode, key: KeyFormatAndColumns, log: ProcessingLog): Grouping {
   const doing = `grouping by ${groupBy.map(({ text }) => text).join(", ")}`;
+  const logNullKey = (): void => log({ doing, reason: nullGroupKeyReason });
   const write = createKeyWriter(key, (reason) => log({ doing, reason }));
   const parameters = calls.flatMap((call) => call.arguments);
   return {
     keyOf(row) {
       const values = groupBy.map((each) => evaluateOrLog(each, row, log));
       if (!values.includes(null)) return write(values);
-      log({ doing, reason: nullGroupKeyReason });
+      logNullKey();
       return null;
     },
     valuesOf: (row) => parameters.map((each) => evaluateOrLog(each, row, log)),
+    logNullKey,
   };
 }
 
@@ -67,38 +73,27 @@ type StoredTotals = Table<SerializedKey, Row>;
 function ofStream(
   node: AggregateNode,
   { stream }: RowStream,
-  key: KeyFormatAndColumns,
+  { keyOf, valuesOf, logNullKey }: Grouping,
   { initial, add, merge }: GroupAggregator,
-  { log, nameOf, builder, cacheBytes = 0 }: TopologyContext,
+  { nameOf, builder, cacheBytes = 0 }: TopologyContext,
 ): StoredTotals {
-  const { keyOf, valuesOf } = grouping(node, key, log);
-  const doing = `grouping by ${node.groupBy.map(({ text }) => text).join(", ")}`;
   const rows = stream.filter((row, ownKey) => {
     // Records of a stream may have no key, although the type does not show it.
     if (row === null || ownKey !== null || !node.isKey) return row !== null;
-    log({ doing, reason: nullGroupKeyReason });
+    logNullKey();
     return false;
   });
-  const keyType = bytes as ValueType<Uint8Array>;
+  const types = { key: bytes as ValueType<Uint8Array | null>, value: rowValueType };
   const keyed = node.isKey
-    ? (rows.mapValues(valuesOf, { value: rowValueType }) as unknown as ReturnType<typeof withNewKey>)
-    : withNewKey();
-  function withNewKey() {
-    return rows
-      .map((row) => [keyOf(row), valuesOf(row)] as const, {
-        key: keyType as ValueType<Uint8Array | null>,
-        value: rowValueType,
-      })
-      .filter((_values, newKey) => newKey !== null);
-  }
+    ? (rows.mapValues(valuesOf, { value: rowValueType }) as unknown as Stream<Uint8Array | null, Row>)
+    : rows.map((row) => [keyOf(row), valuesOf(row)] as const, types).filter((_values, newKey) => newKey !== null);
   const store = nameOf("aggregate");
   const grouped = keyed.groupByKey({ name: store });
   const options = { store, value: rowValueType };
   const { window, isFinal } = node;
   if (window === undefined) return grouped.aggregate(initial, add, options) as unknown as StoredTotals;
-  const kept = { ...(window.retentionMs === undefined ? {} : { retentionMs: window.retentionMs }) };
-  const how = { ...kept, emit: isFinal ? "close" : "update" } as const;
-  const { graceMs } = window;
+  const { graceMs, retentionMs } = window;
+  const how = { ...(retentionMs !== undefined && { retentionMs }), emit: isFinal ? "close" : "update" } as const;
   if (window.type === "SESSION")
     return grouped
       .window(session({ gapMs: window.gapMs, graceMs }), how)
@@ -112,20 +107,14 @@ function ofStream(
 }
 
 function ofTable(
-  node: AggregateNode,
   { table }: RowTable,
-  key: KeyFormatAndColumns,
+  { keyOf, valuesOf }: Grouping,
   { initial, add, subtract }: GroupAggregator,
-  { log, nameOf }: TopologyContext,
+  { nameOf }: TopologyContext,
 ): StoredTotals {
-  const { keyOf, valuesOf } = grouping(node, key, log);
   const store = nameOf("aggregate");
-  const keyType = bytes as ValueType<Uint8Array>;
-  const grouped = table.groupBy((row) => [keyOf(row), valuesOf(row)], {
-    name: store,
-    key: keyType,
-    value: rowValueType,
-  });
+  const options = { name: store, key: bytes as ValueType<Uint8Array>, value: rowValueType };
+  const grouped = table.groupBy((row) => [keyOf(row), valuesOf(row)], options);
   return grouped.aggregate(initial, add, subtract, { store, value: rowValueType }) as unknown as StoredTotals;
 }
 

@@ -139,15 +139,15 @@ function joinStreams(
   const { kind, within } = node;
   if (within === undefined) throw new Error("the query plan joins two streams without WITHIN");
   const { beforeMs, afterMs, ...grace } = within;
-  const options = { value: storedRowType(node, context), store: context.nameOf("join"), ...grace };
   const withinMs = { beforeMs, afterMs };
+  const options = { value: storedRowType(node, context), store: context.nameOf("join"), ...grace, withinMs };
   switch (kind) {
     case "inner":
-      return left.join(right, joiner, { ...options, withinMs });
+      return left.join(right, joiner, options);
     case "left":
-      return left.leftJoin(right, joiner, { ...options, withinMs });
+      return left.leftJoin(right, joiner, options);
     case "outer":
-      return left.outerJoin(right, joiner, { ...options, withinMs });
+      return left.outerJoin(right, joiner, options);
     case "right": {
       const swapped = { beforeMs: afterMs, afterMs: beforeMs };
       return right.leftJoin(left, (own, other) => joiner(other, own), { ...options, withinMs: swapped });
@@ -166,7 +166,8 @@ function joinTables(
   const rowsOf = (table: RowTable["table"]): RowTable["rows"] => ({ view: table.view, rowOf: (_key, row) => row });
   if (isForeign) {
     copartition({ partitionedLike: undefined }, right, context);
-    const on = foreignKey(node.left, right.key, context.log);
+    const writeKey = createKeyWriter(right.key);
+    const on = (row: Row): SerializedKey | null => writeKey([evaluateOrLog(node.left.on, row, context.log)]);
     const table =
       kind === "left"
         ? left.table.leftJoin(right.table, joiner, { ...options, on })
@@ -184,13 +185,4 @@ function joinTables(
           ? left.table.outerJoin(other, joiner, options)
           : left.table.join(other, joiner, options);
   return { ...left, table, rows: rowsOf(table), partitionedLike: copartition(left, rightTable, context) };
-}
-
-function foreignKey(
-  { on }: JoinSide,
-  key: KeyFormatAndColumns,
-  log: ProcessingLog,
-): (row: Row) => SerializedKey | null {
-  const write = createKeyWriter(key);
-  return (row) => write([evaluateOrLog(on, row, log)]);
 }

@@ -21,6 +21,7 @@ import {
   type MaterializedStore,
   type RowStream,
   type RowStreamOrTable,
+  type RowTable,
   type SerializedKey,
   tombstoneRow,
 } from "../records/flow.ts";
@@ -33,48 +34,27 @@ import {
 } from "../records/graph-context.ts";
 import { createKeyWriter } from "../records/key-writer.ts";
 
-export function filterRows(
-  { condition }: FilterNode,
-  flow: RowStreamOrTable,
-  { log }: TopologyContext,
-): RowStreamOrTable {
-  const isKept = (row: Row): boolean => evaluateOrLog(condition, row, log) === true;
+export function filterRows(node: FilterNode, flow: RowStreamOrTable, { log }: TopologyContext): RowStreamOrTable {
+  const isKept = (row: Row): boolean => evaluateOrLog(node.condition, row, log) === true;
   if (flow.kind === "stream") return { ...flow, stream: flow.stream.filter((row) => row !== null && isKept(row)) };
-  const { rows } = flow;
-  return {
-    ...flow,
-    table: flow.table.filter(isKept),
-    rows: rows && throughRows(rows, (row) => (isKept(row) ? row : null)),
-  };
+  return withTable(flow, flow.table.filter(isKept), (row) => (isKept(row) ? row : null));
 }
 
-export function projectRows(
-  { columns }: ProjectNode,
-  flow: RowStreamOrTable,
-  { log }: TopologyContext,
-): RowStreamOrTable {
-  const project = (row: Row): Row => columns.map((column) => evaluateOrLog(column, row, log));
-  if (flow.kind === "stream")
-    return {
-      ...flow,
-      stream: flow.stream.mapValues((row) => (row === null ? tombstoneRow : project(row)), { value: rowValueType }),
-    };
-  const { rows } = flow;
-  return {
-    ...flow,
-    table: flow.table.mapValues(project, { value: rowValueType }),
-    rows: rows && throughRows(rows, project),
-  };
+export function projectRows(node: ProjectNode, flow: RowStreamOrTable, { log }: TopologyContext): RowStreamOrTable {
+  const project = (row: Row): Row => node.columns.map((column) => evaluateOrLog(column, row, log));
+  const options = { value: rowValueType };
+  if (flow.kind === "table") return withTable(flow, flow.table.mapValues(project, options), project);
+  return { ...flow, stream: flow.stream.mapValues((row) => (row === null ? tombstoneRow : project(row)), options) };
 }
 
-function throughRows({ rowOf, ...stores }: MaterializedStore, next: (row: Row) => Row | null): MaterializedStore {
-  return {
-    ...stores,
-    rowOf(key, stored) {
-      const row = rowOf(key, stored);
-      return row === null ? null : next(row);
-    },
+/** Returns the flow of a node over a table. `next` does the node's work for a row that is looked up. */
+function withTable(flow: RowTable, table: RowTable["table"], next: (row: Row) => Row | null): RowTable {
+  const { rows } = flow;
+  const rowOf: MaterializedStore["rowOf"] = (key, stored) => {
+    const row = rows?.rowOf(key, stored);
+    return row ? next(row) : null;
   };
+  return { ...flow, table, rows: rows && { ...rows, rowOf } };
 }
 
 export function explodeRows(node: ExplodeNode, flow: RowStream, { log }: TopologyContext): RowStream {

@@ -1,4 +1,9 @@
-/** The authors of streams, tables, types and queries. */
+/**
+ * Records which user has created each stream, table, type and query: its *author*. A query runs only while its author
+ * may read and write its topics, and a user who changes the object of another author needs all permissions for its
+ * topic. A *principal* is a user's name in Kafka, such as `User:shop`. `before` and `after` are the catalogue around
+ * one statement.
+ */
 
 import { lateRowsTopicOf } from "../../language/settings/settings.ts";
 import type { DataSource, StatementAuthor } from "../../language/sources/source.ts";

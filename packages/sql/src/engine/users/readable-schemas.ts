@@ -1,4 +1,8 @@
-/** The schema registry as an authenticated user sees it. The server's own login there may read all schemas. */
+/**
+ * Wraps the schema registry for an authenticated user, who may read only the schemas of the topics that they may
+ * describe. The server's own login at the registry may read all schemas, so the server must check that. A *subject* is
+ * the registry's name for the schemas of a topic's keys or values, such as `orders-value`.
+ */
 
 import { ownedNames, permittedTopics } from "@samsa/client/internals";
 import { defaultSchemasTopic, topicOfSubject } from "@samsa/registry/api";
@@ -18,14 +22,8 @@ export function withSchemaAuthorization(
   const mayReadAny = async (subjects: readonly string[]): Promise<boolean> => {
     const topics = subjects.map((subject) => topicOfSubject(subject) ?? defaultSchemasTopic);
     if ((await permittedTopics(kafka, topics, "DESCRIBE", { includeMissing: true })).size > 0) return true;
-    return (
-      (
-        await ownedNames(
-          kafka,
-          subjects.filter((subject) => topicOfSubject(subject) === undefined),
-        )
-      ).size > 0
-    );
+    const withoutTopic = subjects.filter((subject) => topicOfSubject(subject) === undefined);
+    return (await ownedNames(kafka, withoutTopic)).size > 0;
   };
   const isReadable = async (id: number): Promise<boolean> => mayReadAny(await registry.subjectsOf(id));
   /** The refusal is the same whether the subject exists or not. */

@@ -1,8 +1,9 @@
-/** Authenticated users, and the authors of queries. */
+/**
+ * The types for a user who has logged in, and for checking the *author* of a query, who is the user that created it.
+ */
 import type { Kafka } from "@samsa/client";
 import type { StatementAuthor } from "../../language/sources/source.ts";
 
-/** An authenticated user. */
 export interface AuthenticatedUser {
   /** The Kafka principal, such as `User:shop`. */
   readonly principal: string;
@@ -18,7 +19,7 @@ export interface TopicAccess {
   readonly writes: readonly string[];
 }
 
-/** Returns why the author may not do that, as a sentence; undefined if it is allowed. `groups`: those of a current login. */
+/** Returns why the author may not use the topics, or else undefined. `groups` are those of a current login. */
 export type TopicAccessAuthorizer = (
   author: StatementAuthor,
   use: TopicAccess,

@@ -33,7 +33,7 @@ import {
   type ViewTransition,
   versionsOfView,
 } from "../../engine/catalogue/view-versions.ts";
-import { PermissionWatcher } from "../../engine/running/permission-watcher.ts";
+import { watchPermissions } from "../../engine/running/permission-watcher.ts";
 import { QueryCleanup } from "../../engine/running/query-cleanup.ts";
 import { type QueryEnvironment, RunningQuery } from "../../engine/running/running-query.ts";
 import { StoredTables } from "../../engine/running/stored-tables.ts";
@@ -99,7 +99,6 @@ export class SqlServiceState {
   readonly #closing = new AbortController();
   readonly #endings = new Set<Promise<void>>();
   readonly #cleanup: QueryCleanup;
-  readonly #permissionWatcher: PermissionWatcher | undefined;
   /** Queries that ended before this server started. */
   readonly #endedBefore = new Set<string>();
   readonly #unavailable = new UnavailableSources();
@@ -140,12 +139,13 @@ export class SqlServiceState {
     });
     const { readRules } = environment;
     if (readRules !== undefined)
-      this.#permissionWatcher = new PermissionWatcher({
+      void watchPermissions({
         kafka,
         logger,
         readRules,
         clock: world.clock,
         queries: this.#running,
+        signal: this.#closing.signal,
       });
   }
 
@@ -331,7 +331,6 @@ export class SqlServiceState {
   async close(): Promise<void> {
     this.#closing.abort();
     this.replacements.notify();
-    this.#permissionWatcher?.close();
     await this.#log.close();
     this.#cleanup.close();
     await Promise.all([
@@ -439,7 +438,7 @@ export class SqlServiceState {
         const isReplaced = retirement !== undefined && sources.has(into);
         const ending = this.#end(running, isReplaced ? this.replacements.drain(running) : undefined);
         // The versions of a view share a progress topic, which stays as long as the view does.
-        for (const endedId of new Set([id, lineage?.progressOwnerId ?? id]))
+        for (const endedId of new Set([id, lineage?.progressQueryId ?? id]))
           if (endedId === id || versionsOfView(into, this.#catalogue).current === undefined)
             this.#cleanup.remove(
               endedId,

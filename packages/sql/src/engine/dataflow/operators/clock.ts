@@ -15,15 +15,15 @@ import { sortIncrementally } from "../../../storage/stores/incremental-sort.ts";
 import { groupPrefix } from "../../../storage/stores/operator-store.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
 import { rowId, sortKey } from "../../../storage/stores/sort-keys.ts";
+import type { OperatorContext } from "../nodes.ts";
 import { bufferedInput } from "./buffered-input.ts";
-import { type ChangeContext, type ChangeOperator, type Emit, requireWeight, type Work } from "./operator.ts";
+import { type ChangeOperator, type Emit, requireWeight, type Work } from "./operator.ts";
 
 export interface ClockOptions {
   /** Returns null if the row is left out at that time. */
   readonly resultAt: (row: Row, weight: number, timeMs: number) => Row | null;
   /** Returns the next time after `timeMs` at which the row's result can change, or Infinity. */
   readonly nextChangeMs: (row: Row, timeMs: number) => number;
-  readonly nowMs: () => number;
 }
 
 type WeightedRow = readonly [weight: number, row: Row];
@@ -35,7 +35,7 @@ const timeKey = groupPrefix("time");
 export class ClockOperator implements ChangeOperator {
   readonly inputs: readonly Emit[];
   readonly #options: ClockOptions;
-  readonly #context: ChangeContext;
+  readonly #context: OperatorContext;
   readonly #changes = new ChangeSet();
   readonly #backlog: Backlog | undefined;
   /** The time of the last evaluation. It never goes back, because expired rows are gone. */
@@ -43,7 +43,7 @@ export class ClockOperator implements ChangeOperator {
   /** The time of the first stored row. */
   #dueMs = 0;
 
-  constructor(options: ClockOptions, context: ChangeContext) {
+  constructor(options: ClockOptions, context: OperatorContext) {
     this.#options = options;
     this.#context = context;
     this.#backlog = context.openBacklog();
@@ -57,7 +57,7 @@ export class ClockOperator implements ChangeOperator {
   }
 
   *flush(): Work {
-    const [backlog, changes, nowMs] = [this.#backlog, this.#changes.take(), this.#options.nowMs()];
+    const [backlog, changes, nowMs] = [this.#backlog, this.#changes.take(), this.#context.nowMs()];
     if (changes.length === 0 && Math.max(this.#timeMs, nowMs) < this.#dueMs && !backlog?.hasWork) return;
     this.#timeMs = Math.max(this.#timeMs, nowMs);
     this.#context.store.write(timeKey, [this.#timeMs]);
@@ -96,11 +96,8 @@ export class ClockOperator implements ChangeOperator {
       if (result !== null) this.#context.emit(result, weight);
       yield void entries.push([weight, row, nextChangeMs(row, this.#timeMs)]);
     }
-    for (const { key, entry } of yield* sortIncrementally(entries, (each) => ({
-      key: keyOf(each[1], each[2]),
-      entry: each,
-    })))
-      yield this.#keep(key, entry);
+    const sorted = yield* sortIncrementally(entries, (entry) => ({ key: keyOf(entry[1], entry[2]), entry }));
+    for (const { key, entry } of sorted) yield this.#keep(key, entry);
   }
 
   #keep(key: string, [weight, row, untilMs]: StoredRow): void {

@@ -73,10 +73,8 @@ export class FirstRowOperator implements ChangeOperator {
   *flush(): Work {
     const { partitionBy, order, closing } = this.#options;
     const { store, emit } = this.#context;
-    for (const group of yield* this.#buffered.takeGroups(
-      partitionBy,
-      groupPrefixFunction(store, partitionBy, closing),
-    )) {
+    const prefixOf = groupPrefixFunction(store, partitionBy, closing);
+    for (const group of yield* this.#buffered.takeGroups(partitionBy, prefixOf)) {
       const old = store.get(group.key);
       let first = old ?? group.row;
       for (const { row } of group.changes) if (row !== first && compareRows(row, first, order) < 0) first = row;

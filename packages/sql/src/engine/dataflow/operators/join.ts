@@ -158,13 +158,8 @@ export class JoinOperator implements ChangeOperator {
 
   #resume([side, key, fromKey, rows]: DeferredScan): Generator<void, DeferredScan | undefined, undefined> {
     const changes = rows.map(([weight, , row]) => ({ row, weight }));
-    return this.#join(
-      side,
-      key,
-      changes,
-      fromKey,
-      rows.map(([, matches]) => matches),
-    );
+    const matches = rows.map(([, count]) => count);
+    return this.#join(side, key, changes, fromKey, matches);
   }
 
   /** Joins changes of one side and key with the other side. Returns the rest of the scan if the transaction is full. */
