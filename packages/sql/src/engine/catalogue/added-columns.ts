@@ -21,8 +21,13 @@ import { fieldNamesOf } from "../../language/sources/record-fields.ts";
 import { type DataSource, hasJsonFields, type SourceColumn } from "../../language/sources/source.ts";
 import { jsonOfValue } from "../../storage/formats/json.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
-import { type Catalogue, withMapEntry, withSource } from "./catalogue.ts";
-import type { CatalogueStatement, FilledColumn, StatementOutcome } from "./catalogue-statement.ts";
+import { type Catalogue, withSource } from "./catalogue.ts";
+import {
+  type CatalogueStatement,
+  type FilledColumn,
+  type StatementOutcome,
+  withChangedSources,
+} from "./catalogue-statement.ts";
 
 /**
  * Adds the defaults of new columns to a statement's outcome. `logged` is set when the statement is replayed, and has
@@ -37,7 +42,10 @@ export function withAddedDefaults(
 ): StatementOutcome {
   // Without records, a later column may get the field of a dropped one.
   if (given.emptyTopic !== undefined) return given;
-  const outcome = withKeptDefaults(given, before);
+  // Several kinds of statements define a table again from its declaration, which lacks `missingFields`.
+  const outcome = withChangedSources(given, before, (source, old) =>
+    old?.missingFields && !source.missingFields ? { ...source, missingFields: old.missingFields } : undefined,
+  );
   if (statement.type !== "alter table" && statement.type !== "create source") return outcome;
   const [old, table] = [before, outcome.catalogue].map(({ sources }) => sources.get(statement.name.name));
   if (old === undefined || table === undefined || old.columns === table.columns) return outcome;
@@ -69,17 +77,6 @@ export function withAddedDefaults(
     warnings: [...(outcome.warnings ?? []), ...warnings],
     addedColumns: { missingFields, filledColumns, notices: warnings },
   };
-}
-
-/** Carries `missingFields` over, because several kinds of statements define a table again from its declaration. */
-function withKeptDefaults(outcome: StatementOutcome, before: Catalogue): StatementOutcome {
-  let { sources } = outcome.catalogue;
-  for (const [name, { missingFields }] of before.sources) {
-    const source = missingFields && sources.get(name);
-    if (source !== undefined && source.missingFields === undefined)
-      sources = withMapEntry(sources, name, { ...source, missingFields });
-  }
-  return sources === outcome.catalogue.sources ? outcome : { ...outcome, catalogue: { ...outcome.catalogue, sources } };
 }
 
 /** Returns the column as ADD COLUMN defines it. A SET DEFAULT in the same statement applies only to later rows. */

@@ -1,4 +1,13 @@
-/** ALTER TABLE and ALTER STREAM in the dialect `postgresql`: changes the declaration, and defines the source again. */
+/**
+ * Applies ALTER TABLE and ALTER STREAM in the dialect `postgresql`. A table keeps its CREATE statement as its
+ * *declaration*. ALTER edits the columns of that declaration, and defines the table again from it.
+ *
+ * No record is rewritten here, so a rename, a drop or a new type needs one of three things:
+ *
+ * - The table has its own topic in JSON, so that `migrateTable` can map the old fields to the new columns.
+ * - The table *follows a database*, whose change events have the new columns.
+ * - No query uses the table, and its own topic is empty. The caller checks that for `emptyTopic`.
+ */
 
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
 import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
@@ -122,7 +131,7 @@ function keepsKey(source: DataSource, old: DataSource): boolean {
   return next.length === before.length && before.every((column, at) => keeps(column, next[at]));
 }
 
-/** Only in JSON do the records with the new key also fit the old definition. */
+/** Whether a table with a generated key gets a PRIMARY KEY. Only in JSON do the new records fit the old table too. */
 function addsFirstKey(changes: readonly TableChange[], old: DataSource): boolean {
   const lacksKey = old.columns.some(({ name }) => isGeneratedKey(old, name));
   return hasJsonFields(old) && lacksKey && changes.length === 1 && changes[0]?.type === "key";

@@ -1,4 +1,8 @@
-/** ALTER TYPE: a new label or name of an enum, also for the tables that have that type. */
+/**
+ * Applies ALTER TYPE, which gives an enum a new label or a new name. A column has its own copy of its type, so each
+ * table that uses the enum is defined again from its *declaration*, the stored CREATE statement. In a declaration, a
+ * type from CREATE TYPE has the kind `own`.
+ */
 
 import type { DataType } from "../../common/parser/data-types.ts";
 import type { Identifier } from "../../common/parser/tree.ts";

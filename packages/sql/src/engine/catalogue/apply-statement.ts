@@ -1,6 +1,7 @@
 /**
- * Applies a statement to the catalogue. This has no side effects: the caller creates topics and starts queries. Servers
- * that apply the same statements in the same order have the same catalogue.
+ * The entry to this folder: applies a statement to the *catalogue*, the immutable set of a service's streams, tables,
+ * views, types and queries. This has no side effects: the outcome has the next catalogue, and the caller creates topics
+ * and starts queries. Servers replay the same log of statements, and so have the same catalogue.
  */
 
 import { StatementError } from "../../common/statement-error.ts";
@@ -35,7 +36,12 @@ import {
   withMapEntry,
   withoutMapEntry,
 } from "./catalogue.ts";
-import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from "./catalogue-statement.ts";
+import {
+  type ApplyStatementOptions,
+  type CatalogueStatement,
+  type StatementOutcome,
+  withChangedSources,
+} from "./catalogue-statement.ts";
 import { alterSource } from "./change-source.ts";
 import { withChangedConstraints } from "./constraints/change-constraints.ts";
 import { withDomain } from "./constraints/domains.ts";
@@ -46,7 +52,6 @@ import { createSource } from "./create-source.ts";
 import { createView } from "./create-view.ts";
 import { planInsert } from "./derive-source.ts";
 import { createIndex } from "./indexes.ts";
-import { withKeptScales } from "./kept-scales.ts";
 import { withKeptFields } from "./migrate-table.ts";
 import { createPersistentQuery, withNewQuery } from "./new-query.ts";
 import { createPlainView, dropWithViews, withValidPlainViews } from "./plain-views.ts";
@@ -117,24 +122,37 @@ export function applyStatement(
       `The view ${spelling(statement.name).written} already exists.`,
       "duplicate_table",
     );
-  const applied = withKeptScales(applyByType(statement, catalogue, options), catalogue, options);
-  const context = contextOfStatement(applied.catalogue, options);
-  const changed = withAddedDefaults(
-    withKeptFields(withChangedConstraints(applied, catalogue, statement, context, options.foreignKeys), catalogue),
-    catalogue,
-    statement,
-    options.missingFields,
-    () => ({ ...contextOfPlainViews(catalogue, options), timeZone: timeZoneOf(options.properties) }),
-  );
-  const copied = withTableCopies(
-    withCounters(changed, catalogue, statement, options.number),
-    catalogue,
-    statement,
-    options,
-  );
-  const outcome = withEnforcedConstraints(copied, catalogue, statement, options.number, context);
+  // Each further stage compares the outcome with `catalogue`, and updates what depends on the changed tables.
+  let outcome = withKeptScales(applyByType(statement, catalogue, options), catalogue, options);
+  const context = contextOfStatement(outcome.catalogue, options);
+  outcome = withChangedConstraints(outcome, catalogue, statement, context, options.foreignKeys);
+  outcome = withKeptFields(outcome, catalogue);
+  outcome = withAddedDefaults(outcome, catalogue, statement, options.missingFields, () => ({
+    ...contextOfPlainViews(catalogue, options),
+    timeZone: timeZoneOf(options.properties),
+  }));
+  outcome = withCounters(outcome, catalogue, statement, options.number);
+  outcome = withTableCopies(outcome, catalogue, statement, options);
+  outcome = withEnforcedConstraints(outcome, catalogue, statement, options.number, context);
   requireReadColumns(outcome.catalogue, statement);
   return withValidPlainViews(outcome, catalogue, statement, (each) => contextOfPlainViews(each, options));
+}
+
+/**
+ * Decides which tables and streams in JSON keep the scales of their numbers, so that 1.50 is not printed as 1.5. The
+ * statement that creates a table decides for good, so that a table of an earlier release keeps its copy.
+ */
+function withKeptScales(
+  outcome: StatementOutcome,
+  before: Catalogue,
+  options: ApplyStatementOptions,
+): StatementOutcome {
+  return withChangedSources(outcome, before, (source, old) => {
+    // A connector's table has KEEP_SCALES instead.
+    if (source.keepsScales || source.declaration === undefined || source.envelope) return undefined;
+    const hasFields = source.valueFormat.name === "JSON" && source.valueFormat.isWrapped !== false;
+    return hasFields && (old ?? versionOf(options)).keepsScales ? { ...source, keepsScales: true } : undefined;
+  });
 }
 
 const contextOfPlainViews = (catalogue: Catalogue, { functions }: ApplyStatementOptions): PlanContext =>
@@ -207,12 +225,11 @@ function insertSelect(
   { number, properties, starts, topicIds }: ApplyStatementOptions,
 ): StatementOutcome {
   const target = findSource(statement.into, catalogue);
-  const planned = planInsert(statement, target, context);
-  const id = idOfInsertIntoQuery(number);
+  const plan = planInsert(statement, target, context);
   const query = createPersistentQuery({
-    id,
+    id: idOfInsertIntoQuery(number),
     statement: printStatement(statement),
-    plan: planned,
+    plan,
     into: target.name,
     properties,
     starts,

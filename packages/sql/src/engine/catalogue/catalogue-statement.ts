@@ -1,4 +1,8 @@
-/** The types of `applyStatement`: the statements that change the catalogue, their options and their outcome. */
+/**
+ * What goes into `applyStatement` and what comes out. It applies a statement to the *catalogue*, the immutable set of a
+ * service's streams, tables, types and queries, and has no side effects. So its options have whatever was fetched from
+ * the brokers or logged with the statement, and its outcome says what the caller must check, create or delete.
+ */
 
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
 import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";
@@ -15,7 +19,7 @@ import type { AlterTable } from "../../language/statements/postgresql/alter-tabl
 import type { CreateIndex, DropIndex } from "../../language/statements/postgresql/indexes.ts";
 import type { QueryControlStatement } from "../../language/statements/running-queries.ts";
 import type { CreateView, RefreshView } from "../../language/statements/views.ts";
-import type { Catalogue } from "./catalogue.ts";
+import { type Catalogue, withMapEntry } from "./catalogue.ts";
 import type { HistoryStart, StartOffsets } from "./persistent-query.ts";
 
 /** Statements that change the catalogue. All others only read it, or change the session. */
@@ -42,6 +46,7 @@ export interface ApplyStatementOptions {
   readonly formats: DefaultFormats;
   /** Settings of the session. */
   readonly properties: ReadonlyMap<string, string>;
+  /** These three describe the source topics when the statement was logged; see `PersistentQuery`. */
   readonly starts?: StartOffsets | undefined;
   readonly topicIds?: ReadonlyMap<string, string> | undefined;
   readonly historyStart?: HistoryStart | undefined;
@@ -58,7 +63,7 @@ export interface ApplyStatementOptions {
   readonly foreignKeys?: readonly LoggedForeignKey[] | undefined;
   /** Set if the statement only adds columns to a stored table: no record before these offsets has their fields. */
   readonly endOffsets?: readonly number[] | undefined;
-  /** A view keeps the key that it has among these, if that is still unique. */
+  /** The sources before a view is replaced. The view keeps its key from there, if that key is still unique. */
   readonly formerSources?: Catalogue["sources"];
 }
 
@@ -76,7 +81,7 @@ export interface StatementOutcome {
   readonly warnings?: readonly string[];
   /** The topic of a new stream or table, with its WITH properties. */
   readonly topic?: SourceTopic;
-  /** The topic of a table that will own it. Only an adopted one may have records. */
+  /** The topic of a table without KAFKA_TOPIC. It must be empty, unless the statement adopts it. */
   readonly newTopic?: { readonly name: string; readonly isAdopted: boolean };
   /** The change would give the records of this topic another meaning, so it must have none. */
   readonly emptyTopic?: string;
@@ -90,12 +95,12 @@ export interface StatementOutcome {
   readonly deletedTopic?: string;
   /** The topics of the views that CASCADE has dropped. */
   readonly cascadedTopics?: readonly string[];
-  /** Those of the deleted topic in the registry. */
+  /** The subjects of the deleted topic in the schema registry. */
   readonly deletedSubjects?: readonly string[];
 }
 
 export interface AddedColumns {
-  /** By field, in JSON. */
+  /** By field, the value in JSON that existing records are read with. */
   readonly missingFields: Readonly<Record<string, string>>;
   readonly filledColumns: readonly FilledColumn[];
   /** The warnings about existing rows. */
@@ -106,7 +111,7 @@ export interface AddedColumns {
 export interface FilledColumn {
   readonly column: SourceColumn;
   readonly default: NonNullable<ColumnDefinition["default"]>;
-  /** It is among the warnings, and no longer true once the rows are written. */
+  /** The warning that existing rows have NULL. It is withdrawn once the rows are written again. */
   readonly notice: string;
 }
 
@@ -116,12 +121,27 @@ export interface SourceTopic {
   /** Set if a query writes to the topic: a missing topic is created with as many partitions as this one. */
   readonly likeTopic?: string;
   readonly isTable: boolean;
-  /** Its table was declared without a topic. */
+  /** Set if the topic's table was declared without KAFKA_TOPIC. */
   readonly isOwned?: true;
-  /** Without PARTITIONS it then gets the default of the brokers. */
+  /** Set if a missing topic is created even without PARTITIONS, with the default of the brokers. */
   readonly isCreatedIfMissing?: boolean | undefined;
   /** Further settings of a new topic. */
   readonly configs?: Readonly<Record<string, string>>;
   /** A new topic gets the first of these that the cluster allows, or none. */
   readonly optionalConfigs?: readonly Readonly<Record<string, string>>[];
+}
+
+/** Replaces each stream or table for which `change` returns a new one. `old` is its version before the statement. */
+export function withChangedSources(
+  outcome: StatementOutcome,
+  before: Catalogue,
+  change: (source: DataSource, old: DataSource | undefined) => DataSource | undefined,
+): StatementOutcome {
+  let { sources } = outcome.catalogue;
+  for (const [name, source] of outcome.catalogue.sources) {
+    const old = before.sources.get(name);
+    const changed = source === old ? undefined : change(source, old);
+    if (changed !== undefined) sources = withMapEntry(sources, name, changed);
+  }
+  return sources === outcome.catalogue.sources ? outcome : { ...outcome, catalogue: { ...outcome.catalogue, sources } };
 }

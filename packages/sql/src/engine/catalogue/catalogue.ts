@@ -1,6 +1,9 @@
 /**
- * All streams, tables, own types and queries of a service. Immutable: a statement creates a new catalogue, so a
- * statement that fails halfway has changed nothing.
+ * The *catalogue* is everything that the statements of a service have defined: its *sources* (streams, tables and
+ * materialized views), *plain* views (which are not materialized), types and persistent queries. This file has its type
+ * and its lookups. A catalogue is immutable, so a statement that fails halfway has changed nothing.
+ *
+ * An unquoted name is stored in upper case. An `Identifier` has a `token` only in the dialect `postgresql`.
  */
 
 import { defaultSpelling, spelledLike } from "../../common/parser/names.ts";
@@ -17,10 +20,10 @@ import type { PersistentQuery } from "./persistent-query.ts";
 
 export interface Catalogue {
   readonly sources: ReadonlyMap<string, DataSource>;
-  /** No source has one of their names. */
+  /** No source has the name of a plain view. */
   readonly plainViews?: ReadonlyMap<string, PlainView>;
   readonly types: ReadonlyMap<string, SqlType>;
-  /** Those of the types that have constraints. */
+  /** The constraints of the types that have any. */
   readonly domains?: ReadonlyMap<string, Domain>;
   /** The principal that has created each type; undefined without logins. */
   readonly typeAuthors?: ReadonlyMap<string, string | undefined>;
@@ -43,7 +46,11 @@ export function withSource(catalogue: Catalogue, source: DataSource): Catalogue 
   return { ...catalogue, sources: withMapEntry(catalogue.sources, source.name, source) };
 }
 
-/** The names of the streams and tables that these are computed from, directly or not, after these themselves. */
+export function hasSourceOrPlainView({ sources, plainViews }: Catalogue, name: string): boolean {
+  return sources.has(name) || plainViews?.has(name) === true;
+}
+
+/** Returns these names, and then those of all sources that they are computed from, directly or not. */
 export function upstreamNamesOf(names: readonly string[], { queries }: Catalogue): string[] {
   const reached = new Set(names);
   for (const name of reached)
@@ -123,8 +130,8 @@ export function queriesUsingSource(
 }
 
 /**
- * Undefined if CREATE TYPE has that name. Columns know their enum without its schema, so the tables of the schema come
- * first. Of several versions of an enum, the newest has the most labels.
+ * Finds an enum that only imported columns have. Columns know their enum without its schema, so the tables of the named
+ * schema come first. Of several versions of an enum, the newest has the most labels.
  */
 export function findColumnEnum(name: Identifier, { sources, types }: Catalogue): SqlType | undefined {
   if (types.has(name.name)) return undefined;

@@ -1,4 +1,8 @@
-/** ALTER and DROP of streams and tables. */
+/**
+ * Applies DROP of a stream, table or materialized view, and ksqlDB's ALTER, which only adds columns. All three are
+ * *sources* in the catalogue. A query whose plan has a `relation` is that of a materialized view. Nothing is deleted
+ * here: the outcome has the next catalogue, and names the topics that the caller must delete.
+ */
 
 import { spelledLike } from "../../common/parser/names.ts";
 import type { Identifier } from "../../common/parser/tree.ts";
@@ -6,8 +10,7 @@ import { StatementError } from "../../common/statement-error.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { pseudoColumnNames } from "../../language/planning/read-source.ts";
 import { dialectOf } from "../../language/settings/statement-version.ts";
-import type { DataSource, SourceColumn } from "../../language/sources/source.ts";
-import { readOnlyReason } from "../../language/sources/source.ts";
+import { type DataSource, readOnlyReason, type SourceColumn } from "../../language/sources/source.ts";
 import type { AlterSource, DropSource } from "../../language/statements/change-source.ts";
 import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withSource } from "./catalogue.ts";
 import type { StatementOutcome } from "./catalogue-statement.ts";
@@ -51,9 +54,7 @@ export function alterSource(
   };
 }
 
-/**
- * Also terminates the query that created the source. Throws StatementError that names the other queries which still use it.
- */
+/** Also ends the query that writes the source. Throws StatementError if other queries still use the source. */
 export function dropSource(
   { kind, name, isIfExists, isTopicDeleted, isView, isCascading }: DropSource,
   catalogue: Catalogue,
@@ -94,7 +95,7 @@ export function dropSource(
   };
 }
 
-/** Those that read the source, also through other views. A next version that reads it is only cancelled. */
+/** Returns the views that read the source, directly or not. If only a view's next version does, the view stays. */
 function viewsOn(source: DataSource, catalogue: Catalogue): DataSource[] {
   const reached = new Set([source]);
   for (const each of reached)

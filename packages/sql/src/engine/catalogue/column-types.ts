@@ -1,4 +1,8 @@
-/** ALTER COLUMN … TYPE for a table with rows. It never reads them, so it takes only the changes that no value can fail. */
+/**
+ * Decides whether ALTER COLUMN … TYPE is possible for a table with rows. The rows are neither checked nor rewritten, so
+ * only a change that no value can fail is allowed. From `int` to `bigint`, the JSON in the topic stays valid. From
+ * `date` to `timestamp`, readers must convert each old value. From `text` to `int`, the change is refused.
+ */
 
 import type { Expression } from "../../common/parser/expression-tree.ts";
 import { defaultSpelling } from "../../common/parser/names.ts";
@@ -28,7 +32,7 @@ export interface TypeChange {
 
 export type Conversion = (value: SqlValue) => SqlValue;
 
-/** Returns undefined if the JSON of the old values is also that of the new ones. Throws StatementError with a remedy. */
+/** Returns undefined if the old JSON needs no conversion. Throws StatementError with a remedy. */
 export function conversionOf(change: TypeChange, context: PlanContext): Conversion | undefined {
   const { column, to, node } = change;
   const from = column.type;
@@ -58,7 +62,7 @@ export function conversionOf(change: TypeChange, context: PlanContext): Conversi
   return (value) => evaluate([value]);
 }
 
-/** Takes the column itself, a cast to the new type, and AT TIME ZONE between the two timestamps. */
+/** USING may be the column, a cast to the new type, or AT TIME ZONE. Returns undefined for anything else. */
 function readUsing(change: TypeChange, context: PlanContext): { readonly zone?: string } | undefined {
   const { using, column, to } = change;
   if (using === undefined) return {};
@@ -76,6 +80,7 @@ function readUsing(change: TypeChange, context: PlanContext): { readonly zone?: 
   return zone?.type === "text" && isOfColumn && togglesZone ? { zone: zone.value } : undefined;
 }
 
+/** Whether the JSON of each old value is valid for the new type, and means the same. */
 function sharesJson(from: SqlType, to: SqlType, isUtc: boolean): boolean {
   if (from.kind === "ARRAY" && to.kind === "ARRAY") return sharesJson(from.items, to.items, isUtc);
   if (isText(to))

@@ -1,4 +1,11 @@
-/** CREATE STREAM and CREATE TABLE, over a topic or from a query, with OR REPLACE. */
+/**
+ * Applies CREATE STREAM and CREATE TABLE, also with OR REPLACE. A statement with columns declares a *source* over a
+ * topic. A table without KAFKA_TOPIC *owns* its topic, which is then named after it. A statement with AS SELECT also
+ * adds the persistent query that writes the source, in ksqlDB's language.
+ *
+ * Nothing is created here: the outcome has the next catalogue, and describes the topic that the caller must create. A
+ * source with an `envelope` has the change events of a database's table.
+ */
 
 import { spelledLike } from "../../common/parser/names.ts";
 import { StatementError } from "../../common/statement-error.ts";
@@ -7,8 +14,7 @@ import { planSelect } from "../../language/ksqldb/plan/plan-select.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { outputTopicPrefixOf } from "../../language/settings/settings.ts";
 import { versionOf } from "../../language/settings/statement-version.ts";
-import type { DataSource } from "../../language/sources/source.ts";
-import { readOnlyReason } from "../../language/sources/source.ts";
+import { type DataSource, readOnlyReason } from "../../language/sources/source.ts";
 import type { SourceProperties } from "../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
 import { printStatement } from "../../language/statements/print-statement.ts";
@@ -45,6 +51,7 @@ export function createSource(
     );
   if (query !== undefined) return createAs({ ...create, query }, catalogue, context, options);
   const subject = `${kind === "STREAM" ? "Stream" : "Table"}${create.isFromDefinition ? ` ${name.written}` : ""}`;
+  // An import repeats the definition of each table, whether or not it has changed.
   const earlier = create.isFromDefinition && old?.declaration;
   if (earlier && printStatement({ ...earlier, name, isReplacing, isIfNotExists }) === printStatement(create)) {
     const { connector } = create;
@@ -105,7 +112,7 @@ function withRowsKept(
   return { ...properties, cleanupPolicy: "compact,delete", retentionMs: -1, retentionBytes: -1, compactionLagMs };
 }
 
-/** A read-only table has a query that materializes its rows for lookups, as in ksqlDB. */
+/** CREATE SOURCE TABLE gets a *keeper*, as in ksqlDB: a query that only stores the table's rows for lookups. */
 function withKeeper(
   create: CreateSource,
   source: DataSource,
@@ -152,12 +159,8 @@ function createAs(
   const { query: select } = create;
   // A replaced query continues with the state of the old one.
   const { version } = writer ?? context;
-  const derived = deriveSource(
-    create,
-    select,
-    { ...context, version },
-    { formats, topicPrefix: outputTopicPrefixOf(settings) },
-  );
+  const defaults = { formats, topicPrefix: outputTopicPrefixOf(settings) };
+  const derived = deriveSource(create, select, { ...context, version }, defaults);
   const { source, properties, plan: planned, time } = derived;
   if (old !== undefined) {
     if (writer === undefined || others.length > 0 || "relation" in writer.plan)

@@ -1,4 +1,9 @@
-/** CREATE MATERIALIZED VIEW: a read-only table, and the query that writes its topic. */
+/**
+ * Applies CREATE MATERIALIZED VIEW. The catalogue gets two things: a read-only table with the view's columns, and the
+ * persistent query that writes its topic. The query is planned here, and its operators (the *dataflow*) are built once
+ * to check the limits. Nothing runs yet: the caller creates the topic that the outcome describes. `replace-view.ts`
+ * also uses this for the next version of an existing view.
+ */
 
 import { printLiteral, spelledLike } from "../../common/parser/names.ts";
 import { StatementError } from "../../common/statement-error.ts";
@@ -28,16 +33,15 @@ import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statem
 import { checkSourceFormats } from "./define-source.ts";
 import { createPersistentQuery, withNewQuery } from "./new-query.ts";
 import type { PlannedView } from "./persistent-query.ts";
-import { compactionSettingsOf } from "./view-compaction.ts";
-import { declaredCompressionOf } from "./view-compression.ts";
 import { changedDefinitionWarnings, withoutReplacing } from "./view-definition.ts";
 import { sharesTask } from "./view-sharing.ts";
 import { declaredTasksOf } from "./view-tasks.ts";
+import { compactionSettingsOf, declaredCompressionOf } from "./view-topic-properties.ts";
 
-/** `readSourceProperties` does not get these. */
+/** Only views have these properties, so `readSourceProperties` does not get them. */
 const ownProperties = ["SHARED", "STORED", "TASKS", "COMPACTION_LAG_MS", "COMPRESSION"];
 const viewProperties = ["KAFKA_TOPIC", "PARTITIONS", "REPLICAS", "RETENTION_MS", ...ownProperties];
-/** Each has a changelog, and all may be in one task. */
+/** Each store has a changelog, and all stores may be in one task. */
 const storesMax = 100;
 
 export function createView(
@@ -72,10 +76,7 @@ export function createView(
       name,
       `The topic ${topic} is in use, but a view needs its own. Add WITH (KAFKA_TOPIC = '…').`,
     );
-  const plan = planWithKeyOf(former, create, {
-    ...context,
-    keepsFunctions: options.keepsFunctions,
-  });
+  const plan = planWithKeyOf(former, create, { ...context, keepsFunctions: options.keepsFunctions });
   // The limits count each use of a shared node.
   const { root } = buildViewDataflow({ ...plan, isOneTask: false, isShared: false }, viewTasksOf(options.properties));
   if (hasClock(root) && (declaredTasksOf(create) ?? 1) > 1)
@@ -117,6 +118,7 @@ export function createView(
   };
 }
 
+/** `former` is the view that this one replaces. Its key is kept if that is still unique. */
 function planWithKeyOf(former: DataSource | undefined, create: CreateView, context: PlanContext): PlannedView {
   const plan = planView(create, context);
   if (former === undefined) return plan;
@@ -131,11 +133,8 @@ function planView(create: CreateView, context: PlanContext): PlannedView {
   const onCorrection = (): void => {
     hasCorrections = true;
   };
-  const plan = planStandardQuery(
-    create,
-    { ...context, onCorrection, showsScales: versionOf(context).keepsScales },
-    "view",
-  );
+  const showsScales = versionOf(context).keepsScales;
+  const plan = planStandardQuery(create, { ...context, onCorrection, showsScales }, "view");
   const timed = plan.sources.filter(({ watermark }) => watermark !== undefined);
   const eventTimes = timed.flatMap((source) => {
     const other = plan.sources.find(
@@ -161,6 +160,7 @@ function planView(create: CreateView, context: PlanContext): PlannedView {
   };
 }
 
+/** Returns the view as a table. If its unique key is not among its columns, it gets a generated key column. */
 function defineView(create: CreateView, plan: StandardPlan, topic: string): DataSource {
   const fields = namedFields(create, plan);
   const columns = fields.map(({ name, type, isKey }): SourceColumn => ({ name, type, role: isKey ? "key" : "value" }));

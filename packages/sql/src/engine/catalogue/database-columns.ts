@@ -1,12 +1,16 @@
 /**
- * Lets a stream or table over a database's topic follow renamed and dropped columns. Each view keeps the columns that
- * it was planned with.
+ * Lets a stream or table over a database's change events (it has an `envelope`) follow renamed and dropped columns.
+ * Older records still have the old names, so `formerColumns` maps each old name to the current one, or to undefined
+ * after a drop. Each view keeps the columns that it was planned with.
  */
 import type { DataSource } from "../../language/sources/source.ts";
 import { hadName } from "../../storage/formats/row-format.ts";
 import { type Catalogue, queriesUsingSource } from "./catalogue.ts";
 
-/** Whether its value columns may change freely. A replaced query of ksqlDB's dialect needs their positions for its state. */
+/**
+ * Whether the source's value columns may change freely. Only views may read it, whose plans have a `relation`: a query
+ * in ksqlDB's language needs the positions of the columns for its state.
+ */
 export function followsDatabase(source: DataSource, catalogue: Catalogue): boolean {
   return (
     source.envelope !== undefined &&

@@ -1,4 +1,8 @@
-/** Completes a CREATE in the dialect `postgresql` with its topic, formats, defaults and computed columns. */
+/**
+ * Completes CREATE TABLE and CREATE STREAM in the dialect `postgresql`, which may leave out what ksqlDB requires. So
+ * `CREATE TABLE t (n int)` gets a generated key, the format JSON, and a compacted topic `t` that it *owns*. The
+ * statement stays with the source as its *declaration*, and gives the columns their defaults and computed values.
+ */
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { visitExpression } from "../../common/parser/visit.ts";
@@ -115,7 +119,7 @@ function computedColumn(
   return { ...column, type: type ?? column.type, compute: evaluate };
 }
 
-/** Producers can write any record, so only SQL's own writes follow these. */
+/** Warns of NOT NULL and DEFAULT on a topic that other producers write, because only SQL's writes follow them. */
 export function declarationWarnings({ columns, ownsTopic, topic, envelope }: DataSource): string[] {
   const names = columns
     .filter((each) => each.role === "value" && (each.isNotNull || each.default))

@@ -1,4 +1,12 @@
-/** CREATE STREAM and CREATE TABLE over a topic, with explicit columns. */
+/**
+ * Turns CREATE STREAM or CREATE TABLE with explicit columns into a `DataSource`, the catalogue's description of a
+ * topic: its columns, the formats of its keys and values, and its event time. The statement's WITH clause gives the
+ * *properties*, and the session the default formats.
+ *
+ * A column's *role* says where a record has it: in the key, the value or the headers, or nowhere if it is computed. An
+ * `envelope` means that the records are a database's change events. A *wrapped* value is an object even if it has only
+ * one column.
+ */
 
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
 import type { SyntaxNode } from "../../common/parser/tree.ts";

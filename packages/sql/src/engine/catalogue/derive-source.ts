@@ -1,4 +1,8 @@
-/** The targets of CREATE STREAM and CREATE TABLE … AS SELECT, and of INSERT INTO … SELECT. */
+/**
+ * Plans the SELECT of a persistent query in ksqlDB's language, and matches it with the stream or table that it writes.
+ * For CREATE STREAM or CREATE TABLE … AS SELECT, the target is *derived*: it gets the query's columns, and by default
+ * the formats of the first source. For INSERT INTO … SELECT, the query's columns are converted to those of the target.
+ */
 
 import type { SyntaxNode } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";

@@ -1,6 +1,7 @@
 /**
- * Refuses the clauses of a new statement that would have no effect, where PostgreSQL's has one. The statements of
- * earlier releases have them, so a replay must not call this.
+ * Refuses three clauses of a new CREATE or ALTER TABLE that would have no effect here, unlike in PostgreSQL: COLLATE on
+ * a column, a sequence that two columns share, and a DEFAULT that existing rows cannot get. Logged statements can have
+ * these clauses, so a replay must not call this. `before` and `after` are the catalogue around the statement.
  */
 
 import type { ColumnDefinition } from "../../common/parser/columns.ts";

@@ -1,4 +1,8 @@
-/** CREATE INDEX and DROP INDEX. The task of a view or stored table builds and removes the entries by itself. */
+/**
+ * Applies CREATE INDEX and DROP INDEX to the catalogue. The task of a view or stored table then builds or removes the
+ * entries by itself. An *ordered* index sorts copies of the rows by columns. A *search* index (USING gin) has the words
+ * or trigrams of texts. An index that a table cannot have is skipped with a warning, so that migrations still run.
+ */
 
 import { defaultSpelling } from "../../common/parser/names.ts";
 import type { Identifier } from "../../common/parser/tree.ts";
@@ -21,7 +25,7 @@ import { type Catalogue, findSource, withSource } from "./catalogue.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
 import { defineSearch, idOfSearchIndex } from "./search-indexes.ts";
 
-/** Each has a copy of all rows. Search indexes count separately. */
+/** The most ordered indexes, each of which has a copy of all rows. Search indexes count separately. */
 export const indexesMax = 32;
 /** As in PostgreSQL. */
 const indexColumnsMax = 32;
@@ -55,7 +59,7 @@ export function createIndex(
   // Ordered indexes have the same names and limit in a release that skips search indexes.
   const suffix = search?.slice(0, 1).map(({ kind }) => ({ name: kind })) ?? [];
   const name = create.name?.name ?? same?.name ?? unusedName([source, ...columns, ...suffix], catalogue);
-  if (viewOfIndex(name, catalogue) !== undefined) {
+  if (sourceOfIndex(name, catalogue) !== undefined) {
     const message = `The index ${defaultSpelling(name)} already exists.`;
     if (create.ifNotExists || create.name === undefined) return { catalogue, message };
     throw new StatementError(create.name, message);
@@ -78,13 +82,13 @@ export function createIndex(
 
 /** A server without search indexes can give the name of one to an ordered index. The ordered index then counts. */
 function withoutSearchIndexNamed({ name, at }: CreateIndex, catalogue: Catalogue): Catalogue {
-  const source = name && viewOfIndex(name.name, catalogue);
+  const source = name && sourceOfIndex(name.name, catalogue);
   if (!name || !source || !indexesOf(source).some((index) => index.name === name.name && index.search))
     return catalogue;
   return dropIndex({ type: "drop index", names: [name], text: "", at }, catalogue).catalogue;
 }
 
-/** It is no part of `createIndex`, because a view gets its default TASKS only when it is logged. */
+/** This check is no part of `createIndex`, because a view gets its default TASKS only when it is logged. */
 export function requireOneTask(create: CreateIndex, catalogue: Catalogue): void {
   if (findSource(create.on, catalogue).view?.hasEpochs === false)
     throw new StatementError(
@@ -97,13 +101,10 @@ export function requireOneTask(create: CreateIndex, catalogue: Catalogue): void 
 export function dropIndex(drop: DropIndex, before: Catalogue): StatementOutcome {
   let catalogue = before;
   for (const { name } of drop.names) {
-    const source = viewOfIndex(name, catalogue);
-    if (source !== undefined)
-      catalogue = withIndexes(
-        catalogue,
-        source,
-        indexesOf(source).filter((index) => index.name !== name),
-      );
+    const source = sourceOfIndex(name, catalogue);
+    if (source === undefined) continue;
+    const kept = indexesOf(source).filter((index) => index.name !== name);
+    catalogue = withIndexes(catalogue, source, kept);
   }
   return catalogue === before
     ? withoutEffect(drop, before, "no view has that index")
@@ -145,15 +146,15 @@ function indexColumnsOf(create: CreateIndex, source: DataSource): IndexColumn[] 
 function unusedName(parts: readonly { readonly name: string }[], catalogue: Catalogue): string {
   const stem = `${parts.map(({ name }) => name.toUpperCase()).join("_")}_IDX`;
   let name = stem;
-  for (let number = 1; viewOfIndex(name, catalogue) !== undefined; number++) name = stem + number;
+  for (let number = 1; sourceOfIndex(name, catalogue) !== undefined; number++) name = stem + number;
   return name;
 }
 
-function viewOfIndex(name: string, { sources }: Catalogue): DataSource | undefined {
+function sourceOfIndex(name: string, { sources }: Catalogue): DataSource | undefined {
   return [...sources.values()].find((source) => indexesOf(source).some((index) => index.name === name));
 }
 
-/** For another version of the index's view or table. */
+/** Whether the index still fits another version of its view or table. */
 export function canHaveIndex({ view, stored, columns }: DataSource, index: ViewIndex): boolean {
   return (
     (stored !== undefined || view?.isStored === true) &&

@@ -1,6 +1,11 @@
 /**
- * RENAME, DROP and TYPE of a column, for a table whose own topic has records or views. No record is written. Each column
- * keeps its field instead, as `language/sources/record-fields.ts` describes.
+ * Applies RENAME, DROP and TYPE of a column, for a table whose own topic has records or views. No record is written
+ * again. Instead each column remembers its *field*, the name under which the records' JSON has it:
+ *
+ * - After `RENAME a TO b`, the column b still reads and writes the field a.
+ * - After `DROP a`, the field a is among the `droppedFields`, so a new column a gets the field a_2.
+ * - After a change of type that needs a conversion, the column gets a new field. Older records are converted from its
+ *   `formerFields` when they are read.
  */
 
 import type { Expression } from "../../common/parser/expression-tree.ts";
@@ -16,8 +21,8 @@ import { fieldNamesOf } from "../../language/sources/record-fields.ts";
 import { type DataSource, isGeneratedKey, type SourceColumn, type ViewIndex } from "../../language/sources/source.ts";
 import type { AlterTable } from "../../language/statements/postgresql/alter-table.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
-import { type Catalogue, withMapEntry, withSource } from "./catalogue.ts";
-import type { StatementOutcome } from "./catalogue-statement.ts";
+import { type Catalogue, withSource } from "./catalogue.ts";
+import { type StatementOutcome, withChangedSources } from "./catalogue-statement.ts";
 import { type Conversion, conversionOf } from "./column-types.ts";
 import { earlierTypeWarning, readersOfColumn } from "./replacement-checks.ts";
 
@@ -88,20 +93,17 @@ export function migrateTable(
   };
 }
 
-/** Any other statement matches the columns of a migrated table by their names. An empty topic needs no earlier fields. */
+/** Keeps the fields of a migrated table when another statement defines it again. An empty topic needs no old fields. */
 export function withKeptFields(outcome: StatementOutcome, before: Catalogue): StatementOutcome {
   if ((outcome.migratedTopic ?? outcome.emptyTopic) !== undefined) return outcome;
-  let { sources } = outcome.catalogue;
-  for (const [name, old] of before.sources) {
-    const source = old.droppedFields && sources.get(name);
-    if (source === undefined || source.columns === old.columns) continue;
+  return withChangedSources(outcome, before, (source, old) => {
+    if (old?.droppedFields === undefined || source.columns === old.columns) return undefined;
     const origins = source.columns.map((column) => ({ old: old.columns.find((each) => each.name === column.name) }));
-    sources = withMapEntry(sources, name, withFields(source, old, origins));
-  }
-  return sources === outcome.catalogue.sources ? outcome : { ...outcome, catalogue: { ...outcome.catalogue, sources } };
+    return withFields(source, old, origins);
+  });
 }
 
-/** The result has the order of the new table's columns. */
+/** Returns each column of the new table, in order, with the old column that it comes from. */
 function followColumns({ changes }: AlterTable, old: DataSource): ChangedColumn[] {
   const all = old.columns.map((column): ChangedColumn => ({ name: column.name, old: column }));
   const generated = all.filter(({ name }) => isGeneratedKey(old, name));

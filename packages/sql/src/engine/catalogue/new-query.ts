@@ -1,4 +1,7 @@
-/** Creates a persistent query from its plan. */
+/**
+ * Creates a persistent query from its plan, and lists the sources that a plan reads. A materialized view's plan has a
+ * `relation`. A plan in ksqlDB's language has a tree of nodes instead.
+ */
 
 import type { PlanNode } from "../../language/planning/plan-nodes.ts";
 import { autoOffsetResetSetting } from "../../language/settings/settings.ts";

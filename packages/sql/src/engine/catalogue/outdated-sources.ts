@@ -1,6 +1,8 @@
 /**
- * The streams and tables whose statement this server could not execute, for example without a user-defined function.
- * Its catalogue differs from that of other servers there, so no query that depends on the difference may run.
+ * Remembers the streams and tables whose logged statement this server could not execute, for example without a
+ * user-defined function. All servers replay one log of statements, so this server's catalogue then differs from theirs.
+ * A query that depends on the difference must not run here, and gets an `outdatedBecause`. The caller reports the
+ * result of each replayed statement, and lets `check` refuse new statements.
  */
 
 import { StatementError } from "../../common/statement-error.ts";
@@ -8,8 +10,7 @@ import { type SqlSemanticsVersion, syntaxOf } from "../../language/settings/stat
 import { parseStatements } from "../../language/statements/read-statements.ts";
 import type { Statement } from "../../language/statements/statement.ts";
 import { idOfInsertIntoQuery } from "./apply-statement.ts";
-import type { Catalogue } from "./catalogue.ts";
-import { withMapEntry } from "./catalogue.ts";
+import { type Catalogue, withMapEntry } from "./catalogue.ts";
 import { type ViewTransition, versionsOfView } from "./view-versions.ts";
 
 interface LoggedText {
@@ -62,7 +63,7 @@ export class UnavailableSources {
     return { ...catalogue, queries };
   }
 
-  /** Stops a view whose next version only other servers know, so that this can take over. */
+  /** Stops a view when a next version that only other servers know is about to take over its topic. */
   afterTransition(catalogue: Catalogue, { action, view, queryId }: ViewTransition): Catalogue {
     const { current } = versionsOfView(view, catalogue);
     if (action !== "switch" || current === undefined || catalogue.queries.has(queryId)) return catalogue;
@@ -71,7 +72,7 @@ export class UnavailableSources {
     return { ...catalogue, queries: withMapEntry(catalogue.queries, current.id, stopped) };
   }
 
-  /** Stops a new or replaced query that reads or writes such a source. It could have another id, or other columns. */
+  /** Stops a new or replaced query that uses such a source. On other servers it can have another id or columns. */
   afterSuccess(before: Catalogue, after: Catalogue, logged: LoggedText): Catalogue {
     if (this.#unknownInserts.size > 0) this.#forgetTerminated(statementOf(logged));
     if (this.#reasons.size === 0) return after;

@@ -1,4 +1,8 @@
-/** A query that runs until it is terminated, and writes its result to a stream or table. */
+/**
+ * The catalogue's description of a *persistent query*, which runs until it is terminated, and writes its result to a
+ * stream, a table or a materialized view. Replacing a view adds a second query, its next *version*. That query first
+ * builds its rows beside the current version, and then switches: the current version retires and hands over its topic.
+ */
 
 import type { PlannedQuery } from "../../language/ksqldb/plan/plan-select.ts";
 import type { PlannedExpression } from "../../language/planning/plan-nodes.ts";
@@ -18,13 +22,13 @@ export interface PlannedView extends StandardPlan {
 export const hasCorrections = (query: PersistentQuery | undefined): boolean =>
   query !== undefined && "relation" in query.plan && query.plan.hasCorrections === true;
 
-/** The stages are in `view-versions.ts`. */
+/** The state of a view's next version. `view-versions.ts` has the transitions. */
 export interface ViewReplacement {
   readonly stage: "building" | "switching";
   /** The view as it will be. */
   readonly target: DataSource;
   readonly allowsHistoryLoss: boolean;
-  /** Why it has failed when it was too late to cancel. */
+  /** Why the version has failed, if it was too late to cancel it. */
   readonly failure?: string | undefined;
 }
 
@@ -67,7 +71,7 @@ export interface PersistentQuery {
   readonly offsetReset: "earliest" | "latest";
   /** The ids of the source topics when the query was created, by name. Earlier releases did not store them. */
   readonly topicIds?: ReadonlyMap<string, string> | undefined;
-  /** A logged statement can lack this. */
+  /** Where a view's topics began when it was created. A logged statement can lack this. */
   readonly historyStart?: HistoryStart | undefined;
   /** Set until this version of a view has replaced the current one. */
   readonly replacement?: ViewReplacement | undefined;
@@ -78,7 +82,7 @@ export interface PersistentQuery {
   readonly isPaused: boolean;
   /** Set if this server cannot execute a statement that the query depends on, or plans it differently. The query does not run here then. */
   readonly outdatedBecause?: string;
-  /** That of the statement that created the query, also after CREATE OR REPLACE. */
+  /** The version of the statement that created the query. It stays after CREATE OR REPLACE. */
   readonly version: SqlSemanticsVersion;
   /** A view waits for a paused or terminated input, instead of continuing with its last rows. */
   readonly waitsForInputs: boolean;

@@ -1,4 +1,10 @@
-/** Applies CREATE VIEW and DROP, and refuses other statements that would break a plain (not materialized) view. */
+/**
+ * Applies CREATE VIEW and DROP, and refuses other statements that would break a *plain* view. A plain view is not
+ * materialized: it is a stored query, which is planned again inside each query that reads it.
+ *
+ * Planning a view fills its `reads`, which has the columns that it knows of each source or view. So the view keeps its
+ * meaning when a column is added or renamed later. A materialized view keeps the plain views that it was planned with.
+ */
 
 import assert from "node:assert";
 import { defaultSpelling } from "../../common/parser/names.ts";
@@ -13,7 +19,14 @@ import { versionOf } from "../../language/settings/statement-version.ts";
 import { timeZoneOf } from "../../language/settings/time-zone.ts";
 import type { DropSource } from "../../language/statements/change-source.ts";
 import type { TableChange } from "../../language/statements/postgresql/alter-table.ts";
-import { type Catalogue, findSource, tryFindSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
+import {
+  type Catalogue,
+  findSource,
+  hasSourceOrPlainView,
+  tryFindSource,
+  withMapEntry,
+  withoutMapEntry,
+} from "./catalogue.ts";
 import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from "./catalogue-statement.ts";
 import { dropSource } from "./change-source.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
@@ -24,7 +37,7 @@ function plainViewsOf(query: PersistentQuery | undefined): readonly PlainView[] 
   return query !== undefined && "relation" in query.plan ? query.plan.plainViews : [];
 }
 
-/** Equal for queries that were planned with the same definitions. */
+/** Returns a text that is equal for queries that were planned with the same definitions of plain views. */
 export function plainViewsTextOf(query: PersistentQuery | undefined): string {
   return JSON.stringify(
     plainViewsOf(query).map(({ create, columns }) => [create.queryText, columns.map(({ name }) => name)]),
@@ -96,7 +109,7 @@ export function dropWithViews(drop: DropSource, before: Catalogue, context: Plan
   const { name, isCascading } = drop;
   assert(drop.others === undefined, "a DROP of several names is split first");
   const isPlain = before.plainViews?.has(name.name) === true;
-  // This names the right statement.
+  // This call throws an error that names the right statement.
   if (isPlain && !drop.isView) findSource(name, before);
   let outcome: StatementOutcome = isPlain
     ? { catalogue: withoutPlainView(name.name, before), message: "View dropped" }
@@ -129,9 +142,8 @@ function withoutPlainView(name: string, catalogue: Catalogue): Catalogue {
 
 /** Returns a view that reads something which only `before` has. */
 function findOrphan(catalogue: Catalogue, before: Catalogue): string | undefined {
-  const has = ({ sources, plainViews }: Catalogue, name: string): boolean =>
-    sources.has(name) || !!plainViews?.has(name);
-  const isGone = (name: string): boolean => has(before, name) && !has(catalogue, name);
+  const isGone = (name: string): boolean =>
+    hasSourceOrPlainView(before, name) && !hasSourceOrPlainView(catalogue, name);
   for (const [name, { reads }] of catalogue.plainViews ?? []) if ([...reads.keys()].some(isGone)) return name;
   return [...(before.plainViews?.keys() ?? [])]
     .filter(isGone)
@@ -139,8 +151,8 @@ function findOrphan(catalogue: Catalogue, before: Catalogue): string | undefined
 }
 
 /**
- * Refuses a statement that takes a column from a plain view, and notes the new types of their columns. A table of a
- * database must follow it, so its readers fail at their next use instead.
+ * Refuses a statement that removes a column which a plain view uses, and updates the types of the views' columns. An
+ * imported table must follow its database, so the change is allowed, and its views fail at their next use instead.
  */
 export function withValidPlainViews(
   outcome: StatementOutcome,
@@ -195,7 +207,7 @@ function afterChange(known: readonly KnownColumn[], change: TableChange): readon
   return known.map((each) => (each === column ? { ...each, name: change.to.name?.name ?? each.name } : each));
 }
 
-/** The topics that the views read which a statement has created or replaced, also through other plain views. */
+/** Returns the topics that are read, directly or not, by the plain views that a statement has created or replaced. */
 export function topicsOfNewPlainViews(before: Catalogue, { plainViews, sources }: Catalogue): string[] {
   const added = [...(plainViews ?? [])].filter(([name, { create }]) => before.plainViews?.get(name)?.create !== create);
   const names = new Set(added.map(([name]) => name));
@@ -214,6 +226,7 @@ function tryFindColumns(view: PlainView, context: PlanContext): PlainView["colum
   }
 }
 
+/** Returns the catalogue as if each materialized view that is being replaced had its new columns already. */
 function withNextVersions(catalogue: Catalogue): Catalogue {
   const sources = new Map(catalogue.sources);
   for (const { into, replacement } of catalogue.queries.values())

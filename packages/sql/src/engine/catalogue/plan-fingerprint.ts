@@ -1,4 +1,7 @@
-/** Computes the fingerprint that is logged with a view, and stops the view if a server plans it differently. */
+/**
+ * Computes a view's *fingerprint*, a hash of its operators that is logged with its statement. The view is planned again
+ * at each start, and another plan would misread its state. So a server that gets another fingerprint stops the view.
+ */
 
 import { viewTasksOf } from "../../language/settings/settings.ts";
 import { buildViewDataflow } from "../dataflow/build-dataflow.ts";

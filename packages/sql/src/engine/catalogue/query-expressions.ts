@@ -1,4 +1,8 @@
-/** Whose expressions a query of CREATE STREAM … AS has: PostgreSQL's or ksqlDB's. It keeps them for as long as it exists. */
+/**
+ * Decides whether the query of CREATE STREAM … AS has PostgreSQL's expressions (`hasStandardStreamQueries`) or
+ * ksqlDB's. The two can give different results for the same text, so a query keeps its kind for as long as it exists.
+ * CREATE OR REPLACE is refused if the session has the other kind. `writer` is the query that is being replaced.
+ */
 
 import { spelledLike } from "../../common/parser/names.ts";
 import { SqlError } from "../../common/parser/sql-error.ts";
@@ -16,7 +20,7 @@ type CreateAs = CreateSource & { readonly query: SelectStatement };
 /** A driver's session cannot change its dialect. */
 const inKsqldb = "with samsa sql --dialect ksqldb";
 
-/** Returns the statement as the query's release has read it; undefined if that would refuse it. */
+/** Returns the statement as the query's version would parse it; undefined if that version would refuse it. */
 export function asReadFor(query: PersistentQuery, create: CreateAs): CreateAs | undefined {
   if (versionOf(query).hasStandardStreamQueries || !hasStandardExpressions(create.query)) return create;
   try {

@@ -1,4 +1,10 @@
-/** CREATE OR REPLACE and REFRESH of a view add its next version as a second query; see `view-versions.ts`. */
+/**
+ * Applies CREATE OR REPLACE and REFRESH of a materialized view. The current query keeps running, and the catalogue gets
+ * a second query, the view's *next version*. That query builds its rows, and then *switches*: it takes over the view's
+ * topic (`view-versions.ts`). Its `lineage` names the queries that must have stopped writing by then.
+ *
+ * The switch updates and deletes rows. So the views whose plans assume that this view only appends are refreshed too.
+ */
 
 import { defaultSpelling, printLiteral, printTextLiteral, spelledLike } from "../../common/parser/names.ts";
 import type { Identifier, WithClauseProperty } from "../../common/parser/tree.ts";
@@ -72,7 +78,7 @@ export function replaceView(
   return { ...outcome, catalogue, warnings };
 }
 
-/** Stages cannot replace a view, but the statement that has created them can be repeated. */
+/** A view in stages cannot be a next version, but the statement that has created such a view may be repeated. */
 function hasSameStages(create: CreateView, current: PersistentQuery): boolean {
   const tasks = declaredTasksOf(create) ?? 1;
   return tasks > 1 && tasks === viewTasksOf(current.properties) && hasSameQuery(create, current);
@@ -83,7 +89,7 @@ function withChangingRows(source: DataSource): DataSource {
   return source.view?.isAppendOnly ? { ...source, view: { ...source.view, isAppendOnly: false } } : source;
 }
 
-/** It has the dialect and the settings of the newest version. */
+/** Adds a next version with the text, the dialect and the settings of the newest version, as REFRESH does. */
 function addSameVersion(name: string, catalogue: Catalogue, replacing: Replacing): StatementOutcome {
   const { current, next = current as PersistentQuery } = versionsOfView(name, catalogue);
   const { version, properties } = next;
@@ -103,7 +109,7 @@ function addSameVersion(name: string, catalogue: Catalogue, replacing: Replacing
     );
     return { ...outcome, message: `Refreshed ${displayName}. Its query has the ID ${outcome.queryId}` };
   } catch (error) {
-    // Its position is in the stored text.
+    // The error's position is in the stored text.
     if (!(error instanceof StatementError)) throw error;
     throw new StatementError(replacing.node, `${displayName} cannot be refreshed. ${error.message}`);
   }

@@ -1,4 +1,8 @@
-/** Which changes CREATE OR REPLACE allows: columns may be appended or widened, and the filter may change. */
+/**
+ * Checks CREATE OR REPLACE of a stream or table, and of its query in ksqlDB's language. The topic keeps its records,
+ * and the query keeps its state and its offsets. So columns may only be appended or widened, and only the filter and
+ * the select list may change. A source that *follows a database* may change its columns as the database's table does.
+ */
 
 import type { SyntaxNode } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
@@ -49,7 +53,7 @@ export function checkReplacedSource(
   }
 }
 
-/** Its views then stop, until they are computed again. A uuid or a text instead of a number is another column. */
+/** Whether a table gets another key, which stops its views. A uuid or text instead of a number is another column. */
 export function hasOtherKeyColumns(old: DataSource, next: DataSource): boolean {
   if (old.kind !== "TABLE") return false;
   const namesOf = (source: DataSource): string =>
@@ -84,7 +88,7 @@ export function checkReplacedQuery(old: PlanNode, next: PlanNode, statement: Syn
 
 type SourceVersions = readonly [old: DataSource, next: DataSource];
 
-/** The new query does not process the stored rows of the old one again. */
+/** Warns of changes that need the stored rows to be processed again, which the new query does not do. */
 export function replacedQueryWarnings(old: PlanNode, next: PlanNode, results: SourceVersions): string[] {
   const before = sourcesReadByNode(old);
   const added = sourcesReadByNode(next).flatMap(({ name, kind, columns }, index) =>

@@ -1,4 +1,9 @@
-/** Checks that the next version of a view, or an altered table, keeps the key and columns that its readers need. */
+/**
+ * Finds the columns that persistent queries (*readers*) read from a source, and checks that a change keeps them. The
+ * change is an ALTER of a table, or the *next version* of a view that is being replaced. A reader keeps the columns
+ * that it was planned with, so these are matched with today's columns by their names, former names and *fields* in the
+ * records.
+ */
 
 import { defaultSpelling } from "../../common/parser/names.ts";
 import type { SyntaxNode } from "../../common/parser/tree.ts";
@@ -37,7 +42,7 @@ export function requireNoCycle({ into, reads }: PersistentQuery, catalogue: Cata
     throw new StatementError(node, `${into} cannot read itself, also not through other views.`);
 }
 
-/** It holds after each statement, because a view can get a reader while its next version is built. */
+/** Must be called after each statement, because a view can get a reader while its next version is built. */
 export function requireReadColumns(catalogue: Catalogue, node: SyntaxNode): void {
   for (const { replacement } of catalogue.queries.values()) {
     if (replacement === undefined) continue;

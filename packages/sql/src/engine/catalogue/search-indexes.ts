@@ -1,4 +1,7 @@
-/** Defines a search index from CREATE INDEX … USING gin. */
+/**
+ * Defines a *search index* from CREATE INDEX … USING gin. Each item of that statement, such as `to_tsvector('english',
+ * title)`, is a *document*. The index has an entry for each of its *terms*, which are words or trigrams.
+ */
 
 import { hash } from "node:crypto";
 import { defineDocument } from "../../language/postgresql/text-search/search-index.ts";
@@ -16,9 +19,9 @@ const documentsMax = 32;
 const numbersMax = 2 ** 32;
 let idOffset: number | undefined;
 
-/** Other terms give an index another id. So its entries are built again, and no server reads those of other functions. */
+/** The id depends on how this server computes terms. So a server never reads entries that were computed otherwise. */
 export function idOfSearchIndex(statementNumber: number): number {
-  // It stays below the ids of derived indexes.
+  // The id stays below those of the indexes that views derive for their joins.
   idOffset ??= numbersMax * (1 + (hash("sha256", `${termsVersion} ${countLetters()}`, "buffer").readUInt16BE() >> 3));
   return idOffset + statementNumber;
 }

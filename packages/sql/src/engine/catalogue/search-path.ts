@@ -1,4 +1,8 @@
-/** Finds a table without its schema through the setting `search_path`, as applications with a schema for each tenant do. */
+/**
+ * Finds a table without its schema through the setting `search_path`, as applications with a schema for each tenant do.
+ * With `SET search_path = acme`, `orders` means `acme.orders`. Only a SELECT follows the path, and any other statement
+ * is refused if the path would change its meaning.
+ */
 
 import { nameInSchema } from "../../common/parser/qualified-names.ts";
 import type { Identifier } from "../../common/parser/tree.ts";

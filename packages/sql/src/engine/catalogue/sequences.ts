@@ -1,6 +1,8 @@
 /**
- * Keeps the counters of serial columns in the catalogue, and turns a sequence's restart into ALTER TABLE. A sequence is
- * only the name of a serial column's numbers. Its position is a part of the table's declaration.
+ * Keeps the counters of serial columns in the catalogue, and turns a sequence's restart into ALTER TABLE. A *sequence*
+ * is no object here, but only the name of a serial column's numbers, such as `orders_id_seq`. Its restart number is a
+ * part of the table's *declaration*, the stored CREATE statement. A *counter* names the statement since which the
+ * column counts.
  */
 
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
@@ -12,8 +14,8 @@ import type { AlterTable } from "../../language/statements/postgresql/alter-tabl
 import type { SequenceRestart } from "../../language/statements/postgresql/sequences.ts";
 import { parseStatements } from "../../language/statements/read-statements.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
-import { type Catalogue, withMapEntry } from "./catalogue.ts";
-import type { CatalogueStatement, StatementOutcome } from "./catalogue-statement.ts";
+import type { Catalogue } from "./catalogue.ts";
+import { type CatalogueStatement, type StatementOutcome, withChangedSources } from "./catalogue-statement.ts";
 
 /** Undefined unless the column is serial. */
 export function sequenceOf({ name }: Pick<DataSource, "name">, column: ColumnDefinition): string | undefined {
@@ -71,10 +73,7 @@ export function withCounters(
 ): StatementOutcome {
   const changes = statement.type === "alter table" ? statement.changes : [];
   const restarted = changes.flatMap((each) => (each.type === "change" && "restartNumber" in each.to ? each.name : []));
-  let { sources } = outcome.catalogue;
-  for (const [name, source] of outcome.catalogue.sources) {
-    const old = before.sources.get(name);
-    if (source === old) continue;
+  return withChangedSources(outcome, before, (source, old) => {
     const counters = new Map<string, SerialCounter>();
     for (const [at, column] of source.columns.entries()) {
       if (column.default !== "identity") continue;
@@ -83,7 +82,6 @@ export function withCounters(
       const kept = isReset ? undefined : old?.counters?.get(fieldNameOf(column));
       counters.set(fieldNameOf(column), kept ?? { since: number, isReset });
     }
-    if (counters.size > 0) sources = withMapEntry(sources, name, { ...source, counters });
-  }
-  return sources === outcome.catalogue.sources ? outcome : { ...outcome, catalogue: { ...outcome.catalogue, sources } };
+    return counters.size > 0 ? { ...source, counters } : undefined;
+  });
 }

@@ -1,4 +1,8 @@
-/** Reads a view's stored CREATE statement, and compares it with a new one for OR REPLACE and IF NOT EXISTS. */
+/**
+ * Parses the CREATE statement that a materialized view's query keeps as text, and compares it with a new statement for
+ * OR REPLACE and IF NOT EXISTS. Also reads ALLOW_HISTORY_LOSS, with which a user agrees to compute a view again
+ * although its topics have lost records.
+ */
 
 import { scanTokens } from "../../common/parser/lexer.ts";
 import { SqlError } from "../../common/parser/sql-error.ts";

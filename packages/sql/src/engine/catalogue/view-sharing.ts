@@ -1,6 +1,7 @@
 /**
- * The property SHARED decides whether a view runs in the task of its stored tables. It then keeps the copies that it
- * was planned with.
+ * Decides whether a materialized view *shares* the task of the stored tables that it reads. Such a view looks rows up
+ * in the tables' copies, instead of storing them again. That is the default where it is possible, and the property
+ * SHARED overrides it. The view keeps the copies that it was planned with, also after a table has got a new copy.
  */
 
 import { defaultSpelling } from "../../common/parser/names.ts";
@@ -31,7 +32,7 @@ export function sharedTablesOf({ plan }: PersistentQuery): StoredTable[] {
   return "relation" in plan && plan.isShared ? plan.sources.filter(isStoredTable) : [];
 }
 
-/** Those of its tables that have got another copy since, or have none any more. */
+/** Returns the view's shared tables that have got another copy since, or are no longer stored. */
 export function formerCopiesOf(query: PersistentQuery, { sources }: Catalogue): StoredTable[] {
   return sharedTablesOf(query).filter(({ name, stored }) => sources.get(name)?.stored?.id !== stored.id);
 }

@@ -1,4 +1,4 @@
-/** The property TASKS: a view runs as one task that goes from epoch to epoch, or in stages. */
+/** Reads the property TASKS of a materialized view: 1 makes a consistent view, and more a view in stages. */
 import type { WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { DataSource } from "../../language/sources/source.ts";
@@ -29,7 +29,7 @@ export function withDefaultTasks(create: CreateView): CreateView {
   return { ...create, properties: [...properties, tasks] };
 }
 
-/** One sentence for CREATE and DESCRIBE. */
+/** Returns the sentence with which CREATE and DESCRIBE say whether the view is consistent. */
 export function guaranteeOf(view: DataSource, catalogue: Catalogue): string {
   const inputs = upstreamNamesOf([view.name], catalogue).slice(1);
   const staged = [view, ...inputs.map((name) => catalogue.sources.get(name))].find(

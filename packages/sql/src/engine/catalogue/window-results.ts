@@ -1,4 +1,4 @@
-/** What the WINDOW clause of a persistent query means for its result. */
+/** What the WINDOW clause of a query in ksqlDB's language means for the retention of its topic, and for late rows. */
 
 import { durationToMs } from "../../common/values/durations.ts";
 import type { SelectStatement } from "../../language/ksqldb/parser/select.ts";

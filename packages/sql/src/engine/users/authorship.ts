@@ -1,8 +1,8 @@
 /**
  * Records which user has created each stream, table, type and query: its *author*. A query runs only while its author
- * may read and write its topics, and a user who changes the object of another author needs all permissions for its
- * topic. A *principal* is a user's name in Kafka, such as `User:shop`. `before` and `after` are the catalogue around
- * one statement.
+ * may read and write its topics, and a user who changes the object of another author needs WRITE on its topic. A
+ * *principal* is a user's name in Kafka, such as `User:shop`. `before` and `after` are the catalogue around one
+ * statement.
  */
 
 import { lateRowsTopicOf } from "../../language/settings/settings.ts";

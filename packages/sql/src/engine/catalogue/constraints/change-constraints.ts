@@ -1,5 +1,8 @@
 /**
- * Follows a statement in the constraints that tables declare. `enforced-constraints.ts` then derives what writes need.
+ * Updates the constraints in a table's *declaration*, its stored CREATE statement, after a statement has been applied
+ * to the columns. CREATE TABLE declares constraints, and ALTER TABLE adds, drops, renames or validates them. Any
+ * statement can also break a foreign key of another table (the *child*) by changing the referenced table (the
+ * *parent*).
  *
  * A statement whose version lacks `enforcesConstraints` adds none here, because rows may break them. Such a statement
  * has only logged its foreign keys, for TRUNCATE … CASCADE. These count as NOT ENFORCED.
@@ -30,7 +33,7 @@ import {
   withErrorsAt,
 } from "./define-constraint.ts";
 
-/** Each can have an index. */
+/** The most unique constraints of a table. Each of them can need an index. */
 export const uniquesMax = 32;
 
 const withTable = (catalogue: Catalogue, table: DataSource): Catalogue =>
@@ -115,6 +118,7 @@ function declareConstraints(
   return lost ? { ...result, declaration: { ...lost, hasLostConstraints: true } } : result;
 }
 
+/** Whether the name is taken. A constraint that is not enforced gives way to an enforced one. */
 const blocks = (existing: Constraint, added: Constraint): boolean =>
   existing.name === added.name && (isEnforced(existing) || !isEnforced(added));
 
@@ -178,7 +182,7 @@ function alterConstraint(
   const all = constraintsOf(table);
   const found = [...all, key].find((each) => each.name === name && !isUniqueIndex(each));
   if (found === undefined) {
-    // It has ended with a column that this statement drops.
+    // The constraint has ended with a column that this statement drops.
     if (constraintsOf(old).some((each) => each.name === name && !isUniqueIndex(each))) return table;
     const message = `${subject} has no constraint ${name}.`;
     const isExcused = change.type === "drop" ? change.isIfExists : false;

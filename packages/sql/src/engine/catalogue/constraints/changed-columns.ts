@@ -1,4 +1,7 @@
-/** A constraint follows the renames of its columns, and ends when one of them is dropped. */
+/**
+ * Updates constraints after ALTER TABLE has renamed or dropped columns. A constraint follows a rename, and so do the
+ * foreign keys that other tables (*children*) have to this table. A constraint ends when one of its columns is dropped.
+ */
 
 import { matchingName } from "../../../language/postgresql/binding/scope.ts";
 import { withRenamedColumn } from "../../../language/postgresql/constraints/stored-expressions.ts";
@@ -10,7 +13,7 @@ import { columnsOfConstraint, constraintsOf, withConstraintsOf } from "./define-
 
 type Columns = readonly { readonly name: string }[];
 
-/** `catalogue` has the table with its new columns. */
+/** `old` is the table before the changes, and the catalogue `given` already has its new columns. */
 export function afterColumnChanges(changes: readonly TableChange[], old: DataSource, given: Catalogue): Catalogue {
   let [catalogue, columns]: [Catalogue, Columns] = [given, old.columns];
   const update = (table: DataSource, change: (constraint: Constraint) => Constraint | []): void => {

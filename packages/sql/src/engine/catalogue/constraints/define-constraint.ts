@@ -1,4 +1,11 @@
-/** Checks one declared constraint against its table, and gives it its name and the columns that it leaves out. */
+/**
+ * Checks one declared constraint against its table, and completes it as PostgreSQL does. In the table `items`, `FOREIGN
+ * KEY (order_id) REFERENCES orders` gets the name `items_order_id_fkey`, and the key of `orders` as its referenced
+ * columns. A foreign key leads from a *child* table to its *parent*.
+ *
+ * Constraints are kept in the table's *declaration*, its stored CREATE statement, with their expressions as text. They
+ * are only enforced for a table that *owns* its topic, which means that it was declared without KAFKA_TOPIC.
+ */
 
 import { orderedKeyOf } from "../../../common/parser/columns.ts";
 import { defaultSpelling } from "../../../common/parser/names.ts";
@@ -83,7 +90,7 @@ export function requireOwnTopic(table: DataSource, node: SyntaxNode, remedy: str
   );
 }
 
-/** The positions of errors in a constraint's expressions are those of their own texts. */
+/** Gives errors the position of `node`, because a constraint's expressions are parsed from texts of their own. */
 export function withErrorsAt<Result>(node: SyntaxNode, work: () => Result): Result {
   try {
     return refusingAt(node, work);
@@ -166,7 +173,7 @@ export function findLinkProblem(
   return undefined;
 }
 
-/** Their equal values have the same sort key. */
+/** Whether equal values of the two types have the same sort key. */
 function areComparable(one: SqlType, other: SqlType): boolean {
   const isAnyText = (type: SqlType): boolean => isText(type) || isCitext(type);
   if ([one, other].every(isInteger) || [one, other].every(isAnyText)) return true;
@@ -178,7 +185,7 @@ const expressionsOf = ({ items, condition }: UniqueConstraint): string[] => [
   ...(condition ? [condition] : []),
 ];
 
-/** Throws if the table's columns do not fit it. */
+/** Throws if the constraint's expressions do not fit the table's columns. */
 export function requireCompilable(constraint: Constraint, table: DataSource, context: PlanContext): void {
   if (!isEnforced(constraint)) return;
   if (constraint.kind === "check") compileRowRules([constraint], table, context, "new");
@@ -190,7 +197,7 @@ export function requireCompilable(constraint: Constraint, table: DataSource, con
   for (const { type } of compileUnique(constraint, table, context).parts) comparisonKeyOf(type, "equality");
 }
 
-/** The names of the columns of its own table that it uses. */
+/** Returns the columns of its own table that the constraint uses. */
 export function columnsOfConstraint(constraint: Constraint, columns: readonly { readonly name: string }[]): string[] {
   if (constraint.kind === "primary key") return [];
   if (constraint.kind === "foreign key") return [...constraint.columns];
@@ -219,20 +226,20 @@ function nameOfItem(item: UniqueConstraint["items"][number]): string {
 }
 
 export function unusedName(
-  owner: string,
+  subject: string,
   columns: readonly string[],
   label: string,
   taken: readonly Constraint[],
 ): string {
   for (let number = 0; ; number++) {
-    const name = defaultNameOf(owner, columns, `${label}${number || ""}`);
+    const name = defaultNameOf(subject, columns, `${label}${number || ""}`);
     if (!taken.some((each) => each.name === name)) return name;
   }
 }
 
-/** The longer of the two parts is cut first. */
-function defaultNameOf(owner: string, columns: readonly string[], label: string): string {
-  let [first, second] = [defaultSpelling(owner), columns.map(defaultSpelling).join("_")];
+/** Joins the table or domain, the columns and the label. The longer of the first two parts is cut until it fits. */
+function defaultNameOf(subject: string, columns: readonly string[], label: string): string {
+  let [first, second] = [defaultSpelling(subject), columns.map(defaultSpelling).join("_")];
   const join = (): string => [first, second, label].filter(Boolean).join("_");
   while (join().length > constraintNameLengthMax)
     if (first.length > second.length) first = first.slice(0, -1);

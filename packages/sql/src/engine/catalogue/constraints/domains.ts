@@ -1,4 +1,8 @@
-/** The constraints of domains. To everything else, a domain is another name for its type. */
+/**
+ * Keeps the constraints of domains, as in `CREATE DOMAIN price AS numeric CHECK (VALUE > 0)`, and turns them into rules
+ * for the rows of each table with such a column. To all other code, a domain is only another name for its type. In a
+ * statement, a type from CREATE TYPE or CREATE DOMAIN has the kind `own`.
+ */
 
 import type { DataType } from "../../../common/parser/data-types.ts";
 import { defaultSpelling } from "../../../common/parser/names.ts";
@@ -31,7 +35,7 @@ function domainOf(type: DataType, { domains }: Catalogue, node: SyntaxNode): Dom
 export const printDomain = (domain: Domain | undefined): string =>
   JSON.stringify(domain && [domain.isNotNull, domain.checks.map(printConstraint)]);
 
-/** `catalogue` has the statement's type. */
+/** Adds, replaces or removes the constraints of the statement's type, which `catalogue` has already. */
 export function withDomain(create: CreateType, catalogue: Catalogue, context: PlanContext): Catalogue {
   const { name, dataType, domain: declared } = create;
   // Any CREATE TYPE can be another name for a domain.

@@ -1,4 +1,12 @@
-/** Derives after each statement what the writes to a table must check, and the indexes by which they do that. */
+/**
+ * Derives after each statement what the writes to a table must check, from the constraints that the tables declare. The
+ * result is the table's `constraints`: the rules for a single row, its unique constraints and foreign keys, and the
+ * foreign keys of other tables (*children*) that reference it as their *parent*.
+ *
+ * A stored table also gets an index for each unique constraint that neither its key nor another index serves. If the
+ * constraint is not *exact*, as for `lower(email)`, that index has a computed *term* for each row instead of the
+ * columns.
+ */
 
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import type { PlanContext } from "../../../language/planning/plan-context.ts";
@@ -20,7 +28,7 @@ const firstIndexId = 2 ** 45 + 2 ** 44;
 const foreignKeysOf = (table: DataSource | undefined): ForeignKey[] =>
   constraintsOf(table).filter((each): each is ForeignKey => each.kind === "foreign key" && isEnforced(each));
 
-/** `number` is that of the statement. */
+/** `number` is the statement's offset in the log, from which new indexes get their ids. */
 export function withEnforcedConstraints(
   outcome: StatementOutcome,
   before: Catalogue,

@@ -1,4 +1,8 @@
-/** Finds the constraints that a statement adds, against which the existing rows must be checked. */
+/**
+ * Finds the constraints that a statement adds to tables with their own topics, by comparing the catalogue before and
+ * after it. The caller checks the existing rows against them. A *row rule* needs only one row, as CHECK and NOT NULL
+ * do.
+ */
 
 import type { ForeignKey, RowRule, UniqueConstraint } from "../../../language/sources/constraints.ts";
 import { sameColumnIn } from "../../../language/sources/record-fields.ts";
@@ -47,7 +51,7 @@ export function newRulesOf(statement: CatalogueStatement, outcome: StatementOutc
   });
 }
 
-/** It is NOT NULL now, and its rows had no need of a value. */
+/** Whether the column has become NOT NULL, and existing rows can lack a value. */
 function mayHaveNull(column: SourceColumn, old: DataSource, { addedColumns }: StatementOutcome): boolean {
   if (column.role !== "value" || !column.isNotNull) return false;
   const before = sameColumnIn(old, column) ?? old.columns.find(({ name }) => name === column.name);
@@ -55,7 +59,9 @@ function mayHaveNull(column: SourceColumn, old: DataSource, { addedColumns }: St
   return !before?.isNotNull && !isFilled && (addedColumns?.missingFields[fieldNameOf(column)] ?? "null") === "null";
 }
 
-/** A column whose values are converted gets another field. */
+/**
+ * Equal for the same rule on the same fields of the records. A converted column has a new field, so its rules are new.
+ */
 function identityOf(rule: RowRule | UniqueConstraint, { columns }: DataSource): string {
   const names = "column" in rule ? [rule.column] : columnsOfConstraint(rule, columns);
   const fields = columns.filter(({ name }) => names.includes(name)).map(fieldNameOf);

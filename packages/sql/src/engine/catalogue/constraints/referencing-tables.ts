@@ -1,4 +1,4 @@
-/** The tables that TRUNCATE must empty together. */
+/** Finds the tables that TRUNCATE must empty together: a table, and the *children* whose foreign keys reference it. */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";

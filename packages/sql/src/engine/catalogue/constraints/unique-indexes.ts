@@ -1,4 +1,8 @@
-/** CREATE UNIQUE INDEX and its DROP. Such an index is a constraint, and also an ordinary index if it can be one. */
+/**
+ * Applies CREATE UNIQUE INDEX and its DROP. Such an index is a unique constraint of its table, and is enforced like
+ * one. If the table is stored and the index has only plain columns, it is also an ordinary index that SELECTs can use.
+ * Only a table that *owns* its topic, because it was declared without KAFKA_TOPIC, can refuse duplicates.
+ */
 
 import { defaultSpelling, foldName } from "../../../common/parser/names.ts";
 import { StatementError } from "../../../common/statement-error.ts";
@@ -26,7 +30,7 @@ import {
   withErrorsAt,
 } from "./define-constraint.ts";
 
-/** The name that the catalogue has for an index with the name of this constraint. */
+/** Returns the name that the catalogue has for this constraint's index. */
 export const indexNameOf = ({ name }: { readonly name: string }): string => foldName(name, '"').name;
 
 export const uniqueIndexesOf = (table: DataSource): UniqueConstraint[] => constraintsOf(table).filter(isUniqueIndex);
@@ -79,7 +83,7 @@ export function createUniqueIndex(
   return isOrdinary ? createIndex(plain, constrained, options) : { catalogue: constrained, message: "Index created" };
 }
 
-/** It has all columns of the key, or of a constraint that the table's database enforces. */
+/** Whether the index has all columns of the key, or of a constraint that the table's database enforces. */
 function isUniqueAlready({ columns = [] }: CreateIndex, table: DataSource): boolean {
   const keys = [columnsWithRole(table, "key"), ...(table.declaration?.uniqueKeys ?? [])];
   const isIndexed = ({ name }: { readonly name: string }): boolean => columns.some((each) => each.name.name === name);

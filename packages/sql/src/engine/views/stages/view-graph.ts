@@ -32,6 +32,7 @@ import { inletsOf, type Stage, scansOf, stagesOf } from "./stages.ts";
 import { viewStoreDefinition } from "./view-store.ts";
 
 const batchType = { ...bytes, encode: (batch: ChangeBatch) => batch.bytes } as ValueType<unknown>;
+const partitionOfBatch = ({ value }: { readonly value: unknown }): number => (value as ChangeBatch).partition;
 
 export function buildViewTopology(
   { properties, version }: PersistentQuery,
@@ -65,17 +66,11 @@ export function buildViewTopology(
     const stores = stage.nodes.flatMap((node) => parts.storeNames.get(node) ?? []);
     for (const store of stores) topology.addStore(store, viewStoreDefinition);
     topology.addProcessor(stage.name, [source], (context) => new StageOperator(stage, parts, context), ...stores);
-    for (const next of receiversOf(stage, stages))
-      if (next === undefined)
-        topology.addSink(sinkName(stage, next), stage.name, target.topic, { key: bytes, value: bytes });
-      else
-        topology.addSink(
-          sinkName(stage, next),
-          stage.name,
-          next.topic,
-          { key: bytes, value: batchType },
-          ({ value }) => (value as ChangeBatch).partition,
-        );
+    for (const next of receiversOf(stage, stages)) {
+      const sink = sinkName(stage, next);
+      if (next === undefined) topology.addSink(sink, stage.name, target.topic, { key: bytes, value: bytes });
+      else topology.addSink(sink, stage.name, next.topic, { key: bytes, value: batchType }, partitionOfBatch);
+    }
   }
   const rows = storedBy && materializedRows(target, storedBy, [...parts.storeNames.values()].at(-1) as string, format);
   return viewTopologyOf(builder, rows);
@@ -127,13 +122,10 @@ export function materializedRows(
   const indexesOf = (role: "key" | "value"): number[] =>
     [...columns.keys()].filter((index) => columns[index]?.role === role);
   const [keys, values] = [indexesOf("key"), indexesOf("value")];
-  const storeKeyOf = (key: readonly SqlValue[]): Uint8Array =>
-    keyBytes(
-      resultStoreKey(
-        columns.map((_, index) => key[keys.indexOf(index)] ?? null),
-        storedBy,
-      ),
-    );
+  const storeKeyOf = (key: readonly SqlValue[]): Uint8Array => {
+    const row = columns.map((_, index) => key[keys.indexOf(index)] ?? null);
+    return keyBytes(resultStoreKey(row, storedBy));
+  };
   return {
     view: { store },
     hasOwnKeys: true,

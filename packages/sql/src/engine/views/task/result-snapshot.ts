@@ -23,14 +23,9 @@ export interface ResultChange {
 }
 
 /** The changes of a committed step. All snapshots of earlier steps share this object. */
-export class CommittedStep {
-  readonly bytes: number;
+export interface CommittedStep {
   readonly changes: ReadonlyMap<string, ResultChange>;
-
-  constructor(changes: ReadonlyMap<string, ResultChange>, bytes: number) {
-    this.changes = changes;
-    this.bytes = bytes;
-  }
+  readonly bytes: number;
 }
 
 export interface SnapshotMemory {

@@ -21,7 +21,7 @@ import type { PageStorage } from "../../../storage/stores/operator-store.ts";
 import { ChangedKeys, type KeyChanges } from "./changed-keys.ts";
 import { ResultIndexes, rowsPrefix } from "./result-indexes.ts";
 import {
-  CommittedStep,
+  type CommittedStep,
   type ResultChange,
   ResultSnapshot,
   type SnapshotMemory,
@@ -170,7 +170,7 @@ export class ResultStore extends LsmStore {
   }
 
   get #nextHistory(): History {
-    const all = this.areChangesStored ? [] : [new CommittedStep(this.#changes, this.#changesBytes), ...this.#history];
+    const all = this.areChangesStored ? [] : [{ changes: this.#changes, bytes: this.#changesBytes }, ...this.#history];
     let bytes = 0;
     return all.slice(0, history.stepsMax).filter((each) => {
       bytes += each.bytes;

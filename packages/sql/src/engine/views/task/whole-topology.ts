@@ -10,7 +10,7 @@ import { dialectOf } from "../../../language/settings/statement-version.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
 import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
-import { allNodes } from "../../dataflow/nodes.ts";
+import { allScans } from "../../dataflow/nodes.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import { type QueryTopology, viewTopologyOf } from "../../topology/query-topology.ts";
 import { materializedRows } from "../stages/view-graph.ts";
@@ -35,7 +35,7 @@ export function buildWholeTopology(
   const plan = query.plan as PlannedView;
   const dataflow = buildViewDataflow(plan, 1);
   const format = viewRecordFormat(target, dataflow.key, isTypesHeaderEnabled(properties), query.version);
-  const scans = allNodes(dataflow.root).filter((node) => node.type === "scan");
+  const scans = allScans(dataflow.root);
   const lateRecordsTopic = scans.some(({ isTimed }) => isTimed) && lateRowsTopicOf(properties, target.topic);
   const builder = new Builder({ watermarks: false, ...(lateRecordsTopic && { lateRecordsTopic }) });
   addLateRecordListener(builder, (reason) => log({ doing: "leaving out a late row", reason }));
