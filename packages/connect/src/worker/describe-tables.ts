@@ -109,7 +109,9 @@ async function describeTable(
   const columns = [...defineColumns(excludedKey, undefined), ...defineColumns(fields, columnTypes)];
   const otherIndexes = (await table.listOtherIndexes?.()) ?? [];
   const { descendants = [], neededStatements = [] } = table;
-  const collations = Object.entries((await table.listCollations?.()) ?? {}).map(([name, own]) => [nameOf(name), own]);
+  const collations = Object.entries((await table.listCollations?.()) ?? {})
+    .filter(([name]) => columns.some((each) => each.name === name))
+    .map(([name, own]) => [nameOf(name), own]);
   return {
     table: table.name,
     topic: table.topic,
