@@ -49,6 +49,89 @@ const cases: Cases = {
     assert.doesNotMatch(JSON.stringify(await shop.request("GET", "tables")), /"pin"/);
   },
 
+  async "an excluded column that takes another column's name, while its table is renamed, stays excluded"(services) {
+    const shop = await Shop.create(services, "mixed", users);
+    await shop.add({ profile: "copy", "column.exclude.list": "mixed.users.hash" });
+    await arrives(services, shop, /Bo/);
+    await shop.sql.query(`ALTER TABLE users CHANGE name title text, CHANGE hash name text, ADD age int;
+      INSERT INTO users VALUES (3, 's3cret', 'Cy', 30)`);
+    await arrives(services, shop, /"title":"Cy","age":30/);
+    await shop.stop();
+    await shop.sql.query(`RENAME TABLE users TO people; INSERT INTO people VALUES (4, 's3cret', 'Di', 40);
+      ALTER TABLE people CHANGE name pin text, DROP age, ADD city text`);
+    await shop.request("PUT", "resume");
+    await arrives(services, shop, /"title":"Ann","city":null/, "people");
+  },
+
+  async "an excluded column stays excluded when an online tool renames it in a copy of its table"(services) {
+    const shop = await Shop.create(services, "online", users);
+    const scratch = { "table.exclude.list": "online[.]_.*", "optional.exclusions": "online[.]_.*" };
+    await shop.add({ profile: "copy", "column.exclude.list": "online.users.hash", ...scratch });
+    await arrives(services, shop, /Bo/);
+    const swap = (copy: string, actions: string, columns: string) =>
+      shop.sql.query(`CREATE TABLE _users_new ${copy}; ALTER TABLE _users_new ${actions};
+        INSERT INTO _users_new (${columns}) SELECT * FROM users;
+        RENAME TABLE users TO _users_old, _users_new TO users; DROP TABLE _users_old`);
+    await swap("LIKE users", "CHANGE name title text, CHANGE hash name text", "id, name, title");
+    await arrives(services, shop, /"title":"Bo"/);
+    await shop.stop();
+    const definition = "(id int, name text, title text, PRIMARY KEY (id))";
+    await swap(definition, "CHANGE name pin text, ADD age int DEFAULT 7 AFTER id", "id, pin, title");
+    await shop.request("PUT", "resume");
+    await arrives(services, shop, /"age":7,"title":"Bo"/);
+  },
+
+  async "changes from before a rename lack the column, although the list has only its new name"(services) {
+    const shop = await Shop.create(services, "relisted", users);
+    await shop.add({ profile: "copy", "column.exclude.list": "relisted.users.hash" });
+    await arrives(services, shop, /Bo/);
+    await shop.stop();
+    await shop.sql.query("INSERT INTO users VALUES (3, 's3cret', 'Cy'); ALTER TABLE users CHANGE hash digest text");
+    await shop.request("PATCH", "config", { "column.exclude.list": "relisted.users.digest" });
+    await shop.request("PUT", "resume");
+    await arrives(services, shop, /Cy/);
+  },
+
+  async "the source stops if no statement shows where the excluded column is"(services) {
+    const shop = await Shop.create(services, "unseen", users);
+    await shop.add({ profile: "copy", "column.exclude.list": "unseen.users.hash" });
+    await arrives(services, shop, /Bo/);
+    async function migrateUnseen(statements: string, failure: RegExp, column: string): Promise<void> {
+      await shop.stop();
+      await shop.sql.query(statements);
+      await shop.request("DELETE", "offsets");
+      await shop.request("PUT", "resume");
+      await shop.untilStatus(failure);
+      await shop.request("PATCH", "config", { "column.exclude.list": column });
+    }
+    await migrateUnseen(
+      "ALTER TABLE users CHANGE name title text, CHANGE hash name text",
+      /^FAILED.*which of them is now the excluded unseen.users.hash/s,
+      "unseen.users.name",
+    );
+    await arrives(services, shop, /"title":"Bo"/);
+    await migrateUnseen(
+      "ALTER TABLE users CHANGE name pin text, RENAME TO people",
+      /^FAILED.*whether a new table has the excluded unseen.users.name/s,
+      "unseen.people.pin",
+    );
+    await arrives(services, shop, /"title":"Bo"/, "people");
+  },
+
+  async "an excluded table stays excluded if its name and its columns change"(services) {
+    const shop = await Shop.create(services, "moved", `${users} CREATE TABLE items (id int PRIMARY KEY, name text)`);
+    await shop.add({ profile: "copy", "table.exclude.list": "moved.users" });
+    await shop.follow("items");
+    await shop.stop();
+    await shop.sql.query(`ALTER TABLE users ADD age int, RENAME TO brief; INSERT INTO brief VALUES (3, 's3cret', 'Cy', 1);
+      RENAME TABLE brief TO people; INSERT INTO items VALUES (1, 'last')`);
+    await shop.request("PUT", "resume");
+    await arrives(services, shop, /last/, "items");
+    await shop.untilStatus(/moved.people is not read, because it was the excluded moved.users/);
+    for (const table of ["brief", "people"])
+      assert.equal(await readTopicValues(services.kafka, `moved.moved.${table}`), "");
+  },
+
   async "an excluded table stays excluded after a rename, unless it replaces one that is read"(services) {
     const items = `CREATE TABLE items (id int PRIMARY KEY, name text); CREATE TABLE items_new LIKE items;
       INSERT INTO items VALUES (1, 'old'); INSERT INTO items_new VALUES (1, 'new')`;

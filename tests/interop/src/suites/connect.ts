@@ -83,6 +83,8 @@ export const connectSuites: readonly Suite[] = [
       { name: "mariadb-cascades", needs: ["mariadb"], file: "binlog-cascades" },
       ...onMysql("cascades", "binlog-cascades"),
       ...onMysql("secrets", "binlog-secrets"),
+      { name: "mariadb-renames", needs: ["mariadb"], file: "binlog-renames" },
+      ...onMysql("renames", "binlog-renames"),
       { name: "debezium-mariadb", needs: ["debezium", "mariadb"], file: "debezium-binlog" },
       ...onMysql("kills", "binlog-kills"),
       ...onMysql("setups", "binlog-setups"),

@@ -31,6 +31,12 @@ export interface CatalogTable extends TableName {
 
 export const fullTableName = ({ database, table }: TableName): string => `${database}.${table}`;
 
+/** The inverse of `fullTableName`, unless the name of the database has a dot. */
+export function parseTableName(name: string): TableName {
+  const dot = name.indexOf(".");
+  return { database: name.slice(0, dot), table: name.slice(dot + 1) };
+}
+
 const ofTable = "TABLE_SCHEMA = ? AND TABLE_NAME = ?";
 
 /** In the order of their names. With `only`, the result has at most that table. */

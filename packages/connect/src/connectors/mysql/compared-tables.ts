@@ -9,9 +9,9 @@ import {
   type TablesContext,
 } from "../../connector/rows/comparable.ts";
 import { sanitizeTopicName } from "../debezium/envelope-schema.ts";
-import { ColumnExclusions } from "../debezium/exclusions/column-exclusions.ts";
 import { listUnseenTables } from "../debezium/known-tables.ts";
 import { type CatalogTable, fullTableName, readCatalogColumns, readIndexes, readUniqueKeys } from "./catalog.ts";
+import { createColumnDescriber } from "./columns/described-columns.ts";
 import { MysqlDatabase } from "./database.ts";
 import { readCollations, readMysqlLocale } from "./database-locale.ts";
 import { isAtOrAfterPosition, isSameBinlogPosition, sourceOffsetToBinlogPosition } from "./position.ts";
@@ -28,22 +28,23 @@ export async function openMysqlTables(
   version: string,
 ): Promise<DatabaseTables> {
   const prefix = topicPrefixOf(context);
-  const exclusions = new ColumnExclusions({ config: context.config, prefix, offsetOf: context.offsetOf });
+  const describeColumns = createColumnDescriber(context, prefix);
   // An idle connection could expire, and one with an unfinished query cannot be used again.
   const connect = (): Promise<MysqlDatabase> =>
     MysqlDatabase.open(mysqlAddressOf(context.config), flavor, context.clock);
 
   async function open(table: CatalogTable): Promise<TableRows> {
     const losses = new Set<string>();
+    await using catalog = await connect();
+    const { columns, ...tracked } = await describeColumns(fullTableName(table), () =>
+      readCatalogColumns(catalog, table),
+    );
     const createParts = () =>
       createMysqlRecordParts(
         context,
         { flavor, version, raise: ({ details }) => void losses.add(details.join(" ")) },
-        exclusions,
+        tracked,
       );
-    await using catalog = await connect();
-    const columns = await readCatalogColumns(catalog, table);
-    exclusions.note(fullTableName(table), columns);
     const shape = buildMysqlTableMapping(table, columns, table.roles, createParts().shapeSettings);
     return {
       keySchema: shape.keySchema,

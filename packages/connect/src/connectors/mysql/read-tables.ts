@@ -33,13 +33,21 @@ export class ReadTables {
       all.filter((table) => this.#renamed.needsId(withSchema(table))),
     );
     const idOf = (table: TableName): string => (columns.get(fullTableName(table)) ?? []).map(({ name }) => name).join();
-    this.problems = this.#renamed.note(all.map((table) => ({ ...withSchema(table), id: idOf(table) })));
+    this.problems = this.#renamed.note(
+      all.map((table) => ({ ...withSchema(table), id: idOf(table) })),
+      "past",
+    );
     return all.filter(this.has);
   }
 
   /** Call it before the first change of a table that is not listed yet. */
   async findRenames(database: MysqlDatabase): Promise<void> {
     if (this.#renamed.hasLists) await this.list(database);
+  }
+
+  /** Takes a statement's rename of a table. Returns whether it has excluded the new name. */
+  noteRename(source: TableName, target: TableName): boolean {
+    return this.#renamed.noteRename(withSchema(source), withSchema(target));
   }
 
   store(): SourceBatch[] {

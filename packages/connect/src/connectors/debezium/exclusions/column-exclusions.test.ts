@@ -51,20 +51,12 @@ test("an inherited column has the exclusions of its parents, unless the include 
   assert.equal(isCopied([], ["s.admins..*"]), true);
 });
 
-test("without positions, a new column is left out if it may be the excluded one", () => {
-  for (const [after, written] of [
-    ["id digest name", "id name"],
-    ["id name digest other", "id name"],
-    ["id legacy name hash", "id name"],
-    ["id phone hash name other", "id phone name other"],
-  ] as const) {
-    const { survey } = createStarter()(secret);
-    survey("id hash name");
-    assert.equal(survey(after), written);
-  }
-  const { survey } = createStarter()(secret);
-  for (const columns of ["id hash name", "id name"]) survey(columns);
-  assert.equal(survey("id name later"), "id name later");
+test("changes with a former name stay without the column if the list has only its new name", () => {
+  const start = createStarter();
+  start(secret).survey("id:1 hash:2", "s.users", 7);
+  const { survey, exclusions } = start(["s.users.digest"]);
+  survey("id:1 digest:2", "s.users", 7);
+  assert.equal(exclusions.isIncluded("s.users", "hash"), false);
 });
 
 test("a new table with the same columns gets the exclusions, and one that was there does not", () => {
@@ -96,9 +88,9 @@ test("a renamed column is admitted by its name in the include list, or without i
     [["s.users.other"], []],
   ] as const) {
     const start = createStarter();
-    for (const columns of ["id hash", "id digest"]) start(secret, [".*"]).survey(columns);
+    for (const columns of ["id:1 hash:2", "id:1 digest:2"]) start(secret, [".*"]).survey(columns, "s.users", 7);
     const { survey, exclusions } = start(lists[0], lists[1]);
-    assert.equal(survey("id digest"), "id digest");
+    assert.equal(survey("id:1 digest:2", "s.users", 7), "id digest");
     assert.deepEqual(exclusions.takeChanges("s.users"), { withdrawn: [], admitted: ["digest"] });
   }
 });

@@ -14,8 +14,10 @@ import { isNamedIn, tableNameMatcher } from "../table-names.ts";
 
 export interface NotedColumn {
   readonly name: string;
-  /** It survives a rename. MySQL has none. */
+  /** It survives a rename, for as long as the table keeps its id. */
   readonly position?: number;
+  /** The full name of an excluded column that it may be, if the positions do not show that. */
+  readonly origin?: string | undefined;
   /** The tables from which it is inherited, at any depth. */
   readonly inheritedFrom?: readonly string[] | null;
 }
@@ -52,7 +54,7 @@ const formerTablesMax = 1000;
 
 export class ColumnExclusions {
   readonly #options: ColumnExclusionsOptions;
-  readonly #hasLists: boolean;
+  readonly hasLists: boolean;
   readonly #isListed: (column: string) => boolean;
   readonly #isExcluded: (column: string) => boolean;
   /** It is empty without lists. */
@@ -64,7 +66,7 @@ export class ColumnExclusions {
     const { "column.include.list": included, "column.exclude.list": excluded } = options.config;
     const isAllowed = tableNameMatcher([], excluded);
     this.#options = options;
-    this.#hasLists = included.length + excluded.length > 0;
+    this.hasLists = included.length + excluded.length > 0;
     this.#isListed = tableNameMatcher(included, excluded);
     this.#isExcluded = (column) => !isAllowed(column);
     this.#stored = new SnapshottedTables(options, options.prefix, excludedColumnsKind);
@@ -74,23 +76,48 @@ export class ColumnExclusions {
   /** A name that the catalog has never shown can be one that an excluded column had for a moment. */
   readonly isIncluded = (table: string, column: string): boolean => {
     const known = this.#tables.get(table);
-    if (!this.#hasLists) return true;
+    if (!this.hasLists) return true;
     if (!this.#isListed(`${table}.${column}`)) return false;
     const all = known ? [...known.columns, ...known.former] : [];
-    const isExcluded = ({ as }: KnownColumn): boolean => as !== undefined && this.#isExcluded(as);
     const found = all.find(({ name }) => name === column);
-    return found ? !isExcluded(found) : !all.some(isExcluded);
+    // Changes with a former name stay without it, although the list may by now have only the column's new name.
+    return found ? found.as === undefined : !all.some(({ as }) => as !== undefined && this.#isExcluded(as));
   };
 
-  /** `id`: the table's, if its database has one. */
-  note(table: string, given: readonly NotedColumn[], id?: number): void {
+  /** As they were last noted. */
+  namesOf(table: string): Readonly<Record<"current" | "former", readonly string[]>> {
+    const { columns = [], former = [] } = this.#tables.get(table) ?? {};
+    return { current: columns.map(({ name }) => name), former: former.map(({ name }) => name) };
+  }
+
+  /** Returns the full name for which `column.exclude.list` keeps the column out. */
+  originOf(table: string, column: string): string | undefined {
+    const as = this.#tables.get(table)?.columns.find(({ name }) => name === column)?.as;
+    return [as ?? [], `${table}.${column}`].flat().find(this.#isExcluded);
+  }
+
+  /** The results of `originOf`, by the names of the table's excluded columns. */
+  secretsOf(table: string): ReadonlyMap<string, string> {
+    const columns = this.#tables.get(table)?.columns ?? [];
+    return new Map(columns.flatMap(({ name, as }) => (as !== undefined && this.#isExcluded(as) ? [[name, as]] : [])));
+  }
+
+  /** Whether the lists leave out the column with this full name, or name it as one that may be copied. */
+  isDecided(column: string): boolean {
+    return !this.#isListed(column) || isNamedIn(this.#options.config["column.include.list"], column);
+  }
+
+  /** `id`: the table's. The lists may have been written for later names than `past` ones, so none of these is admitted. */
+  note(table: string, given: readonly NotedColumn[], id?: number, time: "current" | "past" = "current"): void {
     const own = this.#tables.get(table);
-    if (!this.#hasLists && own === undefined) return;
+    if (!this.hasLists && own === undefined) return;
     const earlier = this.#findEarlier(table, given, id);
-    const columns = given.map(({ name, position, inheritedFrom }, at): KnownColumn => {
+    const columns = given.map((column): KnownColumn => {
+      const { name, position, inheritedFrom, origin = earlier && findOrigin(earlier, column, id) } = column;
       const as =
         this.#inheritedExclusionOf(table, name, inheritedFrom ?? []) ??
-        this.#exclusionOf(table, name, earlier && findOrigin(earlier, given, at, id));
+        (time === "past" && this.#isListed(`${table}.${name}`) ? origin : undefined) ??
+        this.#exclusionOf(table, name, origin);
       return { name, ...(position !== undefined && { position }), ...(as !== undefined && { as }) };
     });
     const former = [...(earlier?.columns ?? []), ...(earlier?.former ?? [])]
@@ -111,7 +138,7 @@ export class ColumnExclusions {
   store(read: Pick<ReadonlySet<string>, "has">): SourceBatch[] {
     const gone = [...this.#tables.keys()].filter((table) => !read.has(table));
     for (const table of gone.slice(0, -formerTablesMax)) this.#tables.delete(table);
-    if (!this.#hasLists) this.#tables.clear();
+    if (!this.hasLists) this.#tables.clear();
     return this.#stored.store(new Map(this.#tables));
   }
 
@@ -160,24 +187,8 @@ export class ColumnExclusions {
   }
 }
 
-/** Returns the name for which the column at that index was left out, as far as that can be known. */
-function findOrigin(
-  earlier: KnownTable,
-  columns: readonly NotedColumn[],
-  at: number,
-  id: number | undefined,
-): string | undefined {
-  const { name, position } = columns[at] as NotedColumn;
+/** Returns the name for which the column was left out. */
+function findOrigin(earlier: KnownTable, { name, position }: NotedColumn, id: number | undefined): string | undefined {
   if (id !== undefined && id === earlier.id) return earlier.columns.find((each) => each.position === position)?.as;
-  const namesake = [...earlier.columns, ...earlier.former].find((each) => each.name === name);
-  if (namesake !== undefined || id !== undefined) return namesake?.as;
-  return earlier.columns.find(({ name: secret, as }, from) => {
-    if (as === undefined) return false;
-    const now = columns.findIndex((each) => each.name === secret);
-    if (now < 0) return true;
-    // A migration can give the name to another column. The new name then has the place of the old one.
-    const [previous, next] = [earlier.columns[from - 1], earlier.columns[from + 1]];
-    const hasMoved = next === undefined || columns[now + 1]?.name !== next.name;
-    return now > at && hasMoved && columns[at - 1]?.name === previous?.name;
-  })?.as;
+  return [...earlier.columns, ...earlier.former].find((each) => each.name === name)?.as;
 }

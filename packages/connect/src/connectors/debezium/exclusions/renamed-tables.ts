@@ -56,13 +56,26 @@ export class RenamedTables {
     return !this.#isAllowed(table) || (this.#marks.size > 0 && mark !== null);
   }
 
-  /** Takes all tables of the database. Returns a problem for each that is only excluded for an earlier name. */
-  note(tables: readonly IdentifiedTable[]): Problem[] {
+  /** For a log that has the renames. Returns whether the new name is only excluded for the former one. */
+  noteRename(source: TableName, target: TableName): boolean {
+    if (!this.isExcluded(source) || !this.#isAllowed(target)) return false;
+    const [id = "", origin = source] = this.#marks.get(nameOf(source)) ?? [];
+    this.#marks = new Map(this.#marks).set(nameOf(target), [id, origin]);
+    return this.isExcluded(target);
+  }
+
+  /**
+   * Takes all tables of the database. Returns a problem for each that is only excluded for an earlier name.
+   * `reader`: if it is in the past and goes by names, then the names that are gone stay excluded.
+   */
+  note(tables: readonly IdentifiedTable[], reader: "current" | "past" = "current"): Problem[] {
     const ids = new Map(tables.map((table) => [nameOf(table), table.id]));
     const origins = new Map(
       [...this.#marks].flatMap(([name, mark]) => (mark && ids.get(name) !== mark[0] ? [mark] : [])),
     );
-    const marks = new Map<string, Mark>();
+    const isStillNeeded = ([name, mark]: readonly [string, Mark]): boolean =>
+      reader === "past" && mark !== null && name !== nameOf(mark[1]) && this.#isKept(name, mark[1]);
+    const marks = new Map([...this.#marks].filter(isStillNeeded));
     const problems: Problem[] = [];
     for (const { id, schema, table } of tables) {
       const name = nameOf({ schema, table });

@@ -21,7 +21,7 @@ const harmlessActions = [
   String.raw`DROP( COLUMN| INDEX| KEY| FOREIGN KEY| CHECK| CONSTRAINT)?( IF EXISTS)? \S+`,
   String.raw`ALTER( COLUMN)? \S+ (SET DEFAULT( [-+])? \S+( \. \d+| #)?|DROP DEFAULT|SET (IN)?VISIBLE)`,
   String.raw`ALTER INDEX \S+ ((IN)?VISIBLE|(NOT )?IGNORED)`,
-  String.raw`RENAME (INDEX|KEY) \S+ TO \S+`,
+  String.raw`RENAME (INDEX|KEY|COLUMN( IF EXISTS)?) \S+ TO \S+`,
   String.raw`(ADD|COALESCE|ANALYZE|OPTIMIZE) PARTITION( IF NOT EXISTS| PARTITIONS)? \S+`,
   `FORCE|REMOVE PARTITIONING|${tableOption}( ${tableOption})*`,
 ];

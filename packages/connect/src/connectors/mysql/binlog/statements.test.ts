@@ -21,6 +21,7 @@ test("the usual actions of ALTER TABLE count as keeping all rows", () => {
     "AUTO_INCREMENT=7 COMMENT 'a\\'b' DEFAULT CHARSET=utf8mb4 COLLATE utf8mb4_bin, ROW_FORMAT=DYNAMIC, FORCE",
     "ADD PARTITION (PARTITION p VALUES LESS THAN (TO_DAYS('2027-01-01')), PARTITION q VALUES LESS THAN MAXVALUE)",
     "MODIFY a bigint NOT NULL DEFAULT 0, CHANGE COLUMN `b` `b` enum('x', 'y') AFTER a",
+    "CHANGE a b int, RENAME COLUMN c TO d",
     "OPTIMIZE PARTITION p, q",
     "DISABLE KEYS */",
   ])
@@ -31,13 +32,7 @@ test("any other action of ALTER TABLE counts as changing rows, also behind a har
   for (const action of [
     ...["ADD a int NOT NULL", "ADD a int DEFAULT 7", "ADD a serial", "ADD a timestamp", "ADD a int AS (id)"],
     ...["ADD a int KEY", "ADD PRIMARY KEY (a)", "ADD CONSTRAINT PRIMARY KEY (a)", "DROP PRIMARY KEY"],
-    ...[
-      "MODIFY a int AS (b)",
-      "MODIFY a int PRIMARY KEY",
-      "CHANGE a b int",
-      "RENAME COLUMN a TO b",
-      "CONVERT TO CHARACTER SET utf8mb4",
-    ],
+    ...["MODIFY a int AS (b)", "MODIFY a int PRIMARY KEY", "CONVERT TO CHARACTER SET utf8mb4"],
     ...["ENGINE = InnoDB", "COMMENT 'a' ENGINE BLACKHOLE", "UNION = (a)", "SEQUENCE = 1", "DROP SYSTEM VERSIONING"],
     ...["DROP PARTITION p", "TRUNCATE PARTITION p, q", "REPAIR PARTITION p", "IMPORT TABLESPACE", "FUTURE ACTION"],
     "REORGANIZE PARTITION p INTO (PARTITION p VALUES IN (1))",
@@ -64,7 +59,7 @@ test("ALTER TABLE keeps the other columns only if it fills new columns that are 
   for (const action of [
     ...["ADD b serial", "ADD b int KEY", "ADD b int NOT NULL UNIQUE", "ADD PRIMARY KEY (a)", "ADD (b int DEFAULT 1)"],
     ...["ADD SYSTEM VERSIONING", "ADD b int WITH SYSTEM VERSIONING", "ADD b int PARTITION BY HASH (b)"],
-    ...["CHANGE b c int", "RENAME COLUMN b TO c", "MODIFY b int AS (a)", "CONVERT TO CHARACTER SET utf8mb4"],
+    ...["MODIFY b int AS (a)", "CONVERT TO CHARACTER SET utf8mb4"],
   ])
     assert.equal(filledColumns(`ADD a int DEFAULT 1, ${action}`), undefined, action);
 });

@@ -1,6 +1,8 @@
 /** What the statements in the binlog mean for the rows of tables. A statement that is not listed here is unknown. */
 import type { MysqlServerFlavor } from "../settings.ts";
+import { type ColumnEdit, parseColumnEdits, parseColumnNames } from "./column-edits.ts";
 import { fillsOnlyNewColumns, hasOnlyHarmlessActions } from "./harmless-alterations.ts";
+import { type Token, tokensOf } from "./tokens.ts";
 
 export interface TableName {
   readonly database: string;
@@ -11,7 +13,7 @@ export interface TableName {
 export interface TableAlteration {
   readonly type: "alter";
   readonly tables: readonly TableName[];
-  /** It is known to keep all rows, and all values that are not generated. */
+  /** It is known to keep all rows, and all values that are not generated. A column can have another name. */
   readonly keepsRows: boolean;
   /** It is known to keep them, except in the columns that it adds. */
   readonly keepsOtherColumns: boolean;
@@ -21,6 +23,8 @@ export interface TableAlteration {
   readonly mayDropForeignKey: boolean;
   /** In upper case. */
   readonly columns: Readonly<Record<"ADD" | "DROP", readonly string[]>>;
+  /** Those of the first table. */
+  readonly edits: readonly ColumnEdit[];
 }
 
 /** INSERT and the like, whose rows are not in the binlog. */
@@ -42,14 +46,21 @@ export type BinlogStatement =
       readonly isEmpty: boolean;
       readonly isReplacement: boolean;
       readonly hasCascade: boolean;
+      /** The names of its columns, or the table that LIKE names. */
+      readonly definition: readonly string[] | TableName;
     }
   | TableAlteration
   /** `mayBeTemporary`: the statement, or the procedure that has run it, has used a temporary table. */
   | { readonly type: "truncate"; readonly table: TableName; readonly mayBeTemporary?: boolean }
   | { readonly type: "dropDatabase"; readonly database: string }
   | LoggedWrite
-  /** `targets`: those of `tables` that are new names. */
-  | { readonly type: "dropOrRename"; readonly tables: readonly TableName[]; readonly targets: readonly TableName[] };
+  /** `targets`: the new names, with which `tables` ends. It begins with their former names. `edits` precede the rename. */
+  | {
+      readonly type: "dropOrRename";
+      readonly tables: readonly TableName[];
+      readonly targets: readonly TableName[];
+      readonly edits?: readonly ColumnEdit[];
+    };
 
 /** InnoDB takes the other actions as RESTRICT. */
 type ForeignKeyAction = "cascade" | "set null" | undefined;
@@ -112,9 +123,9 @@ export function parseForeignKeys(definition: string, database: string): ForeignK
   return clauses;
 }
 
-/** The binlog has a statement in the character set of its client, and it is decoded as UTF-8. */
+/** The binlog has a statement in the character set of its client, and it is decoded as UTF-8. Rows have the right names of columns. */
 export const hasUndecodedName = (statement: BinlogStatement): boolean =>
-  !("name" in statement) && JSON.stringify(statement).includes("\ufffd");
+  !("name" in statement) && JSON.stringify({ ...statement, definition: [], edits: [] }).includes("\ufffd");
 
 function statementOf(tokens: Tokens): BinlogStatement {
   if (tokens.hasEnded) return harmless;
@@ -176,6 +187,7 @@ function rebuilding(tables: readonly TableName[], keepsRows: boolean): TableAlte
     hasCascade: false,
     mayDropForeignKey: false,
     columns: { ADD: [], DROP: [] },
+    edits: [],
   };
 }
 
@@ -194,6 +206,8 @@ function creation(tokens: Tokens): BinlogStatement {
   if (!tokens.skip("TABLE")) return isReplacement ? removal(tokens) : otherObject(tokens);
   const isEmpty = !tokens.skip("IF", "NOT", "EXISTS");
   const table = tokens.table();
+  const isLike = tokens.skip("LIKE") || tokens.skip("(", "LIKE");
+  const definition = isLike ? tokens.table() : parseColumnNames(tokens.isNext("(") ? tokens.remaining() : []);
   let hasCascade = false;
   // With binlog_format=ROW, the server logs the definition without the query, and then the rows.
   while (!tokens.hasEnded) {
@@ -202,7 +216,7 @@ function creation(tokens: Tokens): BinlogStatement {
     if (word === "SELECT" || word === "TABLE" || (word === "VALUES" && (tokens.isNext("(") || tokens.isNext("ROW"))))
       return { type: "write", tables: [table], isTemporary };
   }
-  return isTemporary ? harmless : { type: "create", table, isEmpty, isReplacement, hasCascade };
+  return isTemporary ? harmless : { type: "create", table, isEmpty, isReplacement, hasCascade, definition };
 }
 
 const isCascade = (word: string, tokens: Tokens): boolean =>
@@ -225,21 +239,16 @@ function alteration(tokens: Tokens): BinlogStatement {
   const isIgnoring = tokens.skip("IGNORE");
   if (!tokens.skipTable()) return otherObject(tokens);
   const tables = [tokens.table()];
-  const actions = tokens.remainingWords();
+  const actions = tokens.remaining().map(({ word }) => word);
+  const edits = parseColumnEdits(tokens.remaining());
   // mysqldump writes these around the rows of each table. They rebuild no table.
   if (/^(?:DIS|EN)ABLE KEYS$/.test(actions.join(" "))) return harmless;
-  let [isRenamed, hasCascade, renamesColumn] = [false, false, false];
+  let [isRenamed, hasCascade] = [false, false];
   const columns = { ADD: [] as string[], DROP: [] as string[] };
   while (!tokens.hasEnded) {
     const word = tokens.word();
     hasCascade ||= isCascade(word, tokens);
     if (word === "ADD" || word === "DROP") columns[word].push(...tokens.nextColumn());
-    else if (word === "CHANGE") {
-      tokens.skip("COLUMN");
-      tokens.skip("IF", "EXISTS");
-      const [from, to] = [tokens.text(), tokens.text()];
-      renamesColumn ||= from !== to;
-    }
     // A partition can be exchanged with a table, or converted from or to one.
     else if (word === "TABLE") tables.push(tokens.table());
     else if (word === "RENAME" && !["COLUMN", "INDEX", "KEY"].some((part) => tokens.skip(part))) {
@@ -248,16 +257,17 @@ function alteration(tokens: Tokens): BinlogStatement {
       tables.push(tokens.table());
     }
   }
-  if (isRenamed) return { type: "dropOrRename", tables, targets: tables.slice(1) };
+  if (isRenamed) return { type: "dropOrRename", tables, targets: tables.slice(1), edits };
   return {
     type: "alter",
     tables,
-    keepsRows: !isIgnoring && !renamesColumn && hasOnlyHarmlessActions(actions),
-    keepsOtherColumns: !isIgnoring && !renamesColumn && fillsOnlyNewColumns(actions),
+    keepsRows: !isIgnoring && hasOnlyHarmlessActions(actions),
+    keepsOtherColumns: !isIgnoring && fillsOnlyNewColumns(actions),
     mayRemoveRows: isIgnoring || actions.some((word) => /^(?:PARTITION|PRIMARY|TABLESPACE|ENGINE)$/.test(word)),
     hasCascade,
     mayDropForeignKey: /\bDROP (?:FOREIGN|CONSTRAINT)\b/.test(actions.join(" ")),
     columns,
+    edits,
   };
 }
 
@@ -278,34 +288,6 @@ function writing(verb: string, tokens: Tokens): BinlogStatement {
       return tokens.skipPast("TABLE") ? { type: "write", tables: [tokens.table()] } : unknown;
     default:
       return unknown;
-  }
-}
-
-interface Token {
-  /** In upper case; empty if the token is quoted or qualifies a name. */
-  readonly word: string;
-  readonly text: string;
-  readonly isName: boolean;
-}
-
-/** Two hyphens begin a comment before a space or a control character, which can be the end of their line. */
-const ignored = String.raw`[ \t-\r]+|\*/|/\*.*?\*/|(?:#|--(?=[\0- \x7f]|$))[^\n]*`;
-const quoted = String.raw`\x60(?:[^\x60]|\x60\x60)*\x60|"(?:[^"\\]|\\.|"")*"|'(?:[^'\\]|\\.|'')*'`;
-/** The server executes the content of comments that begin with `mark`, so only their ends are skipped. */
-const tokenPattern = (mark: string): RegExp =>
-  new RegExp(String.raw`/\*${mark}\d*|${ignored}|(${quoted})|([\w$\u0080-\uffff]+)|(.)`, "gs");
-const tokenPatterns = { mysql: tokenPattern("!"), mariadb: tokenPattern("M?!") };
-
-function* tokensOf(sql: string, flavor: MysqlServerFlavor): Generator<Token, void, undefined> {
-  for (const { 1: inQuotes, 2: bare, 3: sign, index } of sql.matchAll(tokenPatterns[flavor])) {
-    if (bare !== undefined) {
-      const isQualifier = sql[index + bare.length] === ".";
-      yield { word: isQualifier ? "" : bare.toUpperCase(), text: bare, isName: true };
-    } else if (sign !== undefined) yield { word: sign, text: sign, isName: false };
-    else if (inQuotes !== undefined) {
-      const quote = inQuotes.charAt(0);
-      yield { word: "", text: inQuotes.slice(1, -1).replaceAll(quote + quote, quote), isName: quote !== "'" };
-    }
   }
 }
 
@@ -389,9 +371,9 @@ class Tokens {
   }
 
   /** Does not skip them. */
-  remainingWords(): string[] {
+  remaining(): readonly Token[] {
     this.#peek(Number.POSITIVE_INFINITY);
-    return this.#ahead.map(({ word }) => word);
+    return this.#ahead;
   }
 
   /** The column that ADD or DROP names, if any, in upper case. */

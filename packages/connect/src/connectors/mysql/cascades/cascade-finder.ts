@@ -246,6 +246,7 @@ export class CascadeFinder implements AsyncDisposable {
     const changed = await recent.find(view.database, key, literals);
     if ((changed.length > 0 && !recent.hasKey) || !changed.every((row) => takeRoom(room, row))) return undefined;
     const stored = await readChildren(view.database, key, literals, room);
+    if (stored?.length && (await this.#reading.columns.mayHaveMovedSecret(key.child))) return undefined;
     const rows = stored && [...changed, ...stored.filter((row) => !recent.has(row))];
     const isDeleted = after === null && key.onDelete === "cascade";
     return isDeleted || rows?.length === 0 || !key.hasComputedValues ? rows : undefined;
@@ -287,10 +288,9 @@ export class CascadeFinder implements AsyncDisposable {
   }
 
   #shapeOf(table: ChildTable): MysqlTableMapping {
-    const { exclusions, tables, shapeSettings } = this.#reading;
+    const { tables, shapeSettings } = this.#reading;
     let shape = this.#shapes.get(table);
     if (shape !== undefined) return shape;
-    exclusions.note(fullTableName(table), table.columns);
     const roles = currentColumnRoles(table.roles, tables.get(fullTableName(table)));
     shape = buildMysqlTableMapping(table, table.columns, roles, shapeSettings);
     this.#shapes.set(table, shape);

@@ -59,7 +59,9 @@ async function readByHandler(
     }));
   }
   await database.query(`HANDLER ${quoted(child.table)} CLOSE`);
-  return isExact || rows?.length === 0 ? rows : undefined;
+  // A statement that the reader has not come to can have renamed a column.
+  const hasColumns = child.columns.every(({ name }) => Object.hasOwn(rows?.[0] ?? {}, name));
+  return (isExact && hasColumns) || rows?.length === 0 ? rows : undefined;
 }
 
 const needsSelectList = ({ type, isUcs2, isInvisible, isLoggedAsBytes }: MysqlColumn): boolean =>

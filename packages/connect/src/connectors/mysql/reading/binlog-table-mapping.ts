@@ -12,12 +12,15 @@ import {
 import { resetOffsetsHint } from "../position.ts";
 import { findMysqlProvider } from "../providers.ts";
 import { buildMysqlTableMapping, type MysqlColumn, type MysqlTableMapping } from "../records/table-mapping.ts";
-import type { MysqlSourceRun } from "./source-run.ts";
+import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
 
 /** A unique index on a long column has such a column, which only the binlog shows. */
 const hashColumn = /^DB_ROW_HASH_\d+$/;
 
-export async function buildBinlogTableMapping(reading: MysqlSourceRun, table: BinlogTable): Promise<MysqlTableMapping> {
+export async function* buildBinlogTableMapping(
+  reading: MysqlSourceRun,
+  table: BinlogTable,
+): SourceBatches<MysqlTableMapping> {
   const { database, tables } = reading;
   const name = fullTableName(table);
   const { columns } = table;
@@ -29,9 +32,12 @@ export async function buildBinlogTableMapping(reading: MysqlSourceRun, table: Bi
   if (listed === undefined) await reading.noteHiddenDefinition(table);
   const stored = tables.get(name) ?? {};
   const current = await readCatalogColumns(database, table);
-  reading.exclusions.note(name, current.length > 0 ? current : columns);
   const roles = rolesOf(columns, current, currentColumnRoles(listed?.roles ?? {}, stored), stored);
   if (tables.has(name)) tables.set(name, { ...tables.get(name), ...roles });
+  // Neither statements nor the catalog have the hidden columns.
+  const isDeclared = ({ name: own }: MysqlColumn): boolean =>
+    !/^hi(?:dden|story)/.test(String(roles[own])) || current.some((each) => each.name === own);
+  yield* reading.columns.noteRows(name, columns.filter(isDeclared), current);
   return buildMysqlTableMapping(table, columns, roles, reading.shapeSettings);
 }
 

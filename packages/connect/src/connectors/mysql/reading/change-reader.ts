@@ -6,9 +6,10 @@
  */
 
 import { createProblem } from "@samsa/health/problems";
-import { ConfigurationRefused, type SnapshotRequest } from "../../../connector/index.ts";
+import { ConfigurationRefused, type SnapshotRequest, type SourceBatch } from "../../../connector/index.ts";
 import { repairable } from "../../../problems/problem-reporter.ts";
 import type { RowsEventContent } from "../binlog/binlog-events.ts";
+import { isRename } from "../binlog/column-edits.ts";
 import type {
   CommittedTransaction,
   CommittedTransactionReader,
@@ -63,6 +64,8 @@ export class BinlogChangeReader {
   readonly #created = new Set<string>();
   /** The tables that statements have created, altered, renamed or dropped, until `checkRedefinedTables`. */
   readonly #redefined = new Map<string, TableName>();
+  /** The names of the tables that were read until a statement has dropped or renamed them. */
+  readonly #vacated = new Set<string>();
   #postponed: { readonly requests: readonly SnapshotRequest[]; readonly dueMs: number } | undefined;
   /** An offset within a transaction that it does not name, until the first transaction is read. */
   #unverifiedStart: BinlogPosition | undefined;
@@ -82,14 +85,16 @@ export class BinlogChangeReader {
 
   /** Ends when the tables have changed, or returns the snapshots that users have requested. */
   async *follow(): SourceBatches<readonly SnapshotRequest[]> {
-    const { context } = this.#reading;
+    const { context, columns } = this.#reading;
     let requests: readonly SnapshotRequest[] = [];
     this.markBoundary();
-    for (let polledMs = Number.NEGATIVE_INFINITY; !this.haveTablesChanged; yield* this.#step()) {
+    for (let polledMs = Number.NEGATIVE_INFINITY; !this.haveTablesChanged && !columns.isBehind; yield* this.#step()) {
       if (context.clock.monotonicMs() - polledMs < requestPollMs) continue;
       polledMs = context.clock.monotonicMs();
       yield* this.checkRedefinedTables();
-      yield* this.#reading.removeWithdrawnColumns();
+      yield* columns.advance();
+      if (this.#reading.position.unfinished.length > (this.#reading.position.replaced?.length ?? 0))
+        this.haveTablesChanged = true;
       requests = context.takeSnapshotRequests?.() ?? [];
       // A table's newer request replaces its postponed one.
       if (this.#postponed !== undefined && (requests.length > 0 || polledMs >= this.#postponed.dueMs)) {
@@ -272,7 +277,7 @@ export class BinlogChangeReader {
     if (known !== undefined) return known;
     const { isRead, tables, readTables, database } = this.#reading;
     if (isRead(table) && !tables.has(fullTableName(table))) await readTables.findRenames(database);
-    const shape = this.#reading.isRead(table) ? await buildBinlogTableMapping(this.#reading, table) : null;
+    const shape = this.#reading.isRead(table) ? yield* buildBinlogTableMapping(this.#reading, table) : null;
     this.#shapes.set(table, shape);
     if (shape === null) return null;
     // Such as a table whose GRANT had not taken effect when the tables were listed.
@@ -319,6 +324,9 @@ export class BinlogChangeReader {
         ),
       );
     }
+    if (statement.type === "dropOrRename") yield* this.#followExcludedTables(statement);
+    const id = `${at.gtid || `${at.file}:${at.pos}`}@${at.event.timestampMs}`;
+    yield* reading.columns.noteStatement(statement, id, (table) => this.#storedName(table));
     await this.#noteForeignKeys(statement);
     switch (statement.type) {
       case "harmless":
@@ -382,8 +390,26 @@ export class BinlogChangeReader {
   }
 
   #stored(tables: readonly TableName[]): TableName[] {
+    return tables.map((table) => this.#storedName(table));
+  }
+
+  #storedName({ database, table }: TableName): TableName {
     const stored = (name: string): string => (this.#server.hasLowerCaseNames ? name.toLowerCase() : name);
-    return tables.map(({ database, table }) => ({ database: stored(database), table: stored(table) }));
+    return { database: stored(database), table: stored(table) };
+  }
+
+  /** Migrations fill a table under an excluded name, and then let it replace one that is read. */
+  #followExcludedTables({ tables, targets }: Extract<BinlogStatement, { type: "dropOrRename" }>): SourceBatch[] {
+    const { isRead, readTables } = this.#reading;
+    const [sources, renamed] = [this.#stored(tables.slice(0, tables.length - targets.length)), this.#stored(targets)];
+    for (const [at, source] of sources.entries()) {
+      const target = renamed[at];
+      if (isRead(source)) this.#vacated.add(fullTableName(source));
+      else if (target !== undefined && !this.#vacated.has(fullTableName(target)))
+        this.haveTablesChanged = readTables.noteRename(source, target) || this.haveTablesChanged;
+      if (target !== undefined) this.#vacated.delete(fullTableName(target));
+    }
+    return readTables.store();
   }
 
   #readAmong(tables: readonly TableName[]): TableName[] {
@@ -391,15 +417,16 @@ export class BinlogChangeReader {
   }
 
   async #alter(table: TableName, alteration: TableAlteration, at: TransactionEvent): Promise<void> {
-    const { keepsRows, keepsOtherColumns, mayRemoveRows, columns } = alteration;
-    const { database, problems, droppedColumns, tables } = this.#reading;
+    const { keepsRows, keepsOtherColumns, mayRemoveRows, columns, edits } = alteration;
+    const { database, droppedColumns, tables } = this.#reading;
     const name = fullTableName(table);
     // With MariaDB's enforce_storage_engine, even OPTIMIZE changes the engine.
     this.#redefined.set(name, table);
     // Another collation can change the order of the keys, so the snapshot cannot continue after its last one.
     if (this.#reading.position.outdatedColumns?.[name] !== undefined) this.#reading.readAgain(name, []);
     // A partition can have become a table. The next boundary must know which columns the table has lost.
-    if (!tables.has(name) || columns.ADD.length + columns.DROP.length > 0) this.haveTablesChanged = true;
+    if (!tables.has(name) || columns.ADD.length + columns.DROP.length > 0 || edits.some(isRename))
+      this.haveTablesChanged = true;
     // A column that is added again is null, while copies keep its earlier values.
     const dropped = new Set([...(droppedColumns.get(name) ?? []), ...columns.DROP]);
     const readded = columns.ADD.filter((column) => dropped.delete(column));
@@ -408,19 +435,11 @@ export class BinlogChangeReader {
     const fillsOnlyAdded =
       keepsOtherColumns && readded.length === 0 && !(await hasUnstableGeneratedColumn(database, table));
     if (keepsRows && fillsOnlyAdded) return;
-    if (this.#reading.followsMigrations) {
-      if (!tables.has(name)) return;
-      this.haveTablesChanged = true;
-      this.#reading.readAgain(name, fillsOnlyAdded && !mayRemoveRows ? columns.ADD : undefined);
-      return mayRemoveRows ? this.#truncate(table, at) : undefined;
-    }
-    problems.raise(
-      createProblem(
-        "changes-missing",
-        name,
-        `A DDL statement may have added, changed or removed rows of ${name} without row events. If its key has changed, first delete its topic and its rows in the sinks, which would have them twice.`,
-      ),
-    );
+    if (!this.#reading.followsMigrations) return this.#reading.reportUnloggedChange(name);
+    if (!tables.has(name)) return;
+    this.haveTablesChanged = true;
+    this.#reading.readAgain(name, fillsOnlyAdded && !mayRemoveRows ? columns.ADD : undefined);
+    if (mayRemoveRows) await this.#truncate(table, at);
   }
 
   async #dropOrRename(
@@ -491,6 +510,7 @@ export class BinlogChangeReader {
   #create(name: string, isEmpty: boolean): void {
     const reading = this.#reading;
     this.#created.add(name);
+    this.#vacated.delete(name);
     reading.noteExistence(name, true);
     if (!reading.tables.has(name)) reading.tables.set(name, {});
     else if (isEmpty && !reading.position.begun.includes(name)) reading.finish(name);

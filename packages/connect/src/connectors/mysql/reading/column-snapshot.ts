@@ -57,9 +57,10 @@ async function* writeRows(
   if (key.length === 0) return reading.readAgain(name);
   yield* changes.catchUp(start);
   yield* changes.checkRedefinedTables();
-  await reading.noteCatalog(table, table, columns);
+  const isCurrent = await reading.noteCatalog(table, table, columns);
   yield reading.batch();
   yield* reading.storeTables();
+  if (!isCurrent) return;
   const roles = currentColumnRoles(table.roles, reading.tables.get(name));
   const shape = buildMysqlTableMapping(table, columns, roles, reading.shapeSettings);
   const changedKeys = records.trackChangedKeys(shape);

@@ -60,8 +60,11 @@ export async function* writeRequestedSnapshot(
   await reading.database.query(`SET lock_wait_timeout = ${lockWaitSeconds}`);
   yield* changes.catchUp(start);
   const columns = await readCatalogColumns(database, table);
+  if (!(await reading.columns.noteCatalog(name, columns))) {
+    await reading.database.query("SET lock_wait_timeout = DEFAULT");
+    return changes.postpone(request);
+  }
   const roles = currentColumnRoles(table.roles, reading.tables.get(name));
-  reading.exclusions.note(name, columns);
   const shape = buildMysqlTableMapping(table, columns, roles, reading.shapeSettings);
   const origin = snapshotChangeOrigin(reading, start);
   yield* changes.checkRedefinedTables();

@@ -17,6 +17,7 @@ import {
   columnRolesWithHistoryRows,
   currentColumnRoles,
   fullTableName,
+  parseTableName,
   readCatalogTables,
   readCharacterSets,
   readColumnsOfTables,
@@ -113,6 +114,7 @@ async function* readRowsAndChanges(
   if (!("position" in start)) {
     reading.tables.clear();
     const tables = await listTables(reading);
+    await reading.columns.checkVanishedTables(tables);
     await handleEarlierRecords(reading, tables);
     yield* reading.replacedRows.store();
     yield* addTables(reading, tables);
@@ -185,8 +187,7 @@ async function* addTables(reading: MysqlSourceRun, tables: readonly CatalogTable
   yield reading.batch();
   const current = new Set(names);
   for (const name of reading.tables.keys()) {
-    const dot = name.indexOf(".");
-    if (current.has(name) || reading.isRead({ database: name.slice(0, dot), table: name.slice(dot + 1) })) continue;
+    if (current.has(name) || reading.isRead(parseTableName(name))) continue;
     reading.tables.delete(name);
     reading.excludedTables.set(name, true);
   }
@@ -220,11 +221,13 @@ async function* updateTables(
   const current = new Set(tables.map(fullTableName));
   const gone = [...reading.tables.keys()].filter((name) => !current.has(name));
   const isSnapshotNeeded = reading.unreadTables.length > 0;
-  if (gone.length === 0 && !isSnapshotNeeded) return false;
+  const { unexplainedTables } = reading.columns;
+  if (gone.length + unexplainedTables.length === 0 && !isSnapshotNeeded) return false;
   if (isSnapshotNeeded) await reading.cascades.prepareSnapshot();
   const end = await beginUpToDateSnapshot(reading, reading.database, isSnapshotNeeded ? async () => tables : undefined);
   if (!isSnapshotNeeded) await reading.database.query("ROLLBACK");
   const created = yield* changes.catchUp(end);
+  yield* reading.columns.settle(unexplainedTables, tables);
   // Until here, their changes needed the roles of their columns.
   for (const name of gone) if (!created.has(name)) reading.tables.delete(name);
   yield* reading.storeTables();

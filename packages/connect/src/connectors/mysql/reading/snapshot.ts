@@ -6,7 +6,7 @@ import { SnapshotMeter } from "../../../connector/snapshot-meter.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { type CatalogTable, estimateRows, fullTableName, readCatalogColumns } from "../catalog.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
-import { buildMysqlTableMapping, type MysqlTableMapping } from "../records/table-mapping.ts";
+import { buildMysqlTableMapping, type MysqlColumn, type MysqlTableMapping } from "../records/table-mapping.ts";
 import { encodeKey, keyOrderClauses, orderedKeyOf } from "./key-order.ts";
 import type { SnapshotBinlogPosition } from "./snapshot-start.ts";
 import type { MysqlConnectorContext, MysqlSourceRun, SourceBatches } from "./source-run.ts";
@@ -19,7 +19,7 @@ export async function* writeSnapshot(
 ): SourceBatches {
   const { database } = reading;
   const unfinished = new Set(reading.unreadTables);
-  const unread = tables.filter((each) => unfinished.has(fullTableName(each)));
+  const unread = tables.filter((each) => unfinished.has(fullTableName(each)) && reading.isRead(each));
   using meter = new SnapshotMeter(reading.context, await estimateRows(database, unread));
   // Readers get the faults of the tables with a boundary.
   reading.markBoundary();
@@ -32,8 +32,12 @@ export async function* writeSnapshot(
       throw new ConfigurationRefused(
         `The user may not read ${name}. Grant SELECT on it, or exclude it with table.include.list or table.exclude.list.`,
       );
-    if (access === "readable") yield* writeTable(reading, table, at, meter);
+    const columns = access === "readable" ? await readCatalogColumns(database, table) : [];
+    // A table that was altered since the snapshot's position stays unread, until the reader has come to that statement.
+    const isCurrent = await reading.columns.noteCatalog(name, columns);
+    if (access === "readable" && isCurrent) yield* writeTable(reading, table, columns, at, meter);
     await database.query("ROLLBACK TO SAVEPOINT before_table");
+    if (!isCurrent) continue;
     reading.finish(name);
     meter.finish(name);
     yield reading.batch();
@@ -46,13 +50,12 @@ export async function* writeSnapshot(
 async function* writeTable(
   reading: MysqlSourceRun,
   table: CatalogTable,
+  columns: readonly MysqlColumn[],
   start: SnapshotBinlogPosition,
   meter: SnapshotMeter,
 ): SourceBatches {
   const { database, records, context } = reading;
   const name = fullTableName(table);
-  const columns = await readCatalogColumns(database, table);
-  reading.exclusions.note(name, columns);
   const shape = buildMysqlTableMapping(table, columns, table.roles, reading.shapeSettings);
   reading.columnTypes.note(name, columns);
   if (reading.definitions.isEnabled) {

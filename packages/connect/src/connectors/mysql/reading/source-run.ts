@@ -7,8 +7,6 @@ import type { BoundaryMarker, SourceTables } from "../../../connector/rows/bound
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { tableKeyChangedWarning } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
-import { ColumnExclusions } from "../../debezium/exclusions/column-exclusions.ts";
-import { WithdrawnColumns } from "../../debezium/exclusions/withdrawn-columns.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
 import { type Outdated, PublishedDefinitions } from "../../debezium/published-definitions.ts";
 import { ReplacedRows } from "../../debezium/replaced-rows.ts";
@@ -24,6 +22,7 @@ import {
   readCatalogTables,
   type SpecialColumnRoles,
 } from "../catalog.ts";
+import { type TrackedColumns, trackColumns } from "../columns/tracked-columns.ts";
 import type { MysqlDatabase } from "../database.ts";
 import { binlogPositionToSourceOffset, type MysqlSourcePosition } from "../position.ts";
 import { ReadTables } from "../read-tables.ts";
@@ -38,6 +37,7 @@ import {
 import { isSnapshotEnabled, type mysqlSettingDefinitions, trustedEngineFilter } from "../settings.ts";
 import { BinlogProbe } from "./binlog-probe.ts";
 import { ColumnTypeHistory } from "./column-types.ts";
+import { FollowedColumns } from "./followed-columns.ts";
 
 export type MysqlConnectorContext = ConnectorContext<typeof mysqlSettingDefinitions>;
 export type MysqlSourceContext = SourceContext<typeof mysqlSettingDefinitions>;
@@ -48,7 +48,7 @@ export const topicPrefixOf = ({ config, name }: MysqlConnectorContext): string =
 export function createMysqlRecordParts(
   context: MysqlConnectorContext,
   { flavor, version, raise }: Pick<MysqlRecordSettings, "flavor" | "version" | "raise">,
-  { isIncluded }: ColumnExclusions,
+  { exclusions, renames }: TrackedColumns,
 ): Pick<MysqlSourceRun, "shapeSettings" | "records"> {
   const { config, clock } = context;
   const prefix = topicPrefixOf(context);
@@ -59,7 +59,8 @@ export function createMysqlRecordParts(
     modes: config as unknown as MysqlValueHandlingModes,
     hasOptionalValues: config.profile === "copy",
     namesTypes: config["column.propagate.source.type"] !== "",
-    isIncluded,
+    isIncluded: exclusions.isIncluded,
+    formerNamesOf: renames.formerNamesOf,
     keyColumnsOf: parseMessageKeyColumns(config["message.key.columns"]),
     raise,
   };
@@ -107,8 +108,7 @@ export class MysqlSourceRun {
   readonly columnTypes: ColumnTypeHistory;
   readonly definitions: PublishedDefinitions;
   readonly replacedRows: ReplacedRows;
-  readonly exclusions: ColumnExclusions;
-  readonly #withdrawn: WithdrawnColumns;
+  readonly columns: FollowedColumns;
   /** The tables whose requested snapshots are due or under way. An earlier run may have begun them. */
   requestedTables: readonly string[] = [];
   #boundaries: BoundaryMarker<MysqlSourcePosition> | undefined;
@@ -148,9 +148,10 @@ export class MysqlSourceRun {
     const { offsetOf } = context;
     const isNew = offsetOf({ server: prefix }) === undefined;
     const wasWritten = (table: string, column: string): boolean => isNew || this.definitions.hadColumn(table, column);
-    this.exclusions = new ColumnExclusions({ config, prefix, offsetOf, raise, wasWritten });
-    this.#withdrawn = new WithdrawnColumns(context, prefix);
-    const parts = createMysqlRecordParts(context, { flavor: database.flavor, version, raise }, this.exclusions);
+    const readers = this.followsMigrations ? (context as InternalSourceContext).readersByName : undefined;
+    const tracked = trackColumns(context, { prefix, raise, wasWritten, readers });
+    this.columns = new FollowedColumns(this, tracked, prefix);
+    const parts = createMysqlRecordParts(context, { flavor: database.flavor, version, raise }, tracked);
     this.shapeSettings = parts.shapeSettings;
     this.records = parts.records;
     this.#known = new SnapshottedTables(context, prefix);
@@ -182,13 +183,16 @@ export class MysqlSourceRun {
     return this.definitions.isEnabled && this.followsMigrations;
   }
 
-  /** Compares the table's columns in the catalog with the stored ones, and lists it as unfinished if rows are outdated. */
-  async noteCatalog(table: TableName, listed?: CatalogTable, listedColumns?: readonly MysqlColumn[]): Promise<void> {
+  /**
+   * Compares the table's columns in the catalog with the stored ones, and lists it as unfinished if rows are outdated.
+   * Returns whether they are the columns at the reader's position.
+   */
+  async noteCatalog(table: TableName, listed?: CatalogTable, listedColumns?: readonly MysqlColumn[]): Promise<boolean> {
     const name = fullTableName(table);
     const columns = listedColumns ?? (await readCatalogColumns(this.database, table));
     this.columnTypes.note(name, columns);
-    if (columns.length > 0) await this.#followExclusions(name, columns);
-    if (!this.definitions.isEnabled || columns.length === 0) return;
+    const isCurrent = await this.columns.noteCatalog(name, columns);
+    if (!this.definitions.isEnabled || columns.length === 0) return isCurrent;
     const { roles = {} } = listed ?? (await readCatalogTables(this.database, table))[0] ?? {};
     const shape = buildMysqlTableMapping(
       table,
@@ -197,30 +201,18 @@ export class MysqlSourceRun {
       this.shapeSettings,
     );
     this.repair(name, this.definitions.define(name, shape));
+    return isCurrent;
   }
 
-  /** The rows are written again if the lists have changed for some of their columns. */
-  async #followExclusions(table: string, columns: readonly MysqlColumn[]): Promise<void> {
-    this.exclusions.note(table, columns);
-    const { withdrawn, admitted } = this.exclusions.takeChanges(table);
-    const key =
-      this.shapeSettings.keyColumnsOf(table) ?? columns.flatMap((each) => (each.keyPosition < 0 ? [] : each.name));
-    const [gone, added] = [withdrawn, admitted].map((names) => names.filter((name) => !key.includes(name))) as [
-      string[],
-      string[],
-    ];
-    const hasRecords = await this.#withdrawn.begin(table, this.#topicOf(table), gone, this.followsMigrations);
-    if (this.followsMigrations && (hasRecords || added.length > 0)) this.readAgain(table, [...gone, ...added]);
-    else if (added.length > 0)
-      this.problems.raise(
-        createProblem("rows-outdated", table, `Earlier records of ${table} lack ${added.join(", ")}.`),
-      );
-  }
-
-  /** Call it every few seconds. */
-  async *removeWithdrawnColumns(): SourceBatches {
-    await this.#withdrawn.advance((table) => this.position.unfinished.includes(table));
-    yield* this.#withdrawn.store();
+  /** For a source that takes no snapshots after migrations. */
+  reportUnloggedChange(table: string): void {
+    this.problems.raise(
+      createProblem(
+        "changes-missing",
+        table,
+        `A DDL statement may have added, changed or removed rows of ${table} without row events. If its key has changed, first delete its topic and its rows in the sinks, which would have them twice.`,
+      ),
+    );
   }
 
   repair(table: string, outdated: Outdated | "values"): void {
@@ -254,7 +246,7 @@ export class MysqlSourceRun {
     const binlog = stack.use(new BinlogProbe(this.database));
     const opening = (this.context as InternalSourceContext).openBoundaries?.<MysqlSourcePosition>({
       topicPrefix: sanitizeTopicName(this.shapeSettings.prefix),
-      topicOf: (table) => this.#topicOf(table),
+      topicOf: (table) => this.topicOf(table),
       topics: () => this.#topicsOf([...this.tables.keys()]),
       formerTopics: () => this.#topicsOf([...this.excludedTables.keys()]),
       probe: () => binlog.probe(),
@@ -269,14 +261,14 @@ export class MysqlSourceRun {
     this.#boundaryTables ??= {
       topics: this.#topicsOf([...this.tables.keys()].filter((name) => !this.#dropped.has(name))),
       faults: new Map(),
-      droppedColumns: this.definitions.droppedColumns,
+      droppedColumns: this.columns.droppedAtPosition(this.definitions.droppedColumns),
       newKeys: this.definitions.newKeys,
     };
     this.#boundaries?.mark(
       this.position,
       this.#topicsOf([...unfinished, ...this.requestedTables]),
       this.#boundaryTables,
-      new Map(Object.entries(outdatedColumns).map(([table, columns]) => [this.#topicOf(table), columns])),
+      new Map(Object.entries(outdatedColumns).map(([table, columns]) => [this.topicOf(table), columns])),
     );
   }
 
@@ -289,10 +281,10 @@ export class MysqlSourceRun {
   }
 
   #topicsOf(tables: readonly string[]): string[] {
-    return tables.map((table) => this.#topicOf(table));
+    return tables.map((table) => this.topicOf(table));
   }
 
-  #topicOf(table: string): string {
+  topicOf(table: string): string {
     return sanitizeTopicName(`${this.shapeSettings.prefix}.${table}`);
   }
 
@@ -327,8 +319,7 @@ export class MysqlSourceRun {
       ...this.#known.store(new Map(this.tables)),
       ...this.columnTypes.store(this.tables),
       ...this.readTables.store(),
-      ...this.#withdrawn.store(),
-      ...this.exclusions.store(this.tables),
+      ...this.columns.store(),
       ...this.definitions.store(this.tables),
       ...this.#knownKeys.store(ofKnown(this.#keys)),
       ...(hasDropped ? this.#knownDropped.store(ofKnown(this.droppedColumns)) : []),
@@ -371,7 +362,7 @@ export class MysqlSourceRun {
 
   /** Whether a transform has sent rows of the table to another topic. */
   isRouted(table: string): boolean {
-    const topic = this.#topicOf(table);
+    const topic = this.topicOf(table);
     return this.context.hasTransforms === true && (this.context.routesOf?.(topic) ?? []).some((each) => each !== topic);
   }
 

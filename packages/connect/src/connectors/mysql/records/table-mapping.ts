@@ -2,6 +2,7 @@
 
 import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { ConfigurationRefused, type Schema, type SchemaField } from "../../../connector/index.ts";
+import { withFormerNames } from "../../../connector/rows/former-names.ts";
 import { withLogicalColumnType } from "../../../connector/values/types.ts";
 import {
   createEnvelopeSchema,
@@ -60,6 +61,7 @@ export interface TableMappingSettings {
   /** Schemas allow null outside the key, so that they stay compatible when a column is added or renamed. */
   readonly hasOptionalValues?: boolean;
   isIncluded(table: string, column: string): boolean;
+  formerNamesOf(table: string, column: string): readonly string[];
   /** The columns of `message.key.columns`; undefined if the table's own key counts. */
   keyColumnsOf(table: string): readonly string[] | undefined;
   readonly raise: RaiseProblem;
@@ -80,8 +82,9 @@ export function buildMysqlTableMapping(
   { database, table }: TableName,
   all: readonly MysqlColumn[],
   roles: SpecialColumnRoles,
-  { flavor, prefix, modes, namesTypes, hasOptionalValues, isIncluded, keyColumnsOf, raise }: TableMappingSettings,
+  settings: TableMappingSettings,
 ): MysqlTableMapping {
+  const { flavor, prefix, modes, namesTypes, hasOptionalValues, isIncluded, keyColumnsOf, raise } = settings;
   const name = `${database}.${table}`;
   const topic = sanitizeTopicName(`${prefix}.${name}`);
   const roleOf = (column: MysqlColumn): string => (Object.hasOwn(roles, column.name) ? (roles[column.name] ?? "") : "");
@@ -98,7 +101,8 @@ export function buildMysqlTableMapping(
     const codec = isWritten ? createColumnCodec(type, modes, column.isNullable) : undefined;
     if (codec !== undefined) {
       const optional = column.isNullable || (hasOptionalValues === true && !keys.includes(column.name));
-      fields.push({ ...withLogicalColumnType(codec.schema), optional, field: column.name });
+      const field = { ...withLogicalColumnType(codec.schema), optional, field: column.name };
+      fields.push(withFormerNames(field, settings.formerNamesOf(name, column.name)));
       types.push([column.name, codec.sqlType]);
     } else if (isWritten)
       raise(
