@@ -1,6 +1,7 @@
 /** Pages, views and copies through the renames of columns in MariaDB or MySQL, in the order of the guide. */
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { json } from "@samsa/client";
 import type { RowDataPacket } from "mysql2";
 import { BinlogServer, flavor } from "./binlog-server.ts";
 import { eventuallyEquals } from "./conditions.ts";
@@ -37,6 +38,11 @@ async function whileStopped(statements: string): Promise<void> {
   await connector("PUT", "shop/resume");
 }
 
+const openTable = (table: string) =>
+  kafka.table(`shop.shop.${table}`, { key: json(), value: json<{ after: { id: number } }>() });
+const rowsOf = ({ rows }: Awaited<ReturnType<typeof openTable>>) =>
+  Array.from(rows.values(), ({ after }) => after).sort((one, other) => one.id - other.id);
+
 const orders = 50;
 /** A rename writes one row again for its header. */
 const assertFewRowsAgain = async (): Promise<void> => assert((await countSnapshotRows("orders")) < orders + 10);
@@ -71,6 +77,7 @@ test("no page fails through migration, deploy and restart, and neither a rename 
   assert.deepEqual(first, [{ id: 1, buyer: 7, amount: 10, remark: "a" }]);
   assert.equal(await copyOf("orders"), firstCopy);
 
+  await eventually(async () => assert.match(await connector("GET", "shop/snapshots"), /"unfinished":\[\]/));
   const before = await countSnapshotRows("orders");
   await migrate(`ALTER TABLE orders ADD COLUMN \`coupon\` VARCHAR(191) NULL; ALTER TABLE orders ADD rank2 int AFTER id;
     UPDATE orders SET coupon = 'x', amount = 24 WHERE id = 2`);
@@ -108,6 +115,22 @@ test("another type, a former name for a new column, a swap, a key and an unlogge
     await deploy();
     await assertAsInDatabase(`SELECT concat_ws(' ', ${columns}) FROM forms ORDER BY 1`);
   }
+});
+
+test("kafka.table gives all rows of a quiet table the new name, whether it is open or starts later", async () => {
+  await migrate(
+    "CREATE TABLE cities (id int PRIMARY KEY, a text); INSERT INTO cities VALUES (1, 'x'), (2, 'y'), (3, 'z')",
+  );
+  await deploy();
+  await assertAsInDatabase("SELECT a FROM cities ORDER BY id");
+  const before = await countSnapshotRows("cities");
+  const rows = ["x", "y", "z"].map((name, at) => ({ id: at + 1, name }));
+  await using open = await openTable("cities");
+  await migrate("ALTER TABLE cities RENAME COLUMN a TO name");
+  await eventuallyEquals(() => rowsOf(open), rows);
+  await using later = await openTable("cities");
+  assert.deepEqual(rowsOf(later), rows);
+  assert.equal(await countSnapshotRows("cities"), before + 1);
 });
 
 test("a consumer group gets all rows with the new name", async () => {

@@ -62,6 +62,25 @@ export class ColumnRenames {
     return this.#renamed.allNamesOf(table, column);
   }
 
+  /** Whether the last records of some rows have a former name. */
+  hasOlderRows(table: string): boolean {
+    return this.#tables.get(table)?.hasRowsWithFormerNames === true;
+  }
+
+  /** A snapshot will write all rows of the table. */
+  noteNewRows(table: string): void {
+    const known = this.#tables.get(table);
+    if (known === undefined) return;
+    const { hasRowsWithFormerNames: _, ...renewed } = known;
+    this.#tables.set(table, renewed);
+    this.#isStored = false;
+  }
+
+  /** It changes with the former names in the headers of the table's records. */
+  headerOf(table: string): string {
+    return JSON.stringify(this.#tables.get(table)?.formerNames ?? []);
+  }
+
   /** For those who only describe the table. */
   load(table: string, layout: TableLayout): void {
     const renamed = this.#describe(table, layout);

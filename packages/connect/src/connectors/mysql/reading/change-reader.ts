@@ -438,7 +438,8 @@ export class BinlogChangeReader {
     if (!this.#reading.followsMigrations) return this.#reading.reportUnloggedChange(name);
     if (!tables.has(name)) return;
     this.haveTablesChanged = true;
-    this.#reading.readAgain(name, fillsOnlyAdded && !mayRemoveRows ? columns.ADD : undefined);
+    const keepsOthers = fillsOnlyAdded && !mayRemoveRows && columns.ADD.length > 0;
+    this.#reading.readAgain(name, keepsOthers ? columns.ADD : undefined);
     if (mayRemoveRows) await this.#truncate(table, at);
   }
 

@@ -5,6 +5,7 @@
  * 2. The snapshot skips the rows that have changed since its position, because their changes have all columns.
  * 3. So each row is written as it is at that point of the binlog, and the other columns stay exact between transactions.
  * 4. It can end after any batch. The next snapshot continues after the last key, and earlier rows get all their changes.
+ * 5. If no column is outdated, it has only one row, for its header (see `migration-rows.ts`). It repairs nothing.
  */
 
 import { SnapshotMeter } from "../../../connector/snapshot-meter.ts";
@@ -49,12 +50,13 @@ async function* writeRows(
   const { context, records, problems } = reading;
   const name = fullTableName(table);
   const outdated = reading.position.outdatedColumns?.[name];
+  const isOneRow = outdated?.length === 0;
   const isAlteredAgain = (): boolean => reading.position.outdatedColumns?.[name] !== outdated;
   const start = await beginUpToDateSnapshot(reading, database, async () => [table]);
   const end = start.isExact ? start : await readBinlogEnd(reading.database);
   const columns = (await database.access(table)) === "readable" ? await readCatalogColumns(database, table) : [];
   const key = orderedKeyOf(reading, name, columns);
-  if (key.length === 0) return reading.readAgain(name);
+  if (columns.length === 0 || (key.length === 0 && !isOneRow)) return reading.readAgain(name);
   yield* changes.catchUp(start);
   yield* changes.checkRedefinedTables();
   const isCurrent = await reading.noteCatalog(table, table, columns);
@@ -69,10 +71,14 @@ async function* writeRows(
   const { lastKey } = reading.position;
   const last = lastKey?.table === name && lastKey.request === undefined ? lastKey.values : undefined;
   // Only a snapshot of all rows ends the table's problems.
-  if (last === undefined) problems.beginSnapshot(name);
+  if (last === undefined && !isOneRow) problems.beginSnapshot(name);
   reading.noteKey(shape);
   reportInexactSnapshot(reading, table, shape, start);
   const origin = snapshotChangeOrigin(reading, start);
+  if (isOneRow) {
+    for await (const row of database.rows(table, columns, " LIMIT 1")) records.add(shape, null, row, origin);
+    return reading.finish(name);
+  }
   using meter = new SnapshotMeter(context, await estimateRows(database, [table]));
   let rows = 0;
   for await (const row of database.rows(table, columns, keyOrderClauses(table, key, last))) {

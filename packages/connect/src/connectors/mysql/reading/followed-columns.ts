@@ -3,6 +3,7 @@ import { createProblem } from "@samsa/health/problems";
 import type { SourceBatch } from "../../../connector/index.ts";
 import { WithdrawnColumns } from "../../debezium/exclusions/withdrawn-columns.ts";
 import { listTablesBeforeReset } from "../../debezium/known-tables.ts";
+import { MigrationRows } from "../../debezium/migration-rows.ts";
 import type { BinlogStatement, TableName } from "../binlog/statements.ts";
 import { fullTableName, parseTableName, readCatalogColumns, readColumnsOfTables } from "../catalog.ts";
 import type { ShownColumn } from "../columns/column-history.ts";
@@ -16,6 +17,7 @@ import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
 const readerSearchMs = 5000;
 
 export class FollowedColumns {
+  readonly migrationRows: MigrationRows;
   readonly #reading: MysqlSourceRun;
   readonly #tracked: TrackedColumns;
   readonly #withdrawn: WithdrawnColumns;
@@ -24,6 +26,7 @@ export class FollowedColumns {
   constructor(reading: MysqlSourceRun, tracked: TrackedColumns, prefix: string) {
     this.#reading = reading;
     this.#tracked = tracked;
+    this.migrationRows = new MigrationRows(reading.context.clock);
     this.#withdrawn = new WithdrawnColumns(reading.context, prefix);
   }
 
@@ -169,7 +172,23 @@ export class FollowedColumns {
     const layout = this.#tracked.history.layoutOf(table);
     const key = layout?.columns.filter(({ isKey }) => isKey) ?? catalog?.filter(({ keyPosition }) => keyPosition >= 0);
     await this.#followExclusions(table, key?.map(({ name }) => name) ?? []);
-    if (layout !== undefined) this.#renew(table, await this.#tracked.renames.survey(table, layout, catalog));
+    if (layout === undefined) return;
+    const { renames } = this.#tracked;
+    const header = renames.headerOf(table);
+    this.#renew(table, await renames.survey(table, layout, catalog));
+    this.#expectMigrationRow(table, header !== renames.headerOf(table));
+  }
+
+  #expectMigrationRow(table: string, isMigrated: boolean): void {
+    const [reading, { renames }] = [this.#reading, this.#tracked];
+    const { unfinished, lastKey } = reading.position;
+    const topic = reading.topicOf(table);
+    if (renames.hasOlderRows(table) && reading.unreadTables.includes(table) && lastKey?.table !== table)
+      renames.noteNewRows(table);
+    this.migrationRows.noteSurvey(topic, renames.hasOlderRows(table) ? (isMigrated ? "migrated" : "older") : "current");
+    // Another snapshot would start again, so the row waits for its end.
+    if (unfinished.includes(table) || reading.requestedTables.includes(table)) return;
+    if (this.migrationRows.takeDue(topic)) reading.readAgain(table, []);
   }
 
   /** The rows are written again if the lists have changed for some of their columns. */

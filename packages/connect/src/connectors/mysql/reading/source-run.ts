@@ -264,11 +264,12 @@ export class MysqlSourceRun {
       droppedColumns: this.columns.droppedAtPosition(this.definitions.droppedColumns),
       newKeys: this.definitions.newKeys,
     };
+    const outdated = Object.entries(outdatedColumns).filter(([, columns]) => columns.length > 0);
     this.#boundaries?.mark(
       this.position,
-      this.#topicsOf([...unfinished, ...this.requestedTables]),
+      this.#topicsOf([...unfinished.filter((table) => outdatedColumns[table]?.length !== 0), ...this.requestedTables]),
       this.#boundaryTables,
-      new Map(Object.entries(outdatedColumns).map(([table, columns]) => [this.topicOf(table), columns])),
+      new Map(outdated.map(([table, columns]) => [this.topicOf(table), columns])),
     );
   }
 
@@ -290,7 +291,9 @@ export class MysqlSourceRun {
 
   batch(): SourceBatch {
     const offset = binlogPositionToSourceOffset(this.position, this.context.clock.nowMs());
-    return { records: this.records.take(), partition: { server: this.shapeSettings.prefix }, offset };
+    const records = this.records.take();
+    this.columns.migrationRows.noteWritten(records);
+    return { records, partition: { server: this.shapeSettings.prefix }, offset };
   }
 
   /** Yields the batch, and waits until it is committed. */
@@ -337,7 +340,7 @@ export class MysqlSourceRun {
     return this.position.unfinished.filter((table) => this.position.outdatedColumns?.[table] === undefined);
   }
 
-  /** With `columns`, the table's topic lacks only the values of these. */
+  /** With `columns`, the table's topic lacks only the values of these. With none, it needs one row for its header. */
   readAgain(table: string, columns?: readonly string[]): void {
     const isUnread = this.unreadTables.includes(table) || this.requestedTables.includes(table);
     const earlier = this.position.outdatedColumns?.[table] ?? [];
