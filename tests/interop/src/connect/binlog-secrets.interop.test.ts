@@ -127,8 +127,13 @@ const cases: Cases = {
       RENAME TABLE brief TO people; INSERT INTO items VALUES (1, 'last')`);
     await shop.request("PUT", "resume");
     await arrives(services, shop, /last/, "items");
-    await shop.untilStatus(/moved.people is not read, because it was the excluded moved.users/);
-    for (const table of ["brief", "people"])
+    await shop.untilStatus(/moved.people is not read, because it may be the excluded moved.users/);
+    await shop.stop();
+    await shop.sql.query("ALTER TABLE people DROP age, ADD city text, RENAME TO clients");
+    await shop.request("DELETE", "offsets");
+    await shop.request("PUT", "resume");
+    await shop.untilStatus(/moved.clients is not read/);
+    for (const table of ["brief", "people", "clients"])
       assert.equal(await readTopicValues(services.kafka, `moved.moved.${table}`), "");
   },
 
@@ -141,7 +146,7 @@ const cases: Cases = {
     await shop.sql.query(`RENAME TABLE users TO people, items TO items_old, items_new TO items;
       INSERT INTO people VALUES (3, 's3cret', 'Cy'); INSERT INTO items VALUES (2, 'last')`);
     await arrives(services, shop, /^(?=.*"new").*"last"/s, "items");
-    await shop.untilStatus(/swapped.people is not read, because it was the excluded swapped.users/);
+    await shop.untilStatus(/swapped.people is not read, because it may be the excluded swapped.users/);
     assert.doesNotMatch(JSON.stringify(await shop.request("GET", "tables")), /people/);
     assert.equal(await readTopicValues(services.kafka, "swapped.swapped.people"), "");
   },

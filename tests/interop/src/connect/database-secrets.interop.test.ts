@@ -84,7 +84,7 @@ cases.set(
       UPDATE people SET name = 'Bo'; DROP TABLE items; ALTER TABLE items_new RENAME TO items`,
     );
     await arrives(kafka, shop, /"new"/, "items");
-    await shop.untilStatus(/public.people is not read, because it was the excluded public.users/);
+    await shop.untilStatus(/public.people is not read, because it may be the excluded public.users/);
     assert.doesNotMatch(JSON.stringify(await shop.request("GET", "/tables")), /people/);
     for (const table of ["brief", "people"]) assert.equal(await valuesOf(kafka, shop, table), "");
   },

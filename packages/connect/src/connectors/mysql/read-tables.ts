@@ -26,17 +26,19 @@ export class ReadTables {
 
   readonly has = (table: TableName): boolean => this.#isListed(table) && !this.#renamed.isExcluded(withSchema(table));
 
-  async list(database: MysqlDatabase): Promise<readonly CatalogTable[]> {
-    const all = (await readCatalogTables(database)).filter(this.#isVisible);
+  /** `binlog`: whether the source will read the statements since its last list. */
+  async list(database: MysqlDatabase, binlog: "complete" | "lost" = "complete"): Promise<readonly CatalogTable[]> {
+    const catalog = await readCatalogTables(database);
+    const all = catalog.filter(this.#isVisible);
     const columns = await readColumnsOfTables(
       database,
       all.filter((table) => this.#renamed.needsId(withSchema(table))),
     );
     const idOf = (table: TableName): string => (columns.get(fullTableName(table)) ?? []).map(({ name }) => name).join();
-    this.problems = this.#renamed.note(
-      all.map((table) => ({ ...withSchema(table), id: idOf(table) })),
-      "past",
-    );
+    const identified = all.map((table) => ({ ...withSchema(table), id: idOf(table) }));
+    if (binlog === "lost")
+      this.#renamed.suspectNewTables(identified, (name) => catalog.some((table) => fullTableName(table) === name));
+    this.problems = this.#renamed.note(identified, "past");
     return all.filter(this.has);
   }
 

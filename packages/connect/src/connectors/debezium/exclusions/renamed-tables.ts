@@ -64,6 +64,14 @@ export class RenamedTables {
     return this.isExcluded(target);
   }
 
+  /** For a gap in such a log, before `note`. If no table has the id of an excluded one that is gone, any new table can be that one. */
+  suspectNewTables(tables: readonly IdentifiedTable[], exists: (name: string) => boolean): void {
+    const ids = new Set(tables.map(({ id }) => id));
+    const [, gone] = [...this.#marks].find(([name, mark]) => mark && !exists(name) && !ids.has(mark[0])) ?? [];
+    const added = tables.filter((table) => !this.#marks.has(nameOf(table)));
+    if (gone) this.#marks = new Map([...this.#marks, ...added.map((table) => [nameOf(table), gone] as const)]);
+  }
+
   /**
    * Takes all tables of the database. Returns a problem for each that is only excluded for an earlier name.
    * `reader`: if it is in the past and goes by names, then the names that are gone stay excluded.
@@ -85,7 +93,7 @@ export class RenamedTables {
       else if (origin === undefined || !this.#isKept(name, origin)) marks.set(name, null);
       else {
         marks.set(name, [id, origin]);
-        const detail = `${name} is not read, because it was the excluded ${nameOf(origin)}. Write its name in table.exclude.list, or set table.include.list=.*,${name} to read it.`;
+        const detail = `${name} is not read, because it may be the excluded ${nameOf(origin)} under a new name. Write its name in table.exclude.list, or set table.include.list=.*,${name} to read it.`;
         problems.push(createProblem("source-not-read", name, detail));
       }
     }

@@ -43,7 +43,7 @@ function openSource(first: string, excluded = ["s.users.hash"]) {
   function store(table = "s.users"): string {
     const read = new Set([table]);
     const batches = [...run.exclusions.store(read), ...run.history.store(read), ...run.renames.store(() => true)];
-    for (const { partition, offset } of batches) offsets.set(partition.samsa, offset);
+    for (const { partition, offset } of batches) offsets.set(partition?.samsa, offset);
     const columns = run.history.layoutOf(table)?.columns ?? [];
     return columns.flatMap(({ name }) => (run.exclusions.isIncluded(table, name) ? name : [])).join(" ");
   }

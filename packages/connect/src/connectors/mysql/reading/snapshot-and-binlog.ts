@@ -113,7 +113,7 @@ async function* readRowsAndChanges(
   stack.use(reading.cascades);
   if (!("position" in start)) {
     reading.tables.clear();
-    const tables = await listTables(reading);
+    const tables = await reading.readTables.list(database, "lost");
     await reading.columns.checkVanishedTables(tables);
     await handleEarlierRecords(reading, tables);
     yield* reading.replacedRows.store();
