@@ -81,6 +81,22 @@ const cases: Cases = {
     await arrives(services, shop, /"age":7,"title":"Bo"/);
   },
 
+  async "an excluded column stays excluded if it swaps its name while a snapshot reads another table"(services) {
+    const shop = await Shop.create(services, "during", `${users} CREATE TABLE earlier (id int PRIMARY KEY)`);
+    const settings = { profile: "copy", "column.exclude.list": "during.users.hash", "snapshot.locking.mode": "none" };
+    await shop.add(settings, "STOPPED");
+    const locker = await services.server.connect("during");
+    services.context.after(() => locker.destroy());
+    await locker.query("LOCK TABLES earlier WRITE");
+    await shop.request("PUT", "resume");
+    const waiting = /metadata lock","Info":"SELECT \* FROM `during`.`earlier`/;
+    await eventually(async () => assert.match(JSON.stringify(await shop.sql.query("SHOW PROCESSLIST")), waiting));
+    await shop.sql.query(`ALTER TABLE users CHANGE hash name text, CHANGE name hash text;
+      INSERT INTO users VALUES (3, 's3cret', 'Cy')`);
+    await locker.query("UNLOCK TABLES");
+    await arrives(services, shop, /^(?=.*"after":\{"id":2).*"after":\{"id":3/s);
+  },
+
   async "changes from before a rename lack the column, although the list has only its new name"(services) {
     const shop = await Shop.create(services, "relisted", users);
     await shop.add({ profile: "copy", "column.exclude.list": "relisted.users.hash" });
