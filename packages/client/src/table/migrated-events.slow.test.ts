@@ -96,3 +96,18 @@ test("an invalid header and the header of another topic change nothing", async (
     assert.deepEqual(rowsOf(table).a, { total: 1 });
   }
 });
+
+test("rows from before a column have its missing value, also if the column was renamed since", async () => {
+  const write = await createTable("filled");
+  await write(0, "a", '{"id":{"big":1}}');
+  await using table = await kafka.table("filled", { value });
+  await table.reached(await write(1, "b", '{"id":2,"total":null}', { missingValues: { total: '"1.50"' } }));
+  assert.deepEqual(rowsOf(table), { a: { id: { big: 1 }, total: "1.50" }, b: { id: 2, total: null } });
+  const missingValues = { amount: '"1.50"', big: "9007199254740993", broken: '1,"id":7' };
+  await table.reached(await write(0, "c", '{"id":3,"amount":"2","big":0}', { ...renamed, missingValues }));
+  assert.deepEqual(rowsOf(table), {
+    a: { id: { big: 1 }, amount: "1.50", big: 9007199254740993n },
+    b: { id: 2, amount: null, big: 9007199254740993n },
+    c: { id: 3, amount: "2", big: 0 },
+  });
+});

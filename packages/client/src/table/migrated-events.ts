@@ -1,7 +1,7 @@
 /**
  * Gives the change events of a database's table the columns that the table has now. A connector does not write the rows
- * again after a migration such as a rename. Instead its newer events list the migration in their header, and it makes
- * sure that the topic has such an event.
+ * again after a rename, or for a new column with a default. Instead its newer events list the migration in their
+ * header, and it makes sure that the topic has such an event.
  *
  * An instance serves one read of the topic from its start. Before the first event it looks up the topic's newest event,
  * because a schema of the program would refuse the older rows as they were written. Other topics cause no request.

@@ -6,6 +6,7 @@
  */
 import type { PlainObject } from "@samsa/values";
 import type { Schema, SchemaField } from "../connector/index.ts";
+import { missingValueOfField } from "../connector/rows/missing-value.ts";
 import { logicalTypeNames } from "../connector/values/logical-names.ts";
 import { isSharedStruct } from "../connector/values/value-bytes.ts";
 import { createJsonEncoder, type JsonWritingRules } from "./json-values.ts";
@@ -23,6 +24,12 @@ export function createJsonPrinter(schema: Schema | undefined, rules: JsonWriting
   if (schema === undefined || schema.name === logicalTypeNames.decimal) return printAny;
   if (schema.type === "struct") return structPrinter(schema.fields ?? [], rules, printAny);
   return /^(?:string|boolean|double|int\d+)$/.test(schema.type) ? scalarPrinter(printAny) : printAny;
+}
+
+/** Returns the JSON that a record would have for the field's missing value; undefined if the field has none. */
+export function printMissingValue(field: SchemaField, decimals: JsonWritingRules["decimals"]): string | undefined {
+  const value = missingValueOfField(field);
+  return value === undefined ? undefined : createJsonPrinter(field, { decimals, replacesNull: false })(value);
 }
 
 const printNull = (encoded: unknown): string | undefined => (encoded === null ? "null" : JSON.stringify(encoded));

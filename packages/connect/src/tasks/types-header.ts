@@ -25,6 +25,7 @@ import { formerNamesOfField } from "../connector/rows/former-names.ts";
 import { logicalTypeNames } from "../connector/values/logical-names.ts";
 import { encodedTypeOfConnectSchema } from "../connector/values/types.ts";
 import { type Converter, plainConverter } from "../converters/index.ts";
+import { printMissingValue } from "../converters/json-text.ts";
 import type { ConnectRecord } from "../transforms/index.ts";
 import { decodeKeyColumns, readWindowedKey } from "./key-columns.ts";
 
@@ -81,7 +82,13 @@ export class TypesHeaderCache {
     if (key?.isLost !== true && value?.isLost !== true && this.#placeholder === undefined) return null;
     const row = value && rowTypeOfEnvelope(value.type);
     const envelope = row === undefined ? undefined : "debezium";
-    const renamed = (row === undefined ? [] : rowFieldsOf(valueSchema))
+    const fields = row === undefined ? [] : rowFieldsOf(valueSchema);
+    const decimals = this.#converters.value.structs?.decimals === "bytes" ? "BASE64" : "NUMERIC";
+    const filled = fields.flatMap((field) => {
+      const json = printMissingValue(field, decimals);
+      return json === undefined ? [] : [[field.field, json] as const];
+    });
+    const renamed = fields
       .map((field) => [field.field, formerNamesOfField(field)] as const)
       .filter(([, names]) => names.length > 0);
     const types = {
@@ -91,6 +98,7 @@ export class TypesHeaderCache {
       value: row ?? value?.type,
       placeholder: this.#placeholder,
       formerNames: renamed.length > 0 ? new Map(renamed) : undefined,
+      missingValues: filled.length > 0 ? new Map(filled) : undefined,
     } as const;
     return { key: typesHeaderName, value: Buffer.from(printTypesHeader(types)) };
   }

@@ -118,10 +118,11 @@ async function describeTable(
     id: table.id,
     unread: table.unread,
     ...(neededStatements.length > 0 && { needed_statements: neededStatements }),
-    columns: columns.map(({ formerNames, ...column }) => ({
+    columns: columns.map(({ formerNames, missingValue, ...column }) => ({
       ...column,
       name: nameOf(column.name),
       ...(hasFormerNames && formerNames && { formerNames }),
+      ...(hasFormerNames && missingValue && { missingValue }),
     })),
     not_null: fields.filter(({ optional }) => !optional).map(({ field }) => nameOf(field)),
     key: key.map(({ field }) => nameOf(field)),

@@ -53,7 +53,7 @@ function describeAlteration(before: DatabaseTable, after: DatabaseTable): string
   const indexesOf = (table: DatabaseTable) => [table.unique, table.indexes, table.other_indexes];
   const earlierOf = ({ name, formerNames = [] }: DatabaseTable["columns"][number]) =>
     columnOf(before, name) ?? before.columns.find((each) => formerNames.includes(each.name));
-  const typeOf = (column: object) => ({ ...column, name: "", formerNames: undefined });
+  const typeOf = (column: object) => ({ ...column, name: "", formerNames: undefined, missingValue: undefined });
   const kept = after.columns.flatMap((now) => {
     const earlier = earlierOf(now);
     return earlier === undefined ? [] : { now, earlier };

@@ -26,6 +26,8 @@ export interface RecordTypes {
   readonly placeholder?: string | undefined;
   /** By field of `value`, the names that its column has in older records. */
   readonly formerNames?: ReadonlyMap<string, readonly string[]> | undefined;
+  /** By field of `value`, the JSON of the value that its column has in the rows whose records lack the field. */
+  readonly missingValues?: ReadonlyMap<string, string> | undefined;
   /** `computed`: the precision of a decimal column is the worst case of an expression, which hardly a value needs. */
   readonly precision?: "computed" | undefined;
   /**
@@ -36,7 +38,7 @@ export interface RecordTypes {
 }
 
 export function printTypesHeader(types: RecordTypes): string {
-  const { topic, envelope, key, keyFormat, window, value, placeholder, formerNames, precision } = types;
+  const { topic, envelope, key, keyFormat, window, value, placeholder, formerNames, missingValues, precision } = types;
   const [keyText, valueText] = [key && printType(key), value && printType(value)];
   return JSON.stringify({
     topic,
@@ -47,6 +49,7 @@ export function printTypesHeader(types: RecordTypes): string {
     value: valueText,
     placeholder,
     formerNames: formerNames && Object.fromEntries(formerNames),
+    missingValues: missingValues && Object.fromEntries(missingValues),
     precision,
     sqlTypes: sqlTypesToJson(key, value),
   });
@@ -75,6 +78,7 @@ export function parseTypesHeader(header: Uint8Array): RecordTypes | undefined {
       value: typeOf(json.value),
       placeholder: typeof json.placeholder === "string" && json.placeholder !== "" ? json.placeholder : undefined,
       ...(isPlainObject(json.formerNames) && { formerNames: formerNamesOfJson(json.formerNames) }),
+      ...(isPlainObject(json.missingValues) && { missingValues: missingValuesOfJson(json.missingValues) }),
       ...(json.precision === "computed" && { precision: "computed" }),
       ...(sqlTypes && { sqlTypes }),
     };
@@ -87,6 +91,11 @@ export function parseTypesHeader(header: Uint8Array): RecordTypes | undefined {
 function formerNamesOfJson(json: object): ReadonlyMap<string, readonly string[]> {
   const isNames = (names: unknown): boolean => Array.isArray(names) && names.every((name) => typeof name === "string");
   return new Map(Object.entries(json).filter(([, names]) => isNames(names)));
+}
+
+/** Leaves out what is no text. */
+function missingValuesOfJson(json: object): ReadonlyMap<string, string> {
+  return new Map(Object.entries(json).filter(([, value]) => typeof value === "string"));
 }
 
 /** Partitions of one topic can be at different versions of a table. */

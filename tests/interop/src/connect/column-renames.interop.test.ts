@@ -1,4 +1,4 @@
-/** Pages, views and copies through the renames of a PostgreSQL database's columns, in the order of the guide. */
+/** Pages, views and copies through renamed and added columns of PostgreSQL, in the order of the guide. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -112,7 +112,12 @@ test("no page fails through migration, deploy and restart, and a rename writes o
   await migrate(`CREATE TABLE orders (id int PRIMARY KEY, buyer int, total numeric, note text, secret text);
     CREATE INDEX ON orders (total); INSERT INTO orders VALUES (1, 7, 1.50, 'a', 's3cret'), (2, 8, 20, 'b', 's3cret')`);
   const url = postgres.url("shop");
-  await putConnector("shop", { "connector.class": "postgresql", url, "column.exclude.list": "public.orders.secret" });
+  await putConnector("shop", {
+    "connector.class": "postgresql",
+    url,
+    "column.exclude.list": "public.orders.secret,public.parts.secret",
+    "optional.exclusions": "public.parts.secret",
+  });
   await eventually(() => deploy());
   const firstCopy = await copyOf("orders");
   using old = openPage(db.live`SELECT id, total::text FROM orders WHERE total > 1 ORDER BY id`);
@@ -174,9 +179,82 @@ test("kafka.table has the new name in all rows of a table that gets no change", 
 test("a page that begins directly after the deploy has the default of a new column", async () => {
   await migrate("CREATE TABLE users (id int PRIMARY KEY); INSERT INTO users VALUES (1)");
   await deploy("");
-  await migrate("ALTER TABLE users ADD active boolean NOT NULL DEFAULT true");
+  // A constant default would need no snapshot.
+  await migrate("ALTER TABLE users ADD active boolean NOT NULL DEFAULT random() < 2");
   await execute("IMPORT FOREIGN SCHEMA public FROM SERVER shop INTO public;");
   assert.deepEqual(await db.live`SELECT active FROM users`.read(), [{ active: true }]);
+});
+
+/** The type and the default of each column. */
+const defaults = [
+  ...["boolean NOT NULL DEFAULT false", "smallint DEFAULT -1", "bigint DEFAULT 9007199254740993", "real DEFAULT 0.1"],
+  ...["float8 DEFAULT 1e-7", "numeric DEFAULT 1.50", "numeric(10,2) DEFAULT 3"],
+  ...["text DEFAULT ''", `text DEFAULT 'it''s "é" \\ {a,b}::c'`, "varchar(9) DEFAULT 'NULL'", "char(3) DEFAULT 'a'"],
+  ...["date DEFAULT '0001-01-01'", "time DEFAULT '12:34:56.789'", "timestamp DEFAULT '9999-12-31 23:59:59'"],
+  ...["timestamptz DEFAULT now()", "interval DEFAULT '1 mon 2 days 3 sec'", "bytea DEFAULT '\\x00ff'"],
+  ...["uuid DEFAULT 'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11'", `jsonb DEFAULT '{"a": [1.0]}'`, "jsonb DEFAULT 'null'"],
+  ...["text[] DEFAULT '{}'", `text[] DEFAULT '{"a b",NULL}'`, "int[] DEFAULT '{1,2}'", "mood DEFAULT 'glad'"],
+  ...["inet DEFAULT '10.0.0.0/8'", "varbit DEFAULT '011'"],
+];
+const valuesOf = (table: string): string =>
+  `SELECT md5(concat_ws('|', id, ${defaults.map((_, at) => `c${at}::text`)})) FROM ${table} ORDER BY id`;
+
+test("new columns with defaults of many types equal the database's without a snapshot", async () => {
+  await migrate(`CREATE TYPE mood AS ENUM ('sad', 'glad'); CREATE TABLE wide (id int PRIMARY KEY, note text, price numeric);
+    INSERT INTO wide SELECT generate_series(1, 20)`);
+  await deploy("");
+  await using open = await openTable("wide");
+  await migrate(`ALTER TABLE wide ${defaults.map((each, at) => `ADD c${at} ${each}`)};
+    INSERT INTO wide VALUES (21); ALTER TABLE wide ALTER c0 SET DEFAULT true`);
+  const view = "CREATE MATERIALIZED VIEW fees AS SELECT concat(sum(c5), bool_or(c0)::text) AS fees FROM wide;";
+  await deploy(view);
+  const texts = `SELECT concat_ws('|', ${defaults.map((_, at) => `c${at}::text`)}) AS line FROM wide WHERE id IN (2, 21)`;
+  assert.deepEqual(
+    (await select(`${texts};`)).map((line) => JSON.parse(`"${line}"`)),
+    (await shop.unsafe(texts)).map(({ line }) => line),
+  );
+  assert.deepEqual(await select("SELECT fees FROM fees;"), ["31.50false"]);
+  await eventuallyEquals(() => countSnapshotRows("wide"), 21);
+  await open.caughtUp();
+  const written = rowsOf(open).at(-1);
+  assert.deepEqual(
+    rowsOf(open),
+    Array.from({ length: 21 }, (_, at) => ({ ...written, id: at + 1 })),
+  );
+
+  await migrate("VACUUM FULL wide");
+  await migrate("UPDATE wide SET c5 = NULL WHERE id = 3; INSERT INTO wide VALUES (22)");
+  await assertAsInDatabase(valuesOf("wide"));
+  await execute("IMPORT FOREIGN SCHEMA public LIMIT TO (wide) FROM SERVER shop INTO later;");
+  await execute("IMPORT FOREIGN SCHEMA public LIMIT TO (wide) FROM SERVER shop INTO plain OPTIONS (stored 'false');");
+  for (const table of ["later.wide", "plain.wide"]) await assertAsInDatabase(valuesOf("wide"), valuesOf(table));
+  assert.equal(await countSnapshotRows("wide"), 21);
+  await execute("DROP MATERIALIZED VIEW fees; DROP TABLE later.wide; DROP TABLE plain.wide;");
+});
+
+test("partitions share a default, an excluded column has none, and other new columns take a snapshot", async () => {
+  await migrate(`CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY HASH (id);
+    CREATE TABLE parts0 PARTITION OF parts FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+    CREATE TABLE parts1 PARTITION OF parts FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+    INSERT INTO parts SELECT generate_series(1, 10)`);
+  await deploy("");
+  await migrate("ALTER TABLE parts ADD a int DEFAULT 7, ADD secret text DEFAULT 's3cret'");
+  await deploy("");
+  await assertAsInDatabase("SELECT concat(id, a) FROM parts ORDER BY id");
+  await eventuallyEquals(() => countSnapshotRows("parts"), 11);
+  for (const topic of ["shop.public.parts", "connect-offsets"]) {
+    await using consumer = kafka.consumer({ topics: topic, from: "earliest", until: "end" });
+    for await (const { value, headerList } of consumer)
+      assert.doesNotMatch(String([value, ...headerList.map((header) => header.value)]), /s3cret/);
+  }
+  await migrate("ALTER TABLE parts ADD b float8 DEFAULT random(), ADD c serial, ADD d int DEFAULT 1");
+  await deploy("");
+  await assertAsInDatabase("SELECT concat_ws(' ', id, a, b, c, d) FROM parts ORDER BY id");
+  assert.equal(await countSnapshotRows("parts"), 21);
+  await kafka.admin().groups.alterOffsets("mailer", [{ topic: "shop.public.parts", partition: 0, offset: 0 }]);
+  await migrate("ALTER TABLE parts ADD e int DEFAULT 2");
+  await deploy("");
+  await eventuallyEquals(() => countSnapshotRows("parts"), 31);
 });
 
 const allOrders = "SELECT concat_ws(' ', id, buyer, price, note) FROM orders ORDER BY price";

@@ -23,6 +23,8 @@ export interface ColumnDefinition {
   readonly ownType?: ColumnSqlType | undefined;
   /** Its names in older records, if it was renamed and no other column has had one of its names. */
   readonly formerNames?: readonly string[];
+  /** The JSON of its value in the rows whose records are older than the column. */
+  readonly missingValue?: string;
 }
 
 export interface TableDefinition {

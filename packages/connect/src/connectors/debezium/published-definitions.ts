@@ -14,6 +14,7 @@ import {
   type TableDefinition,
 } from "../../connector/rows/table-definition.ts";
 import { valueTypeOfConnectSchema } from "../../connector/values/types.ts";
+import { printMissingValue } from "../../converters/json-text.ts";
 import { noteKeys } from "../../storage/notes.ts";
 import { inferPostgresColumnType } from "../postgresql-sink/column-type.ts";
 
@@ -135,7 +136,8 @@ export class PublishedDefinitions {
     const isKnown = columns.length > 0 && former.columns.length > 0;
     const formerColumns = [
       ...current.formerColumns.filter((each) => !hasColumn(former.columns, each)),
-      ...former.columns,
+      // The column may be excluded now.
+      ...former.columns.map(({ missingValue: _, ...column }) => column),
     ];
     const formerKeys = [...current.formerKeys.filter((each) => !isSameKey(each, former.key)), former.key];
     const next: TableDefinition = {
@@ -172,12 +174,14 @@ export function defineColumns(fields: readonly SchemaField[], columnTypes: strin
     const sqlType = inferPostgresColumnType({ value: null, schema, type, sourceType }) ?? "text";
     const ownType = sqlTypeOfColumn(type);
     const formerNames = formerNamesOfField(schema);
+    const missingValue = printMissingValue(schema, "NUMERIC");
     return {
       name: schema.field,
       type: printType(type),
       sqlType,
       ...(ownType && { ownType }),
       ...(formerNames.length > 0 && { formerNames }),
+      ...(missingValue !== undefined && { missingValue }),
     };
   });
 }

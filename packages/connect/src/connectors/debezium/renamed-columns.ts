@@ -137,7 +137,13 @@ export class RenamedColumns extends FormerColumnNames {
     this.#consumed = (await this.#readers?.findConsumed(topics).catch(() => [])) ?? [];
   }
 
-  async survey(table: RenamedTable, topic: string, known: Earlier | undefined): Promise<SurveyedRenames> {
+  /** `hasNewDefault`: the older rows lack a new column with a default, which the same readers need in their records. */
+  async survey(
+    table: RenamedTable,
+    topic: string,
+    known: Earlier | undefined,
+    hasNewDefault = false,
+  ): Promise<SurveyedRenames> {
     const earlier = known?.id === table.id ? known : undefined;
     const formerNames = this.#readers === undefined ? [] : findFormerNames(earlier, table);
     this.set(table, formerNames);
@@ -146,10 +152,10 @@ export class RenamedColumns extends FormerColumnNames {
     const renamed = table.columns.filter(
       ({ position }) => now.has(position) && String(before.get(position)) !== String(now.get(position)),
     );
-    const isRenamed = renamed.length > 0;
+    const isMigrated = renamed.length > 0 || hasNewDefault;
     const wasMappedEarly = renamed.some(({ name }) => this.#mapped.get(table.name)?.has(name));
     this.#mapped.delete(table.name);
-    const hasRowsWithFormerNames = isRenamed || earlier?.hasRowsWithFormerNames === true;
+    const hasRowsWithFormerNames = isMigrated || earlier?.hasRowsWithFormerNames === true;
     const because = (reason: string, positions: readonly number[]): SurveyedRenames => {
       const current = table.columns.filter(({ position }) => positions.includes(position)).map(({ name }) => name);
       const columns = [...current, ...lost.flatMap((position) => before.get(position) ?? [])];
@@ -157,8 +163,8 @@ export class RenamedColumns extends FormerColumnNames {
     };
     if (lost.length > 0) return because("a former name of a column no longer applies", [...lost, ...now.keys()]);
     if (wasMappedEarly) return because("rows were read before a rename was known", [...now.keys()]);
-    if (isRenamed ? await this.#isReadByName(topic) : this.#readByName.includes(topic))
-      return because("a column was renamed, and the topic has readers besides SQL", [...now.keys()]);
+    if (isMigrated ? await this.#isReadByName(topic) : this.#readByName.includes(topic))
+      return because("a column was renamed or added, and the topic has readers besides SQL", [...now.keys()]);
     return { formerNames, hasRowsWithFormerNames, cause: undefined };
   }
 

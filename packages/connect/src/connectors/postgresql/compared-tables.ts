@@ -30,6 +30,7 @@ import { atOneMoment, openSourceSession } from "./connections/source-session.ts"
 import { keyStatementOf } from "./key-advice.ts";
 import { sourceOffsetToWalPosition } from "./position.ts";
 import { findProvider } from "./providers.ts";
+import { findMissingValues, MissingValues } from "./reading/missing-values.ts";
 import { createPostgresRecordBuilder, tableMappingSettingsOf } from "./reading/reader-components.ts";
 import type { DiscoveredTable } from "./reading/table-discovery.ts";
 import type { TableFingerprint } from "./reading/table-fingerprints.ts";
@@ -59,8 +60,9 @@ export async function openPostgresTables(
   const raise = (): void => {};
   const exclusions = new ColumnExclusions({ config, prefix, offsetOf });
   const formerNames = new FormerColumnNames();
+  const missingValues = new MissingValues(formerNames);
   const known = new SnapshottedTables<TableFingerprint>(context, prefix).tables;
-  const settings = tableMappingSettingsOf(config, prefix, database.moneyScale, exclusions, formerNames);
+  const settings = tableMappingSettingsOf(config, prefix, database.moneyScale, exclusions, formerNames, missingValues);
   const shapes = new CatalogTableMappings({ database, settings, exclusions, raise });
   const publication = await new Publication(database, config["publication.name"]).state();
 
@@ -117,9 +119,11 @@ export async function openPostgresTables(
       async open() {
         const [name, catalog] = [formatTableName(table), await listColumns(database, [table.id])];
         exclusions.note(name, catalog, table.id);
-        // The task may not have seen the last rename yet.
+        // The task may not have seen the last migration yet.
         const renamed = { name, id: table.id, columns: catalog, isValue: valueColumnTest(table, settings) };
-        formerNames.set(renamed, findFormerNames(known?.get(name), renamed));
+        const filled = { ...renamed, table, formerNames: findFormerNames(known?.get(name), renamed) };
+        formerNames.set(renamed, filled.formerNames);
+        missingValues.set(filled, await findMissingValues(database, known?.get(name), filled));
         const { keySchema, envelope, columnTypes, columns } = await shapes.ofCatalog(table, catalog);
         const omitted = columns.filter(
           ({ name, codec }) => !codec && settings.isIncluded(formatTableName(table), name),

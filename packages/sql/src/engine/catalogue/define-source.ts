@@ -8,6 +8,7 @@
  * one column.
  */
 
+import { messageOf } from "@samsa/env";
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
 import type { SyntaxNode } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
@@ -26,9 +27,11 @@ import {
 } from "../../language/sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
+import { readMissingValue } from "../../storage/formats/change-events/missing-values.ts";
 import { createRowFormat, isRegistryFormat, type RecordPart } from "../../storage/formats/create-format.ts";
 import type { FormatSettings } from "../../storage/formats/format-settings.ts";
 import { RegistrySubject } from "../../storage/formats/registry/subject.ts";
+import { scaleOf } from "../records/record-scales.ts";
 import { withDeclaration, withDeclaredDefaults, withGeneratedKey } from "./declared-source.ts";
 
 export function defineSource(
@@ -52,7 +55,9 @@ export function defineSource(
       `OMIT_COLUMNS has ${omitted.name.written ?? omitted.name.name}, which is a key or a declared column. It only leaves out other columns of a connector's table.`,
     );
   const listed = definitions.map((definition): SourceColumn => {
-    const column = columnOf(definition, create, context);
+    const plain = columnOf(definition, create, context);
+    // A stream has each event as it was written.
+    const column = kind === "TABLE" && plain.role === "value" ? withMissingValue(plain, definition, given) : plain;
     const formerNames = column.role === "value" ? given.formerNames?.get(column.name.toUpperCase()) : undefined;
     return formerNames === undefined ? column : { ...column, formerNames };
   });
@@ -240,6 +245,23 @@ function columnOf(definition: ColumnDefinition, { kind }: CreateSource, context:
   if (typeof role === "object" && type.kind !== "BYTES")
     throw new StatementError(name, "A column with one header must have the type BYTES.");
   return { name: name.name, type, role: roleOf(role) };
+}
+
+/** Gives a database's column the default that it has in the rows from before it was added. */
+function withMissingValue(column: SourceColumn, { name }: ColumnDefinition, given: SourceProperties): SourceColumn {
+  const entry = Object.entries(given.missingValues ?? {}).find(
+    ([each]) => each.toUpperCase() === name.name.toUpperCase(),
+  );
+  if (entry === undefined) return column;
+  try {
+    const { plain, value } = readMissingValue(entry[1], column.type);
+    return { ...column, missingValue: value, missingScale: scaleOf(plain) };
+  } catch (error) {
+    throw new StatementError(
+      name,
+      `The default in MISSING_VALUES does not fit the column ${entry[0]}. ${messageOf(error)}`,
+    );
+  }
 }
 
 function roleOf(role: ColumnDefinition["role"]): SourceColumnRole {

@@ -7,6 +7,7 @@ import { defaultSpelling, spelledLike } from "../../common/parser/names.ts";
 import type { Identifier, SyntaxNode, WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { isInteger } from "../../common/values/sql-type.ts";
+import { formatSqlValue } from "../../common/values/value-text.ts";
 import { dialectOf, postgresqlVersion, versionOf } from "../../language/settings/statement-version.ts";
 import { indexesIn } from "../../language/sources/record-fields.ts";
 import {
@@ -253,12 +254,13 @@ function identityOf(source: DataSource): string {
 function decodingOf(source: DataSource, keepsScales = source.keepsScales === true): string {
   const { columns, declaration, keyFormat, valueFormat, formerColumns = new Map() } = source;
   return JSON.stringify([
-    columns.map(({ name, formerNames, type, role, field }, index) => [
+    columns.map(({ name, formerNames, type, role, field, missingValue = null }, index) => [
       name,
       formerNames,
       type,
       role,
       field,
+      missingValue === null ? null : formatSqlValue(missingValue, type),
       declaration?.columns[index]?.computed?.text,
     ]),
     [keyFormat, valueFormat].map(({ name, delimiter, isWrapped, nullable }) => [name, delimiter, isWrapped, nullable]),

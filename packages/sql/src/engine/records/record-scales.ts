@@ -33,12 +33,18 @@ export function observeScales(source: DataSource): RecordScales {
     };
     return at < 0 ? column : { ...column, observe };
   });
-  return { source: { ...source, columns }, scales, begin: () => void scales.fill(null) };
+  const missing = missingScalesOf(source);
+  const begin = (): void => {
+    for (let at = 0; at < scales.length; at++) scales[at] = missing[at] ?? null;
+  };
+  return { source: { ...source, columns }, scales, begin };
 }
 
 /** The scales for a record that lacks the fields. They come from the defaults with which the columns were added. */
 export function missingScalesOf(source: DataSource): SqlValue[] {
-  return scaledColumnsOf(source).map((column) => scaleOfText(source.missingFields?.get(fieldNameOf(column))));
+  return scaledColumnsOf(source).map(
+    (column) => column.missingScale ?? scaleOfText(source.missingFields?.get(fieldNameOf(column))),
+  );
 }
 
 /** The value of a table with its own topic also has the key's columns. */

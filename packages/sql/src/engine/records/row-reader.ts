@@ -243,6 +243,7 @@ function decodersOf(
         keysAt,
         isStream: source.kind === "STREAM",
         isDeclared: source.declaration !== undefined,
+        isImported: source.declaration?.connector !== undefined,
         watched,
         formerColumns: source.formerColumns,
         omittedColumns: source.omittedColumns,
@@ -294,9 +295,9 @@ function withFormerFields(
   const formers = columns.flatMap(({ formerFields = [] }, at) => formerFields.map((former) => ({ ...former, at })));
   const withMissing = (field: FormatColumn, column: SourceColumn | undefined): FormatColumn => {
     const json = missingFields?.get(fieldNameOf(field));
-    if (json !== undefined) return { ...field, ifMissing: valueOfJson(json, field) };
+    if (json !== undefined) return { ...field, missingValue: valueOfJson(json, field) };
     const hasOlder = column?.formerFields?.some(({ name }) => missingFields?.has(name));
-    return hasOlder ? { ...field, ifMissing: absent } : field;
+    return hasOlder ? { ...field, missingValue: absent } : field;
   };
   const { decode } = formatOf([
     ...columns.map((column) => withMissing(column, column)),

@@ -57,6 +57,8 @@ export interface SourceProperties {
   readonly collations?: Readonly<Record<string, ColumnCollation>>;
   /** By the names of a database's columns in upper case. */
   readonly formerNames?: ReadonlyMap<string, readonly string[]>;
+  /** By the names of a database's columns: the default that each has in the rows from before it was added. */
+  readonly missingValues?: Readonly<Record<string, string>>;
 }
 
 type Reader = (property: WithClauseProperty) => Partial<SourceProperties>;
@@ -96,6 +98,7 @@ const readers: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ["DATABASE_SETTINGS", (property) => ({ database: textsOf(property) })],
   ["COLLATIONS", (property) => ({ collations: collationsOf(property) })],
   ["FORMER_NAMES", (property) => ({ formerNames: formerNamesOf(property) })],
+  ["MISSING_VALUES", (property) => ({ missingValues: textsOf(property) })],
   ["INHERITED_BY", (property) => ({ inheritedBy: splitNames(textOf(property)) })],
 ]);
 

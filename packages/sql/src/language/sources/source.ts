@@ -166,6 +166,8 @@ export function kindInWords({ kind, stored, view }: DataSource): "table" | "view
 export interface SourceColumn extends FormatColumn {
   readonly role: SourceColumnRole;
   readonly isNotNull?: boolean;
+  /** The decimal places of the `missingValue` of a database's `numeric` column. */
+  readonly missingScale?: number | null;
   /** The lowest number that a serial column gives out, unless that is 1. */
   readonly firstNumber?: number;
   readonly default?: ColumnDefinition["default"];

@@ -37,7 +37,7 @@ export function createRowFormat(
     case "JSON":
       return jsonFormatWithTypeChanges(
         columns.map((column) =>
-          column.field ? { name: column.field.name, type: column.type, ifMissing: column.ifMissing } : column,
+          column.field ? { name: column.field.name, type: column.type, missingValue: column.missingValue } : column,
         ),
         wraps,
         options,

@@ -82,6 +82,8 @@ interface ValueReaderOptions extends ReaderOptions {
   readonly isStream: boolean;
   /** Whether the source has a declaration in PostgreSQL's DDL, and so its types. */
   readonly isDeclared?: boolean;
+  /** Whether the columns are those that a connector has reported. */
+  readonly isImported?: boolean;
   /** The indexes of the value columns that a view reads. The others are NULL, and their changes are no loss. */
   readonly watched?: readonly number[] | undefined;
   readonly formerColumns?: FormerColumns | undefined;
@@ -144,7 +146,9 @@ export function changeEventValueReader(
     changedRowReader({ keys, columns: named, declared }, isWrapped, options),
   );
   const checkKeys = isWrapped && keys.length > 0 ? hiddenFieldCheck(keys, types, report) : undefined;
+  const unknownDefault = isStream || options.isImported ? undefined : findUnknownDefaultLoss(columns, types);
   const read: typeof readColumns = (document, row, from) => {
+    if (unknownDefault !== undefined) report(unknownDefault);
     readColumns(document, row, from);
     // The row of a deletion can have defaults instead of its values.
     if (notes.operation !== "d") checkKeys?.(document, row, keysAt);
@@ -179,6 +183,16 @@ export function changeEventValueReader(
   };
   const isUsual = settings.name === "JSON" && envelope === "DEBEZIUM" && operationAt < 0;
   return isUsual ? withFastEnvelopes(general, { ...options, keys, columns }) : general;
+}
+
+/** The header lists the defaults that older rows have. A table that was declared without its connector lacks them. */
+function findUnknownDefaultLoss(columns: readonly FormatColumn[], types: RecordTypes | undefined): string | undefined {
+  const filled = Array.from(types?.missingValues?.keys() ?? [], (name) => name.toUpperCase());
+  const column = columns.find((each) => each.missingValue === undefined && filled.includes(each.name.toUpperCase()));
+  return (
+    column &&
+    `${column.name} is NULL instead of its default in the rows from before it was added. Run CREATE OR REPLACE TABLE on a server that knows the connector, or with the property MISSING_VALUES.`
+  );
 }
 
 /** Reads a column from its former field in the rows that lack the current field. */
@@ -220,6 +234,8 @@ function changedRowReader(
   // Only the order of the records shows whether a declared column is gone. The view's own check for migrations finds
   // that out, so a missing field is no loss here.
   if (isReadAgain && isDeclared && watched !== undefined) former.push(...columns.map(({ name }) => name));
+  // The rows from before a column with a default lack its field, too.
+  former.push(...columns.flatMap(({ name, missingValue }) => (missingValue === undefined ? [] : name)));
   const ignored = [operationColumnName, ...unread, ...former, ...omittedColumns].map((name) => name.toUpperCase());
   const failures = new Map<string, string>();
   const guard = guardOf(types, notes, (index, loss) => failures.set(columns[index]?.name ?? "", loss));

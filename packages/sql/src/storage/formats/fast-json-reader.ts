@@ -49,7 +49,7 @@ export function fastJsonRowReader(
   const indexes = new Map(columns.map(({ name }, index) => [name.toUpperCase(), index]));
   const readable = columns.map(({ type }, index) => cursorColumnOf(type, !unused?.has(index)));
   if (indexes.size < columns.length || readable.includes(undefined)) return undefined;
-  const ifMissing = columns.map((column) => column.ifMissing ?? null);
+  const missingValues = columns.map((column) => column.missingValue ?? null);
   const lastFields: KnownField[] = [];
   /** The number of fields of the last row; 0 if `lastFields` has changed since. */
   let lastCount = 0;
@@ -100,7 +100,7 @@ export function fastJsonRowReader(
     if (cursor.at !== cursor.end || (count !== lastCount && !learnRow(count))) return false;
     for (let at = 0; at < missing.length; at++) {
       const index = missing[at] as number;
-      row[from + index] = ifMissing[index] as SqlValue;
+      row[from + index] = missingValues[index] as SqlValue;
     }
     return true;
   };

@@ -167,7 +167,7 @@ const spellingsMax = 1_000;
  * fills that one, and no other. Otherwise the first of several fields with the same name wins.
  */
 export function jsonFieldsReader(
-  fields: readonly (StructField & { readonly ifMissing?: SqlValue | undefined })[],
+  fields: readonly (StructField & { readonly missingValue?: SqlValue | undefined })[],
   columnPath: string,
   options: JsonReaderOptions = {},
   detectRenames: FieldRenameDetector | undefined = createFieldRenameDetector(fields, columnPath, options),
@@ -217,7 +217,7 @@ export function jsonFieldsReader(
     }
     checkFields?.(json, row, from);
     for (let index = from; index < end; index++)
-      if (row[index] === unread) row[index] = fields[index - from]?.ifMissing ?? null;
+      if (row[index] === unread) row[index] = fields[index - from]?.missingValue ?? null;
   };
 }
 

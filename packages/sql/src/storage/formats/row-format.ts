@@ -16,7 +16,7 @@ export interface FormatColumn {
   /** Set if a database's column was renamed after this version of its table. */
   readonly currentName?: string | undefined;
   /** The column's value if a JSON object lacks its field; NULL by default. */
-  readonly ifMissing?: SqlValue | undefined;
+  readonly missingValue?: SqlValue | undefined;
   /** Gets the field of each row in a change event, as it was written. */
   readonly observe?: ((plain: unknown) => void) | undefined;
 }

@@ -22,6 +22,7 @@ import { invisibleCommitProblem } from "../table-problems.ts";
 import type { ValueHandlingModes } from "../values/codec.ts";
 import type { BlockingTransactionWatch } from "./blocking-transactions.ts";
 import { WalChangeReader } from "./change-reader.ts";
+import { MissingValues } from "./missing-values.ts";
 import { PendingChangeBuffer } from "./pending-changes.ts";
 import { reselectMissingColumns } from "./reselect.ts";
 import { SurveyedDefinitions } from "./surveyed-definitions.ts";
@@ -65,10 +66,11 @@ export function createPostgresReaderComponents(
     config["snapshot.mode"].startsWith("initial") && config["snapshot.on.alter"],
   );
   const renames = new RenamedColumns(context.readersByName);
+  const missingValues = new MissingValues(renames);
   const isNew = offsetOf({ server: prefix }) === undefined;
   const wasWritten = (table: string, column: string): boolean => isNew || published.hadColumn(table, column);
   const exclusions = new ColumnExclusions({ config, prefix, offsetOf, raise, wasWritten });
-  const settings = tableMappingSettingsOf(config, prefix, database.moneyScale, exclusions, renames);
+  const settings = tableMappingSettingsOf(config, prefix, database.moneyScale, exclusions, renames, missingValues);
   const definitions = new SurveyedDefinitions(
     published,
     new CatalogTableMappings({ database, settings, exclusions, raise }),
@@ -76,6 +78,7 @@ export function createPostgresReaderComponents(
   const survey = new TableDiscovery(context, {
     exclusions,
     renames,
+    missingValues,
     migrationRows,
     definitions,
     database,
@@ -167,6 +170,7 @@ export function tableMappingSettingsOf(
   moneyScale: number,
   { isIncluded }: ColumnExclusions,
   names: FormerColumnNames,
+  missingValues: MissingValues,
 ): TableMappingSettings {
   return {
     prefix,
@@ -177,6 +181,7 @@ export function tableMappingSettingsOf(
     reselectsGenerated: config["reselect.generated.columns"],
     isIncluded,
     formerNamesOf: (table, column) => names.formerNamesOf(table, column),
+    missingValueOf: (table, column) => missingValues.valueForRecords(table, column),
     keyColumnsOf: parseMessageKeyColumns(config["message.key.columns"]),
   };
 }

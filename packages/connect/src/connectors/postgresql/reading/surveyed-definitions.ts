@@ -31,6 +31,10 @@ export class SurveyedDefinitions {
     return this.#published.newKeys;
   }
 
+  hadColumn(table: string, column: string): boolean {
+    return this.#published.hadColumn(table, column);
+  }
+
   announce(shape: PostgresTableMapping): void {
     if (!this.#published.isCurrent(formatTableName(shape), shape)) this.#announced.push(shape);
   }

@@ -22,7 +22,7 @@ import { RenamedTables } from "../../debezium/exclusions/renamed-tables.ts";
 import { WithdrawnColumns } from "../../debezium/exclusions/withdrawn-columns.ts";
 import { listTablesBeforeReset, SnapshottedTables } from "../../debezium/known-tables.ts";
 import type { MigrationRows, RowsState } from "../../debezium/migration-rows.ts";
-import type { RenamedColumns, SurveyedRenames } from "../../debezium/renamed-columns.ts";
+import { findFormerNames, type RenamedColumns, type SurveyedRenames } from "../../debezium/renamed-columns.ts";
 import { ReplacedRows } from "../../debezium/replaced-rows.ts";
 import { droppedSnapshotRequestProblem, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
 import { ignoredKeyColumnCheck, parseMessageKeyColumns, sharedTopicProblems } from "../../debezium/table-names.ts";
@@ -75,6 +75,7 @@ import {
   unpublishedOperationWarnings,
 } from "../table-problems.ts";
 import { EnumLabels } from "./enum-labels.ts";
+import { findMissingValues, type MissingValues } from "./missing-values.ts";
 import type { TableIdentities } from "./survey-schedule.ts";
 import type { SurveyedDefinitions } from "./surveyed-definitions.ts";
 import {
@@ -83,6 +84,8 @@ import {
   describeTableAlteration,
   isKeyRedefined,
   isRepublished,
+  isTypeAltered,
+  type MissingValue,
   mayHaveRows,
   partitionsWithNewFiles,
   removedTableFingerprint,
@@ -95,6 +98,9 @@ import { valueColumnTest } from "./value-columns.ts";
 
 /** So many tables are remembered that are no longer read. */
 const formerTablesMax = 1000;
+
+/** The outdated columns of a snapshot for which no query must wait. An empty list would ask for only one row. */
+const noColumn: readonly string[] = [""];
 
 export interface DiscoveredTable extends PostgresTableInfo {
   readonly published: PublicationEntry | undefined;
@@ -121,6 +127,7 @@ export interface TableDiscoveryOptions {
   readonly definitions: SurveyedDefinitions;
   readonly exclusions: ColumnExclusions;
   readonly renames: RenamedColumns;
+  readonly missingValues: MissingValues;
   readonly migrationRows: MigrationRows;
   readonly problems: ProblemReporter;
   readonly user: string;
@@ -367,14 +374,14 @@ export class TableDiscovery {
       this.#remember(table, mark, published);
       const hasNewKey = earlier?.id === table.id && earlier.entry !== null && isKeyRedefined(earlier, state, customKey);
       const request = requests.get(name);
-      const renames = await this.#surveyRenames(table, state, earlier);
+      const migrations = await this.#surveyMigrations(table, state, earlier);
       const found = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier, hasNewKey);
       const outdated = unreadable === undefined ? await this.#options.definitions.survey(table, state) : undefined;
       const hasLostRows =
         outdated === "keys" || (this.#followsLostRows && earlier !== undefined && hasRemovedRows(earlier, state));
       const cause = mergeCauses([
         found,
-        renames.cause,
+        migrations.cause,
         await this.#causeOfWithdrawal(table, state),
         outdated && { reason: "a type or its key has changed", ...(outdated !== "keys" && { columns: outdated }) },
         hasLostRows ? { reason: "rows were removed without changes" } : undefined,
@@ -410,13 +417,14 @@ export class TableDiscovery {
       const isRekeyed =
         canTruncate || hasLostRows || isTruncateRequested || (earlier?.isRekeyed === true && loading.has(table));
       const hasRows = published === undefined && (mayHaveRows(earlier) || (cause !== undefined && !table.isToPublish));
-      const { formerNames } = renames;
-      const hasRowsWithFormerNames = renames.hasRowsWithFormerNames && cause === undefined;
+      const { formerNames, missingValues } = migrations;
+      const hasRowsWithFormerNames = migrations.hasRowsWithFormerNames && cause === undefined;
       marks.set(name, {
         ...mark,
         ...(isRekeyed && { isRekeyed }),
         ...(hasRows && { hasRows }),
         ...(formerNames.length > 0 && { formerNames }),
+        ...(missingValues.length > 0 && { missingValues }),
         ...(hasRowsWithFormerNames && { hasRowsWithFormerNames }),
       });
       readable.push(table);
@@ -430,10 +438,13 @@ export class TableDiscovery {
         const hasUniqueKey = mark.key.length > 0 && customKey.length === 0 && !hasNewKey;
         // A view can read a column under a former name.
         const columns = cause.columns?.flatMap((column) => this.#options.renames.allNamesOf(name, column));
-        loading.expect(table, history, hasUniqueKey && history.isStreamed ? columns : undefined);
+        const outdatedColumns = columns?.length === 0 ? noColumn : columns;
+        loading.expect(table, history, hasUniqueKey && history.isStreamed ? outdatedColumns : undefined);
       }
       if (isRekeyed) loading.requireTruncate(table);
-      const isMigrated = JSON.stringify(formerNames) !== JSON.stringify(earlier?.formerNames ?? []);
+      const isMigrated =
+        JSON.stringify([formerNames, missingValues]) !==
+        JSON.stringify([earlier?.formerNames ?? [], earlier?.missingValues ?? []]);
       if (unreadable === undefined && published !== undefined)
         this.#expectMigrationRow(table, hasRowsWithFormerNames ? (isMigrated ? "migrated" : "older") : "current");
     }
@@ -472,17 +483,29 @@ export class TableDiscovery {
       loading.expect(table, { isStreamed: true, hasRows: true }, []);
   }
 
-  #surveyRenames(
+  /** Finds the migrations that the header of the records can tell to their readers. */
+  async #surveyMigrations(
     table: DiscoveredTable,
-    { columns }: CurrentTableDefinition,
+    state: CurrentTableDefinition,
     earlier: TableFingerprint | undefined,
-  ): Promise<SurveyedRenames> {
+  ): Promise<SurveyedRenames & { readonly missingValues: readonly MissingValue[] }> {
+    const { database, definitions, exclusions, renames, missingValues: current } = this.#options;
     const name = formatTableName(table);
-    const isValue = valueColumnTest(table, {
-      isIncluded: this.#options.exclusions.isIncluded,
-      keyColumnsOf: this.#customKeyOf,
-    });
-    return this.#options.renames.survey({ name, id: table.id, columns, isValue }, this.#topicOf(table), earlier);
+    const isValue = valueColumnTest(table, { isIncluded: exclusions.isIncluded, keyColumnsOf: this.#customKeyOf });
+    const renamed = { name, id: table.id, columns: state.columns, isValue };
+    const missingValues =
+      earlier === undefined || this.#context.readersByName === undefined
+        ? []
+        : await findMissingValues(database, earlier, {
+            ...renamed,
+            table,
+            formerNames: findFormerNames(earlier, renamed),
+            isTypeAltered: (typeId) => isTypeAltered(earlier, state, typeId),
+            isNameWritten: (column) => current.wasMapped(name, column) || definitions.hadColumn(name, column),
+          });
+    current.set(state, missingValues);
+    const hasNewDefault = missingValues.some(([position]) => earlier?.columns.every(([at]) => at !== position));
+    return { ...(await renames.survey(renamed, this.#topicOf(table), earlier, hasNewDefault)), missingValues };
   }
 
   #keyWarnings(
@@ -716,6 +739,7 @@ export class TableDiscovery {
         (this.#options.exclusions.isIncluded(formatTableName(table), name) &&
           (table.published?.columns?.includes(name) ?? true)),
       hasFormerNames: ({ name }) => this.#options.renames.allNamesOf(formatTableName(table), name).length > 1,
+      hasMissingValue: ({ name }) => this.#options.missingValues.has(formatTableName(table), name),
       isEmpty: ({ id }) => isTableEmpty(this.#options.database, id),
     };
   }

@@ -13,6 +13,9 @@ type ColumnMark = readonly [
   version: string | null,
 ];
 
+/** PostgreSQL's text of the value that a column has in the rows from before it was added. */
+export type MissingValue = readonly [position: number, text: string];
+
 export interface TableFingerprint {
   readonly id: number;
   readonly fileId: number;
@@ -30,7 +33,9 @@ export interface TableFingerprint {
   readonly omitted?: readonly number[];
   /** See `renamed-columns.ts`. */
   readonly formerNames?: readonly FormerNames[];
-  /** The last records of some rows have one of these names. */
+  /** See `missing-values.ts`. */
+  readonly missingValues?: readonly MissingValue[];
+  /** The last records of some rows have a former name, or lack a column with a missing value. */
   readonly hasRowsWithFormerNames?: true;
   /** See `TypeVersion.entries`. By the ids of its columns' types. */
   readonly types?: Readonly<Record<number, readonly string[] | undefined>>;
@@ -156,7 +161,7 @@ function relationsRewrittenByAlter(
   );
 }
 
-function hasNewFiles(earlier: TableFingerprint, table: PostgresTableInfo): boolean {
+export function hasNewFiles(earlier: TableFingerprint, table: PostgresTableInfo): boolean {
   return table.fileId !== earlier.fileId || partitionsWithNewFiles(earlier, table.partitions).length > 0;
 }
 
@@ -175,7 +180,7 @@ function isColumnRewritten(earlier: TableFingerprint, table: PostgresTableInfo, 
 }
 
 /** Whether ALTER TYPE has changed the text of stored values. */
-function isTypeAltered(
+export function isTypeAltered(
   earlier: TableFingerprint,
   { typeVersions, relabelledTypes }: CurrentTableDefinition,
   typeId: number,
@@ -186,6 +191,14 @@ function isTypeAltered(
 
 /** `text` and `varchar`, whose values and schemas are the same. */
 const textTypeIds: ReadonlySet<number> = new Set([25, 1043]);
+
+/** Whether a value that the column had at the fingerprint still has the same text and the same schema. */
+export function keepsValuesOf(earlier: TableFingerprint, table: PostgresTableInfo, column: CatalogColumn): boolean {
+  const [, , oldType = 0, oldModifier] = earlier.columns.find(([at]) => at === column.position) ?? [];
+  if (oldType === column.typeId && oldModifier === column.typeModifier) return true;
+  const isAlike = oldType === column.typeId || (textTypeIds.has(oldType) && textTypeIds.has(column.typeId));
+  return isAlike && !hasNewFiles(earlier, table);
+}
 
 /** Whether the records of existing rows may get other key bytes. `customKey`: the columns in `message.key.columns`. */
 export function isKeyRedefined(
@@ -223,6 +236,8 @@ export interface AlterTableChecks {
   isEmpty(partition: TablePartition): Promise<boolean>;
   /** Whether records tell their readers the former names of the column. */
   hasFormerNames(column: CatalogColumn): boolean;
+  /** Whether records tell their readers the value that the column has in older rows. */
+  hasMissingValue(column: CatalogColumn): boolean;
 }
 
 /**
@@ -232,7 +247,7 @@ export interface AlterTableChecks {
 export async function describeTableAlteration(
   earlier: TableFingerprint,
   current: CurrentTableDefinition,
-  { isWritten, isEmpty, hasFormerNames }: AlterTableChecks,
+  checks: AlterTableChecks,
 ): Promise<SnapshotCause | undefined> {
   const { table, columns, partitionEntries } = current;
   if (current.isAlteredUnseen)
@@ -247,12 +262,12 @@ export async function describeTableAlteration(
       rewritten: partition.fileId !== partition.id,
     };
     const [event] = Object.entries(events).find(([, hasHappened]) => hasHappened) ?? [];
-    if (event !== undefined && !(await isEmpty(partition)))
+    if (event !== undefined && !(await checks.isEmpty(partition)))
       return { reason: `the partition ${partition.table} was ${event}` };
   }
   const altered = columns
-    .filter(isWritten)
-    .flatMap((column) => describeColumnAlteration(earlier, current, column, hasFormerNames(column)) ?? []);
+    .filter(checks.isWritten)
+    .flatMap((column) => describeColumnAlteration(earlier, current, column, checks) ?? []);
   return altered[0] && { reason: altered[0].reason, columns: altered.flatMap(({ columns }) => columns) };
 }
 
@@ -260,22 +275,24 @@ function describeColumnAlteration(
   earlier: TableFingerprint,
   current: CurrentTableDefinition,
   column: CatalogColumn,
-  hasFormerNames: boolean,
+  { hasFormerNames, hasMissingValue }: AlterTableChecks,
 ): Required<SnapshotCause> | undefined {
   const { position, name, typeId, typeModifier, isFilled, version } = column;
   const [, oldName, oldType, oldModifier, oldVersion] = earlier.columns.find(([at]) => at === position) ?? [];
   const because = (reason: string): Required<SnapshotCause> => ({ reason, columns: [name] });
   if (oldName === undefined) {
     const isReplacement = earlier.columns.some(([, former]) => former === name);
-    const hasValues = isFilled || isReplacement || hasNewFiles(earlier, current.table);
+    const hasValues = (isFilled && !hasMissingValue(column)) || isReplacement || hasNewFiles(earlier, current.table);
     return hasValues ? because(`the column ${name} was added`) : undefined;
   }
   // The definitions compare types by the name of their column, so they would miss another type under a new name.
-  const isOnlyRenamed = hasFormerNames && oldType === typeId && oldModifier === typeModifier;
+  const isOnlyRenamed = hasFormerNames(column) && oldType === typeId && oldModifier === typeModifier;
   if (oldName !== name && !isOnlyRenamed)
     return { reason: `the column ${oldName} was renamed`, columns: [oldName, name] };
   if (isTypeAltered(earlier, current, typeId)) return because(`the type of the column ${name} was altered`);
   if (isColumnRewritten(earlier, current.table, columnMark(column))) return because(`the column ${name} was rewritten`);
   if (isVirtual(column) && (oldVersion ?? version) !== version) return because(`the column ${name} was altered`);
+  if (earlier.missingValues?.some(([at]) => at === position) && !hasMissingValue(column))
+    return because(`the default of the column ${name} no longer applies to older records`);
   return earlier.omitted?.includes(position) ? because(`the column ${name} was excluded`) : undefined;
 }

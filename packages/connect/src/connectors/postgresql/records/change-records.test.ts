@@ -73,6 +73,7 @@ function mappingOf(
       modes,
       isIncluded: () => true,
       formerNamesOf: () => [],
+      missingValueOf: () => undefined,
       keyColumnsOf: () => undefined,
     } as unknown as TableMappingSettings,
   );

@@ -3,6 +3,7 @@
 import type { ColumnSqlType } from "@samsa/values";
 import type { Schema, SchemaField } from "../../../connector/index.ts";
 import { withFormerNames } from "../../../connector/rows/former-names.ts";
+import { withMissingValue } from "../../../connector/rows/missing-value.ts";
 import { logicalTypeNames } from "../../../connector/values/logical-names.ts";
 import { withLogicalColumnType } from "../../../connector/values/types.ts";
 import { decimalScaleOf, decimalToBytes } from "../../../converters/decimals.ts";
@@ -71,6 +72,8 @@ export interface TableMappingSettings {
   readonly reselectsGenerated: boolean;
   isIncluded(table: string, column: string): boolean;
   formerNamesOf(table: string, column: string): readonly string[];
+  /** The text of the column's value in the rows whose records are older than the column. */
+  missingValueOf(table: string, column: string): string | undefined;
   /** The columns of `message.key.columns`; undefined if the table's own key counts. */
   keyColumnsOf(table: string): readonly string[] | undefined;
 }
@@ -107,7 +110,11 @@ export function buildPostgresTableMapping(
     // Columns that earlier versions left out are optional, so that a registry accepts the new schema.
     const isRequired = current?.isNotNull === true && (isKey || (known !== undefined && !column.isReselected));
     const field = fieldOf(column, type, codec, isRequired);
-    fields.push(withFormerNames(field, settings.formerNamesOf(formatTableName(table), name)));
+    const missing = settings.missingValueOf(formatTableName(table), name);
+    // A change that is older than the catalog can have another type.
+    const isTyped = missing !== undefined && current?.typeId === column.typeId;
+    const filled = withMissingValue(field, isTyped ? codec.read(missing) : undefined);
+    fields.push(withFormerNames(filled, settings.formerNamesOf(formatTableName(table), name)));
     columnTypes.push([name, types.texts[index] ?? "text"]);
     return { ...column, codec, isKey, isRequired, valueWhenUnknown: valueWhenUnknown(field, codec) };
   });

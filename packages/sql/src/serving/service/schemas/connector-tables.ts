@@ -17,7 +17,7 @@ import type { ImportSchema } from "../../../language/statements/postgresql/impor
 import type { Statement } from "../../../language/statements/statement.ts";
 import type { FormatName } from "../../../storage/formats/row-format.ts";
 import { ConnectApi, type ConnectRequestSender, type OtherRelation } from "../statements/connect-api.ts";
-import { type DefinedTable, formerNamesPropertyOf, withDefinedColumns } from "./defined-columns.ts";
+import { type DefinedTable, migrationPropertiesOf, withDefinedColumns } from "./defined-columns.ts";
 import {
   goneTableNotices,
   inheritanceNotices,
@@ -205,7 +205,7 @@ async function completeCreate(given: CreateSource, context: ConnectorTablesConte
   const { catalogue, sendToConnect } = context;
   const old = catalogue.sources.get(given.name.name);
   if (given.query || (old && !given.isReplacing)) return given;
-  if (given.columns.some(({ role }) => role !== "COMPUTED")) return withFormerNames(given, old, sendToConnect);
+  if (given.columns.some(({ role }) => role !== "COMPUTED")) return withMigrations(given, old, sendToConnect);
   const create = withKeptProperties(given, old);
   if (sendToConnect === undefined) return create;
   const { topic, envelope, valueFormat = "JSON", keySchemaId, valueSchemaId } = readSourceProperties(create.properties);
@@ -225,24 +225,25 @@ async function completeCreate(given: CreateSource, context: ConnectorTablesConte
   return withDefinedColumns(create, table, catalogue);
 }
 
-/** Without the former names, a column that the statement lists would be NULL in the rows from before its rename. */
-async function withFormerNames(
+/** A column that the statement lists would otherwise be NULL in the rows from before it was renamed or added. */
+async function withMigrations(
   create: CreateSource,
   old: DataSource | undefined,
   sendToConnect: ConnectRequestSender | undefined,
 ): Promise<CreateSource> {
   const { properties, at } = create;
   const { topic } = readSourceProperties(properties);
-  if (!topic?.includes(".") || properties.some((each) => isNamed(each, "FORMER_NAMES"))) return create;
+  if (!topic?.includes(".")) return create;
   const api = sendToConnect && new ConnectApi(create, sendToConnect);
   const table = api && (await findTable(api, topic).catch(() => undefined));
-  if (table === undefined) {
-    const kept = old?.declaration?.properties.filter((each) => isNamed(each, "FORMER_NAMES")) ?? [];
-    return { ...create, properties: [...properties, ...kept] };
-  }
-  const added = Object.entries(formerNamesPropertyOf(table.columns)).map(
-    ([name, value]): WithClauseProperty => ({ name: { name, at }, value: { type: "text", value, at }, at }),
-  );
+  const known =
+    table === undefined
+      ? (old?.declaration?.properties ?? [])
+      : Object.entries(migrationPropertiesOf(table.columns)).map(
+          ([name, value]): WithClauseProperty => ({ name: { name, at }, value: { type: "text", value, at }, at }),
+        );
+  const lacking = ["FORMER_NAMES", "MISSING_VALUES"].filter((name) => !properties.some((each) => isNamed(each, name)));
+  const added = known.filter((each) => lacking.some((name) => isNamed(each, name)));
   return { ...create, properties: [...properties, ...added] };
 }
 

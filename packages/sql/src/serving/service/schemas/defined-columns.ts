@@ -24,6 +24,7 @@ import { isUtc } from "../../../language/settings/time-zone.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { readSourceProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
+import { printMissingValues } from "../../../storage/formats/change-events/missing-values.ts";
 import { type FormatName, hadName } from "../../../storage/formats/row-format.ts";
 import { columnsOfFields } from "../../../storage/formats/typed/sql-types.ts";
 import type { ConnectorTable, DatabaseLocale } from "../statements/connect-api.ts";
@@ -93,13 +94,18 @@ export function settingPropertiesOf({ locale, columns, collations = {} }: Define
   return {
     ...(settings && !areUsualSettings(settings) && { DATABASE_SETTINGS: JSON.stringify(settings) }),
     ...(own.length > 0 && { COLLATIONS: JSON.stringify(Object.fromEntries(own)) }),
-    ...formerNamesPropertyOf(columns),
+    ...migrationPropertiesOf(columns),
   };
 }
 
-export function formerNamesPropertyOf(columns: DefinedTable["columns"]): { readonly FORMER_NAMES?: string } {
+/** The properties with which a table reads the records from before a rename, or from before a column with a default. */
+export function migrationPropertiesOf(columns: DefinedTable["columns"]): Record<string, string> {
   const renames = columns.flatMap(({ name, formerNames = [] }) => formerNames.map((former) => [former, name]));
-  return renames.length === 0 ? {} : { FORMER_NAMES: JSON.stringify(Object.fromEntries(renames)) };
+  const missingValues = printMissingValues(columns);
+  return {
+    ...(renames.length > 0 && { FORMER_NAMES: JSON.stringify(Object.fromEntries(renames)) }),
+    ...(missingValues !== undefined && { MISSING_VALUES: missingValues }),
+  };
 }
 
 function changedSettingsNotices(

@@ -84,10 +84,9 @@ export function importedPropertiesOf(
       : withProperties(all, [{ name: { name, at }, value: { type: "text", value: items.join(", "), at }, at }]);
   // The settings keep their places, so that an import without a change has the same text.
   const settings = settingPropertiesOf(table);
-  const earlier = ["DATABASE_SETTINGS", "COLLATIONS", "FORMER_NAMES"].reduce<readonly WithClauseProperty[]>(
-    (all, name) => withList(all, name, [settings[name] ?? []].flat()),
-    old?.declaration?.properties ?? [],
-  );
+  const earlier = ["DATABASE_SETTINGS", "COLLATIONS", "FORMER_NAMES", "MISSING_VALUES"].reduce<
+    readonly WithClauseProperty[]
+  >((all, name) => withList(all, name, [settings[name] ?? []].flat()), old?.declaration?.properties ?? []);
   // An existing table would need a new copy.
   const scales: WithClauseProperty[] =
     (statement.keepsScales || old === undefined) && table.columns.some(({ type }) => parseType(type).kind === "numeric")

@@ -8,7 +8,7 @@
  * apply.
  */
 
-import { type Field, isPlainObject, type Type } from "@samsa/values";
+import { type Field, isPlainObject, printType, type Type } from "@samsa/values";
 import { type ColumnDefinition, type ColumnRole, isKeyColumn } from "../../../common/parser/columns.ts";
 import type { DataType } from "../../../common/parser/data-types.ts";
 import type { TextRange, WithClauseProperty } from "../../../common/parser/tree.ts";
@@ -25,6 +25,7 @@ import { columnsWithRole } from "../../../language/sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { Statement } from "../../../language/statements/statement.ts";
+import { printMissingValues } from "../../../storage/formats/change-events/missing-values.ts";
 import { hasMap, isRegistryFormat } from "../../../storage/formats/create-format.ts";
 import {
   type ChangeEnvelopeKind,
@@ -152,6 +153,7 @@ async function withInferredParts(
     VALUE_FORMAT: valueFormat === undefined ? value?.format : undefined,
     VALUE_SCHEMA_FULL_NAME: value?.fullName,
     ENVELOPE: given.envelope === undefined ? envelope : undefined,
+    MISSING_VALUES: given.missingValues === undefined && envelope ? missingValuesOf(types) : undefined,
     WRAP_SINGLE_VALUE: isSingle ? "TRUE" : undefined,
   };
   const noted = sampled ? { ...create, notices: [...(create.notices ?? []), ...sampled.notices] } : create;
@@ -321,6 +323,15 @@ async function keyOf(
       : column;
   });
   return { format, fullName: found.fullName, columns: keys };
+}
+
+/** The defaults that the newest record's header lists for the rows from before their columns. */
+function missingValuesOf({ header }: TopicTypeDetector): string | undefined {
+  const columns = (fieldsOf(header?.value) ?? []).flatMap(({ name, type }) => {
+    const missingValue = header?.missingValues?.get(name);
+    return missingValue === undefined ? [] : { name, type: printType(type), missingValue };
+  });
+  return printMissingValues(columns);
 }
 
 function withAdded(

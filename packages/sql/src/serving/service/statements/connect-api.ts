@@ -32,6 +32,8 @@ export interface ConnectorTable {
     readonly ownType?: ColumnSqlType;
     /** Its names in older records. */
     readonly formerNames?: readonly string[];
+    /** The JSON of its default in the rows whose records are older than the column. */
+    readonly missingValue?: string;
   }[];
   readonly key: readonly string[];
   readonly not_null?: readonly string[];

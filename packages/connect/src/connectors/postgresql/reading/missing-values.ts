@@ -1,0 +1,131 @@
+/**
+ * Lets a column with a constant default be added without a snapshot. PostgreSQL rewrites no row for it, and gives the
+ * older rows the column's *missing value* when it reads them. The header of newer records lists that value, so that
+ * their readers can do the same. The value is stored with the table, because PostgreSQL forgets it at a rewrite.
+ *
+ * Invariant: a record has the name of a column with a missing value only for that column. If that or the value is in
+ * doubt, the column gets no missing value, and so its table gets a snapshot.
+ */
+import { memoize } from "../../../connector/memoize.ts";
+import type { FormerColumnNames, FormerNames } from "../../debezium/renamed-columns.ts";
+import { type CatalogColumn, formatTableName, type PostgresTableInfo } from "../catalog/table-catalog.ts";
+import type { Queries } from "../connections/statements.ts";
+import { hasNewFiles, keepsValuesOf, type MissingValue, type TableFingerprint } from "./table-fingerprints.ts";
+
+/** Each record of a table has all its missing values. */
+const valuesMax = 64;
+const valueLengthMax = 200;
+
+/**
+ * Values that some readers cannot hold: special numbers and times, years beyond 9999, very long numbers, and arrays with
+ * bounds or several dimensions. In a record such a value fails only the reads of its row.
+ */
+const unusualValue = /\b(?:NaN|infinity|BC|24:00)\b|\d{5}-\d\d-\d\d|\d{20}|^\[-?\d+:|^\{\{/i;
+
+export interface FilledTable {
+  readonly table: PostgresTableInfo;
+  readonly columns: readonly CatalogColumn[];
+  readonly formerNames: readonly FormerNames[];
+  /** Whether records have the column outside their key. */
+  isValue(column: CatalogColumn): boolean;
+  /** Whether ALTER TYPE has changed the text of the type's values. */
+  isTypeAltered?(typeId: number): boolean;
+  /** Whether records can have the name already, although the table's fingerprint lacks it. */
+  isNameWritten?(name: string): boolean;
+}
+
+/** Returns the stored values that still apply, and those of the columns that are new. */
+export async function findMissingValues(
+  database: Queries,
+  earlier: TableFingerprint | undefined,
+  current: FilledTable,
+): Promise<MissingValue[]> {
+  const { table, columns, formerNames, isValue, isTypeAltered } = current;
+  if (earlier?.id !== table.id || earlier.key.length === 0) return [];
+  const values = (earlier.missingValues ?? []).filter(([position]) => {
+    const column = columns.find((each) => each.position === position);
+    if (column === undefined || !isValue(column) || isTypeAltered?.(column.typeId)) return false;
+    const isNameKnown =
+      earlier.columns.some(([at, name]) => at === position && name === column.name) ||
+      formerNames.some(([at]) => at === position);
+    return isNameKnown && keepsValuesOf(earlier, table, column);
+  });
+  for (const column of findAddedColumns(earlier, current)) {
+    const text = values.length < valuesMax ? await readMissingValue(database, table, column) : undefined;
+    if (text !== undefined && text.length <= valueLengthMax && !unusualValue.test(text))
+      values.push([column.position, text]);
+  }
+  return values;
+}
+
+function findAddedColumns(earlier: TableFingerprint, current: FilledTable): CatalogColumn[] {
+  const { table, columns, isValue, isNameWritten } = current;
+  const lastPosition = Math.max(...earlier.columns.map(([position]) => position));
+  const added = columns.filter(({ position }) => position > lastPosition);
+  // A gap is a dropped column that no survey has seen. Records can have had it under any name.
+  const hasGap = added.some(({ position }, index) => position !== lastPosition + 1 + index);
+  if (added.length === 0 || hasGap || hasNewFiles(earlier, table)) return [];
+  const names = [
+    ...earlier.columns.map(([, name]) => name),
+    ...(earlier.formerNames ?? []).flatMap(([, former]) => former),
+    ...columns.map(({ name }) => name),
+  ];
+  // SQL finds a field in any case.
+  const isNameNew = (name: string): boolean =>
+    names.filter((each) => each.toUpperCase() === name.toUpperCase()).length === 1 && !isNameWritten?.(name);
+  return added.filter((column) => column.isFilled && !column.isGenerated && isValue(column) && isNameNew(column.name));
+}
+
+/** Undefined unless all partitions have the same value. */
+async function readMissingValue(
+  database: Queries,
+  table: PostgresTableInfo,
+  { name, typeId, typeModifier }: CatalogColumn,
+): Promise<string | undefined> {
+  const ids = (table.isPartitioned ? table.partitions : [table]).map(({ id }) => id);
+  const found = await database.query<{ text: string }>(
+    `SELECT array_to_string(attmissingval, '') AS text FROM pg_attribute
+      WHERE attrelid = ANY(string_to_array($1, ',')::oid[]) AND attname = $2::text::name AND atthasmissing
+        AND atttypid = $3::text::oid AND atttypmod = $4::text::int4`,
+    [ids.join(), name, String(typeId), String(typeModifier)],
+  );
+  const text = found[0]?.text;
+  return found.length === ids.length && found.every((each) => each.text === text) ? text : undefined;
+}
+
+/** The missing values of the tables' columns, for their records. */
+export class MissingValues {
+  readonly #names: FormerColumnNames;
+  /** By table and current name. */
+  readonly #tables = new Map<string, ReadonlyMap<string, string>>();
+  /** By table, the names that have got into records since its values were set. */
+  readonly #mapped = new Map<string, Set<string>>();
+
+  constructor(names: FormerColumnNames) {
+    this.#names = names;
+  }
+
+  set({ table, columns }: Pick<FilledTable, "table" | "columns">, values: readonly MissingValue[]): void {
+    const byName = values.flatMap(([at, text]) =>
+      columns.filter(({ position }) => position === at).map(({ name }) => [name, text] as const),
+    );
+    this.#mapped.delete(formatTableName(table));
+    if (byName.length > 0) this.#tables.set(formatTableName(table), new Map(byName));
+    else this.#tables.delete(formatTableName(table));
+  }
+
+  /** Takes a name that gets into records. A change that is older than the catalog can have a former name. */
+  valueForRecords(table: string, column: string): string | undefined {
+    memoize(this.#mapped, table, () => new Set<string>()).add(column);
+    return this.#tables.get(table)?.get(this.#names.allNamesOf(table, column).at(-1) ?? column);
+  }
+
+  has(table: string, column: string): boolean {
+    return this.#tables.get(table)?.has(column) === true;
+  }
+
+  /** If so, the header of the column's records lacks a value that a survey finds now. */
+  wasMapped(table: string, column: string): boolean {
+    return this.#mapped.get(table)?.has(column) === true;
+  }
+}
