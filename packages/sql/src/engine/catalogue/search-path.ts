@@ -5,6 +5,7 @@
  */
 
 import { nameInSchema } from "../../common/parser/qualified-names.ts";
+import type { NamedTable, Query } from "../../common/parser/query-tree.ts";
 import type { Identifier } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
@@ -54,15 +55,21 @@ export function requireQualifiedTables(
         "feature_not_supported",
       );
   }
-  const commonTables = nodes.flatMap((node) => (node.type === "query" ? node.with : []));
+  const queries = nodes.filter((node) => node.type === "query");
   for (const node of nodes) {
     if (node.type !== "named" || (node.schema ?? node.name.schema) !== undefined) continue;
     const { schema } = findInSearchPath(node.name, path, catalogue);
-    if (schema !== undefined && commonTables.every(({ alias }) => alias.name.name !== node.name.name))
+    if (schema !== undefined && !queries.some((query) => meansCommonTable(node, query)))
       throw new StatementError(
         node.name,
         `Only a SELECT follows search_path. Write the schema ${schema} before ${node.name.written}.`,
         "feature_not_supported",
       );
   }
+}
+
+/** A table of WITH is in scope in its query, but not in its own definition or in the definitions before it. */
+function meansCommonTable(table: NamedTable, query: Query): boolean {
+  const index = query.with.findIndex(({ alias }) => alias.name.name === table.name.name);
+  return index >= 0 && allNodes({ ...query, with: query.with.slice(index + 1) }).includes(table);
 }
