@@ -18,14 +18,18 @@ export interface Epoch {
   readonly number: number;
   /** Counts only the full epochs, which are the epochs for all views. */
   readonly fullNumber: number;
-  /** Set for a partial epoch: the topics of the views that take the epoch. A full epoch always follows. */
+  /**
+   * Set for a partial epoch: the topics of the views that take the epoch. A reader waits for these *urgent* views,
+   * so they advance between the full epochs, which are expensive. A full epoch always follows.
+   */
   readonly only: readonly string[] | undefined;
+  /** `ends` includes all records that were committed before this time. */
   readonly timeMs: number;
   /** The value of `now()`. */
   readonly clockMs: number;
   /** A database's table is missing here until its connector has completed the initial snapshot. */
   readonly ends: TopicEnds;
-  /** Replaces `timeMs` for the tables of a database. */
+  /** By topic, the same time for a database's table, which is earlier because its connector lags. */
   readonly completeMs: ReadonlyMap<string, number>;
   /** The tables that their connectors no longer read. Their ends are older than the ends of the other tables. */
   readonly unread?: readonly string[] | undefined;
@@ -102,7 +106,7 @@ export function failuresAt(
   return [...failedInputs, ...failedRows.map((failed) => ({ ...failed, queryId }))];
 }
 
-/** Returns the paused view with its last step changed to fit the epoch, so that a reader continues with those rows. */
+/** The view was stopped by PAUSE. Returns that view with its last step changed to fit the epoch, so that a reader continues with those rows. */
 export function pausedViewAt(epoch: Epoch, view: InputView): InputView {
   const last = view.steps.at(-1);
   if (last === undefined || last.epoch > epoch.number || fitsEpoch(last, epoch)) return view;
@@ -148,6 +152,7 @@ export function fitsEpoch(step: Barrier, { ends, clockMs }: EpochEnds): boolean 
   return isPartOf(step.sources, ends) && isValidAt(step, clockMs);
 }
 
+/** Whether a step at the earlier barrier `other` has the rows that a step at `one` would have, so that none is needed. */
 export function isSameBarrier(one: Barrier, other: Barrier): boolean {
   if (one.hasPausedInput !== other.hasPausedInput) return false;
   if (

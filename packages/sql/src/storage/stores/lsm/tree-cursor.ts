@@ -115,7 +115,8 @@ export class TreeCursor {
       const direction = isBackward ? -1 : 1;
       const queue = this.#queue;
       let bytes = 0;
-      // Whenever a layer has ended, the next shard can be due.
+      // The queue sorts the layers by their keys. Entries come from its first layer until they reach `rival`, the nearest
+      // key of another layer. When a layer ends, `#settle` enters the next shard if needed, and the queue is filled again.
       for (let entry = this.open(first, end, direction); entry !== undefined; entry = this.#settle()) {
         queue.fill(this.#tree.memtable, this.#runs, direction);
         for (
@@ -159,6 +160,7 @@ export class TreeCursor {
     const { memtable } = this.#tree;
     const entry = this.#layer?.entry as Entry;
     memtable.write(entry, undefined);
+    // The memtable needs to keep the deletion only if that hides an entry of a run.
     if (this.#runs.some((run) => run.entry?.compare(entry) === 0)) {
       this.deletions++;
       this.#layer = memtable;
@@ -210,6 +212,10 @@ export class TreeCursor {
     return undefined;
   }
 
+  /**
+   * A run is only read if its Bloom filters allow a key of the range. One filter serves a range within a *group*, which
+   * is a key's first part, such as the key of a join. Other filters serve a range whose keys share any prefix.
+   */
   #seekShard(index: number): void {
     const runs = this.#enterShard(index);
     const [key, direction] = [this.#key, this.#direction];
