@@ -17,6 +17,7 @@
 
 export { valueToJson } from "../common/values/json-text.ts";
 export { formatSqlValue } from "../common/values/value-text.ts";
+export { filling } from "../engine/views/table/column-fill.ts";
 export { runLimits } from "../serving/live-server/read-set.ts";
 export { RunMeter } from "../serving/live-server/run-meter.ts";
 export { temporaryViewLimits } from "../serving/live-server/temporary-views/view-limits.ts";

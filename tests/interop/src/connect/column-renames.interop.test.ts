@@ -158,6 +158,10 @@ test("no page fails through migration, deploy and restart, and a rename writes o
   await restarted.shows(rowsWith("amount", "25"));
   await ofView.shows([{ revenue: "26.5" }]);
   await assertAsInDatabase("SELECT concat(id, amount, coupon) FROM orders ORDER BY id");
+  using withCoupon = openPage(db.live`SELECT id FROM orders WHERE coupon = 'x' ORDER BY id`);
+  await withCoupon.shows([{ id: 2 }]);
+  assert.equal(await copyOf("orders"), firstCopy);
+  assert.doesNotMatch(await execute("DESCRIBE orders;"), /former copy/);
   await eventuallyEquals(() => countSnapshotRows("orders"), 3);
 });
 
@@ -255,6 +259,46 @@ test("partitions share a default, an excluded column has none, and other new col
   await migrate("ALTER TABLE parts ADD e int DEFAULT 2");
   await deploy("");
   await eventuallyEquals(() => countSnapshotRows("parts"), 31);
+});
+
+test("new columns of many types, a dropped one that returns and a default keep the table's copy", async () => {
+  await migrate(
+    "CREATE TABLE posts (id int PRIMARY KEY, n int); INSERT INTO posts SELECT i, i FROM generate_series(1, 4) i",
+  );
+  const view = "CREATE MATERIALIZED VIEW post_count AS SELECT count(*) AS n FROM posts;";
+  await deploy(view);
+  const firstCopy = await copyOf("posts");
+  const migrateAndRead = async (statements: string): Promise<void> => {
+    await migrate(statements);
+    await assertAsInDatabase("SELECT n::text FROM posts ORDER BY id");
+  };
+  const assertDeploys = async (columns: string, ...more: string[]): Promise<void> => {
+    assert.deepEqual(await deploy(view), ["replace table posts", ...more]);
+    await assertAsInDatabase(`SELECT concat_ws(' ', id, ${columns}) FROM posts ORDER BY id`);
+    assert.equal(await copyOf("posts"), firstCopy);
+  };
+  await migrateAndRead(`ALTER TABLE posts ADD body text, ADD "Price" numeric, ADD fee numeric(8, 2), ADD big bigint,
+      ADD at timestamp, ADD tags int[], ADD doc jsonb, ADD raw bytea, ADD early int;
+    ALTER TABLE posts ALTER body SET STORAGE EXTERNAL;
+    UPDATE posts SET body = repeat('long', 5000), "Price" = 1.500, fee = 2.5, big = 9007199254740993,
+      at = '2024-02-29 01:02:03.456', tags = '{1,2}', doc = '[1.10]', raw = 'ab', early = 7 WHERE id = 1`);
+  await migrateAndRead("UPDATE posts SET n = 10 WHERE id = 1");
+  await migrateAndRead("ALTER TABLE posts RENAME early TO late; UPDATE posts SET late = 8 WHERE id = 2");
+  await assertDeploys(`length(body), "Price", fee, big, at, tags, doc, length(raw), late`);
+  assert.equal(await countSnapshotRows("posts"), 5, "only the rename writes a row again");
+
+  await migrateAndRead("ALTER TABLE posts ADD again int; UPDATE posts SET again = 1 WHERE id < 3");
+  await migrateAndRead("ALTER TABLE posts DROP again");
+  await migrateAndRead("ALTER TABLE posts ADD again int; UPDATE posts SET again = 2 WHERE id = 2");
+  await assertDeploys("again");
+
+  await migrate(`ALTER TABLE posts ADD rank numeric NOT NULL DEFAULT 5.50; CREATE INDEX ON posts (rank);
+    UPDATE posts SET rank = 6 WHERE id = 3`);
+  await assertDeploys("rank", "create index posts_rank_idx");
+  await assertAsInDatabase("SELECT id::text FROM posts WHERE rank = 5.5 ORDER BY id");
+  await migrate("ALTER TABLE posts ADD token uuid DEFAULT gen_random_uuid()");
+  await assertDeploys("token");
+  await execute("DROP MATERIALIZED VIEW post_count;");
 });
 
 const allOrders = "SELECT concat_ws(' ', id, buyer, price, note) FROM orders ORDER BY price";

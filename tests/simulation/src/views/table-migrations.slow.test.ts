@@ -94,42 +94,6 @@ scenario("apply moves unchanged views to the new copy of a table, so former copi
   assert.equal(await sql.fresh("SELECT * FROM v"), "1,2");
 });
 
-scenario("apply replaces only the views that read a database's new column, and keeps one former copy", async (sql) => {
-  const fileWith = (columns: string): string => `CREATE OR REPLACE TABLE t (id int PRIMARY KEY, a int${columns})
-      WITH (KAFKA_TOPIC = 't', FORMAT = 'JSON', PARTITIONS = 1, ENVELOPE = 'DEBEZIUM');
-    CREATE MATERIALIZED VIEW total AS SELECT sum(t.a) AS a FROM t JOIN t AS same USING (id);
-    CREATE MATERIALIZED VIEW whole AS SELECT id, to_json(t)::text AS doc FROM t`;
-  const write = (after: { id: number } & Record<string, number>) =>
-    sql.put("t", { id: after.id }, { op: "c", source: {}, before: null, after });
-  const formerCopies = async () => [
-    ...new Set((await sql.run("DESCRIBE t")).match(/(?<=A former copy stays for )[\w, ]+/g)),
-  ];
-  await applyOn(sql, fileWith(""));
-  await write({ id: 1, a: 1 });
-  assert.equal(await sql.fresh("SELECT a FROM total"), "1");
-  await write({ id: 2, a: 2, b: 20 });
-  assert.equal(await applyOn(sql, fileWith(", b int")), 2);
-  assert.deepEqual(await formerCopies(), ["total"]);
-  assert.match(await sql.fresh("SELECT doc FROM whole WHERE id = 2"), /"b": ?20/);
-
-  const later = "; CREATE MATERIALIZED VIEW later AS SELECT id, b FROM t";
-  assert.equal(await applyOn(sql, fileWith(", b int") + later), 1);
-  const last = fileWith(", b int, c numeric") + later;
-  assert.equal(await applyOn(sql, last), 3);
-  assert.equal(await applyOn(sql, last), 0);
-  await sql.start("two");
-  sql.kill("one");
-  await write({ id: 3, a: 4, b: 30, c: 5 });
-  assert.equal(await sql.fresh("SELECT a FROM total"), "7");
-  assert.equal(await sql.fresh("SELECT b FROM later WHERE b > 0 ORDER BY id"), "20 30");
-  assert.deepEqual(await formerCopies(), ["total"]);
-
-  await sql.start("one");
-  await sql.run("REFRESH TABLE t");
-  assert.equal(await applyOn(sql, last), 3);
-  assert.deepEqual(await formerCopies(), []);
-});
-
 scenario("apply renames, drops and retypes the columns of a table with rows and views, once", async (sql) => {
   const apply = (text: string): Promise<number> => applyOn(sql, text);
   await apply(`CREATE TABLE t (id serial PRIMARY KEY, a int, x int, code int) WITH (STORED = true); CREATE INDEX ON t (a);

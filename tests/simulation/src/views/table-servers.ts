@@ -114,8 +114,12 @@ export class TableServers extends SqlServers {
     await ending;
   }
 
-  /** As the connector of these tables does. */
-  async reportSnapshot(topics: readonly string[], state: "running" | "complete"): Promise<void> {
+  /** As the connector of these tables does. With `outdatedColumns`, a running snapshot renews only these columns. */
+  async reportSnapshot(
+    topics: readonly string[],
+    state: "running" | "complete",
+    outdatedColumns?: readonly string[],
+  ): Promise<void> {
     const { kafka, nowMs: completeMs } = this.node;
     await kafka.admin().topics.create([{ name: boundariesTopic, partitions: 1 }]);
     const [progress, ...described] = await kafka.admin().topics.describe([boundariesTopic, ...topics]);
@@ -127,6 +131,7 @@ export class TableServers extends SqlServers {
         topicId,
         written: ends,
         ends: state === "complete" ? ends : null,
+        ...(outdatedColumns && { partial: { ends, outdatedColumns } }),
       } satisfies TopicProgress);
       completeOffset = (
         await this.#producer.send(boundariesTopic, { key: sourceProgressKeys.topicPrefix + name, value })
@@ -138,6 +143,7 @@ export class TableServers extends SqlServers {
       progressTopicId: progress?.id ?? "",
       completeMs,
       completeOffset,
+      ...(outdatedColumns && { reportsFaults: true }),
     };
     await this.#producer.send(boundariesTopic, { key: sourceProgressKeys.source, value: JSON.stringify(source) });
   }

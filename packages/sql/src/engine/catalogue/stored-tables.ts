@@ -1,6 +1,7 @@
 /**
- * Decides after each statement which copy a stored table has in the catalogue. A copy keeps its columns, so a table
- * gets a new one when its records are decoded in another way.
+ * Decides after each statement which copy a stored table has in the catalogue. A table gets a new copy when its records
+ * are decoded in another way. It keeps its copy if its database has only renamed columns, or has added columns whose
+ * fields the copy has kept.
  */
 
 import { defaultSpelling, spelledLike } from "../../common/parser/names.ts";
@@ -11,10 +12,12 @@ import { formatSqlValue } from "../../common/values/value-text.ts";
 import { dialectOf, postgresqlVersion, versionOf } from "../../language/settings/statement-version.ts";
 import { indexesIn } from "../../language/sources/record-fields.ts";
 import {
+  asInCopy,
   columnsWithRole,
   type DataSource,
   declaredKeyOf,
   isStoredTable,
+  type SourceColumn,
   type StoredTable,
   scaledColumnsOf,
   type TableCopy,
@@ -130,7 +133,8 @@ export function withTableCopies(
     endOffsets,
     historyStart,
     topicIds,
-  }: Pick<ApplyStatementOptions, "number" | "endOffsets" | "historyStart" | "topicIds">,
+    version,
+  }: Pick<ApplyStatementOptions, "number" | "endOffsets" | "historyStart" | "topicIds" | "version">,
 ): StatementOutcome {
   let { sources } = outcome.catalogue;
   const warnings: string[] = [];
@@ -152,7 +156,9 @@ export function withTableCopies(
       const isRefresh = statement.type === "alter table" && statement.isRefresh === true;
       const startOffsets = historyStart?.offsets[source.topic] ?? [];
       const origin = { clusterId: historyStart?.clusterId, topicId: topicIds?.get(source.topic) };
-      stored = { ...copyAfter(old, source, { set, number, startOffsets, origin, isRefresh }), indexes: indexes ?? [] };
+      const keepsUnknownFields = versionOf({ version }).widensCopies && canKeepUnknownFields(source);
+      const given = { set, number, startOffsets, origin, keepsUnknownFields, isRefresh };
+      stored = { ...copyAfter(old, source, given), indexes: indexes ?? [] };
       if (endOffsets !== undefined && old?.stored !== undefined && stored.formers[0]?.stored.id === old.stored.id)
         stored = {
           ...stored,
@@ -166,6 +172,13 @@ export function withTableCopies(
   warnings.push(...formerCopyWarnings(before, catalogue));
   return { ...outcome, catalogue, warnings: [...(outcome.warnings ?? []), ...warnings] };
 }
+
+/**
+ * Only an imported table has all of its database's columns. A table that lists its own columns would keep the others
+ * for ever, and these can be secrets. A field in a binary format cannot be kept apart from its record.
+ */
+const canKeepUnknownFields = ({ declaration, envelope, valueFormat }: DataSource): boolean =>
+  declaration?.connector !== undefined && envelope === "DEBEZIUM" && valueFormat.name === "JSON";
 
 /** An index follows a column that the database has renamed. */
 function withRenamedIndexes({ stored, columns }: DataSource, source: DataSource): TableCopy | undefined {
@@ -198,7 +211,9 @@ function copyAfter(
   {
     isRefresh,
     ...given
-  }: Pick<TableCopy, "set" | "number" | "startOffsets" | "origin"> & { readonly isRefresh: boolean },
+  }: Pick<TableCopy, "set" | "number" | "startOffsets" | "origin" | "keepsUnknownFields"> & {
+    readonly isRefresh: boolean;
+  },
 ): TableCopy {
   const copy = { ...given, id: `TABLE_${source.name}_${given.number}`, indexes: [], formers: [] };
   if (
@@ -208,19 +223,37 @@ function copyAfter(
     identityOf(old) !== identityOf(source)
   )
     return { ...copy, isConverted: old !== undefined };
-  if (!isRefresh && decodingOf(old) === decodingOf(source)) return old.stored;
-  if (!isRefresh && decodingOf(old) === decodingOf(withNamesBeforeRenames(source, old)))
-    return { ...old.stored, original: old.stored.original ?? old };
-  const { formers, isConverted, number, widenedFrom = number } = old.stored;
+  const kept = isRefresh ? undefined : keptCopyOf(old, source);
+  if (kept !== undefined) return kept;
+  const { formers, isConverted } = old.stored;
   const former = { ...old, stored: { ...old.stored, formers: [] } };
-  const next = { ...copy, formers: [former, ...formers].slice(0, formersMax), isConverted };
-  return !isRefresh && hasOnlyGainedColumns(source, old) ? { ...next, widenedFrom } : next;
+  return { ...copy, formers: [former, ...formers].slice(0, formersMax), isConverted };
 }
 
-/** Whether it is a database's table that begins with the columns of `old`, and reads them in the same way. */
+/** Returns undefined unless the copy of `old` can continue for `source`. */
+function keptCopyOf(old: StoredTable, source: DataSource): TableCopy | undefined {
+  // The fields of omitted columns were not kept.
+  const revealsColumn = old.omittedColumns?.some((name) => !source.omittedColumns?.includes(name));
+  const stored = revealsColumn ? { ...old.stored, keepsUnknownFields: false } : old.stored;
+  if (decodingOf(old) === decodingOf(source)) return stored;
+  const original = stored.original ?? old;
+  if (decodingOf(old) === decodingOf(withNamesBeforeRenames(source, old))) return { ...stored, original };
+  if (!stored.keepsUnknownFields || !hasOnlyGainedColumns(source, old)) return undefined;
+  const added = source.columns.slice(old.columns.length);
+  return { ...stored, original, addedColumns: [...(stored.addedColumns ?? []), ...added] };
+}
+
+/** Whether `source` begins with the columns of `old`, reads them in the same way, and then has new fields. */
 function hasOnlyGainedColumns(source: DataSource, old: DataSource): boolean {
   const columns = withNamesBeforeRenames(source, old).columns.slice(0, old.columns.length);
-  if (source.envelope === undefined || columns.length === source.columns.length) return false;
+  const added = source.columns.slice(old.columns.length);
+  // A field that has any name of another column was read as that column, and not kept.
+  const others = [...asInCopy(old).columns, ...old.columns, ...source.columns];
+  const namesOf = ({ name, formerNames = [] }: SourceColumn) =>
+    [name, ...formerNames].map((each) => each.toUpperCase());
+  const isNew = (column: SourceColumn): boolean =>
+    others.every((other) => other === column || !namesOf(other).some((name) => namesOf(column).includes(name)));
+  if (added.length === 0 || !added.every((column) => column.role === "value" && isNew(column))) return false;
   // An import adds KEEP_SCALES with the first `numeric` column.
   const { keepsScales } = scaledColumnsOf({ ...old, keepsScales: true }).length > 0 ? source : old;
   return decodingOf(old) === decodingOf({ ...source, columns }, keepsScales === true);

@@ -8,7 +8,7 @@
  */
 
 import type { Producer } from "@samsa/client";
-import { decodeViewProgress, type RawRecord } from "@samsa/client/internals";
+import { decodeViewProgress, type RawRecord, type ViewProgress } from "@samsa/client/internals";
 import { tablesPerSetMax } from "../catalogue/stored-tables.ts";
 import type { BadValues, StepProgress } from "../views/task/barriers.ts";
 import type { LongWork } from "../views/task/long-work.ts";
@@ -139,11 +139,12 @@ export class TableSetProgress {
   }
 }
 
-export function tableFieldsOf(value: string): Pick<StepProgress, "badValues" | "hasUnlistedSteps" | "isInMemory"> {
-  const { badValues, hasUnlistedSteps, isInMemory } = JSON.parse(value);
+export function tableFieldsOf(value: string): Omit<StepProgress, keyof ViewProgress> {
+  const { badValues, addedColumns, hasUnlistedSteps, isInMemory } = JSON.parse(value);
   const areValid = Array.isArray(badValues) && badValues.every(Array.isArray);
   return {
     badValues: areValid ? (badValues as unknown as BadValues) : undefined,
+    addedColumns: Number.isInteger(addedColumns) ? addedColumns : undefined,
     hasUnlistedSteps: hasUnlistedSteps === true || undefined,
     isInMemory: isInMemory === true || undefined,
   };

@@ -22,7 +22,7 @@ import {
 } from "@samsa/client/internals";
 import type { InternalRunOptions, WholeTaskContext } from "@samsa/streams/internals";
 import { settingValueOf, watermarkOptionsOf } from "../../language/settings/settings.ts";
-import type { DataSource, ViewIndex } from "../../language/sources/source.ts";
+import { addedColumnsOf, type DataSource, type ViewIndex } from "../../language/sources/source.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { sharedTablesOf } from "../catalogue/view-sharing.ts";
 import { tableLookupsOf } from "../dataflow/lookup-plan.ts";
@@ -37,6 +37,7 @@ import {
   fitsEpoch,
   isPartOf,
   isValidAt,
+  lacksAddedColumn,
   type OutdatedColumns,
   pausedViewAt,
   rankOf,
@@ -51,7 +52,7 @@ import { epochIntervalMs } from "./epoch-pacing.ts";
 import { createHandoverHost, type ViewVersionLog } from "./handover-host.ts";
 import { LimitedWait } from "./limited-wait.ts";
 import { isLoaded, type LogTail } from "./log-tails.ts";
-import { createColumnTest, listReadColumns, type ReadColumn } from "./read-columns.ts";
+import { createColumnTest, isAmong, listReadColumns, type ReadColumn } from "./read-columns.ts";
 import { withRetirement } from "./retirement.ts";
 import { type ServiceEpochs, viewKeyOf } from "./service-epochs.ts";
 import { SilentOwner } from "./silent-owner.ts";
@@ -113,6 +114,8 @@ export class TrackedView implements BarrierSource {
   /** The views that share the task of this copy. */
   #readers: readonly TrackedView[] = [];
   #topicId: string | undefined;
+  /** The first epoch after the connector has looked for the migrations up to `table`; Infinity until it has. */
+  #survey: { readonly table: DataSource; epoch: number } | undefined;
   #gate: ReadGate = { name: "open" };
   /** The newest epoch, sample and steps at the last `notify`. */
   #news: readonly unknown[] = [];
@@ -133,7 +136,9 @@ export class TrackedView implements BarrierSource {
     this.#isTable = shared !== undefined;
     this.#copyIds = sharedTablesOf(query).map(({ stored }) => stored.id);
     this.topic = viewKeyOf(target);
-    this.graph = (shared ? buildTableTopology : buildWholeTopology)(query, target, progressTopic, problems.note);
+    this.graph = shared
+      ? buildTableTopology(query, target, progressTopic, problems.note, () => running.target)
+      : buildWholeTopology(query, target, progressTopic, problems.note);
     this.#versions = versions;
     this.intervalMs = Number(settingValueOf(query.properties, "commit.interval.ms"));
     this.#epochs = epochs;
@@ -345,6 +350,9 @@ export class TrackedView implements BarrierSource {
 
   /** Whether this view, or a view that it reads, uses one of these columns of a database's table. */
   readsColumns(topic: string, columns: readonly string[]): boolean {
+    const source = this.running.target;
+    const added = addedColumnsOf(source).slice(0, this.steps.at(-1)?.addedColumns ?? 0);
+    if (added.some(({ name }) => isAmong({ source, name }, topic, columns))) return true;
     return this.#readsOwnColumns(topic, columns) || this.inputViews.some((view) => view.readsColumns(topic, columns));
   }
 
@@ -369,9 +377,8 @@ export class TrackedView implements BarrierSource {
     const deadline = new Deadline(context.kafka.cluster.world.clock, openTimeoutMs, context.signal);
     const { format } = this.graph.view;
     await this.running.watch?.sources.confirmStop(deadline);
-    await this.running.watch?.sources.confirmColumns(deadline);
     const [firstEpoch, rowBytesMax] = await Promise.all([
-      this.#epochs.sampleNow(deadline, this.#hasClock),
+      this.#sampleAfterSurvey(deadline),
       format && fetchRowBytesMax(context.kafka, this.topic, deadline.remaining),
       this.#versions.catchUp(deadline),
     ]);
@@ -403,6 +410,35 @@ export class TrackedView implements BarrierSource {
     this.#timeReplay();
     return this.#isTable ? this.task : withRetirement(this.task, context, this.running, this.#versions);
   };
+
+  /** Returns an epoch that has all commits so far, and says which columns a connector has yet to write. */
+  async #sampleAfterSurvey(deadline: Deadline): Promise<number> {
+    const survey = { table: this.running.target, epoch: Number.POSITIVE_INFINITY };
+    this.#survey = survey;
+    try {
+      await this.running.watch?.sources.confirmColumns(deadline);
+      survey.epoch = await this.#epochs.sampleNow(deadline, this.#hasClock);
+      return survey.epoch;
+    } catch (error) {
+      if (this.#survey === survey) this.#survey = undefined;
+      throw error;
+    }
+  }
+
+  hasAddedValues({ epoch }: Barrier): boolean {
+    const { target, closing } = this.running;
+    if (!lacksAddedColumn(this.steps.at(-1), target)) return true;
+    if (this.#survey?.table === target) {
+      const found = this.#epochs.log.recent.findLast(({ number }) => number === epoch);
+      return epoch >= this.#survey.epoch && found !== undefined && !found.outdatedColumns?.has(target.topic);
+    }
+    // After a failure, the task asks again at the next sample.
+    this.#sampleAfterSurvey(new Deadline(this.#epochs.kafka.cluster.world.clock, openTimeoutMs, closing)).then(
+      () => this.task?.notify(),
+      () => {},
+    );
+    return false;
+  }
 
   setIndexes(indexes: readonly ViewIndex[]): void {
     this.indexes = indexes;

@@ -39,10 +39,11 @@ const truncateHeader = "__samsa.truncate";
 /** Connect adds this header to a truncate record if its topic also has the rows of other tables. */
 const mergedHeader = "__samsa.merged";
 /**
- * Marks an update that has changed the key. A stored row with the new key is then a different row, whose deletion was
+ * Whether an update has changed the key. A stored row with the new key is then a different row, whose deletion was
  * dropped or rewritten, so it must not supply unchanged values.
  */
-const oldKeyHeader = "__debezium.oldkey";
+export const hasChangedKey = (headers: readonly RecordHeader[]): boolean =>
+  headers.some(({ key }) => key === "__debezium.oldkey");
 
 export const keylessRowWarning = "The record has no key, so it is not a row of the table.";
 
@@ -266,7 +267,7 @@ export class SourceChangeDecoder {
     }
     // In an envelope, the tombstone repeats the deletion before it.
     if (notes.isTombstone) return envelope === "DEBEZIUM" ? undefined : { key, row: null };
-    const usesPrevious = notes.unchanged.length > 0 && !headers.some((header) => header.key === oldKeyHeader);
+    const usesPrevious = notes.unchanged.length > 0 && !hasChangedKey(headers);
     const before = key !== null && usesPrevious ? previous?.(key) : undefined;
     for (const index of notes.unchanged) {
       row[index] = before?.[index] ?? null;

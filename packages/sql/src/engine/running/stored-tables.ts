@@ -4,6 +4,7 @@
  *
  *     new table         reads wait              until its copy has a step
  *     converted table   its topic is read       until its copy has caught up with the topic
+ *     added columns     the same copy is read   and reads of these columns wait until a step has them
  *     changed table     a former copy is read   until the new copy has caught up; the former copy is then removed
  *
  * Copies run in *table sets*, each of which is one task. A *converted* table was in use before it had a copy in its
@@ -14,7 +15,13 @@ import { coversEnds, Deadline } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import { indexesIn } from "../../language/sources/record-fields.ts";
-import { type DataSource, isStoredTable, type StoredTable } from "../../language/sources/source.ts";
+import {
+  addedColumnsOf,
+  asInCopy,
+  type DataSource,
+  isStoredTable,
+  type StoredTable,
+} from "../../language/sources/source.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import { sharedTablesOf } from "../catalogue/view-sharing.ts";
 import type { ViewVersionLog } from "../epochs/handover-host.ts";
@@ -22,6 +29,7 @@ import { isLoaded } from "../epochs/log-tails.ts";
 import { viewKeyOf } from "../epochs/service-epochs.ts";
 import type { LoggedStep } from "../epochs/table-set-progress.ts";
 import type { TrackedView } from "../epochs/tracked-view.ts";
+import { lacksAddedColumn } from "../views/task/barriers.ts";
 import { queryOfCopy } from "./copy-query.ts";
 import { ImportPause } from "./import-pause.ts";
 import { type QueryEnvironment, RunningQuery } from "./running-query.ts";
@@ -73,13 +81,14 @@ export class StoredTables {
     return stored && this.#copies.get(this.#options.environment.epochs.viewOf(source)?.running.query.id ?? stored.id);
   }
 
-  /** Resolves when reads use the table's newest copy. After the deadline or a failure, returns why they do not yet. */
+  /** Resolves when reads use the table's newest copy with all columns. After the deadline or a failure, returns why not. */
   async awaitCopy(name: string, deadline: Deadline): Promise<string | undefined> {
     const { epochs } = this.#options.environment;
     const isRead = (): boolean => {
       const table = this.#tables.get(name);
       const view = table && epochs.viewOf(table);
-      return table === undefined || (view?.running.query.id === table.stored.id && view.steps.length > 0);
+      const step = view?.running.query.id === table?.stored.id ? view?.steps.at(-1) : undefined;
+      return table === undefined || (step !== undefined && !lacksAddedColumn(step, table));
     };
     const failure = (): string | undefined =>
       this.#copies.get(this.#tables.get(name)?.stored.id ?? "")?.failure?.reason;
@@ -92,7 +101,8 @@ export class StoredTables {
   follow({ sources, queries }: Catalogue, views: readonly RunningQuery[]): void {
     const tables = [...sources.values()].filter(isStoredTable);
     const [before, formerShared] = [this.#tables, this.#shared];
-    const shared = new Map([...queries.values()].flatMap(sharedTablesOf).map((table) => [table.stored.id, table]));
+    const ofViews = [...queries.values()].flatMap(sharedTablesOf);
+    const shared = new Map(ofViews.map((table) => [table.stored.id, table]));
     const released = [...formerShared].flatMap(([id, { name }]) => (shared.has(id) ? [] : name));
     [this.#shared, this.#queries] = [shared, queries];
     this.#tables = new Map(tables.map((table) => [table.name, table]));
@@ -110,7 +120,7 @@ export class StoredTables {
       this.#followTable(table);
     }
     this.#hasCatalogue = true;
-    for (const table of shared.values()) this.#run(table, this.tableSetOf(table));
+    for (const table of ofViews) this.#run(table, this.tableSetOf(table));
     const readers = Map.groupBy(
       views.flatMap(({ query, view }) => (view ? sharedTablesOf(query).map(({ stored }) => ({ view, stored })) : [])),
       ({ stored }) => stored.id,
@@ -207,9 +217,14 @@ export class StoredTables {
   }
 
   #run(version: StoredTable, set: TableSet, before = Promise.resolve()): RunningQuery {
+    const running = this.#copies.get(version.stored.id) ?? this.#start(version, set, before);
+    // A view can have been planned with fewer columns than the copy has got since.
+    if (addedColumnsOf(version).length > addedColumnsOf(running.target).length) running.target = asInCopy(version);
+    return running;
+  }
+
+  #start(version: StoredTable, set: TableSet, before: Promise<void>): RunningQuery {
     const { environment, versions } = this.#options;
-    const known = this.#copies.get(version.stored.id);
-    if (known !== undefined) return known;
     // Its steps and its store name the columns, so all servers must use the same names, also after a restart.
     const table = version.stored.original ?? version;
     const running = new RunningQuery(queryOfCopy(table), table, environment, before, versions, set);

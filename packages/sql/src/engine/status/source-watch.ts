@@ -11,6 +11,7 @@ import { allNodes } from "../dataflow/nodes.ts";
 import { isAmong } from "../epochs/read-columns.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { badColumnsReadBy, findMigratedColumn } from "../views/table/migrated-columns.ts";
+import { lacksAddedColumn } from "../views/task/barriers.ts";
 import { changedDescendantsReasonOf } from "./changed-descendants.ts";
 import { changedKeyReasonOf } from "./changed-key.ts";
 import type { WatchOptions } from "./input-watch.ts";
@@ -167,12 +168,14 @@ export class SourceWatch {
   }
 
   /**
-   * An import can come seconds before the connector finds the migration. A table's next copy would then have NULL in a
-   * new column with a default, instead of waiting for the snapshot. So the connector is asked to look first.
+   * An import can come seconds before the connector finds the migration. A table's copy would then have NULL in a new
+   * column with a default, instead of waiting for the snapshot. So the connector is asked to look first.
    */
   async confirmColumns(deadline: Deadline): Promise<void> {
     const { target, view } = this.#running;
-    if (target.envelope === undefined || !target.stored?.formers.length || view?.steps.length) return;
+    const step = view?.steps.at(-1);
+    const isNextCopy = step === undefined && Boolean(target.stored?.formers.length);
+    if (target.envelope === undefined || !(isNextCopy || lacksAddedColumn(step, target))) return;
     const looking = this.#boundaries.fresh(this.#topics, deadline, () => true).catch(() => {});
     await deadline.wait(looking, surveyMsMax);
   }

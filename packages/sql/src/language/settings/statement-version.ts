@@ -54,6 +54,8 @@ const version1 = {
   sharesTasks: false,
   /** A new table is stored unless it has STORED = false, and a replaced one stays as it is. */
   storesTables: false,
+  /** The new copy of an imported table keeps unknown fields, so that it can get columns in place. */
+  widensCopies: false,
   /** A new view, and a new table or stream in JSON, keep the trailing zeros of each `numeric`. */
   keepsScales: false,
   /** The reads of a database's table fail when the table gets its first child by INHERITS, until the next import. */
@@ -111,6 +113,7 @@ const version5: StatementVersion = {
 const version6: StatementVersion = {
   ...version4,
   storesTables: true,
+  widensCopies: true,
   keepsScales: true,
   watchesFirstChild: true,
   addsLiteralOffsets: true,

@@ -94,7 +94,7 @@ export interface DataSource {
   readonly author?: StatementAuthor;
 }
 
-/** The stored rows of a table. A change of its columns needs a new copy, except for a rename in its database. */
+/** The stored rows of a table. A change of its columns needs a new copy, unless its database renames or adds them. */
 export interface TableCopy {
   /** For example `TABLE_ORDERS_5`. */
   readonly id: string;
@@ -110,9 +110,11 @@ export interface TableCopy {
    * records from there on are the table's rows.
    */
   readonly extendedFormers?: ReadonlyMap<string, readonly number[]>;
-  /** The number of the first copy since which its database has only added and renamed columns, if that is another one. */
-  readonly widenedFrom?: number;
-  /** Set once its database has renamed a column: the table as the copy was defined with it. The copy keeps these names. */
+  /** Its rows have always kept the fields that the table has no column for, so it can get columns in place. */
+  readonly keepsUnknownFields?: boolean;
+  /** The columns that it has got in place, with the names that they had then. They are the table's last columns. */
+  readonly addedColumns?: readonly SourceColumn[];
+  /** Set once a column was renamed or added: the table as the copy was defined with it. The copy keeps these names. */
   readonly original?: StoredTable;
   /** The table was in use without a copy in this set, so its topic is read until it has one. */
   readonly isConverted: boolean;
@@ -125,6 +127,20 @@ export interface TableCopy {
 export type StoredTable = DataSource & { readonly stored: TableCopy };
 
 export const isStoredTable = (source: DataSource): source is StoredTable => source.stored !== undefined;
+
+/** The columns that the table's copy has got in place, as this version of the table has them. */
+export function addedColumnsOf({ columns, stored }: DataSource): readonly SourceColumn[] {
+  return stored?.addedColumns === undefined ? noColumns : columns.slice(-stored.addedColumns.length);
+}
+
+const noColumns: readonly SourceColumn[] = [];
+
+/** The table with the names that its copy has for the columns. A rename does not change these names. */
+export function asInCopy(table: DataSource): DataSource {
+  const { original, addedColumns } = table.stored ?? {};
+  if (original === undefined || addedColumns === undefined) return original ?? table;
+  return { ...table, columns: [...original.columns, ...addedColumns], stored: { ...original.stored, addedColumns } };
+}
 
 /** Undefined unless that copy of the table only lacks added columns. */
 export function extensionOffsetsOf(

@@ -37,6 +37,8 @@ export interface LatestRowsOptions {
   readonly keepsDeletions: boolean;
   /** Stores the rest of a TRUNCATE that does not fit into one transaction. */
   readonly backlog?: Backlog | undefined;
+  /** Takes the `unchanged` values from the previous row. A negative number among them stands for no column. */
+  readonly withUnchanged?: (row: Row, unchanged: readonly number[], previous: Row | null) => Row;
 }
 
 /** The rows before `firstKey` are done. */
@@ -52,7 +54,7 @@ export const truncateKey: string = groupPrefix("truncate");
 const resultsPerTruncatedRow = 25;
 
 export function latestRowsOperator(
-  { table, keepsDeletions, backlog }: LatestRowsOptions,
+  { table, keepsDeletions, backlog, withUnchanged = withSamePositions }: LatestRowsOptions,
   context: Omit<ChangeContext, "store"> & { readonly store: VersionStore },
 ): ChangeOperator {
   const { emit, origin, store, report } = context;
@@ -78,13 +80,13 @@ export function latestRowsOperator(
   }
 
   function completed(row: Row, unchanged: readonly number[], previous: Row | null): Row {
-    if (previous === null)
+    if (previous === null && unchanged.some((index) => index >= 0))
       report(
         `reading ${table}`,
         "A change event omits an unchanged large value that no earlier row has, so it is NULL.",
         1,
       );
-    return row.map((value, index) => (unchanged.includes(index) ? (previous?.[index] ?? null) : value));
+    return withUnchanged(row, unchanged, previous);
   }
 
   /** Returns the rest if the transaction is full. */
@@ -144,6 +146,10 @@ export function latestRowsOperator(
       yield* apply(batch);
     },
   };
+}
+
+function withSamePositions(row: Row, unchanged: readonly number[], previous: Row | null): Row {
+  return row.map((value, index) => (unchanged.includes(index) ? (previous?.[index] ?? null) : value));
 }
 
 function currentRow(versions: readonly Version[]): Row | null {

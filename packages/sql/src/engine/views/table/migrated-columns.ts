@@ -5,7 +5,7 @@
  */
 
 import { columnNameIn } from "../../../language/sources/record-fields.ts";
-import type { DataSource } from "../../../language/sources/source.ts";
+import { asInCopy, type DataSource } from "../../../language/sources/source.ts";
 import { columnNamesOf } from "../../dataflow/lookup-plan.ts";
 import type { ScanNode } from "../../dataflow/nodes.ts";
 import { type RetypedColumn, retypedColumnsOf } from "../../records/retyped-columns.ts";
@@ -23,7 +23,7 @@ export function badColumnsReadBy(scans: readonly ScanNode[], copy: DataSource, b
     scans.some(
       (scan) =>
         scan.source.stored?.id === copy.stored?.id &&
-        columnNamesOf(scan).includes(columnNameIn(scan.source, name, copy.stored?.original ?? copy) ?? name),
+        columnNamesOf(scan).includes(columnNameIn(scan.source, name, asInCopy(copy)) ?? name),
     );
   return badValues.map(([name]) => name).filter(isRead);
 }

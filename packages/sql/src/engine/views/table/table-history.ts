@@ -30,6 +30,8 @@ export interface TableStep {
   readonly step: number;
   readonly ends: readonly number[];
   readonly badValues: BadValues | undefined;
+  /** How many of the columns that the copy has got in place can be read. */
+  readonly addedColumns?: number | undefined;
   /** The timestamp of the step's newest record. */
   readonly timeMs: number;
 }

@@ -7,9 +7,9 @@
  * One cycle of reading and storing is a *round*. The table stores its offsets only at the end of a round, so a restart
  * repeats that round's records. The store can have some of their rows then, which the same or later records replace.
  *
- * The load itself stores only *plain* rows: whole rows without a bad value, whose key is in one partition. All other
- * records go to the table's usual operator. So does everything from a TRUNCATE on, and the rest of a topic with many
- * records for each key, whose sort would need far more disk than its rows.
+ * The load itself stores only *plain* rows: whole rows without a bad value or a kept field, whose key is in one
+ * partition. All other records go to the table's usual operator. So does everything from a TRUNCATE on, and the rest of
+ * a topic with many records for each key, whose sort would need far more disk than its rows.
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -23,7 +23,8 @@ import { type TableRecord, truncateKey, type Version } from "../../dataflow/oper
 import { type Emit, pickColumns, type Work } from "../../dataflow/operators/operator.ts";
 import { rowsPrefix } from "../task/result-indexes.ts";
 import type { ResultStore } from "../task/result-store.ts";
-import { badColumnsOf, type TableEntry, TableRows } from "./table-rows.ts";
+import { notesOf } from "./row-layout.ts";
+import { type TableEntry, TableRows } from "./table-rows.ts";
 
 type LoadState =
   | { readonly name: "reading" | "indexing" | "done" }
@@ -133,7 +134,7 @@ export class TableLoad {
     for (let at = 0; at < values.length; at++) key += sortKey(values[at] ?? null);
     const hash = Math.imul(prefixHashOf(this.#key.setKey(key), key.length), 0x9e3779b1);
     if (hash >>> (32 - sampleBits) === 0) this.#sampledHashes.add(hash);
-    const kind = unchanged.length > 0 ? kinds.partial : row === null || badColumnsOf(row) ? kinds.whole : kinds.plain;
+    const kind = unchanged.length > 0 ? kinds.partial : row === null || notesOf(row) ? kinds.whole : kinds.plain;
     const value = kind === kinds.plain ? ([timestamp, partition, null, row as Row] satisfies TableEntry) : record;
     this.#sorter.add(key, value, (partition << kindBits) | kind);
   };
@@ -237,5 +238,5 @@ export class TableLoad {
 /** Whether a later row from this partition simply replaces these versions, and changes nothing else in the store. */
 function isPlainRowOf([version, ...others]: readonly Version[], partition: number): boolean {
   const [own, , row = null] = version ?? [];
-  return others.length === 0 && own === partition && row !== null && badColumnsOf(row) === null;
+  return others.length === 0 && own === partition && row !== null && notesOf(row) === null;
 }

@@ -41,8 +41,9 @@ import type { BadValues, Barrier } from "../task/barriers.ts";
 import { indexPrefix, rowsPrefix } from "../task/result-indexes.ts";
 import type { StoredPositions } from "../task/stored-positions.ts";
 import { badColumnsReadBy, findMigratedColumn, WiderValueError } from "./migrated-columns.ts";
+import { badPositionsOf, countAddedColumns, layoutOf, valueAt } from "./row-layout.ts";
 import type { KeyPath, TableHistory, TableStep } from "./table-history.ts";
-import { badColumnsOf, decoderOfColumns, type TableEntry } from "./table-rows.ts";
+import { decoderOfColumns, type TableEntry } from "./table-rows.ts";
 
 /** What a view gets from the task that it shares. */
 export interface SharedTables {
@@ -72,6 +73,8 @@ interface Use {
   readonly rowOf: (entry: Row) => Row | undefined;
   /** Decodes only the columns that this use reads, so the entry may only be passed to `rowOf`. */
   readonly decode: DecodeValue;
+  /** A step must have this many of the columns that the copy has got in place. */
+  readonly addedColumns: number;
 }
 
 /**
@@ -230,8 +233,9 @@ export class TableReader {
     return steps;
   }
 
-  #canRead(table: StoredTable, { rows }: TableHistory, { step, badValues }: TableStep): boolean {
+  #canRead(table: StoredTable, { rows }: TableHistory, { step, badValues, addedColumns = 0 }: TableStep): boolean {
     const isOwn = ({ scan }: TableUse): boolean => scan.source.stored?.id === table.stored.id;
+    if ([...this.#uses.values()].some((use) => isOwn(use.node) && use.addedColumns > addedColumns)) return false;
     if (findMigratedColumn(this.#badColumnsOf(table, badValues), table, this.#shared.currentOf(table))) return false;
     if (this.#passage !== undefined) return true;
     const ready = rows.indexes.readyAt(step);
@@ -401,25 +405,28 @@ export class TableReader {
 const prefixOf = (lookup: TableLookup | undefined): string =>
   lookup?.index ? indexPrefix(lookup.index.id) : rowsPrefix;
 
-function readerOf({ scan }: TableUse): Pick<Use, "rowOf" | "decode"> {
-  const stored = [...scan.source.columns.map(({ name }) => name), "ROWOFFSET"];
+function readerOf({ scan }: TableUse): Pick<Use, "rowOf" | "decode" | "addedColumns"> {
+  const { missing, ...layout } = layoutOf(scan.source);
   const names = columnNamesOf(scan);
+  const indexes = names.map((name) => scan.source.columns.findIndex((column) => column.name === name));
   const width = relationOfSource(scan.source, scan.source.name).columns.length;
-  // The scales follow both the columns of a scan and those of a stored row.
-  const positions = scan.columns.map((index, at) =>
-    index < width ? stored.indexOf(names[at] as string) : stored.length + index - width,
-  );
+  // The scales follow the columns of a scan.
+  const positions = scan.columns.map((index, at) => {
+    if (index >= width) return layout.scalePositions[index - width] as number;
+    return layout.positions[indexes[at] as number] ?? (names[at] === "ROWOFFSET" ? layout.offsetAt : -1);
+  });
+  const ofColumns = positions.filter((position) => layout.positions.includes(position));
   const ofEntry = names.map((name) => ["ROWTIME", "ROWPARTITION"].indexOf(name));
   const integers = names.flatMap((_, at) =>
-    scan.source.columns[positions[at] as number]?.type.kind === "INT" ? at : [],
+    scan.source.columns[layout.positions.indexOf(positions[at] as number)]?.type.kind === "INT" ? at : [],
   );
   const rowOf: Use["rowOf"] = (entry) => {
     const values = (entry as TableEntry)[3];
-    if (badColumnsOf(values)?.some((index) => positions.includes(index))) return undefined;
+    if (badPositionsOf(values)?.some((position) => ofColumns.includes(position))) return undefined;
     const row = newRow(positions.length);
     for (let at = 0; at < positions.length; at++) {
       const position = positions[at] as number;
-      row[at] = (position < 0 ? entry[ofEntry[at] as number] : values[position]) ?? null;
+      row[at] = position < 0 ? (entry[ofEntry[at] as number] ?? null) : valueAt(values, position, missing);
     }
     // A former copy takes the values of a column that has become bigint.
     for (const at of integers)
@@ -429,5 +436,5 @@ function readerOf({ scan }: TableUse): Pick<Use, "rowOf" | "decode"> {
         );
     return row;
   };
-  return { rowOf, decode: decoderOfColumns(positions) };
+  return { rowOf, decode: decoderOfColumns(positions), addedColumns: countAddedColumns(scan.source, ofColumns) };
 }

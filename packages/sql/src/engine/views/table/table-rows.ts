@@ -6,44 +6,35 @@
  *     key                      value
  *     0, the key's columns     a `TableEntry`: the current row, and any older versions
  *     3, the key's columns     the versions of a key whose last version is a deletion
- *     4                        the number of bad values in each column
+ *     4                        the number of bad values at each position of a row
+ *     5, the key's columns     nothing: a version of this key keeps a field for a later column (`kept-fields.ts`)
  *
  * A *bad value* did not fit its column, and is stored as NULL.
  */
 
 import { newRow } from "../../../common/values/new-row.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
-import type { DataSource } from "../../../language/sources/source.ts";
 import type { DecodeValue } from "../../../storage/stores/lsm/entry.ts";
 import type { OperatorStore, StoreEntry } from "../../../storage/stores/operator-store.ts";
 import { sortKey } from "../../../storage/stores/sort-keys.ts";
 import type { StoreLayout } from "../../../storage/stores/store-layout.ts";
 import type { Version, VersionStore } from "../../dataflow/operators/latest-rows.ts";
 import { rowsPrefix } from "../task/result-indexes.ts";
+import { badPositionsOf, keptFieldsOf } from "./row-layout.ts";
 
-/**
- * Like the entry of a view, it begins with the timestamp and ends with the row. The row has the table's columns, the
- * record's offset, the decimal places of its numerics, and the positions of the columns with a bad value or null.
- */
+/** Like the entry of a view, it begins with the timestamp and ends with the row, which `row-layout.ts` describes. */
 export type TableEntry = readonly [timestamp: number, partition: number, older: readonly Version[] | null, row: Row];
 
 const deletionsPrefix = "\x03";
 const badCountsKey = "\x04";
+const keptPrefix = "\x05";
 
-export const badColumnsOf = (row: Row): readonly number[] | null => row.at(-1) as readonly number[] | null;
-
-/**
- * A position that no column has. A row that has an error because it lacks a column lists this position among its bad
- * columns, so that such rows are counted.
- */
-export const outdatedPositionOf = ({ columns }: Pick<DataSource, "columns">): number => columns.length + 1;
-
-/** The number of bad values, by the position of the column. */
+/** The number of bad values, by their position in the rows. */
 export const badCountsIn = (store: Pick<OperatorStore, "get">): readonly number[] =>
   (store.get(badCountsKey) ?? []) as readonly number[];
 
 /**
- * Decodes only these columns and the list of bad columns, and no older versions. An entry is valid until the next call.
+ * Decodes only these positions and the notes, and no older versions. An entry is valid until the next call.
  */
 export function decoderOfColumns(positions: readonly number[]): DecodeValue {
   const isRead = Array.from({ length: Math.max(0, ...positions) + 1 }, (_, at) => positions.includes(at));
@@ -92,6 +83,9 @@ export class TableRows implements VersionStore {
     const older = versions.length > 1 ? versions.slice(0, -1) : null;
     if (old !== undefined) this.#countBadValues(old[3], -1);
     if (row !== null) this.#countBadValues(row, 1);
+    const keepsFields = versions.some(hasKeptFields);
+    if (keepsFields || (old !== undefined && versionsOf(old).some(hasKeptFields)))
+      store.write(keptPrefix + key.slice(1), keepsFields ? [true] : undefined);
     if (old !== undefined || row !== null)
       store.put(key, row === null ? undefined : [timestamp, partition, older, row]);
     // Only a record of another partition can be older than a deletion, and arrive after it.
@@ -113,14 +107,22 @@ export class TableRows implements VersionStore {
     yield* this.#store.scan(isOfRow ? deletionsPrefix : first, deletionsPrefix);
   }
 
+  /** Yields the keys from `first` on whose rows may keep a field. */
+  *keysWithKeptFields(first: string): Generator<string, void, undefined> {
+    for (const [key] of this.#store.scan(keptPrefix + first.slice(1), keptPrefix)) yield rowsPrefix + key.slice(1);
+  }
+
   #countBadValues(row: Row, change: 1 | -1): void {
-    const bad = badColumnsOf(row);
-    if (bad === null) return;
+    const bad = badPositionsOf(row);
+    if (!bad?.length) return;
     const before = badCountsIn(this.#store);
-    const counts = row.map((_, index) => (before[index] ?? 0) + (bad.includes(index) ? change : 0));
+    const length = Math.max(before.length, row.length);
+    const counts = Array.from({ length }, (_, at) => (before[at] ?? 0) + (bad.includes(at) ? change : 0));
     this.#store.write(badCountsKey, counts.some(Boolean) ? counts : undefined);
   }
 }
+
+const hasKeptFields = ([, , row]: Version): boolean => row !== null && Boolean(keptFieldsOf(row)?.length);
 
 const deletionKeyOf = (key: string): string => deletionsPrefix + key.slice(1);
 

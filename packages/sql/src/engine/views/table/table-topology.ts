@@ -14,6 +14,7 @@ import type { ProcessingLog } from "../../records/graph-context.ts";
 import { viewTopologyOf } from "../../topology/query-topology.ts";
 import { memberStoreDefinition, sharedStoreName, smallSegments } from "../task/shared-store.ts";
 import { type buildWholeTopology, unreachable } from "../task/whole-topology.ts";
+import { withUnchangedValues } from "./column-fill.ts";
 import { TableRows } from "./table-rows.ts";
 
 /** The topology names no table, so it stays the same while tables come and go. */
@@ -26,11 +27,13 @@ export function buildTableSetTopology(progressTopic: string): Builder {
   return builder;
 }
 
+/** `widestTable` returns `target` with the columns that the copy has got in place. */
 export function buildTableTopology(
   query: PersistentQuery,
   target: DataSource,
   progressTopic: string,
   log: ProcessingLog,
+  widestTable: () => DataSource = () => target,
 ): ReturnType<typeof buildWholeTopology> {
   const layout = relationOfSource(target, target.name).columns.map(({ name }) => name);
   const scan: ScanNode = {
@@ -51,7 +54,12 @@ export function buildTableTopology(
     create: (context) => {
       const store = new TableRows(context.store, () => context.partitionCount?.() === 1);
       return latestRowsOperator(
-        { table: target.name, keepsDeletions: true, backlog: context.openBacklog() },
+        {
+          table: target.name,
+          keepsDeletions: true,
+          backlog: context.openBacklog(),
+          withUnchanged: (...given) => withUnchangedValues(widestTable(), ...given),
+        },
         { ...context, store },
       );
     },
@@ -59,6 +67,14 @@ export function buildTableTopology(
   const key = sortedKeyOf(target).map((name) => target.columns.findIndex((column) => column.name === name));
   const root = { type: "repartition", text: "", inputs: [table], partitions: 1, groupOf: () => undefined } as const;
   const dataflow = { root, key, storedBy: { partitionBy: [], others: key } };
-  const view = { plan: query.plan as PlannedView, dataflow, target, format: undefined, log, isStrict: true };
+  const view = {
+    plan: query.plan as PlannedView,
+    dataflow,
+    target,
+    format: undefined,
+    log,
+    isStrict: true,
+    widestTable,
+  };
   return { ...viewTopologyOf(buildTableSetTopology(progressTopic)), view };
 }

@@ -11,6 +11,7 @@
  *     a JOIN b          ●───────────────────●
  */
 import { areSameEnds, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
+import { addedColumnsOf, type DataSource } from "../../../language/sources/source.ts";
 
 export type OutdatedColumns = ReadonlyMap<string, readonly string[]>;
 
@@ -45,6 +46,8 @@ export type BadValues = readonly (readonly [column: string, rows: number])[];
 /** A step as its progress record describes it. The `ends` of a stored table are the ends of the table's own topic. */
 export interface StepProgress extends ViewProgress {
   readonly badValues?: BadValues | undefined;
+  /** How many of the columns that a table's copy has got in place can be read; undefined if none. */
+  readonly addedColumns?: number | undefined;
   /** Set if the table's owner was the only server, and so can have published later steps without a record. */
   readonly hasUnlistedSteps?: true | undefined;
   /** Set in a record outside a transaction, which does not fence a former owner. */
@@ -137,6 +140,11 @@ export function stepsAt(epoch: EpochEnds, views: readonly PublishedView[]): View
     found[views.indexOf(view)] = step;
   }
   return found;
+}
+
+/** Whether the table's copy has got a column in place that cannot be read at this step yet. */
+export function lacksAddedColumn(step: StepProgress | undefined, table: DataSource): boolean {
+  return (step?.addedColumns ?? 0) < addedColumnsOf(table).length;
 }
 
 export function isPartOf(some: TopicEnds, all: TopicEnds): boolean {

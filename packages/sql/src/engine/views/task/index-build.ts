@@ -25,6 +25,8 @@ export interface BuiltIndex {
   readonly prefix: string;
   readonly order: readonly SortIndex[];
   readonly search: SearchEntries | undefined;
+  /** Returns the columns of an entry's row. Undefined if the row has the indexed columns at their own positions. */
+  readonly rowOf?: ((entry: Row) => Row) | undefined;
 }
 
 /** The filter takes 2 MB. After 100,000 changes, 0.6 % of the unchanged entries are checked in vain. */
@@ -54,7 +56,8 @@ export class IndexBuild {
     this.index = index;
     this.#store = store;
     this.#sorter = sorter;
-    this.#decode = decoderOf(index.order);
+    const { order, rowOf } = index;
+    this.#decode = rowOf ? (reader) => rowOf(reader.value() as Row) : decoderOf(order);
     this.#rowsPrefix = firstKey.charAt(0);
     this.#round = firstKey === this.#rowsPrefix ? "first" : "later";
     this.#next = firstKey;
@@ -147,12 +150,12 @@ export class IndexBuild {
     if (((this.#filter[bit >>> 3] as number) & (1 << (bit & 7))) === 0) return false;
     const { key } = entry;
     if (this.#store.has(key)) return true;
-    const { prefix, order, search } = this.index;
+    const { prefix, order, search, rowOf } = this.index;
     const rowKey = key.slice(key.length - rowKeyLength);
     const row = this.#store.get(this.#rowsPrefix + rowKey);
     if (row === undefined) return true;
     if (search !== undefined) return search(rowKey, undefined, row).every(([own]) => own !== key);
-    return prefix + orderedKeyOfColumns(currentResult(row).value, order) + rowKey !== key;
+    return prefix + orderedKeyOfColumns(rowOf?.(row) ?? currentResult(row).value, order) + rowKey !== key;
   }
 }
 

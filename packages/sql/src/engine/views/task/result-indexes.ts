@@ -21,7 +21,7 @@ import type { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
 import { orderedKeyOfColumns, type SortIndex, sortKey } from "../../../storage/stores/sort-keys.ts";
 import type { Work } from "../../dataflow/operators/operator.ts";
 import { currentResult } from "../../dataflow/operators/result-rows.ts";
-import { IndexBuild } from "./index-build.ts";
+import { type BuiltIndex, IndexBuild } from "./index-build.ts";
 import { type EntryChange, type SearchEntries, searchEntriesOf } from "./search-entries.ts";
 
 export const rowsPrefix = "\0";
@@ -52,6 +52,8 @@ export class ResultIndexes {
   #wanted = new Map<number, readonly SortIndex[]>();
   /** The wanted indexes that have several entries for a row. */
   #searches = new Map<number, SearchEntries>();
+  /** By the ids of the wanted indexes. */
+  #rowReaders = new Map<number, BuiltIndex["rowOf"]>();
   /** The indexes that have missed changes. They must be removed, even if they are wanted again. */
   readonly #outdated = new Set<number>();
   #pending: EntryChange[] = [];
@@ -91,13 +93,18 @@ export class ResultIndexes {
   }
 
   /** Must be called before the first change. Another version of the view can lack the columns of an index. */
-  want(indexes: readonly ViewIndex[], view: Pick<DataSource, "columns">): void {
+  want(
+    indexes: readonly ViewIndex[],
+    view: Pick<DataSource, "columns">,
+    rowReaderOf?: (index: ViewIndex) => BuiltIndex["rowOf"],
+  ): void {
+    this.#rowReaders = new Map(indexes.map((index) => [index.id, rowReaderOf?.(index)]));
     this.#wanted = new Map();
     this.#searches = new Map();
     // The indexes are built in this order.
     for (const index of indexes.toSorted((one, other) => Number(!!one.search) - Number(!!other.search))) {
       const { id, columns } = index;
-      const search = searchEntriesOf(index, view, indexPrefix(id));
+      const search = searchEntriesOf(index, view, indexPrefix(id), this.#rowReaders.get(id));
       if (search !== undefined) this.#searches.set(id, search);
       else if (index.search !== undefined) continue;
       const order = columns.map((each) => ({
@@ -166,9 +173,8 @@ export class ResultIndexes {
   }
 
   #keyOf(id: number, rowKey: string, entry: Row): string {
-    return (
-      indexPrefix(id) + orderedKeyOfColumns(currentResult(entry).value, this.#wanted.get(id) ?? []) + rowKey.slice(1)
-    );
+    const row = this.#rowReaders.get(id)?.(entry) ?? currentResult(entry).value;
+    return indexPrefix(id) + orderedKeyOfColumns(row, this.#wanted.get(id) ?? []) + rowKey.slice(1);
   }
 
   #takePending(): EntryChange[] {
@@ -206,7 +212,13 @@ export class ResultIndexes {
     for (const [id, order] of this.#wanted) {
       const state = this.#states.get(id);
       if (state?.[1] !== "building" || this.#outdated.has(id)) continue;
-      const index = { id, prefix: indexPrefix(id), order, search: this.#searches.get(id) };
+      const index = {
+        id,
+        prefix: indexPrefix(id),
+        order,
+        search: this.#searches.get(id),
+        rowOf: this.#rowReaders.get(id),
+      };
       return new IndexBuild(index, this.#store, new EntrySorter(this.#openFile), state[2]);
     }
     return undefined;

@@ -24,7 +24,9 @@ import {
 import type { WatermarkOptions } from "@samsa/streams";
 import type { StoreContext, StoredInput, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
 import type { Row } from "../../../common/values/sql-value.ts";
-import type { ViewIndex } from "../../../language/sources/source.ts";
+import { addedColumnsOf, type ViewIndex } from "../../../language/sources/source.ts";
+import { currentResult } from "../../dataflow/operators/result-rows.ts";
+import { columnsOfRow } from "../table/row-layout.ts";
 import type { TableHistory } from "../table/table-history.ts";
 import { type Barrier, endsOf, isSameBarrier, type StepProgress } from "./barriers.ts";
 import { Handover, type HandoverHost } from "./handover.ts";
@@ -60,6 +62,8 @@ export interface BarrierSource {
   isReachable(barrier: Barrier): boolean;
   /** Called when the first step has read its records. After a result of false, the barrier is no longer reachable. */
   acceptsFirstStep(barrier: Barrier): boolean;
+  /** False while a table's connector may still write the values of a new column beyond this barrier. */
+  hasAddedValues(barrier: Barrier): boolean;
   /** A doubt is a reason why the view may be wrong. Resolves when the status topic has all doubts found so far. */
   storeDoubts(): Promise<void> | undefined;
   /** Whether a SELECT that also reads another view can need this step or an earlier step. */
@@ -217,6 +221,8 @@ export class ViewTask implements WholeTaskProcessor {
   get canStepInMemory(): boolean {
     const { circuit } = this;
     if (this.#step + 1 >= this.#reservation.end || this.#phase.name !== "reading") return false;
+    // A crash must not take a column away again.
+    if (circuit.fill?.state === "filled") return false;
     return (
       this.#context.inputs.isAtEnd && !circuit.isFull() && !circuit.hasBacklog && !circuit.result?.areChangesStored
     );
@@ -242,7 +248,11 @@ export class ViewTask implements WholeTaskProcessor {
   }
 
   setIndexes(indexes: readonly ViewIndex[]): void {
-    this.circuit.result?.indexes.want(indexes, this.#options.target);
+    const view = this.#options.widestTable?.() ?? this.#options.target;
+    const readsAdded = ({ columns }: ViewIndex): boolean =>
+      addedColumnsOf(view).some(({ name }) => columns.some((column) => column.name === name));
+    const rowOf = (entry: Row): Row => columnsOfRow(view, currentResult(entry).value);
+    this.circuit.result?.indexes.want(indexes, view, (index) => (readsAdded(index) ? rowOf : undefined));
     this.#context.wake();
   }
 
@@ -494,7 +504,9 @@ export class ViewTask implements WholeTaskProcessor {
 
   #nextBarrier(): Barrier | undefined {
     const last = this.#last?.progress;
-    if (last && this.#options.barriers.isNewest(last) && !this.#context.inputs.isBefore(last.sources)) return undefined;
+    const fill = this.circuit.fill?.state ?? "complete";
+    const isCurrent = last && this.#options.barriers.isNewest(last) && !this.#context.inputs.isBefore(last.sources);
+    if (isCurrent && fill === "complete") return undefined;
     const possible = this.#possibleBarriers();
     if (last === undefined) return possible.at(-1);
     const sameIndex = possible.findLastIndex((barrier) => isSameBarrier(barrier, last));
@@ -504,13 +516,16 @@ export class ViewTask implements WholeTaskProcessor {
     if (this.#aim === "shared") later.sort((one, other) => barriers.rankOf(one) - barriers.rankOf(other));
     const { inputs } = this.#context;
     const hasChanges = inputs.watermarkMs > this.circuit.watermarkMs || inputs.isBefore(endsOf(last));
-    return later.at(-1) ?? (hasChanges ? possible[sameIndex] : undefined);
+    const same = possible[sameIndex];
+    const addsColumns = fill === "filling" || (fill === "filled" && same && barriers.hasAddedValues(same));
+    return later.at(-1) ?? (hasChanges || addsColumns ? same : undefined);
   }
 
   async #endStep(barrier: Barrier): Promise<void> {
     const { epoch, completeMs, sources, views, hasPausedInput, failedInputs } = barrier;
     const clock = this.circuit.validityAt(barrier);
-    const { writtenBytes } = this.circuit;
+    const { writtenBytes, fill, timestamp } = this.circuit;
+    const addedColumns = fill?.endStep(() => this.#options.barriers.hasAddedValues(barrier), timestamp) || undefined;
     this.#step = (this.#handover?.end() ?? this.#step) + 1;
     this.#handover = undefined;
     this.#enter({ name: "published" });
@@ -533,6 +548,7 @@ export class ViewTask implements WholeTaskProcessor {
       failedInputs,
       failedRows: this.circuit.failures?.current,
       badValues: this.circuit.badValues,
+      addedColumns,
     };
     this.history?.stepEnded({ ...progress, timeMs: this.#context.inputs.streamTimeMs });
     // Each start takes a step, which does not make a table busy.

@@ -42,13 +42,15 @@ import {
   withFailures,
 } from "../source-decoder.ts";
 import type { ViewHost } from "../stages/stage-operator.ts";
+import { ColumnFill } from "../table/column-fill.ts";
 import { GroupLoad, onlyAggregateOf } from "../table/group-load.ts";
+import { layoutOf } from "../table/row-layout.ts";
 import { SeenColumns } from "../table/seen-columns.ts";
 import { createTableDecoder } from "../table/table-decoder.ts";
 import { TableHistory } from "../table/table-history.ts";
 import { canContinueLoad, TableLoad } from "../table/table-load.ts";
 import { type SharingView, TableReader } from "../table/table-reader.ts";
-import { badCountsIn, outdatedPositionOf } from "../table/table-rows.ts";
+import { badCountsIn } from "../table/table-rows.ts";
 import { encodeViewRecord, type ViewRecordFormat } from "../view-records.ts";
 import { type BadValues, type Barrier, clockSkewMsMax } from "./barriers.ts";
 import { ResultStore } from "./result-store.ts";
@@ -67,6 +69,8 @@ export interface ViewDefinition extends Pick<ViewHost, "closing"> {
   readonly guard?: MigrationGuard | undefined;
   /** For a copy: its table as the catalogue has it now. */
   readonly currentTable?: () => DataSource | undefined;
+  /** For a copy: `target` with the columns that the copy has got in place. */
+  readonly widestTable?: () => DataSource;
   /** Set if the view runs in the task of its stored tables. */
   readonly shared?: SharingView | undefined;
 }
@@ -98,6 +102,8 @@ export class WholeCircuit {
   readonly result: ResultStore | undefined;
   /** Set for a stored table. */
   readonly history: TableHistory | undefined;
+  /** Set for a stored table. */
+  readonly fill: ColumnFill | undefined;
   /** Set for a view that shares the task of its stored tables. */
   readonly tables: TableReader | undefined;
   /** Set if a stored table has begun or continued its first step in bulk. */
@@ -182,6 +188,7 @@ export class WholeCircuit {
     if (view.shared) this.tables = new TableReader(this.#circuit, view.shared, positions, failures);
     if ((this.tables?.hasBegun && !this.tables.isInPassage) || this.#circuit.canDefer) groupLoad?.end();
     if (view.target.stored) this.#seenColumns = new SeenColumns(positions);
+    if (view.widestTable && this.result) this.fill = new ColumnFill(this.result, positions, view.widestTable);
     if (view.target.stored && this.result)
       this.history = new TableHistory(
         this.result,
@@ -215,9 +222,11 @@ export class WholeCircuit {
 
   /** By column, how many rows of a stored table have a bad value; undefined if none has. */
   get badValues(): BadValues | undefined {
-    const { stored, columns } = this.#view.target;
-    const counts = stored && this.result ? badCountsIn(this.result) : [];
-    const entries = columns.flatMap(({ name }, index) => (counts[index] ? [[name, counts[index]] as const] : []));
+    const table = this.#view.widestTable?.();
+    if (table === undefined || this.result === undefined) return undefined;
+    const [counts, { positions }] = [badCountsIn(this.result), layoutOf(table)];
+    const all = table.columns.map(({ name }, index) => [name, counts[positions[index] as number] ?? 0] as const);
+    const entries = all.filter(([, count]) => count > 0);
     return entries.length === 0 ? undefined : entries;
   }
 
@@ -270,7 +279,9 @@ export class WholeCircuit {
     if (this.load?.isDone === false) await this.run(this.load.advance(isComplete));
     if (!this.isLoading) this.#seenColumns?.save(this.timestamp);
     await this.run(this.#circuit.flush(watermarkMs < 0 ? undefined : watermarkMs));
-    const { tables, groupLoad } = this;
+    const { tables, groupLoad, fill } = this;
+    if (fill?.state === "filling" && !this.hasBacklog && this.load?.isDone !== false)
+      await this.run(fill.advance(this.#log));
     if (groupLoad?.isDone === false && tables?.hasBegun) {
       await this.run(groupLoad.advance(this.#circuit, !tables.isInPassage));
       // A restart would count its errors again.
@@ -347,7 +358,7 @@ export class WholeCircuit {
   #logDeferredErrors(): void {
     if (this.#deferredErrors.size === 0 || this.result === undefined) return;
     const { target, log } = this.#view;
-    if (badCountsIn(this.result)[outdatedPositionOf(target)])
+    if (badCountsIn(this.result)[layoutOf(target).outdatedAt])
       for (const error of this.#deferredErrors.values()) log(error);
     this.#deferredErrors.clear();
   }
@@ -362,16 +373,17 @@ export class WholeCircuit {
   }
 
   #createSource(topic: string, sources: readonly (readonly [DataSource, ScanInlet[]])[]): WholeSource {
-    const [{ plan, currentTable }, log] = [this.#view, this.#log];
+    const [{ plan, currentTable = () => undefined }, log, seen] = [this.#view, this.#log, this.#seenColumns];
     const decoderOf = (source: DataSource, scans: ScanInlet[]): SourceDecoder =>
-      this.#seenColumns
-        ? createTableDecoder(
-            { ...(scans[0] as ScanInlet), emit: this.addRecord },
+      seen
+        ? createTableDecoder({
+            emit: this.addRecord,
             log,
-            (error) => this.#defer(error),
-            this.#seenColumns,
+            defer: (error) => this.#defer(error),
+            seen,
+            copy: () => this.fill?.decodedTable ?? source,
             currentTable,
-          )
+          })
         : createSourceDecoder(source, scans, log, this.#view.guard);
     const decoders = sources.map(([source, scans]) => withFailures(source, decoderOf(source, scans), this.failures));
     const [timed, scans = []] = sources.find(([, all]) => all.some(({ node }) => node.isTimed)) ?? [];

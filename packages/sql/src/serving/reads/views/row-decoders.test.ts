@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Row } from "../../../common/values/sql-value.ts";
-import { badColumnsOf, type TableEntry } from "../../../engine/views/table/table-rows.ts";
+import { notesOf } from "../../../engine/views/table/row-layout.ts";
+import type { TableEntry } from "../../../engine/views/table/table-rows.ts";
 import { ValueReader } from "../../../storage/formats/read-row.ts";
 import { encodeRowBytes } from "../../../storage/formats/write-row.ts";
 import { type TableLayout, tableDecoder } from "./row-decoders.ts";
@@ -31,7 +32,7 @@ const layout: TableLayout = {
   timeAt: values.length + 1,
   rowOf([, entry]) {
     const [timestamp, partition, , stored] = entry as TableEntry;
-    if (badColumnsOf(stored) !== null) throw new Error("a bad value");
+    if (notesOf(stored) !== null) throw new Error("a bad value");
     return [...values.map((_, at) => stored[positions[at] as number] ?? null), null, timestamp, partition];
   },
 };

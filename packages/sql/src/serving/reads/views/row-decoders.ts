@@ -14,11 +14,13 @@ export interface TableLayout {
   /** The column with the timestamp. The column with the partition follows it. */
   readonly timeAt: number;
   readonly rowOf: (entry: StoreEntry) => Row;
+  /** By position, the values for a row that was stored before its table got a column. */
+  readonly missing?: Row;
 }
 
 /** A `TableEntry` begins with the tag of an array and its length. */
 const [entryHeaderBytes, valuesBeforeRow] = [2, 3];
-/** Up to this width, no list of bad columns ends with the byte of NULL. */
+/** Up to this width, no list of notes ends with the byte of NULL. */
 const narrowColumnsMax = 250;
 
 export function wholeDecoder(rowOf: TableLayout["rowOf"]): RowDecoder {
@@ -26,7 +28,10 @@ export function wholeDecoder(rowOf: TableLayout["rowOf"]): RowDecoder {
 }
 
 /** The decoded rows may have NULL in every column that is not in `columns`. */
-export function tableDecoder({ positions, timeAt, rowOf }: TableLayout, columns: readonly number[]): RowDecoder {
+export function tableDecoder(
+  { positions, timeAt, rowOf, missing }: TableLayout,
+  columns: readonly number[],
+): RowDecoder {
   const whole = wholeDecoder(rowOf);
   if (columns.includes(timeAt) || columns.includes(timeAt + 1)) return whole;
   const stored = columns.filter((column, at) => (positions[column] as number) >= 0 && columns.indexOf(column) === at);
@@ -40,14 +45,17 @@ export function tableDecoder({ positions, timeAt, rowOf }: TableLayout, columns:
     for (let at = 0; at < stored.length; at++) {
       const column = stored[at] as number;
       const position = positions[column] as number;
-      if (position >= count) break;
+      if (position >= count) {
+        row[column] = missing?.[position] ?? null;
+        continue;
+      }
       reader.at = reader.endOfValues(reader.at, position - next);
       row[column] = readSharedValue(reader);
       next = position + 1;
     }
     const badColumnsAt = count <= narrowColumnsMax ? end - 1 : reader.endOfValues(reader.at, count - next);
     if (bytes[badColumnsAt] === tags.null) return row;
-    // The row has a bad value, and the error names its key.
+    // The row can have a bad value, and the error names its key.
     reader.at = start;
     return whole.fromBytes(reader, end);
   };

@@ -11,7 +11,8 @@ import { isText } from "../../../engine/catalogue/wider-types.ts";
 import { isSameList } from "../../../engine/dataflow/flow.ts";
 import { type ServiceEpochs, viewReplacedError } from "../../../engine/epochs/service-epochs.ts";
 import { columnNameOf, missingColumnCause } from "../../../engine/status/remedies.ts";
-import { badColumnsOf, outdatedPositionOf, type TableEntry } from "../../../engine/views/table/table-rows.ts";
+import { badPositionsOf, countAddedColumns, layoutOf, valueAt } from "../../../engine/views/table/row-layout.ts";
+import type { TableEntry } from "../../../engine/views/table/table-rows.ts";
 import type { StepProgress } from "../../../engine/views/task/barriers.ts";
 import type { RowDecoder } from "../../../engine/views/task/result-snapshot.ts";
 import type { PlanContext } from "../../../language/planning/plan-context.ts";
@@ -19,6 +20,7 @@ import { relationOfSource } from "../../../language/planning/read-source.ts";
 import { isFreshRead } from "../../../language/settings/settings.ts";
 import { columnNameIn, fieldNamesOf, indexesIn } from "../../../language/sources/record-fields.ts";
 import {
+  addedColumnsOf,
   type DataSource,
   extensionOffsetsOf,
   scaledColumnsOf,
@@ -39,7 +41,13 @@ export interface CopyReader {
   readonly rowOf: RowOf;
   /** The rows have the same layout, but may have NULL in every column that is not in `columns`. */
   readonly decoderOf: (columns: readonly number[]) => RowDecoder;
+  /** A step must have this many of the columns that a table's copy has got in place. */
+  readonly addedColumns?: number;
 }
+
+/** Whether the step has all columns that the reader needs. Without a step there are no rows. */
+export const hasColumnsAt = (reader: CopyReader | undefined, step: StepProgress | undefined): boolean =>
+  step === undefined || (reader?.addedColumns ?? 0) <= (step.addedColumns ?? 0);
 
 export class TableColumns {
   /** The table as the SELECT was planned with it. */
@@ -81,11 +89,12 @@ export class TableColumns {
 
   #compile(copy: DataSource): CopyReader | undefined {
     const layout = relationOfSource(this.source, this.source.name).columns;
+    const { missing, ...inCopy } = layoutOf(copy);
     const positions = layout.map(({ name, type }) => {
-      if (name === "ROWOFFSET") return copy.columns.length;
+      if (name === "ROWOFFSET") return inCopy.offsetAt;
       const own = columnNameIn(copy, name, this.source) ?? "";
       const index = copy.columns.findIndex((each) => each.name === own && canReadAs(each.type, type));
-      return definitionOf(copy, own) === definitionOf(this.source, name) ? index : -1;
+      return definitionOf(copy, own) === definitionOf(this.source, name) ? (inCopy.positions[index] ?? -1) : -1;
     });
     const key = sortedKeyOf(this.source).map((name) => columnNameIn(copy, name, this.source));
     if (String(sortedKeyOf(copy)) !== String(key)) return undefined;
@@ -96,17 +105,17 @@ export class TableColumns {
     const scaled = scaledColumnsOf(copy).map(({ name }) => name);
     for (const column of scaledColumnsOf(this.source)) {
       const at = scaled.indexOf(columnNameIn(copy, column.name, this.source) ?? "");
-      positions.push(at < 0 ? -1 : copy.columns.length + 1 + at);
+      positions.push(inCopy.scalePositions[at] ?? -1);
     }
     const timeAt = layout.findIndex(({ name }) => name === "ROWTIME");
     const rowOf: RowOf = ([, entry]) => {
       const stored = (entry as TableEntry)[3];
-      const bad = badColumnsOf(stored)?.find((index) => read.includes(index));
+      const bad = badPositionsOf(stored)?.find((position) => read.includes(position));
       if (bad !== undefined) throw badValueError(copy, bad, stored);
       const row = newRow(positions.length);
       for (let at = 0; at < positions.length; at++) {
         const position = positions[at] as number;
-        row[at] = position < 0 ? null : (stored[position] ?? null);
+        row[at] = position < 0 ? null : valueAt(stored, position, missing);
       }
       row[timeAt] = (entry as TableEntry)[0];
       row[timeAt + 1] = (entry as TableEntry)[1];
@@ -116,11 +125,11 @@ export class TableColumns {
     const known: { readonly columns: readonly number[]; readonly decoder: RowDecoder }[] = [];
     const decoderOf = (columns: readonly number[]): RowDecoder => {
       for (const each of known) if (isSameList(each.columns, columns)) return each.decoder;
-      const decoder = tableDecoder({ positions, timeAt, rowOf }, columns);
+      const decoder = tableDecoder({ positions, timeAt, rowOf, missing }, columns);
       known.push({ columns, decoder });
       return decoder;
     };
-    return { rowOf, decoderOf };
+    return { rowOf, decoderOf, addedColumns: countAddedColumns(copy, read) };
   }
 }
 
@@ -144,9 +153,10 @@ function lostColumnError(source: DataSource, name: string): Error {
   return conditionError("undefined_column", message);
 }
 
-function badValueError(source: DataSource, index: number, row: Row): Error {
-  const { name, type } = source.columns[index] as DataSource["columns"][number];
-  if (badColumnsOf(row)?.includes(outdatedPositionOf(source))) return lostColumnError(source, name);
+function badValueError(source: DataSource, position: number, row: Row): Error {
+  const { positions, outdatedAt } = layoutOf(source);
+  const { name, type } = source.columns[positions.indexOf(position)] as DataSource["columns"][number];
+  if (badPositionsOf(row)?.includes(outdatedAt)) return lostColumnError(source, name);
   const key = source.columns.flatMap((each, at) =>
     each.role === "key" ? `${defaultSpelling(each.name)} = ${formatSqlValue(row[at] ?? null, each.type)}` : [],
   );
@@ -159,7 +169,7 @@ function badValueError(source: DataSource, index: number, row: Row): Error {
   );
 }
 
-/** `*` leaves out a column that only a copy in its first load has, so the query need not wait. A fresh read waits. */
+/** `*` leaves out a new column that cannot be read yet, so the query need not wait. A fresh read waits. */
 export function pendingColumnsOf(
   epochs: ServiceEpochs,
   properties: ReadonlyMap<string, string>,
@@ -167,9 +177,14 @@ export function pendingColumnsOf(
 ): PlanContext["isPendingColumn"] {
   if (isFreshRead(properties)) return undefined;
   return (source, name) => {
-    const copy = source.stored && epochs.viewOf(source)?.running.target;
+    const view = source.stored && epochs.viewOf(source);
+    const [copy, step] = [view?.running.target, view?.steps.at(-1)];
     if (hasExtendedReads && extensionOffsetsOf(source, copy) !== undefined) return false;
-    if (copy !== undefined && columnNameIn(copy, name, source) !== undefined) return false;
+    const own = copy && columnNameIn(copy, name, source);
+    if (copy !== undefined && own !== undefined)
+      return (
+        step !== undefined && addedColumnsOf(copy).findIndex((each) => each.name === own) >= (step.addedColumns ?? 0)
+      );
     const fields = source.columns.filter((each) => each.name === name).flatMap(fieldNamesOf);
     return copy !== undefined && !copy.columns.some((each) => fields.includes(fieldNameOf(each)));
   };
@@ -187,7 +202,7 @@ export function needsExtendedRead(
   return all.some(isLacking) && all.every(([{ stored, ownsTopic }]) => stored && ownsTopic);
 }
 
-/** Returns a promise if a table has a column only in a copy that is still being built. */
+/** Returns a promise if a table has a column only in a copy that is still being built, or still being filled. */
 export function awaitStoredColumns(
   all: readonly (readonly [DataSource, ViewNeeds])[],
   options: EpochReadOptions,
@@ -195,8 +210,11 @@ export function awaitStoredColumns(
   const { epochs } = options;
   const findLacking = (): DataSource | undefined =>
     all.find(([source, { table }]) => {
-      const copy = table && epochs.viewOf(source)?.running.target;
-      if (copy === undefined || table?.readerOf(copy) !== undefined) return false;
+      const view = table && epochs.viewOf(source);
+      if (view === undefined) return false;
+      const copy = view.running.target;
+      const reader = table?.readerOf(copy);
+      if (reader !== undefined) return !hasColumnsAt(reader, view.steps.at(-1));
       // No later copy will have the columns of an older plan.
       if ((copy.stored?.number ?? 0) > (source.stored?.number ?? 0)) throw viewReplacedError(source);
       return true;

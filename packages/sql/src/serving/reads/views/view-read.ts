@@ -23,7 +23,7 @@ import { hasSmallTopic, restoreErrorOfQuery, TableRestoring } from "../pull/rest
 import type { EpochReadOptions } from "./common-epoch.ts";
 import { RemoteView } from "./remote-view.ts";
 import { wholeDecoder } from "./row-decoders.ts";
-import type { CopyReader, TableColumns } from "./table-columns.ts";
+import { type CopyReader, hasColumnsAt, type TableColumns } from "./table-columns.ts";
 
 export interface ViewNeeds {
   /** Undefined for all rows. */
@@ -64,13 +64,14 @@ export class ViewRead {
     return this.#step;
   }
 
-  /** False if records of a later step were already read from the topic. */
+  /** False if the step lacks a new column, or if records of a later step were already read from the topic. */
   fits(step: ViewProgress | undefined): boolean {
-    return coversEnds(step?.ends, this.#records?.takenBefore);
+    return hasColumnsAt(this.#reader, step) && coversEnds(step?.ends, this.#records?.takenBefore);
   }
 
-  /** Without a step there are no rows. Returns false if the store is here, but no longer has the step. */
+  /** Without a step there are no rows. Returns false if the step lacks a new column, or is gone from this store. */
   pin(step: ViewProgress | undefined): boolean {
+    if (!hasColumnsAt(this.#reader, step)) return false;
     const result = this.#reader && this.view.task?.circuit.result;
     this.#needs.table?.requireInDatabase(this.#options.epochs);
     this.#step = step;
@@ -83,6 +84,7 @@ export class ViewRead {
   /** Reads exactly this step, from `rows` if a transaction has preserved them. Returns false if the step is gone. */
   async pinExactly(step: ViewProgress, rows: ResultSnapshot | undefined): Promise<boolean> {
     const { target } = this.view.running;
+    if (!hasColumnsAt(this.#reader, step)) return false;
     this.pin(step);
     if (this.store === undefined && rows && this.#reader) this.store = this.#readerOf(rows, rows.readyIndexes);
     // The topic of a stored table can have lost rows.

@@ -30,12 +30,13 @@ import { createdIndexesOf, haveSameConstraints, withoutForeignKeys } from "./dec
 import { typeAlterationOf } from "./declared-migrations.ts";
 import { alterationsOfType, isSourceUnchanged } from "./declared-sources.ts";
 import { hasDefinition, haveSameColumns, narrowedQuery, widenedQuery } from "./declared-views.ts";
-import { mustLeaveFormerCopy } from "./former-copies.ts";
 import { isSameSyntax } from "./same-syntax.ts";
 import {
   blocksSource,
   type DeclaredViews,
   inlinedQuery,
+  keepsFormerCopy,
+  missesAddedColumn,
   readsFinalTypes,
   readsStoppedView,
   stopsAtMigration,
@@ -114,8 +115,7 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
     // A column is dropped after its views have changed, and that gives its table yet another copy.
     if (declared !== undefined)
       for (const each of views)
-        if (mustLeaveFormerCopy(each.statement.name.name, plan.catalogue, declared.target))
-          declare(each, plan, declared);
+        if (keepsFormerCopy(each.statement.name.name, plan.catalogue)) declare(each, plan, declared);
     return plan;
   };
   const { catalogue: target } = reachGoals(
@@ -254,7 +254,8 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
           plainViewsTextOf(versionsOfView(name.name, declared.target).current) &&
         sortedReadsOf(name.name, each) === sortedReadsOf(name.name, declared.target) &&
         readsFinalTypes(name.name, each, declared) &&
-        !mustLeaveFormerCopy(name.name, each, declared.target) &&
+        !keepsFormerCopy(name.name, each) &&
+        !missesAddedColumn(name.name, each, declared) &&
         !blocksSource(name.name, each, declared) &&
         !stopsAtMigration(name.name, each, declared));
     if (hasDefinition({ statement, properties }, catalogue) && isFinal(catalogue)) return;

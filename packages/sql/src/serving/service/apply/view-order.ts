@@ -8,7 +8,8 @@ import { printAsWritten } from "../../../common/parser/names.ts";
 import { type Catalogue, findSource } from "../../../engine/catalogue/catalogue.ts";
 import { sourcesReadByPlan } from "../../../engine/catalogue/new-query.ts";
 import { hasOtherKeyColumns } from "../../../engine/catalogue/replace.ts";
-import { changedColumnsOf, readsEarlierType } from "../../../engine/catalogue/replacement-checks.ts";
+import { changedColumnsOf, columnsReadBy, readsEarlierType } from "../../../engine/catalogue/replacement-checks.ts";
+import { formerCopiesOf, sharedTablesOf } from "../../../engine/catalogue/view-sharing.ts";
 import { versionsOfView } from "../../../engine/catalogue/view-versions.ts";
 import { dialectNameOf } from "../../../language/settings/settings.ts";
 import type { CreateView } from "../../../language/statements/views.ts";
@@ -55,6 +56,23 @@ function readsFormerKey(name: string, catalogue: Catalogue, target: Catalogue): 
 export function readsFinalTypes(name: string, catalogue: Catalogue, { target }: DeclaredViews): boolean {
   const [current, final] = [catalogue, target].map((each) => versionsOfView(name, each).current);
   return current === undefined || final === undefined || !readsEarlierType(current, final);
+}
+
+/** A former copy costs as much as its table, so none may remain after a deploy. A paused view stays. */
+export function keepsFormerCopy(name: string, catalogue: Catalogue): boolean {
+  const { current } = versionsOfView(name, catalogue);
+  return current?.isPaused === false && formerCopiesOf(current, catalogue).length > 0;
+}
+
+/** The same text can read a new column without another result column, as `to_json(t)` or a NATURAL JOIN does. */
+export function missesAddedColumn(name: string, catalogue: Catalogue, { target }: DeclaredViews): boolean {
+  const [current, final] = [catalogue, target].map((each) => versionsOfView(name, each).current);
+  if (current?.isPaused !== false || final === undefined) return false;
+  return sharedTablesOf(current).some((planned) => {
+    const table = target.sources.get(planned.name);
+    const added = table?.stored?.id === planned.stored.id ? table.columns.slice(planned.columns.length) : [];
+    return added.some((column) => columnsReadBy(final, planned.name).some((read) => read.name === column.name));
+  });
 }
 
 /** Such a version could not finish its first step. */

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SourceChangeDecoder } from "../../../engine/records/source-changes.ts";
-import { defaultSqlSemanticsVersion } from "../../../language/settings/statement-version.ts";
+import { defaultSqlSemanticsVersion, postgresqlVersion } from "../../../language/settings/statement-version.ts";
 import { openImportService as open, recordOf } from "../../../testing/open-import-service.ts";
 import { findRecordWarnings } from "./record-warnings.ts";
 
@@ -327,6 +327,36 @@ test("a file replaces no view for a table's first numeric column, but for a colu
   alter("public.orders", { columns: [...columns, { name: "total", type: "numeric", sqlType: "numeric" }] });
   assert.equal(await countViews(file), 0);
   assert.equal(await countViews(file.replace(";", " OPTIONS (omit_columns 'orders.pin');")), 1);
+});
+
+test("an imported table gets a column in place only if its copy has kept that field", async () => {
+  const { service, define, alter, run } = open();
+  const columns: Record<string, string> = { id: "integer", n: "integer", pin: "integer" };
+  const keepsCopy = async (change: () => void, options = ""): Promise<boolean> => {
+    const copyId = () => service.catalogue.sources.get("ORDERS")?.stored?.id;
+    const before = copyId();
+    change();
+    await run(`${importAll} ${options}`);
+    return copyId() === before;
+  };
+  const add = (name: string) => () => define("public.orders", Object.assign(columns, { [name]: "text" }));
+  service.version = 4;
+  await keepsCopy(add("a"), "OPTIONS (stored 'true', omit_columns 'orders.pin')");
+  service.version = postgresqlVersion;
+  assert.equal(await keepsCopy(add("b")), false, "the copy of a release has kept no field");
+  assert.equal(await keepsCopy(add("c")), true);
+  assert.equal(await keepsCopy(() => {}, "OPTIONS (omit_columns '')"), false, "an omitted field was not kept");
+  assert.equal(await keepsCopy(add("d")), true);
+  const renameAndReuse = (): void => {
+    const all = Object.entries(columns).map(([name, sqlType]) => ({
+      name,
+      sqlType,
+      type: sqlType === "text" ? "string" : "int32",
+    }));
+    const last = all.at(-1) ?? assert.fail();
+    alter("public.orders", { columns: [...all.slice(0, -1), { ...last, name: "e", formerNames: ["d"] }, last] });
+  };
+  assert.equal(await keepsCopy(renameAndReuse), false, "the copy has read the new field as the renamed column");
 });
 
 /** The table `orders`, whose last column has had these names. */

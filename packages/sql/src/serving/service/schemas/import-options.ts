@@ -87,9 +87,13 @@ export function importedPropertiesOf(
   const earlier = ["DATABASE_SETTINGS", "COLLATIONS", "FORMER_NAMES", "MISSING_VALUES"].reduce<
     readonly WithClauseProperty[]
   >((all, name) => withList(all, name, [settings[name] ?? []].flat()), old?.declaration?.properties ?? []);
-  // An existing table would need a new copy.
+  // An existing table would need a new copy, unless it is just getting its first numeric column.
+  const numerics = table.columns.filter(({ type }) => parseType(type).kind === "numeric");
+  const needsNewCopy =
+    old?.columns.some(({ type }) => type.variant === "numeric") ||
+    numerics.every(({ name }) => old?.omittedColumns?.includes(name.toUpperCase()));
   const scales: WithClauseProperty[] =
-    (statement.keepsScales || old === undefined) && table.columns.some(({ type }) => parseType(type).kind === "numeric")
+    (statement.keepsScales || !needsNewCopy) && numerics.length > 0
       ? [{ name: { name: "KEEP_SCALES", at }, value: { type: "boolean", value: true, at }, at }]
       : [];
   const kept = withProperties(omitted ? withList(earlier, "OMIT_COLUMNS", []) : earlier, [

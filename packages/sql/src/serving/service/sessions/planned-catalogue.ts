@@ -104,7 +104,8 @@ export function changedNames(before: Catalogue, after: Catalogue): string[] {
 function plannedSource(source: DataSource, old: DataSource | undefined): DataSource {
   // A changed view differs only in its indexes.
   if (old?.view !== undefined) return old;
-  const own = { ...source, stored: old?.stored?.id === source.stored?.id ? old?.stored : undefined };
+  const hasSameCopy = old?.stored?.id === source.stored?.id && old?.columns.length === source.columns.length;
+  const own = { ...source, stored: hasSameCopy ? old?.stored : undefined };
   origins.set(own, old ?? "unusable");
   return own;
 }

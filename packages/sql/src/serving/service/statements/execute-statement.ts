@@ -369,7 +369,7 @@ async function awaitNewIndex(
   return ["The index is still being built. Reads use it when it is complete."];
 }
 
-/** A statement that gives a table a new copy returns when reads can have its columns, or else with a notice. */
+/** A statement that gives a table a new copy or new columns returns when reads can have its columns, or else with a notice. */
 async function awaitCopies(
   before: Catalogue,
   after: Catalogue,
@@ -380,7 +380,13 @@ async function awaitCopies(
     (table) =>
       before.sources.has(table.name) && extensionOffsetsOf(table, state.tables?.copyOf(table)?.target) === undefined,
   );
-  const notices = await Promise.all(changed.map(({ name }) => state.tables?.awaitCopy(name, deadline)));
+  const widened = [...after.sources.values()].filter(
+    ({ name, stored }) =>
+      stored?.addedColumns && stored.addedColumns !== before.sources.get(name)?.stored?.addedColumns,
+  );
+  const notices = await Promise.all(
+    [...changed, ...widened].map(({ name }) => state.tables?.awaitCopy(name, deadline)),
+  );
   return [...expiredRowNotices(before, after), ...notices.filter((notice) => notice !== undefined)];
 }
 
