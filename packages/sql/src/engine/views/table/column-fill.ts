@@ -19,7 +19,7 @@ import type { Version } from "../../dataflow/operators/latest-rows.ts";
 import type { Work } from "../../dataflow/operators/operator.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import type { StoredPositions } from "../task/stored-positions.ts";
-import { keptFieldsOf, layoutOf, notesOf, type RowNote, valueAt } from "./row-layout.ts";
+import { badPositionsOf, keptFieldsOf, layoutOf, notesOf, type RowNote, valueAt } from "./row-layout.ts";
 import { TableRows } from "./table-rows.ts";
 
 /** What one step fills. The table's readers wait for that step. Tests lower the limits. */
@@ -118,5 +118,6 @@ export function withUnchangedValues(
     return (isUnchanged && keptFieldsOf(previous)?.find(([[name = ""]]) => names.includes(name))) || note;
   });
   const values = row.map((value, at) => (unchanged.includes(at) ? before && valueAt(before, at, missing) : value));
-  return values.with(-1, notes ?? null);
+  const stillBad = (before && badPositionsOf(before)?.filter((at) => unchanged.includes(at))) ?? [];
+  return values.with(-1, stillBad.length > 0 ? [...stillBad, ...(notes ?? [])] : (notes ?? null));
 }
