@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { startNode } from "samsa";
-import { z } from "zod";
 import { json, Kafka, silentLogger, text } from "../index.ts";
 
 const node = await startNode({ properties: { "log.retention.ms": "-1" } });
@@ -41,7 +40,11 @@ test("a schema gets older rows with the new name, also if tombstones follow the 
   await write(1, "b", '{"total":2}');
   await write(1, "c", '{"amount":3}', renamed);
   await Promise.all(Array.from({ length: 300 }, (_, number) => write(1, `gone${number}`, null)));
-  const schema = z.object({ after: z.strictObject({ amount: z.int() }) });
+  const validate = (event: unknown) => {
+    const value = event as { after: object };
+    return String(Object.keys(value.after)) === "amount" ? { value } : { issues: [{ message: "other fields" }] };
+  };
+  const schema = { "~standard": { version: 1, vendor: "test", validate } } as const;
   await using table = await kafka.table("loaded", { value: json(schema) });
   assert.deepEqual(rowsOf(table), { a: { amount: 1 }, b: { amount: 2 }, c: { amount: 3 } });
 });

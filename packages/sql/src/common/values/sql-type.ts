@@ -1,9 +1,9 @@
 /**
  * `SqlType`, the type of a column or an expression. Its `kind` is one of ksqlDB's types, and says which JavaScript
- * values it has. PostgreSQL's further types add details to a kind: `uuid` is a VARCHAR with the variant `uuid`. A type
- * from CREATE TYPE is already replaced by its definition.
+ * values it has. PostgreSQL's further types add details to a kind: `uuid` is a VARCHAR with the variant `uuid`.
  */
 
+/** The type of a column or an expression. A type from CREATE TYPE is already replaced by its definition. */
 export type SqlType = PrimitiveSqlType | DecimalSqlType | ArraySqlType | MapSqlType | StructSqlType;
 
 /**

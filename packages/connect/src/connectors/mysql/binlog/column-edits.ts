@@ -72,7 +72,8 @@ function splitAtCommas(tokens: readonly Token[]): Token[][] {
   let depth = 0;
   for (const token of tokens) {
     if (token.word === "(") depth++;
-    if (token.word === ")" && --depth < 0) break;
+    if (token.word === ")") depth--;
+    if (depth < 0) break;
     if (token.word === "," && depth === 0) parts.push([]);
     else parts.at(-1)?.push(token);
   }
