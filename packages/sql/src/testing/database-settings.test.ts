@@ -184,3 +184,14 @@ test("the query of a stream has the settings of its sources too", async () => {
   assert.equal(await select("SELECT * FROM early"), '["ann","2026-01-01"]');
   await assert.rejects(run("CREATE STREAM j AS SELECT * FROM s JOIN people p ON p.id = s.name"), /ignores case/);
 });
+
+test("an import names only the views that read a column whose collation has changed", async () => {
+  const { run, define, alter } = await openShop(undefined);
+  await run("CREATE MATERIALIZED VIEW ids AS SELECT id FROM people");
+  await run("CREATE MATERIALIZED VIEW names AS SELECT max(name) FROM people");
+  define("public.people", { id: "text", name: "text", city: "text" });
+  alter("public.people", { collations: { city: "en_US.utf8" } });
+  assert.doesNotMatch(await run(importAll), /other collations/);
+  alter("public.people", { collations: { city: "en_US.utf8", name: "en_US.utf8" } });
+  assert.match(await run(importAll), /until REFRESH MATERIALIZED VIEW: names\./);
+});

@@ -1,4 +1,8 @@
-/** Maps a SELECT's columns to those of a stored table's copy, which can be from before an ALTER TABLE. */
+/**
+ * Maps a SELECT's columns to those of a stored table's copy, which can be from before an ALTER TABLE. A SELECT that
+ * needs a column that the copy lacks waits for the next copy. The exception is an *extended read* of a table that SQL
+ * writes: it takes the former copy's rows with the new column's default, and the topic's records since the ALTER TABLE.
+ */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
@@ -37,7 +41,7 @@ import type { ViewNeeds } from "./view-read.ts";
 type RowOf = (entry: StoreEntry) => Row;
 
 export interface CopyReader {
-  /** The rows are laid out as in `ReadNode`, and end with the scales of `scaledColumnsOf`. */
+  /** A row has the plan's value columns, the pseudocolumns such as ROWTIME, the key, and the scale of each numeric. */
   readonly rowOf: RowOf;
   /** The rows have the same layout, but may have NULL in every column that is not in `columns`. */
   readonly decoderOf: (columns: readonly number[]) => RowDecoder;
@@ -109,6 +113,7 @@ export class TableColumns {
     }
     const timeAt = layout.findIndex(({ name }) => name === "ROWTIME");
     const rowOf: RowOf = ([, entry]) => {
+      // An entry is [timestamp, partition, older versions, row].
       const stored = (entry as TableEntry)[3];
       const bad = badPositionsOf(stored)?.find((position) => read.includes(position));
       if (bad !== undefined) throw badValueError(copy, bad, stored);

@@ -192,3 +192,15 @@ test("plain views are applied, and their live queries and materialized views fol
   assert.match(await apply(file.replace("id, n FROM", "id FROM"), { dryRun }), /drop view pw.* create view pw/);
   for (const stop of stops) stop();
 });
+
+test("a former copy is only reported for the views that the file does not move to the new one", async () => {
+  const fileWith = (columns: string): string =>
+    `CREATE TABLE widened (id int PRIMARY KEY${columns}); CREATE MATERIALIZED VIEW moved AS SELECT id FROM widened`;
+  await apply(fileWith(""));
+  await db.run("CREATE MATERIALIZED VIEW unlisted AS SELECT count(*) FROM widened");
+  const warnings: string[] = [];
+  await apply(fileWith(", note text"), {
+    onNotice: (notice) => void (notice.includes("former copy") && warnings.push(notice)),
+  });
+  assert.deepEqual(warnings, ["The former copy of widened stays for unlisted. REFRESH MATERIALIZED VIEW releases it."]);
+});

@@ -11,6 +11,7 @@ import { Deadline } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import { SqlError } from "../../../common/parser/sql-error.ts";
 import { StatementError } from "../../../common/statement-error.ts";
+import { formerCopyWarnings } from "../../../engine/catalogue/view-sharing.ts";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";
 import { type CreateConnector, configOf, resolveConnectorName } from "../../../language/statements/connectors.ts";
 import { RepeatedNotices } from "../../../language/statements/postgresql/repeated-notices.ts";
@@ -80,6 +81,7 @@ async function* applyAll(statements: readonly Statement[], context: ApplyContext
     steps = [];
   }
   requireFreeNames(steps, context);
+  const before = state.catalogue;
   // A view is only dropped when those that take its place have their rows and their sinks.
   const drops = steps.splice(lastDropsAt(steps));
   const planAgain = async (): Promise<Step[]> => planSteps(await completeAll(all, context), context);
@@ -89,6 +91,7 @@ async function* applyAll(statements: readonly Statement[], context: ApplyContext
   if (!dryRun) yield* awaitViews(all, steps, context);
   yield* configureConnectors(sinks, context);
   yield* runSteps(drops, context, planAgain);
+  yield* formerCopyWarnings(before, state.catalogue).map((warning) => ({ warning }));
   for (const { statement } of withType("without effect", completed)) {
     const failure = statement.failure ?? statement.missingTables;
     if (failure !== undefined) throw new StatementError(statement, failure);
@@ -194,13 +197,16 @@ async function* runStep({ change, statement, properties }: Step, context: ApplyC
   context.signal.throwIfAborted();
   yield { change };
   if (context.dryRun) return;
+  const before = context.state.catalogue;
   const running = executeStatement(statement, { ...context, session: { ...context.session, properties } });
   const { warnings } = yield* reportProgress(
     running,
     statement.type === "create view" ? statement.name.name : change.name,
     context,
   );
-  const reported = "notices" in statement ? (statement.notices ?? []) : [];
+  // A later step can move the views to the table's new copy, so former copies are only reported at the end.
+  const notices = "notices" in statement ? (statement.notices ?? []) : [];
+  const reported = [...notices, ...formerCopyWarnings(before, context.state.catalogue)];
   for (const { message } of warnings) if (!reported.includes(message)) yield { warning: message };
 }
 

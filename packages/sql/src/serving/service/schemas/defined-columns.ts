@@ -22,7 +22,7 @@ import { pseudoColumnNames } from "../../../language/planning/read-source.ts";
 import { areUsualSettings } from "../../../language/settings/database-settings.ts";
 import { isUtc } from "../../../language/settings/time-zone.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
-import { readSourceProperties } from "../../../language/sources/source-properties.ts";
+import { readSourceProperties, type SourceProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import { printMissingValues } from "../../../storage/formats/change-events/missing-values.ts";
 import { type FormatName, hadName } from "../../../storage/formats/row-format.ts";
@@ -75,7 +75,7 @@ export function withDefinedColumns(create: CreateSource, table: DefinedTable, ca
     notices: [
       ...(create.notices ?? []),
       ...notices,
-      ...changedSettingsNotices(old, [...create.properties, ...properties], catalogue),
+      ...(old ? changedSettingsNotices(old, table, [...create.properties, ...properties], catalogue) : []),
     ],
     createsTopic: !table.getsTopic,
     isFromDefinition: true,
@@ -108,17 +108,28 @@ export function migrationPropertiesOf(columns: DefinedTable["columns"]): Record<
   };
 }
 
+/** Names the views whose results the new settings would change. The collation of a new column concerns no view. */
 function changedSettingsNotices(
-  old: DataSource | undefined,
+  old: DataSource,
+  table: DefinedTable,
   properties: readonly WithClauseProperty[],
   catalogue: Catalogue,
 ): string[] {
-  const [before, after] = [old?.declaration?.properties ?? [], properties]
-    .map(readSourceProperties)
-    .map((each) => JSON.stringify([each.database, each.collations]));
-  const readers =
-    old && before !== after ? queriesUsingSource(old, catalogue).readers.filter(({ plan }) => "relation" in plan) : [];
-  if (old === undefined || readers.length === 0) return [];
+  const [before, after] = [readSourceProperties(old.declaration?.properties ?? []), readSourceProperties(properties)];
+  const collationOf = ({ collations = {} }: SourceProperties, column: string): string =>
+    JSON.stringify(Object.entries(collations).find(([name]) => name.toUpperCase() === column.toUpperCase())?.[1]);
+  const affected = old.columns.flatMap(({ name }) => {
+    const current =
+      table.columns.find((each) => each.name.toUpperCase() === name.toUpperCase()) ??
+      table.columns.find((each) => hadName(each, name));
+    const isChanged = current !== undefined && collationOf(before, name) !== collationOf(after, current.name);
+    return isChanged ? readersOfColumn(old, name, catalogue) : [];
+  });
+  const affectsAll = JSON.stringify(before.database) !== JSON.stringify(after.database);
+  const readers = queriesUsingSource(old, catalogue).readers.filter(
+    ({ plan, into }) => "relation" in plan && (affectsAll || affected.includes(into)),
+  );
+  if (readers.length === 0) return [];
   return [
     `${defaultSpelling(old.name)} has other collations or settings now. These views keep the earlier ones until REFRESH MATERIALIZED VIEW: ${readers.map(({ into }) => defaultSpelling(into)).join(", ")}.`,
   ];
@@ -137,6 +148,7 @@ function columnsOfTable({ kind, name: { at } }: CreateSource, table: DefinedTabl
       type: withSqlType(parseType(type), ownType ?? { name: sqlType.replaceAll("[]", "") }),
     }),
   );
+  // A stream begins with each change's operation. Its name is in upper case if the table has a column __op itself.
   if (kind === "STREAM")
     fields.unshift({ name: fields.some(({ name }) => name === "__op") ? "__OP" : "__op", type: { kind: "string" } });
   const role = kind === "TABLE" ? "PRIMARY KEY" : "KEY";
@@ -177,6 +189,7 @@ function migrate(
       `${change} in the database. DROP ${table} and its views, and declare them again.`,
     );
   };
+  // A query in ksqlDB's dialect stores rows by position. While one reads the table, no column is dropped or renamed.
   const isFollowing = followsDatabase(old, catalogue);
   const notices: string[] = [];
   const added = new Set(defined);
@@ -194,8 +207,10 @@ function migrate(
       );
       return [];
     }
+    // A column for the record's headers is not the database's.
     if (role !== "key" && role !== "value") return [column];
     const renamed = findRenamed(name);
+    // The database's column has the same name, or that name in another case, or it was renamed.
     const next =
       defined.find((each) => each.name.name === name) ??
       [...added].find((each) => each.name.name.toUpperCase() === name.toUpperCase()) ??
