@@ -10,7 +10,7 @@ export interface ColumnMigrations {
   readonly id: string;
   /** By former name, the current name of a renamed column. */
   readonly currentNames: ReadonlyMap<string, string>;
-  /** By current name, the JSON of the default that a column has in the rows from before it was added. */
+  /** By current name, the JSON of the default or the null that a column has in the rows from before it was added. */
   readonly missingValues: ReadonlyMap<string, string>;
 }
 

@@ -1,6 +1,6 @@
 /**
  * Gives the change events of a database's table the columns that the table has now. A connector does not write the rows
- * again after a rename, or for a new column with a default. Instead its newer events list the migration in their
+ * again after a rename, or for most new columns. Instead its newer events list the migration in their
  * header, and it makes sure that the topic has such an event.
  *
  * An instance serves one read of the topic from its start. Before the first event it looks up the topic's newest event,

@@ -93,9 +93,9 @@ function formerNamesOfJson(json: object): ReadonlyMap<string, readonly string[]>
   return new Map(Object.entries(json).filter(([, names]) => isNames(names)));
 }
 
-/** Leaves out what is no text. */
+/** Leaves out what is no text, and `null`, which SQL and sinks assume for every field that a record lacks. */
 function missingValuesOfJson(json: object): ReadonlyMap<string, string> {
-  return new Map(Object.entries(json).filter(([, value]) => typeof value === "string"));
+  return new Map(Object.entries(json).filter(([, value]) => typeof value === "string" && value !== "null"));
 }
 
 /** Partitions of one topic can be at different versions of a table. */

@@ -44,7 +44,7 @@ const rowsOf = ({ rows }: Awaited<ReturnType<typeof openTable>>) =>
   Array.from(rows.values(), ({ after }) => after).sort((one, other) => one.id - other.id);
 
 const orders = 50;
-/** A rename writes one row again for its header. */
+/** A migration writes one row again for its header. */
 const assertFewRowsAgain = async (): Promise<void> => assert((await countSnapshotRows("orders")) < orders + 10);
 
 test("no page fails through migration, deploy and restart, and neither a rename nor a new column writes the rows again", async () => {
@@ -83,7 +83,9 @@ test("no page fails through migration, deploy and restart, and neither a rename 
     UPDATE orders SET coupon = 'x', amount = 24 WHERE id = 2`);
   assert.deepEqual(await deploy(), ["replace table orders"]);
   await assertAsInDatabase("SELECT concat_ws(' ', id, amount, coupon, remark) FROM orders ORDER BY id");
-  assert.equal(await countSnapshotRows("orders"), before);
+  await using later = await openTable("orders");
+  assert.deepEqual(rowsOf(later)[0], { id: 1, buyer: 7, amount: 10, remark: "a", coupon: null, rank2: null });
+  assert((await countSnapshotRows("orders")) <= before + 2);
 
   await whileStopped(`UPDATE orders SET amount = 25 WHERE id = 2; ALTER TABLE orders CHANGE amount cents int NOT NULL;
     UPDATE orders SET cents = 26 WHERE id = 2; ALTER TABLE orders RENAME COLUMN cents TO price;
@@ -131,6 +133,29 @@ test("kafka.table gives all rows of a quiet table the new name, whether it is op
   await using later = await openTable("cities");
   assert.deepEqual(rowsOf(later), rows);
   assert.equal(await countSnapshotRows("cities"), before + 1);
+});
+
+test("kafka.table has null only in a new column without a default, and a group causes no snapshot for it", async () => {
+  await migrate("CREATE TABLE calm (id int PRIMARY KEY); INSERT INTO calm VALUES (1), (2), (3)");
+  await deploy();
+  await assertAsInDatabase("SELECT concat(id) FROM calm ORDER BY id");
+  const before = await countSnapshotRows("calm");
+  await kafka.admin().groups.alterOffsets("audit", [{ topic: "shop.shop.calm", partition: 0, offset: 0 }]);
+  await using open = await openTable("calm");
+  const rowsWith = (columns: object) => [1, 2, 3].map((id) => ({ id, ...columns }));
+  await migrate("ALTER TABLE calm ADD note text");
+  await eventuallyEquals(() => rowsOf(open), rowsWith({ note: null }));
+  assert.equal(await countSnapshotRows("calm"), before + 1);
+  await migrate("ALTER TABLE calm ADD fee int DEFAULT 7");
+  await eventuallyEquals(() => rowsOf(open), rowsWith({ note: null, fee: 7 }));
+  const evolve = (fees: string, { after }: { after: { fee?: number | null } }) => `${fees} ${after.fee}`;
+  await using history = await kafka.table("shop.shop.calm", {
+    value: json<{ after: object }>(),
+    initial: () => "",
+    allowExpiry: true,
+    evolve,
+  });
+  assert.doesNotMatch(String([...history.rows.values()]), /null/);
 });
 
 test("a consumer group gets all rows with the new name", async () => {

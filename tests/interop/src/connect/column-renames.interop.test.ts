@@ -105,7 +105,7 @@ function openPage(query: LiveQuery<unknown>) {
   };
 }
 
-test("no page fails through migration, deploy and restart, and a rename writes only one row again", async () => {
+test("no page fails through migration, deploy and restart, and a migration writes only one row again", async () => {
   const admin = postgres.connect("postgres");
   for (const name of ["shop", "copy"]) await admin.unsafe(`CREATE DATABASE ${name}`);
   await admin.end();
@@ -162,7 +162,9 @@ test("no page fails through migration, deploy and restart, and a rename writes o
   await withCoupon.shows([{ id: 2 }]);
   assert.equal(await copyOf("orders"), firstCopy);
   assert.doesNotMatch(await execute("DESCRIBE orders;"), /former copy/);
-  await eventuallyEquals(() => countSnapshotRows("orders"), 3);
+  await using later = await openTable("orders");
+  assert.deepEqual(rowsOf(later), [...(await shop`SELECT id, buyer, amount, note, coupon FROM orders ORDER BY id`)]);
+  await eventuallyEquals(() => countSnapshotRows("orders"), 4);
 });
 
 test("kafka.table has the new name in all rows of a table that gets no change", async () => {
@@ -178,6 +180,17 @@ test("kafka.table has the new name in all rows of a table that gets no change", 
   await using later = await openTable("quiet");
   assert.deepEqual(rowsOf(later), rows);
   assert.equal(await countSnapshotRows("quiet"), 51);
+});
+
+test("kafka.table has null in a new column of a table that gets no change, and a group causes no snapshot", async () => {
+  await migrate("CREATE TABLE calm (id int PRIMARY KEY); INSERT INTO calm SELECT generate_series(1, 50)");
+  await deploy("");
+  await kafka.admin().groups.alterOffsets("audit", [{ topic: "shop.public.calm", partition: 0, offset: 0 }]);
+  await using open = await openTable("calm");
+  await migrate("ALTER TABLE calm ADD note text");
+  await deploy("");
+  await eventuallyEquals(() => rowsOf(open), [...(await shop`SELECT * FROM calm ORDER BY id`)]);
+  assert.equal(await countSnapshotRows("calm"), 51);
 });
 
 test("a page that begins directly after the deploy has the default of a new column", async () => {
@@ -199,6 +212,8 @@ const defaults = [
   ...["uuid DEFAULT 'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11'", `jsonb DEFAULT '{"a": [1.0]}'`, "jsonb DEFAULT 'null'"],
   ...["text[] DEFAULT '{}'", `text[] DEFAULT '{"a b",NULL}'`, "int[] DEFAULT '{1,2}'", "mood DEFAULT 'glad'"],
   ...["inet DEFAULT '10.0.0.0/8'", "varbit DEFAULT '011'"],
+  ...["decimal(65,30) NOT NULL DEFAULT 0", "decimal(65,30) DEFAULT -19.99", `numeric DEFAULT 0.${"1230".repeat(10)}`],
+  "text",
 ];
 const valuesOf = (table: string): string =>
   `SELECT md5(concat_ws('|', id, ${defaults.map((_, at) => `c${at}::text`)})) FROM ${table} ORDER BY id`;
@@ -221,6 +236,7 @@ test("new columns with defaults of many types equal the database's without a sna
   await eventuallyEquals(() => countSnapshotRows("wide"), 21);
   await open.caughtUp();
   const written = rowsOf(open).at(-1);
+  assert.partialDeepStrictEqual(written, { ...(await shop`SELECT c26, c27, c28, c29 FROM wide WHERE id = 1`)[0] });
   assert.deepEqual(
     rowsOf(open),
     Array.from({ length: 21 }, (_, at) => ({ ...written, id: at + 1 })),
@@ -285,7 +301,7 @@ test("new columns of many types, a dropped one that returns and a default keep t
   await migrateAndRead("UPDATE posts SET n = 10 WHERE id = 1");
   await migrateAndRead("ALTER TABLE posts RENAME early TO late; UPDATE posts SET late = 8 WHERE id = 2");
   await assertDeploys(`length(body), "Price", fee, big, at, tags, doc, length(raw), late`);
-  assert.equal(await countSnapshotRows("posts"), 5, "only the rename writes a row again");
+  assert((await countSnapshotRows("posts")) <= 6, "a migration writes at most one row again");
 
   await migrateAndRead("ALTER TABLE posts ADD again int; UPDATE posts SET again = 1 WHERE id < 3");
   await migrateAndRead("ALTER TABLE posts DROP again");
@@ -324,7 +340,7 @@ test("a restart, a rebuild and a table that lists its columns read the records o
   await assertAsInDatabase("SELECT sum(price)::float8::text FROM orders", "SELECT revenue FROM revenue");
   await execute("CREATE TABLE prices (id int PRIMARY KEY, price float8) WITH (KAFKA_TOPIC = 'shop.public.orders');");
   assert.deepEqual(await select("SELECT sum(price)::text FROM prices;"), ["4326.5"]);
-  await eventuallyEquals(() => countSnapshotRows("orders"), 4);
+  await eventuallyEquals(() => countSnapshotRows("orders"), 5);
 });
 
 test("a view stops at a value that does not fit a renamed column", async () => {
@@ -369,5 +385,5 @@ test("a consumer group, and a sink that is added later, get all rows with the ne
   const read = (sql: typeof shop) => sql.unsafe(allOrders).then((rows) => rows.map((row) => row.concat_ws), String);
   await eventuallyEquals(() => read(copy), await read(shop));
   await assertAsInDatabase(allOrders);
-  assert.equal(await countSnapshotRows("orders"), 8);
+  assert.equal(await countSnapshotRows("orders"), 9);
 });

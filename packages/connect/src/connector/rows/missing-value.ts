@@ -5,7 +5,7 @@ import type { SchemaField } from "../schema.ts";
 type FilledField = SchemaField & { readonly missingValue?: unknown };
 
 export function withMissingValue(field: SchemaField, value: unknown): FilledField {
-  return value === undefined || value === null ? field : { ...field, missingValue: value };
+  return value === undefined ? field : { ...field, missingValue: value };
 }
 
 export const missingValueOfField = ({ missingValue }: FilledField): unknown => missingValue;

@@ -181,7 +181,8 @@ export function defineColumns(fields: readonly SchemaField[], columnTypes: strin
       sqlType,
       ...(ownType && { ownType }),
       ...(formerNames.length > 0 && { formerNames }),
-      ...(missingValue !== undefined && { missingValue }),
+      // SQL reads an absent field as NULL anyway.
+      ...(missingValue !== undefined && missingValue !== "null" && { missingValue }),
     };
   });
 }

@@ -16,7 +16,7 @@ const surveysPerGroupSearch = 12;
 /** The names that a column had before, the oldest first. */
 export type FormerNames = readonly [position: number, names: readonly string[]];
 
-interface NamedColumn {
+export interface NamedColumn {
   readonly name: string;
   /** It survives a rename, and no other column of the table ever gets it. */
   readonly position: number;
@@ -31,7 +31,7 @@ export interface RenamedTable {
 }
 
 /** What a source has stored about a table. */
-interface Earlier {
+export interface StoredColumns {
   readonly id: number;
   /** Also those that were dropped. */
   readonly columns: readonly (readonly [position: number, name: string, ...unknown[]])[];
@@ -41,10 +41,15 @@ interface Earlier {
   readonly omitted?: readonly number[];
   readonly formerNames?: readonly FormerNames[];
   readonly hasRowsWithFormerNames?: true;
+  /** See `null-columns.ts`. */
+  readonly nullColumns?: readonly number[];
 }
 
 /** A dropped column keeps its entry, so that a new column with one of its names is noticed. */
-export function findFormerNames(earlier: Earlier | undefined, { id, columns, isValue }: RenamedTable): FormerNames[] {
+export function findFormerNames(
+  earlier: StoredColumns | undefined,
+  { id, columns, isValue }: RenamedTable,
+): FormerNames[] {
   if (earlier?.id !== id || earlier.key.length === 0) return [];
   const [before, now] = [new Map(earlier.formerNames), new Map(columns.map((each) => [each.position, each]))];
   if (before.size === 0 && earlier.columns.every(([position, name]) => (now.get(position)?.name ?? name) === name))
@@ -141,7 +146,7 @@ export class RenamedColumns extends FormerColumnNames {
   async survey(
     table: RenamedTable,
     topic: string,
-    known: Earlier | undefined,
+    known: StoredColumns | undefined,
     hasNewDefault = false,
   ): Promise<SurveyedRenames> {
     const earlier = known?.id === table.id ? known : undefined;

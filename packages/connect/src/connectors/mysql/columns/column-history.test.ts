@@ -64,7 +64,9 @@ function openSource(first: string, excluded = ["s.users.hash"]) {
     /** Returns all names of the columns, and what a snapshot must write. */
     async survey(catalog?: string): Promise<string> {
       const layout = run.history.layoutOf("s.users") ?? assert.fail();
-      const outdated = await run.renames.survey("s.users", layout, catalog ? columnsOf(catalog) : undefined);
+      const outdated = await run.renames.survey("s.users", layout, {
+        catalog: catalog ? columnsOf(catalog) : undefined,
+      });
       store();
       const names = layout.columns.map(({ name }) => run.renames.allNamesOf("s.users", name).join(">")).join(" ");
       return outdated === undefined ? names : `${names}, snapshot of ${outdated}`;

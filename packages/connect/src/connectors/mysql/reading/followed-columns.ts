@@ -7,7 +7,7 @@ import { MigrationRows } from "../../debezium/migration-rows.ts";
 import type { BinlogStatement, TableName } from "../binlog/statements.ts";
 import { fullTableName, parseTableName, readCatalogColumns, readColumnsOfTables } from "../catalog.ts";
 import type { ShownColumn } from "../columns/column-history.ts";
-import type { OutdatedByRename } from "../columns/column-renames.ts";
+import type { LayoutEvidence, OutdatedByRename } from "../columns/column-renames.ts";
 import { layoutChangesOf } from "../columns/layout-changes.ts";
 import { refuseUndecided } from "../columns/suspected-secrets.ts";
 import type { TrackedColumns } from "../columns/tracked-columns.ts";
@@ -38,7 +38,7 @@ export class FollowedColumns {
   /** Takes the columns of the catalog. Rows may only be read with them if it returns true. */
   async noteCatalog(table: string, columns: readonly MysqlColumn[]): Promise<boolean> {
     const isCurrent = this.#tracked.history.noteCatalog(table, columns);
-    if (columns.length > 0) await this.#follow(table, isCurrent ? columns : undefined);
+    if (columns.length > 0) await this.#follow(table, isCurrent ? { catalog: columns } : {});
     return isCurrent;
   }
 
@@ -89,7 +89,7 @@ export class FollowedColumns {
       if (!isRead(table)) continue;
       // A table that is renamed as well gets a snapshot under its new name.
       if (statement.type === "alter" && unfollowed.includes(table)) this.#renew(table, "rows");
-      await this.#follow(table);
+      await this.#follow(table, { keepsRows: statement.type === "alter" && statement.keepsRows });
     }
     const stores = this.store();
     if (stores.length > 0) yield* [reading.batch(), ...stores];
@@ -167,15 +167,15 @@ export class FollowedColumns {
     ];
   }
 
-  /** `catalog`: the columns of the catalog, if they are those of the table's layout. */
-  async #follow(table: string, catalog?: readonly MysqlColumn[]): Promise<void> {
+  async #follow(table: string, evidence: LayoutEvidence = {}): Promise<void> {
+    const { catalog } = evidence;
     const layout = this.#tracked.history.layoutOf(table);
     const key = layout?.columns.filter(({ isKey }) => isKey) ?? catalog?.filter(({ keyPosition }) => keyPosition >= 0);
     await this.#followExclusions(table, key?.map(({ name }) => name) ?? []);
     if (layout === undefined) return;
     const { renames } = this.#tracked;
     const header = renames.headerOf(table);
-    this.#renew(table, await renames.survey(table, layout, catalog));
+    this.#renew(table, await renames.survey(table, layout, evidence));
     this.#expectMigrationRow(table, header !== renames.headerOf(table));
   }
 
@@ -185,7 +185,8 @@ export class FollowedColumns {
     const topic = reading.topicOf(table);
     if (renames.hasOlderRows(table) && reading.unreadTables.includes(table) && lastKey?.table !== table)
       renames.noteNewRows(table);
-    this.migrationRows.noteSurvey(topic, renames.hasOlderRows(table) ? (isMigrated ? "migrated" : "older") : "current");
+    const hasOlderRows = renames.hasOlderRows(table) || renames.hasNullColumns(table);
+    this.migrationRows.noteSurvey(topic, hasOlderRows ? (isMigrated ? "migrated" : "older") : "current");
     // Another snapshot would start again, so the row waits for its end.
     if (unfinished.includes(table) || reading.requestedTables.includes(table)) return;
     if (this.migrationRows.takeDue(topic)) reading.readAgain(table, []);

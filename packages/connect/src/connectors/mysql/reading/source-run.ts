@@ -61,6 +61,7 @@ export function createMysqlRecordParts(
     namesTypes: config["column.propagate.source.type"] !== "",
     isIncluded: exclusions.isIncluded,
     formerNamesOf: renames.formerNamesOf,
+    isNullColumn: renames.isNullColumn,
     keyColumnsOf: parseMessageKeyColumns(config["message.key.columns"]),
     raise,
   };

@@ -45,8 +45,15 @@ test("a new column gets a missing value only if that is certain", async () => {
     "in records": { isNameWritten: () => true },
     long: { texts: ["x".repeat(201)] },
     unusual: { texts: ["NaN"] },
+    large: { texts: [`${"9".repeat(20)}.5`] },
+    "too many decimal places": { texts: [`0.${"1".repeat(41)}`] },
   }))
     assert.equal(await survey(doubtful), "", reason);
+});
+
+test("the default of Prisma's Decimal, which has 30 decimal places, is a missing value", async () => {
+  for (const text of ["0.", "-19.99"].map((start) => start.padEnd(start.indexOf(".") + 31, "0")))
+    assert.equal(await survey({ texts: [text] }), `2,${text}`);
 });
 
 test("a missing value outlasts a rewrite and a followed rename, but no other type and no exclusion", async () => {

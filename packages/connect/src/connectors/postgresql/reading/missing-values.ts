@@ -7,6 +7,7 @@
  * doubt, the column gets no missing value, and so its table gets a snapshot.
  */
 import { memoize } from "../../../connector/memoize.ts";
+import { findNullColumns } from "../../debezium/null-columns.ts";
 import type { FormerColumnNames, FormerNames } from "../../debezium/renamed-columns.ts";
 import { type CatalogColumn, formatTableName, type PostgresTableInfo } from "../catalog/table-catalog.ts";
 import type { Queries } from "../connections/statements.ts";
@@ -17,10 +18,11 @@ const valuesMax = 64;
 const valueLengthMax = 200;
 
 /**
- * Values that some readers cannot hold: special numbers and times, years beyond 9999, very long numbers, and arrays with
- * bounds or several dimensions. In a record such a value fails only the reads of its row.
+ * Values that some readers cannot hold: special numbers and times, years beyond 9999, very large numbers, more than the
+ * 40 decimal places of SQL's `numeric`, and arrays with bounds or several dimensions. In a record such a value fails
+ * only the reads of its row.
  */
-const unusualValue = /\b(?:NaN|infinity|BC|24:00)\b|\d{5}-\d\d-\d\d|\d{20}|^\[-?\d+:|^\{\{/i;
+const unusualValue = /\b(?:NaN|infinity|BC|24:00)\b|\d{5}-\d\d-\d\d|(?<![.\d])\d{20}|\.\d{41}|^\[-?\d+:|^\{\{/i;
 
 export interface FilledTable {
   readonly table: PostgresTableInfo;
@@ -56,6 +58,20 @@ export async function findMissingValues(
       values.push([column.position, text]);
   }
   return values;
+}
+
+/** A rewrite hides whether a new column has had a default. */
+export function findPostgresNullColumns(earlier: TableFingerprint, current: FilledTable): number[] {
+  const { table, columns, formerNames, isValue } = current;
+  return findNullColumns<CatalogColumn>(
+    earlier,
+    { name: formatTableName(table), id: table.id, columns, isValue },
+    {
+      formerNames,
+      isAddedAsNull: ({ isFilled, isGenerated }) => !isFilled && !isGenerated && !hasNewFiles(earlier, table),
+      isNotNull: ({ isNotNull }) => isNotNull,
+    },
+  );
 }
 
 function findAddedColumns(earlier: TableFingerprint, current: FilledTable): CatalogColumn[] {
@@ -96,8 +112,8 @@ async function readMissingValue(
 /** The missing values of the tables' columns, for their records. */
 export class MissingValues {
   readonly #names: FormerColumnNames;
-  /** By table and current name. */
-  readonly #tables = new Map<string, ReadonlyMap<string, string>>();
+  /** By table and current name. A null column has null. */
+  readonly #tables = new Map<string, ReadonlyMap<string, string | null>>();
   /** By table, the names that have got into records since its values were set. */
   readonly #mapped = new Map<string, Set<string>>();
 
@@ -105,8 +121,12 @@ export class MissingValues {
     this.#names = names;
   }
 
-  set({ table, columns }: Pick<FilledTable, "table" | "columns">, values: readonly MissingValue[]): void {
-    const byName = values.flatMap(([at, text]) =>
+  set(
+    { table, columns }: Pick<FilledTable, "table" | "columns">,
+    values: readonly MissingValue[],
+    nullColumns: readonly number[] = [],
+  ): void {
+    const byName = [...values, ...nullColumns.map((at) => [at, null] as const)].flatMap(([at, text]) =>
       columns.filter(({ position }) => position === at).map(({ name }) => [name, text] as const),
     );
     this.#mapped.delete(formatTableName(table));
@@ -115,13 +135,13 @@ export class MissingValues {
   }
 
   /** Takes a name that gets into records. A change that is older than the catalog can have a former name. */
-  valueForRecords(table: string, column: string): string | undefined {
+  valueForRecords(table: string, column: string): string | null | undefined {
     memoize(this.#mapped, table, () => new Set<string>()).add(column);
     return this.#tables.get(table)?.get(this.#names.allNamesOf(table, column).at(-1) ?? column);
   }
 
   has(table: string, column: string): boolean {
-    return this.#tables.get(table)?.has(column) === true;
+    return typeof this.#tables.get(table)?.get(column) === "string";
   }
 
   /** If so, the header of the column's records lacks a value that a survey finds now. */

@@ -75,7 +75,7 @@ import {
   unpublishedOperationWarnings,
 } from "../table-problems.ts";
 import { EnumLabels } from "./enum-labels.ts";
-import { findMissingValues, type MissingValues } from "./missing-values.ts";
+import { findMissingValues, findPostgresNullColumns, type MissingValues } from "./missing-values.ts";
 import type { TableIdentities } from "./survey-schedule.ts";
 import type { SurveyedDefinitions } from "./surveyed-definitions.ts";
 import {
@@ -417,7 +417,7 @@ export class TableDiscovery {
       const isRekeyed =
         canTruncate || hasLostRows || isTruncateRequested || (earlier?.isRekeyed === true && loading.has(table));
       const hasRows = published === undefined && (mayHaveRows(earlier) || (cause !== undefined && !table.isToPublish));
-      const { formerNames, missingValues } = migrations;
+      const { formerNames, missingValues, nullColumns } = migrations;
       const hasRowsWithFormerNames = migrations.hasRowsWithFormerNames && cause === undefined;
       marks.set(name, {
         ...mark,
@@ -425,6 +425,7 @@ export class TableDiscovery {
         ...(hasRows && { hasRows }),
         ...(formerNames.length > 0 && { formerNames }),
         ...(missingValues.length > 0 && { missingValues }),
+        ...(nullColumns.length > 0 && { nullColumns }),
         ...(hasRowsWithFormerNames && { hasRowsWithFormerNames }),
       });
       readable.push(table);
@@ -443,10 +444,11 @@ export class TableDiscovery {
       }
       if (isRekeyed) loading.requireTruncate(table);
       const isMigrated =
-        JSON.stringify([formerNames, missingValues]) !==
-        JSON.stringify([earlier?.formerNames ?? [], earlier?.missingValues ?? []]);
+        JSON.stringify([formerNames, missingValues, nullColumns]) !==
+        JSON.stringify([earlier?.formerNames ?? [], earlier?.missingValues ?? [], earlier?.nullColumns ?? []]);
+      const hasOlderRows = hasRowsWithFormerNames || (nullColumns.length > 0 && cause === undefined);
       if (unreadable === undefined && published !== undefined)
-        this.#expectMigrationRow(table, hasRowsWithFormerNames ? (isMigrated ? "migrated" : "older") : "current");
+        this.#expectMigrationRow(table, hasOlderRows ? (isMigrated ? "migrated" : "older") : "current");
     }
     // The changes of a table without a key are held until its rows are written, so it is read first.
     const hasKey = (table: TableName): number => Math.sign(marks.get(formatTableName(table))?.key.length ?? 0);
@@ -488,7 +490,9 @@ export class TableDiscovery {
     table: DiscoveredTable,
     state: CurrentTableDefinition,
     earlier: TableFingerprint | undefined,
-  ): Promise<SurveyedRenames & { readonly missingValues: readonly MissingValue[] }> {
+  ): Promise<
+    SurveyedRenames & { readonly missingValues: readonly MissingValue[]; readonly nullColumns: readonly number[] }
+  > {
     const { database, definitions, exclusions, renames, missingValues: current } = this.#options;
     const name = formatTableName(table);
     const isValue = valueColumnTest(table, { isIncluded: exclusions.isIncluded, keyColumnsOf: this.#customKeyOf });
@@ -503,9 +507,17 @@ export class TableDiscovery {
             isTypeAltered: (typeId) => isTypeAltered(earlier, state, typeId),
             isNameWritten: (column) => current.wasMapped(name, column) || definitions.hadColumn(name, column),
           });
-    current.set(state, missingValues);
+    const nullColumns =
+      earlier === undefined || this.#context.readersByName === undefined
+        ? []
+        : findPostgresNullColumns(earlier, { ...renamed, table, formerNames: findFormerNames(earlier, renamed) });
+    current.set(state, missingValues, nullColumns);
     const hasNewDefault = missingValues.some(([position]) => earlier?.columns.every(([at]) => at !== position));
-    return { ...(await renames.survey(renamed, this.#topicOf(table), earlier, hasNewDefault)), missingValues };
+    return {
+      ...(await renames.survey(renamed, this.#topicOf(table), earlier, hasNewDefault)),
+      missingValues,
+      nullColumns,
+    };
   }
 
   #keyWarnings(

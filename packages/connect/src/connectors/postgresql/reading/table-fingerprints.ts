@@ -35,6 +35,8 @@ export interface TableFingerprint {
   readonly formerNames?: readonly FormerNames[];
   /** See `missing-values.ts`. */
   readonly missingValues?: readonly MissingValue[];
+  /** See `null-columns.ts`. */
+  readonly nullColumns?: readonly number[];
   /** The last records of some rows have a former name, or lack a column with a missing value. */
   readonly hasRowsWithFormerNames?: true;
   /** See `TypeVersion.entries`. By the ids of its columns' types. */
