@@ -197,7 +197,7 @@ test("a former copy is only reported for the views that the file does not move t
   const fileWith = (columns: string): string =>
     `CREATE TABLE widened (id int PRIMARY KEY${columns}); CREATE MATERIALIZED VIEW moved AS SELECT id FROM widened`;
   await apply(fileWith(""));
-  await db.run("CREATE MATERIALIZED VIEW unlisted AS SELECT count(*) FROM widened");
+  await db.run`CREATE MATERIALIZED VIEW unlisted AS SELECT count(*) FROM widened`;
   const warnings: string[] = [];
   await apply(fileWith(", note text"), {
     onNotice: (notice) => void (notice.includes("former copy") && warnings.push(notice)),
