@@ -387,3 +387,73 @@ test("a consumer group, and a sink that is added later, get all rows with the ne
   await assertAsInDatabase(allOrders);
   assert.equal(await countSnapshotRows("orders"), 9);
 });
+
+test("a name that a column has had for a moment fails no page, and the deploy waits for its values", async () => {
+  const migrations = Object.entries({
+    filled: "ALTER TABLE @ ADD x int; UPDATE @ SET x = a; ALTER TABLE @ RENAME x TO y",
+    twice: "ALTER TABLE @ RENAME a TO x; UPDATE @ SET x = 5; ALTER TABLE @ RENAME x TO y",
+    helped:
+      "ALTER TABLE @ ADD t int; UPDATE @ SET t = 6; ALTER TABLE @ ADD y int; UPDATE @ SET y = t; ALTER TABLE @ DROP t",
+    shifted: `ALTER TABLE @ RENAME a TO t; ALTER TABLE @ RENAME b TO a; UPDATE @ SET t = 1;
+      ALTER TABLE @ RENAME a TO b; ALTER TABLE @ RENAME t TO a; ALTER TABLE @ ADD y int`,
+  });
+  const tables = migrations.map(([table]) => table);
+  for (const table of tables)
+    await migrate(
+      `CREATE TABLE ${table} (id int PRIMARY KEY, a int, b int, n int); INSERT INTO ${table} VALUES (1, 1, 2, 3)`,
+    );
+  const view = "CREATE MATERIALIZED VIEW twice_sum AS SELECT sum(a)::text AS a FROM twice;";
+  await deploy(view);
+  using filled = openPage(db.live`SELECT n FROM filled`);
+  using twice = openPage(db.live`SELECT n FROM twice`);
+  using helped = openPage(db.live`SELECT n FROM helped`);
+  using shifted = openPage(db.live`SELECT n FROM shifted`);
+  using misnamed = openPage(db.live`SELECT a, n FROM shifted`);
+  const pages = [filled, twice, helped, shifted];
+  for (const page of pages) await page.shows([{ n: 3 }]);
+  await misnamed.shows([{ a: 1, n: 3 }]);
+  const blocker = postgres.connect("shop");
+  // A snapshot waits for open transactions.
+  await blocker
+    .begin(async (transaction) => {
+      await transaction`SELECT txid_current()`;
+      for (const [table, statements] of migrations)
+        await migrate(`${statements}; UPDATE @ SET n = 4`.replaceAll("@", table));
+      for (const page of [filled, helped]) await page.shows([{ n: 4 }]);
+      // A stored table waits if it has an outdated column.
+      await misnamed.shows([{ a: 1, n: 3 }]);
+    })
+    .finally(() => blocker.end());
+  await deploy(view);
+  for (const table of tables) await assertAsInDatabase(`SELECT concat_ws(' ', id, b, n, y) FROM ${table}`);
+  assert.deepEqual(await select("SELECT a FROM twice_sum;"), ["5"]);
+  await misnamed.shows([{ a: 1, n: 4 }]);
+  for (const page of pages) await page.shows([{ n: 4 }]);
+  await execute("DROP MATERIALIZED VIEW twice_sum;");
+});
+
+test("former names and missing values outlast a lost slot and a reset of the offsets", async () => {
+  await migrate("CREATE TABLE bills (id int PRIMARY KEY, total int); INSERT INTO bills VALUES (1, 1), (2, 2)");
+  const view = "CREATE MATERIALIZED VIEW billed AS SELECT sum(total)::text AS billed FROM bills;";
+  await deploy(view);
+  await migrate("ALTER TABLE bills RENAME total TO amount; ALTER TABLE bills ADD paid boolean NOT NULL DEFAULT false");
+  await deploy(view);
+  const firstCopy = await copyOf("bills");
+  const assertContinues = async (): Promise<void> => {
+    await eventually(() => assertAsInDatabase("SELECT sum(amount)::text FROM bills", "SELECT billed FROM billed"));
+    assert.deepEqual(await deploy(view), []);
+    assert.equal(await copyOf("bills"), firstCopy);
+  };
+  const connector = (method: string, path: string) =>
+    request(method, `http://127.0.0.1:${connectPort}/connectors/shop/${path}`);
+  await connector("PUT", "stop");
+  await eventually(() => migrate("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"));
+  await migrate("UPDATE bills SET amount = 10 WHERE id = 1");
+  await connector("PUT", "resume");
+  await assertContinues();
+  await connector("PUT", "stop");
+  await connector("DELETE", "offsets");
+  await migrate("UPDATE bills SET amount = 20 WHERE id = 1");
+  await connector("PUT", "resume");
+  await assertContinues();
+});

@@ -316,7 +316,8 @@ export class PostgresSourceRun {
     options: { isFirst: boolean },
   ): AsyncGenerator<SourceBatch> {
     const end = await this.#schedule.begin();
-    yield* this.#blockers.duringEach(survey.run(() => this.#batch([], changes.position), options));
+    const database = this.#origin.samsa_database;
+    yield* this.#blockers.duringEach(survey.run(() => this.#batch([], changes.position), { ...options, database }));
     end(survey.identities);
     this.#context.reportCatalogVersion?.(this.#schedule.last.catalogVersion);
     const topics = this.#topicsOf(survey.readable.map(formatTableName));

@@ -14,6 +14,7 @@ import {
   type SourceContext,
 } from "../../../connector/index.ts";
 import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
+import { tablesBeforeResetKind } from "../../../connector/rows/table-lists.ts";
 import type { ProblemReporter } from "../../../problems/problem-reporter.ts";
 import { earlierRecordsProblem, findTruncateProblem, tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
@@ -75,6 +76,7 @@ import {
   unpublishedOperationWarnings,
 } from "../table-problems.ts";
 import { EnumLabels } from "./enum-labels.ts";
+import { findMisnamedColumns } from "./misnamed-columns.ts";
 import { findMissingValues, findPostgresNullColumns, type MissingValues } from "./missing-values.ts";
 import type { TableIdentities } from "./survey-schedule.ts";
 import type { SurveyedDefinitions } from "./surveyed-definitions.ts";
@@ -82,6 +84,7 @@ import {
   type AlterTableChecks,
   type CurrentTableDefinition,
   describeTableAlteration,
+  fingerprintAfterReset,
   isKeyRedefined,
   isRepublished,
   isTypeAltered,
@@ -118,6 +121,22 @@ interface RememberedTable extends TableName {
 interface SurveyedRelation {
   readonly relation: CatalogRelation;
   readonly root: PostgresTableInfo;
+}
+
+/** A relation as the stream has announced it, and its table as the catalog has it now. */
+interface AnnouncedColumns {
+  readonly table: TableName & { readonly id: number };
+  readonly relation: PgoutputRelation;
+  readonly catalog: readonly CatalogColumn[];
+  /** The relation's columns in the catalog, which a partition can order differently. */
+  readonly own: readonly CatalogColumn[];
+}
+
+interface SurveyOptions {
+  /** There was no position before. */
+  readonly isFirst: boolean;
+  /** The result of `readDatabaseIdentity`. */
+  readonly database: string | undefined;
 }
 
 export interface TableDiscoveryOptions {
@@ -248,10 +267,9 @@ export class TableDiscovery {
   }
 
   /** A column can lose its name and get it back, too. Otherwise its table has got a snapshot, or a report. */
-  reportTemporaryColumn(table: TableName, relation: PgoutputRelation, catalog: readonly CatalogColumn[]): void {
-    const { hasRowsWithFormerNames } = this.#known.tables?.get(formatTableName(table)) ?? {};
-    const namesOf = ({ name }: CatalogColumn): readonly string[] =>
-      hasRowsWithFormerNames ? this.#options.renames.allNamesOf(formatTableName(table), name) : [name];
+  reportTemporaryColumn(announced: AnnouncedColumns): void {
+    const { table, relation, catalog } = announced;
+    const namesOf = (column: CatalogColumn): readonly string[] => this.#namesInRecords(table, column);
     const other = this.#unknownColumnsOf(relation).find(
       (name) => !catalog.some((each) => namesOf(each).includes(name)),
     );
@@ -263,35 +281,72 @@ export class TableDiscovery {
     const unsent = catalog
       .filter((column) => !column.isGenerated && isWritten(column))
       .filter((column) => !relation.columns.some(({ name }) => namesOf(column).includes(name)));
-    if (other !== undefined && unsent.length > 0) this.#reportMisnamed(table, other, unsent);
+    if (other !== undefined && unsent.length > 0) this.#reportMisnamed(announced, other, unsent);
   }
 
-  /** Two columns can swap their names and swap them back. `own`: the relation's columns, which a partition can order differently. */
-  reportSwappedColumns(
-    table: TableName,
-    relation: PgoutputRelation,
-    catalog: readonly CatalogColumn[],
-    own: readonly CatalogColumn[],
-  ): void {
+  #namesInRecords(table: TableName, { name }: CatalogColumn): readonly string[] {
+    const { hasRowsWithFormerNames } = this.#known.tables?.get(formatTableName(table)) ?? {};
+    return hasRowsWithFormerNames ? this.#options.renames.allNamesOf(formatTableName(table), name) : [name];
+  }
+
+  /** Two columns can swap their names and swap them back. */
+  reportSwappedColumns(announced: AnnouncedColumns): void {
+    const { table, relation, catalog, own } = announced;
     const marks = this.#known.tables?.get(formatTableName(table))?.columns ?? [];
     const isKept = ({ name, position }: CatalogColumn) =>
       marks.some(([at, known]) => at === position && known === name);
     const kept = new Set(catalog.filter(isKept).map(({ name }) => name));
     const sent = relation.columns.map(({ name }) => name).filter((name) => kept.has(name));
     const moved = own.filter(({ name }) => sent.includes(name)).filter(({ name }, index) => name !== sent[index]);
-    if (moved[0] !== undefined) this.#reportMisnamed(table, moved[0].name, moved);
+    if (moved[0] !== undefined) this.#reportMisnamed(announced, moved[0].name, moved);
   }
 
   /** Changes have had the column `sentName`, and not the values of `columns`. */
-  #reportMisnamed(table: TableName, sentName: string, columns: readonly CatalogColumn[]): void {
+  #reportMisnamed(announced: AnnouncedColumns, sentName: string, columns: readonly CatalogColumn[]): void {
     const { loading, problems } = this.#options;
+    const { table } = announced;
+    const outdated = this.#repairsRows ? this.#findOutdatedNames(announced, columns) : undefined;
+    // A snapshot that is under way may have promised that these columns are exact.
+    if (this.#repairsRows && loading.needsAllRows(table)) loading.outdate(table, outdated);
     if (this.#repairsRows ? loading.awaitsRows(table) : loading.needsAllRows(table)) return;
+    if (outdated !== undefined) {
+      const cause = `it was changed while a column was named ${sentName}`;
+      this.#context.logger.info("A table needs a snapshot", { table: formatTableName(table), cause });
+      loading.expect(table, { isStreamed: true, hasRows: true }, outdated);
+      return;
+    }
     problems.raise(temporaryColumnProblem(table, sentName));
     const customKey = this.#customKeyOf(formatTableName(table));
     const isKey = ({ name, isPrimaryKey, isInIdentityIndex }: CatalogColumn): boolean =>
       customKey?.includes(name) ?? (isPrimaryKey || isInIdentityIndex);
     // The repair has no truncate record, so records with other keys would stay unreported.
     if (this.#repairsRows && columns.some(isKey)) problems.raise(temporaryKeyProblem(table));
+  }
+
+  /** Returns all names of the columns that the changes may have wrong, or undefined if whole rows can be wrong. */
+  #findOutdatedNames(
+    { table, relation, catalog, own }: AnnouncedColumns,
+    unsent: readonly CatalogColumn[],
+  ): string[] | undefined {
+    const name = formatTableName(table);
+    const mark = this.#known.tables?.get(name);
+    if (mark?.id !== table.id || mark.entry === null || mark.key.length === 0 || this.#customKeyOf(name) !== undefined)
+      return undefined;
+    const listed = this.#remembered.get(table.id)?.publishedColumns;
+    const isPublished = (column: CatalogColumn): boolean => listed?.includes(column.name) ?? true;
+    const misnamed = findMisnamedColumns(mark, {
+      sent: relation.columns.map((column) => column.name),
+      catalog: catalog.filter(isPublished),
+      own: own.filter(isPublished),
+      namesOf: (column) => this.#namesInRecords(table, column),
+    });
+    const columns = [...unsent, ...misnamed];
+    if (columns.some(({ isPrimaryKey, isInIdentityIndex }) => isPrimaryKey || isInIdentityIndex)) return undefined;
+    // The catalog can be ahead of the last survey.
+    const surveyed = mark.columns.filter(([at]) => columns.some(({ position }) => position === at));
+    return [...columns.map((column) => column.name), ...surveyed.map(([, column]) => column)].flatMap((column) =>
+      this.#options.renames.allNamesOf(name, column),
+    );
   }
 
   /** PostgreSQL has not announced the relation under its table's new name, so its changes since then were misplaced. */
@@ -316,8 +371,8 @@ export class TableDiscovery {
     return isRelevant && (surveyed === undefined || formatTableName(surveyed) !== formatTableName(relation));
   }
 
-  /** `position` returns a batch with the current position. `isFirst`: there was no position before. */
-  async *run(position: () => SourceBatch, { isFirst } = { isFirst: false }): AsyncGenerator<SourceBatch> {
+  /** `position` returns a batch with the current position. */
+  async *run(position: () => SourceBatch, { isFirst, database }: SurveyOptions): AsyncGenerator<SourceBatch> {
     const { loading, problems } = this.#options;
     const requests = new Map(this.#context.takeSnapshotRequests?.().map((request) => [request.table, request]));
     const { states, publisher, all } = await this.#read(!isFirst && this.#known.tables === undefined);
@@ -338,6 +393,11 @@ export class TableDiscovery {
     const prefix = topicPrefixOf(this.#context.config, this.#context.name);
     const replacesRows = isFirst && this.#takesSnapshots && this.replacedRows.isEnabled;
     const beforeReset = replacesRows ? listTablesBeforeReset(this.#context, prefix) : undefined;
+    const storedBeforeReset =
+      isFirst && this.#takesSnapshots
+        ? (this.#known.tables ??
+          new SnapshottedTables<TableFingerprint>(this.#context, prefix, tablesBeforeResetKind).tables)
+        : undefined;
     await this.#options.renames.beginSurvey(
       states.flatMap(({ table }) =>
         this.#known.tables?.get(formatTableName(table))?.hasRowsWithFormerNames ? this.#topicOf(table) : [],
@@ -360,13 +420,15 @@ export class TableDiscovery {
       const unreadable = denied ?? (isSnapshotWrong ? unpublishable : undefined);
       const table = { ...state.table, published, isToPublish: published === undefined && unpublishable === undefined };
       const earlier = isFirst ? undefined : (this.#known.tables ?? adopted(state)).get(name);
+      // Views keep the former names of columns, although all rows are read again.
+      const migrated = earlier ?? fingerprintAfterReset(storedBeforeReset?.get(name), state, database);
       const customKey = (this.#customKeyOf(name) ?? []).filter((each) =>
         state.columns.some((column) => column.name === each),
       );
       const { isWritten } = this.#alterationChecks(table);
       const omitted = state.columns.filter((column) => !isWritten(column)).map(({ position }) => position);
       const mark = {
-        ...tableFingerprintOf(state, earlier),
+        ...tableFingerprintOf(state, migrated),
         ...(omitted.length > 0 && { omitted }),
         customKey,
         publication: publisher.publication?.version,
@@ -374,7 +436,7 @@ export class TableDiscovery {
       this.#remember(table, mark, published);
       const hasNewKey = earlier?.id === table.id && earlier.entry !== null && isKeyRedefined(earlier, state, customKey);
       const request = requests.get(name);
-      const migrations = await this.#surveyMigrations(table, state, earlier);
+      const migrations = await this.#surveyMigrations(table, state, migrated);
       const found = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier, hasNewKey);
       const outdated = unreadable === undefined ? await this.#options.definitions.survey(table, state) : undefined;
       const hasLostRows =
@@ -426,6 +488,7 @@ export class TableDiscovery {
         ...(formerNames.length > 0 && { formerNames }),
         ...(missingValues.length > 0 && { missingValues }),
         ...(nullColumns.length > 0 && { nullColumns }),
+        ...(formerNames.length + missingValues.length > 0 && database !== undefined && { database }),
         ...(hasRowsWithFormerNames && { hasRowsWithFormerNames }),
       });
       readable.push(table);
@@ -442,6 +505,12 @@ export class TableDiscovery {
         const outdatedColumns = columns?.length === 0 ? noColumn : columns;
         loading.expect(table, history, hasUniqueKey && history.isStreamed ? outdatedColumns : undefined);
       }
+      // A column can be renamed while it is outdated.
+      if (formerNames.length > 0 && loading.has(table))
+        loading.outdate(
+          table,
+          loading.outdatedColumns[name]?.flatMap((column) => this.#options.renames.allNamesOf(name, column)),
+        );
       if (isRekeyed) loading.requireTruncate(table);
       const isMigrated =
         JSON.stringify([formerNames, missingValues, nullColumns]) !==

@@ -37,6 +37,8 @@ export interface TableFingerprint {
   readonly missingValues?: readonly MissingValue[];
   /** See `null-columns.ts`. */
   readonly nullColumns?: readonly number[];
+  /** The result of `readDatabaseIdentity`, if the table has former names or missing values. */
+  readonly database?: string;
   /** The last records of some rows have a former name, or lack a column with a missing value. */
   readonly hasRowsWithFormerNames?: true;
   /** See `TypeVersion.entries`. By the ids of its columns' types. */
@@ -104,6 +106,29 @@ export function tableFingerprintOf(
       return own === undefined ? [id, fileId] : [id, fileId, own];
     }),
     relations: [...relations].map(({ id, attachment, toastId }) => [id, attachment, toastId]),
+  };
+}
+
+/**
+ * For a start without a position: returns the stored fingerprint if its former names and missing values still apply.
+ * The database can have gone back to a backup and had other migrations since, which give a position to another column.
+ * So no rename is inferred, and the positions beyond the last column are free again.
+ */
+export function fingerprintAfterReset(
+  stored: TableFingerprint | undefined,
+  { table, columns }: Pick<CurrentTableDefinition, "table" | "columns">,
+  database: string | undefined,
+): TableFingerprint | undefined {
+  if (database === undefined || stored?.database !== database || stored.id !== table.id) return undefined;
+  const names = new Map(columns.map(({ position, name }) => [position, name]));
+  if (stored.columns.some(([position, name]) => (names.get(position) ?? name) !== name)) return undefined;
+  const lastPosition = Math.max(...names.keys());
+  const isTaken = ([position]: ColumnMark | FormerNames): boolean => position <= lastPosition;
+  return {
+    ...stored,
+    columns: stored.columns.filter(isTaken),
+    formerNames: stored.formerNames?.filter(isTaken) ?? [],
+    nullColumns: [],
   };
 }
 

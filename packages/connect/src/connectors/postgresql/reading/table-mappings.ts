@@ -214,9 +214,9 @@ export class TableMappings extends CatalogTableMappings {
     }
     const catalog = await listColumns(database, [table.id]);
     this.#options.exclusions.note(formatTableName(table), catalog, table.id);
-    survey.reportTemporaryColumn(table, relation, catalog);
     const own = table === relation ? catalog : await listColumns(database, [relation.id]);
-    survey.reportSwappedColumns(table, relation, catalog, own);
+    survey.reportTemporaryColumn({ table, relation, catalog, own });
+    survey.reportSwappedColumns({ table, relation, catalog, own });
     const listed = remembered?.publishedColumns;
     const layout = rowLayoutOfRelation(relation, {
       catalog: catalog.filter(({ name, isGenerated }) => !isGenerated || (listed?.includes(name) ?? true)),

@@ -141,6 +141,13 @@ export class TablesInSnapshot {
     const loading: Loading = known ?? { history, outdatedColumns: [], attempt: undefined, earlier: new Set() };
     this.#tables.set(formatTableName(table), loading);
     if (loading.attempt !== undefined) loading.attempt.isOutdated = true;
+    this.outdate(table, outdatedColumns);
+  }
+
+  /** Adds to what the table's snapshot renews, without starting it again. The argument is as in `expect`. */
+  outdate(table: TableName, outdatedColumns?: readonly string[]): void {
+    const loading = this.#tables.get(formatTableName(table));
+    if (loading === undefined) return;
     const before = loading.outdatedColumns;
     loading.outdatedColumns = before && outdatedColumns && [...new Set([...before, ...outdatedColumns])];
   }
