@@ -121,11 +121,14 @@ export class CopiedDatabase {
     const topics = `${this.name}.public.${table}`;
     const consumer = this.#services.kafka.consumer({ topics, from: "earliest", isolation: "read_committed" });
     const found: string[] = [];
+    const timer = setTimeout(() => void consumer.close(), timeoutMs);
     for await (const { key, value } of consumer) {
       if (value !== null) found.push(`${JSON.parse(String(value)).op}${JSON.parse(String(key))?.id ?? ""}`);
       if (found.at(-1) === last) break;
     }
+    clearTimeout(timer);
     await consumer.close();
+    assert.equal(found.at(-1), last, `${topics} has only ${found.join()}`);
     return found;
   }
 }

@@ -151,6 +151,8 @@ cases.set(
         ({ topic }) => topic,
       );
     assert.deepEqual(await refused(), [...forbidden, own("good"), own("good"), own("small")]);
+    // The outbox does not wait for the snapshot, which would otherwise contain the new row.
+    await shop.operations("orders", "r1");
     await shop.sql.unsafe("INSERT INTO orders VALUES (2)");
     assert.deepEqual(await shop.operations("orders", "c2"), ["r1", "c2"]);
     assert.deepEqual(await readTopicRecords(kafka, "payroll"), []);
