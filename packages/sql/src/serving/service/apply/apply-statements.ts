@@ -87,7 +87,9 @@ async function* applyAll(statements: readonly Statement[], context: ApplyContext
   const planAgain = async (): Promise<Step[]> => planSteps(await completeAll(all, context), context);
   yield* runSteps(steps, context, () => planAgain().then((again) => again.slice(0, lastDropsAt(again))));
   if (!dryRun) await rememberConnectors(completed, context);
-  if (!dryRun) yield* awaitTables(completed, context);
+  // A table whose change the import has refused may never get its first rows, and the refusal is reported below.
+  const isRefused = withType("without effect", completed).some(({ statement }) => statement.failure !== undefined);
+  if (!dryRun) yield* awaitTables(isRefused ? steps : completed, context);
   if (!dryRun) yield* awaitViews(all, steps, context);
   yield* configureConnectors(sinks, context);
   yield* runSteps(drops, context, planAgain);
