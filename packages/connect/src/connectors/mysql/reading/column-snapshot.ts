@@ -54,7 +54,9 @@ async function* writeRows(
   const isAlteredAgain = (): boolean => reading.position.outdatedColumns?.[name] !== outdated;
   const start = await beginUpToDateSnapshot(reading, database, async () => [table]);
   const end = start.isExact ? start : await readBinlogEnd(reading.database);
-  const columns = (await database.access(table)) === "readable" ? await readCatalogColumns(database, table) : [];
+  // The catalog of the snapshot's own connection could lack a rename.
+  const columns =
+    (await database.access(table)) === "readable" ? await readCatalogColumns(reading.database, table) : [];
   const key = orderedKeyOf(reading, name, columns);
   if (columns.length === 0 || (key.length === 0 && !isOneRow)) return reading.readAgain(name);
   yield* changes.catchUp(start);

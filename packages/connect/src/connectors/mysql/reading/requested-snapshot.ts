@@ -59,7 +59,8 @@ export async function* writeRequestedSnapshot(
   }
   await reading.database.query(`SET lock_wait_timeout = ${lockWaitSeconds}`);
   yield* changes.catchUp(start);
-  const columns = await readCatalogColumns(database, table);
+  // The catalog of the snapshot's own connection could lack a rename.
+  const columns = await readCatalogColumns(reading.database, table);
   if (!(await reading.columns.noteCatalog(name, columns))) {
     await reading.database.query("SET lock_wait_timeout = DEFAULT");
     return changes.postpone(request);

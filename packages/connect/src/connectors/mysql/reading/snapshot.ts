@@ -5,6 +5,7 @@ import { ConfigurationRefused } from "../../../connector/index.ts";
 import { SnapshotMeter } from "../../../connector/snapshot-meter.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { type CatalogTable, estimateRows, fullTableName, readCatalogColumns } from "../catalog.ts";
+import { MysqlDatabase } from "../database.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
 import { buildMysqlTableMapping, type MysqlColumn, type MysqlTableMapping } from "../records/table-mapping.ts";
 import { encodeKey, keyOrderClauses, orderedKeyOf } from "./key-order.ts";
@@ -32,7 +33,7 @@ export async function* writeSnapshot(
       throw new ConfigurationRefused(
         `The user may not read ${name}. Grant SELECT on it, or exclude it with table.include.list or table.exclude.list.`,
       );
-    const columns = access === "readable" ? await readCatalogColumns(database, table) : [];
+    const columns = access === "readable" ? await readCurrentColumns(database, table) : [];
     // A table that was altered since the snapshot's position stays unread, until the reader has come to that statement.
     const isCurrent = await reading.columns.noteCatalog(name, columns);
     if (access === "readable" && isCurrent) yield* writeTable(reading, table, columns, at, meter);
@@ -45,6 +46,18 @@ export async function* writeSnapshot(
     yield* reading.replacedRows.store();
   }
   yield* reading.storeTables();
+}
+
+/**
+ * Uses another connection. Within a snapshot, MySQL's catalog has the columns as of that snapshot, but a SELECT has the
+ * current columns. After a swap of two names, the SELECT would read an excluded column.
+ */
+async function readCurrentColumns(
+  { address, flavor, clock }: MysqlDatabase,
+  table: CatalogTable,
+): Promise<readonly MysqlColumn[]> {
+  await using current = await MysqlDatabase.open(address, flavor, clock);
+  return await readCatalogColumns(current, table);
 }
 
 async function* writeTable(
