@@ -1,81 +1,33 @@
 /** Pages, views and copies through renamed and added columns of PostgreSQL, in the order of the guide. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { after, test } from "node:test";
-import { json, Kafka } from "@samsa/client";
-import { silentLogger } from "@samsa/env";
-import { connectSql, type LiveQuery } from "@samsa/sql/live";
-import { startNode } from "samsa";
-import { run } from "../processes.ts";
-import { freePorts, samsaCommand } from "../targets.ts";
+import { json } from "@samsa/client";
 import { eventuallyEquals } from "./conditions.ts";
 import { eventually } from "./copied-database.ts";
-import { request } from "./migrations/copying-node.ts";
+import { openPage, startDeployedNode } from "./migrations/deployed-node.ts";
 import { PostgresServer } from "./postgres-server.ts";
 
 const postgres = await PostgresServer.start();
-const directory = mkdtempSync(join(tmpdir(), "samsa-renames-"));
-const [port = 0, sqlPort, connectPort, pgPort] = await freePorts(4);
-const start = () =>
-  startNode({
-    port,
-    directory: join(directory, "data"),
-    logger: silentLogger,
-    properties: {
-      "samsa.sql.port": String(sqlPort),
-      "samsa.pg.port": String(pgPort),
-      "samsa.connect.port": String(connectPort),
-      "samsa.sql.dialect": "postgresql",
-    },
-  });
-let node = await start();
-const kafka = new Kafka({ brokers: `127.0.0.1:${port}`, logger: silentLogger });
+const node = await startDeployedNode("public");
+const { db, kafka, connector, execute, select, copyOf, countSnapshotRows } = node;
 const [shop, copy] = [postgres.connect("shop"), postgres.connect("copy")];
-const db = connectSql({ url: `http://127.0.0.1:${sqlPort}` });
 after(async () => {
-  await Promise.all([shop.end(), copy.end(), kafka.close()]);
-  await node[Symbol.asyncDispose]();
+  await Promise.all([shop.end(), copy.end()]);
+  await node.close();
   await postgres.close();
-  rmSync(directory, { recursive: true });
 });
 
-const post = (path: string, body: object) => request("POST", `http://127.0.0.1:${sqlPort}/${path}`, body);
-const execute = (ksql: string) => post("ksql", { ksql });
-const putConnector = (name: string, config: object) =>
-  request("PUT", `http://127.0.0.1:${connectPort}/connectors/${name}/config`, config);
+const putConnector = (name: string, config: object) => connector("PUT", `${name}/config`, config);
 const migrate = (statements: string) => shop.unsafe(statements);
 
 const views = `CREATE MATERIALIZED VIEW per_buyer AS SELECT buyer, count(*) AS orders FROM orders GROUP BY buyer;
   CREATE MATERIALIZED VIEW revenue AS SELECT sum(total)::float8::text AS revenue FROM orders;`;
 
-/** Returns the changes. */
-async function deploy(text = views): Promise<string[]> {
-  const file = join(directory, "samsa.sql");
-  writeFileSync(file, `IMPORT FOREIGN SCHEMA public FROM SERVER shop INTO public; ${text}`);
-  const { stdout } = await run(...samsaCommand(["sql", "apply", file, "--bootstrap-server", `127.0.0.1:${port}`]));
-  return stdout.toString().match(/^(?:create|replace|drop) .*/gm) ?? [];
-}
-
-/** The first column of each row, which must be a text. */
-async function select(sql: string): Promise<string[]> {
-  const response = await post("query-stream", { sql, properties: { "samsa.fresh": "true" } });
-  assert.doesNotMatch(response, /error_code|"warning/, response);
-  return Array.from(response.matchAll(/^\["(.*)"\]/gm), ([, text = ""]) => text);
-}
+const deploy = (text = views) => node.deploy(text);
 
 async function assertAsInDatabase(sql: string, own = sql): Promise<void> {
   const rows = (await shop.unsafe(sql)).map((row) => Object.values(row)[0]);
   assert.deepEqual(await select(`${own};`), rows);
-}
-
-/** The rows that snapshots have written. A fresh read before it has waited for them. */
-async function countSnapshotRows(table: string): Promise<number> {
-  let count = 0;
-  await using consumer = kafka.consumer({ topics: `shop.public.${table}`, from: "earliest", until: "end" });
-  for await (const { value } of consumer) if (String(value).includes('"op":"r"')) count++;
-  return count;
 }
 
 const openTable = (table: string) =>
@@ -83,27 +35,6 @@ const openTable = (table: string) =>
 
 const rowsOf = ({ rows }: Awaited<ReturnType<typeof openTable>>) =>
   Array.from(rows.values(), ({ after }) => after).sort((one, other) => one.id - other.id);
-
-const copyOf = async (table: string) => /TABLE_\w+_\d+/.exec(await execute(`DESCRIBE ${table};`))?.[0] ?? assert.fail();
-
-/** A page that stays open, and notes each state after its first rows that its user would see as a failure. */
-function openPage(query: LiveQuery<unknown>) {
-  const failures: string[] = [];
-  const unsubscribe = query.subscribe(() => {});
-  const timer = setInterval(() => {
-    const { status, warning, error } = query.getSnapshot();
-    if (status === "failed" || error || warning) failures.push(`${status} ${error?.message ?? warning}`);
-  }, 5);
-  return {
-    async shows(rows: unknown): Promise<void> {
-      await eventuallyEquals(() => failures[0] ?? query.getSnapshot().rows, rows);
-    },
-    [Symbol.dispose](): void {
-      clearInterval(timer);
-      unsubscribe();
-    },
-  };
-}
 
 test("no page fails through migration, deploy and restart, and a migration writes only one row again", async () => {
   const admin = postgres.connect("postgres");
@@ -150,9 +81,13 @@ test("no page fails through migration, deploy and restart, and a migration write
     [...(await shop`SELECT id, buyer, amount, note FROM orders ORDER BY id`)],
   );
 
+  using whole = openPage(db.live`SELECT * FROM orders WHERE id = 1`);
+  const firstOrder = { id: 1, buyer: 7, amount: "1.50", note: "a" };
+  await whole.shows([firstOrder]);
   await migrate("ALTER TABLE orders ADD coupon text; UPDATE orders SET coupon = 'x', amount = 24 WHERE id = 2");
   await restarted.shows(rowsWith("amount", "24"));
   assert.deepEqual(await deploy(), ["replace table orders"]);
+  await whole.shows([{ ...firstOrder, coupon: null }]);
   await migrate("UPDATE orders SET amount = 25 WHERE id = 2");
   await old.shows(rowsWith("total", "25"));
   await restarted.shows(rowsWith("amount", "25"));
@@ -326,9 +261,9 @@ test("a restart, a rebuild and a table that lists its columns read the records o
     "replace table orders",
     "replace view revenue",
   ]);
-  await node[Symbol.asyncDispose]();
-  await migrate("INSERT INTO orders VALUES (4, 8, 4000)");
-  node = await start();
+  await node.restart(async () => {
+    await migrate("INSERT INTO orders VALUES (4, 8, 4000)");
+  });
   await eventually(() => assertAsInDatabase(allOrders));
   assert.equal(await copyOf("orders"), lastCopy);
   await assertAsInDatabase(
@@ -444,16 +379,14 @@ test("former names and missing values outlast a lost slot and a reset of the off
     assert.deepEqual(await deploy(view), []);
     assert.equal(await copyOf("bills"), firstCopy);
   };
-  const connector = (method: string, path: string) =>
-    request(method, `http://127.0.0.1:${connectPort}/connectors/shop/${path}`);
-  await connector("PUT", "stop");
+  await connector("PUT", "shop/stop");
   await eventually(() => migrate("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"));
   await migrate("UPDATE bills SET amount = 10 WHERE id = 1");
-  await connector("PUT", "resume");
+  await connector("PUT", "shop/resume");
   await assertContinues();
-  await connector("PUT", "stop");
-  await connector("DELETE", "offsets");
+  await connector("PUT", "shop/stop");
+  await connector("DELETE", "shop/offsets");
   await migrate("UPDATE bills SET amount = 20 WHERE id = 1");
-  await connector("PUT", "resume");
+  await connector("PUT", "shop/resume");
   await assertContinues();
 });

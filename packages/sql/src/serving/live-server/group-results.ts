@@ -9,6 +9,8 @@
 import type { ViewProgress } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
 import type { ServiceEpochs } from "../../engine/epochs/service-epochs.ts";
+import { lacksAddedColumn } from "../../engine/views/task/barriers.ts";
+import { addedColumnsOf } from "../../language/sources/source.ts";
 import { withoutFrontier } from "../../live-client/frontier.ts";
 import { haveSameItems, type LiveResult, type ResultProgress } from "../../live-client/protocol.ts";
 import { isAtOrAfter, type QueryGroup } from "./query-group.ts";
@@ -35,7 +37,7 @@ export const staleAfterMs = 10_000;
 
 export class GroupResults {
   readonly #group: QueryGroup;
-  readonly #plan: Pick<RerunPlan, "columns" | "usesClock">;
+  readonly #plan: Pick<RerunPlan, "columns" | "sources" | "usesClock">;
   readonly #epochs: ServiceEpochs;
   readonly #clock: Clock;
   readonly #subscriptions: Subscriptions;
@@ -43,7 +45,7 @@ export class GroupResults {
 
   constructor(
     group: QueryGroup,
-    plan: Pick<RerunPlan, "columns" | "usesClock">,
+    plan: Pick<RerunPlan, "columns" | "sources" | "usesClock">,
     epochs: ServiceEpochs,
     onLastEnd: (error: unknown) => void,
   ) {
@@ -78,6 +80,7 @@ export class GroupResults {
       frontier: state === "current" ? group.frontier : undefined,
     };
     this.#send({ group, steps, result, dueSinceMs: this.#clock.monotonicMs() });
+    this.#endIfWidened();
   }
 
   /** Adopts the outdated result of an equal query, unless this query's own is as new. Returns whether it did. */
@@ -105,10 +108,28 @@ export class GroupResults {
   reportProgress(steps: readonly ViewProgress[], progress: ResultProgress): void {
     const last = this.#last;
     if (last && isAtOrAfter(steps, last.steps)) this.#send({ ...last, result: { ...last.result, ...progress } });
+    this.#endIfWidened();
   }
 
   fail(error: unknown): void {
     for (const listener of [...this.#subscriptions.listeners]) listener.fail(error);
+  }
+
+  /**
+   * Ends the query once a table's added columns can be read, so that `*` is planned again with these columns. A query
+   * that ends directly after a result starts again without an error for its subscribers.
+   */
+  #endIfWidened(): void {
+    const widened = this.#plan.sources.find((source) => {
+      const view = source.stored && this.#epochs.viewOf(source);
+      // A former copy can have added columns that the table's next plan would not have either.
+      if (view === undefined || view.running.query.id !== source.stored?.id) return false;
+      const { target } = view.running;
+      return (
+        addedColumnsOf(target).length > addedColumnsOf(source).length && !lacksAddedColumn(view.steps.at(-1), target)
+      );
+    });
+    if (widened !== undefined) this.fail(new Error(`The table ${widened.name} has new columns.`));
   }
 
   #send(last: LastResult): void {
