@@ -69,7 +69,7 @@ export interface ReplayedTopicOptions<Record> {
   readonly errorFor: (reason: "closed" | "overloaded") => Error;
 }
 
-/** A source throws it to have its topic replayed at once, although nothing has failed. It needs `onFailure.clear`. */
+/** Thrown by a source to have its topic replayed at once, although nothing has failed. Needs `onFailure.clear`. */
 export class ReplayAgain extends Error {}
 
 interface Waiting {

@@ -25,7 +25,7 @@ import { type Catalogue, findSource, withSource } from "./catalogue.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
 import { defineSearch, idOfSearchIndex } from "./search-indexes.ts";
 
-/** The most ordered indexes, each of which has a copy of all rows. Search indexes count separately. */
+/** The maximum number of ordered indexes, each of which has a copy of all rows. Search indexes count separately. */
 export const indexesMax = 32;
 /** As in PostgreSQL. */
 const indexColumnsMax = 32;

@@ -26,7 +26,7 @@ import { addedColumnsOf, type DataSource, type ViewIndex } from "../../language/
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
 import { sharedTablesOf } from "../catalogue/view-sharing.ts";
 import { tableLookupsOf } from "../dataflow/lookup-plan.ts";
-import { allNodes, hasClock } from "../dataflow/nodes.ts";
+import { allNodes, allScans, hasClock } from "../dataflow/nodes.ts";
 import { offsetsBetween } from "../topics/offsets-between.ts";
 import { fetchRowBytesMax } from "../topics/topic-settings.ts";
 import type { SharedTables } from "../views/table/table-reader.ts";
@@ -144,7 +144,7 @@ export class TrackedView implements BarrierSource {
     this.#epochs = epochs;
     this.advancedMs = epochs.kafka.cluster.world.clock.monotonicMs();
     this.#hasClock = hasClock(this.graph.view.dataflow.root);
-    this.isTimed = allNodes(this.graph.view.dataflow.root).some((node) => node.type === "scan" && node.isTimed);
+    this.isTimed = allScans(this.graph.view.dataflow.root).some(({ isTimed }) => isTimed);
     this.#readsOwnColumns = createColumnTest(this.graph.view.dataflow.root);
     this.readColumns = shared ? [] : listReadColumns(this.graph.view.dataflow.root);
     this.tail =

@@ -9,7 +9,7 @@ import { printPostgresqlType } from "../../common/values/postgresql-types.ts";
 import { bigintType, type SqlType } from "../../common/values/sql-type.ts";
 import type { Row } from "../../common/values/sql-value.ts";
 import { wideningConversion } from "../../common/values/widening.ts";
-import { relationOfSource } from "../../language/planning/read-source.ts";
+import { rowLayoutOf } from "../../language/planning/read-source.ts";
 import { sameColumnIn } from "../../language/sources/record-fields.ts";
 import type { DataSource, SourceColumn } from "../../language/sources/source.ts";
 
@@ -25,7 +25,7 @@ export interface RetypedColumn {
  * because the database can widen it before any import. Its other columns have their own check.
  */
 export function retypedColumnsOf(source: DataSource, current: DataSource | undefined): RetypedColumn[] {
-  const names = relationOfSource(source, source.name).columns.map(({ name }) => name);
+  const names = rowLayoutOf(source);
   const typeNow = (column: SourceColumn): SqlType | undefined => {
     if (source.envelope !== undefined)
       return column.role === "key" && column.type.kind === "INT" ? bigintType : undefined;

@@ -7,7 +7,7 @@
 import { type Deadline, isUnread, type SourceBoundary } from "@samsa/client/internals";
 import { createProblem, type Problem, problemIfAny } from "@samsa/health/problems";
 import type { DataSource } from "../../language/sources/source.ts";
-import { allNodes } from "../dataflow/nodes.ts";
+import { allScans } from "../dataflow/nodes.ts";
 import { isAmong } from "../epochs/read-columns.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { badColumnsReadBy, findMigratedColumn } from "../views/table/migrated-columns.ts";
@@ -109,7 +109,7 @@ export class SourceWatch {
     for (const { target: table, view: copy } of view?.copies ?? []) {
       const badValues = copy?.steps.at(-1)?.badValues;
       if (badValues === undefined || view === undefined) continue;
-      const scans = allNodes(view.graph.view.dataflow.root).filter((step) => step.type === "scan");
+      const scans = allScans(view.graph.view.dataflow.root);
       const bad = badColumnsReadBy(scans, table, badValues);
       const { name, retyped } = findMigratedColumn(bad, table, this.#epochs.sources.get(table.name)) ?? {};
       if (retyped !== undefined) return widerValueReasonOf(table, retyped, target);

@@ -1,9 +1,9 @@
 /** The functions that need the clock or random numbers. */
+
 import type { World } from "@samsa/env";
+import { dayMs } from "../../common/values/microseconds.ts";
 import { type SqlFunction, scalar } from "./sql-function.ts";
 import { formatUuid } from "./text/bytes-encodings.ts";
-
-const dayMs = 86_400_000;
 
 export function nondeterministicFunctions(
   { clock, random }: Pick<World, "clock" | "random">,

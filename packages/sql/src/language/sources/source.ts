@@ -110,9 +110,9 @@ export interface TableCopy {
    * records from there on are the table's rows.
    */
   readonly extendedFormers?: ReadonlyMap<string, readonly number[]>;
-  /** Its rows have always kept the fields that the table has no column for, so it can get columns in place. */
+  /** The copy's rows have always kept the fields that have no column, so the copy can get columns in place. */
   readonly keepsUnknownFields?: boolean;
-  /** The columns that it has got in place, with the names that they had then. They are the table's last columns. */
+  /** The columns that the copy has got in place, with their names at that time. They are the table's last columns. */
   readonly addedColumns?: readonly SourceColumn[];
   /** Set once a column was renamed or added: the table as the copy was defined with it. The copy keeps these names. */
   readonly original?: StoredTable;

@@ -3,7 +3,9 @@
  *
  *     CREATE [OR REPLACE] [SOURCE] STREAM | TABLE [IF NOT EXISTS] name [(columns)] [WITH (…)] [AS SELECT …]
  *
- * SOURCE makes it read-only. With the trait `hasStandardDdl`, the columns and constraints have PostgreSQL's syntax, and
+ * SOURCE makes the stream or table read-only.
+ *
+ * With the trait `hasStandardDdl`, the columns and constraints have PostgreSQL's syntax, and
  * KAFKA_TOPIC is optional. A table without KAFKA_TOPIC *owns* its topic, so DROP deletes its rows.
  */
 

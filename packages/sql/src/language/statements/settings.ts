@@ -44,7 +44,7 @@ export function readSetProperty(
   reader: TokenReader,
   scope: SetProperty["scope"],
 ): WithoutTextRange<SetProperty | UnsetProperty> {
-  // Every dialect accepts `SET samsa.sql.dialect TO …` in PostgreSQL's syntax. Its fifth token is DIALECT.
+  // Every dialect accepts `SET samsa.sql.dialect TO …` in PostgreSQL's syntax. DIALECT is the fifth token after SET.
   if (!reader.dialect.hasUtilityStatements && reader.wordAhead(4) !== "DIALECT") {
     const name = readTextLiteral(reader);
     reader.expectSymbol("=");

@@ -1,4 +1,4 @@
-/** The long-lived parts of a server that its statements use. Each authenticated user gets an own set of them. */
+/** The long-lived parts of a server that its statements use. Each authenticated user gets a separate set. */
 import type { Kafka } from "@samsa/client";
 import type { FileLock, Logger, World } from "@samsa/env";
 import type { AuthenticatedUser } from "../../engine/users/user.ts";

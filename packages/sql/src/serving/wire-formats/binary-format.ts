@@ -5,7 +5,7 @@ import { wrapToInt64 } from "../../common/values/bigints.ts";
 import { isInfinite } from "../../common/values/infinite-times.ts";
 import { intervalOf, partsOf } from "../../common/values/intervals.ts";
 import { arrayItemsMax, decimalPrecisionMax } from "../../common/values/limits.ts";
-import { microsOf, withMicros } from "../../common/values/microseconds.ts";
+import { dayMs, microsOf, withMicros } from "../../common/values/microseconds.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { withoutTrailingZeros, withTrailingZeros } from "../../common/values/trailing-zeros.ts";
@@ -13,7 +13,6 @@ import { type DriverType, driverTypeOf, isDriverArray, oidOfType } from "../../c
 import { realOf, uuidOfText } from "../../common/values/variant-values.ts";
 import { textFormatOf, type ValueFormat } from "./text-format.ts";
 
-const dayMs = 86_400_000;
 /** Dates and timestamps count from 2000-01-01. */
 const epochDays = 10_957;
 /** The range of a JavaScript `Date`. */

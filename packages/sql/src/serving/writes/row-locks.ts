@@ -1,6 +1,6 @@
 /**
- * The locks on the rows that open transactions have written. They are in the memory of the one server that owns the
- * writes.
+ * The locks on the rows that open transactions have written. They are in the memory of the lock server, of which a
+ * service has one.
  *
  * A statement computes its rows first, and then locks them. If another transaction has released one of these rows since
  * the statement began, the statement may have read an old version. It then runs again, and keeps its locks.

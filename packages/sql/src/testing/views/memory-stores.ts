@@ -7,7 +7,7 @@ import { indexPrefix, rowsPrefix } from "../../engine/views/task/result-indexes.
 import { ResultSnapshot } from "../../engine/views/task/result-snapshot.ts";
 import { searchEntriesOf } from "../../engine/views/task/search-entries.ts";
 import { QueryParameters } from "../../language/expressions/parameters.ts";
-import { relationOfSource } from "../../language/planning/read-source.ts";
+import { rowLayoutOf } from "../../language/planning/read-source.ts";
 import { syntaxOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { parseStatements } from "../../language/statements/read-statements.ts";
@@ -136,7 +136,7 @@ export class MemoryStores {
   }
 
   #load(source: DataSource, given: readonly NamedRow[]): Map<string, Row> {
-    const names = relationOfSource(source, source.name).columns.map(({ name }) => name);
+    const names = rowLayoutOf(source);
     const rows = given.map((row) => names.map((name) => row[name.toLowerCase()] ?? null));
     const { indexes = [], sortedBy = [] } = source.view ?? {};
     const inOrderOfColumns = (row: Row): Row => source.columns.map(({ name }) => row[names.indexOf(name)] ?? null);

@@ -80,7 +80,7 @@ export class ColumnExclusions {
     if (!this.#isListed(`${table}.${column}`)) return false;
     const all = known ? [...known.columns, ...known.former] : [];
     const found = all.find(({ name }) => name === column);
-    // Changes with a former name stay without it, although the list may by now have only the column's new name.
+    // Changes with a former name lack the column, even if the list now has only the column's new name.
     return found ? found.as === undefined : !all.some(({ as }) => as !== undefined && this.#isExcluded(as));
   };
 

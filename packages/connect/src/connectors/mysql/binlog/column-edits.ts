@@ -1,7 +1,7 @@
 /** What CREATE TABLE and ALTER TABLE say about the names and the order of columns. */
 import type { Token } from "./tokens.ts";
 
-/** Without it, a new column comes last, and a changed one stays where it is. */
+/** Without a place, a new column comes last, and a changed column stays where it is. */
 type Place = "first" | { readonly after: string };
 
 export type ColumnEdit =
@@ -66,7 +66,7 @@ function placeOf(attributes: readonly Token[]): { readonly place?: Place } {
   return last?.word === "FIRST" ? { place: "first" } : {};
 }
 
-/** It ends at a parenthesis that was opened before the tokens. */
+/** Stops at the `)` that closes a parenthesis from before the tokens. */
 function splitAtCommas(tokens: readonly Token[]): Token[][] {
   const parts: Token[][] = [[]];
   let depth = 0;

@@ -15,7 +15,7 @@ import { type Origins, suspectsAfterUnseenChange, suspectsInCreatedTable } from 
 import { applyColumnEdits, createLayout, hasSameNames, type TableLayout } from "./table-layout.ts";
 
 /** Of the tables that are not read, such as the copy that gh-ost fills. */
-const unreadTablesMax = 1000;
+const otherTablesMax = 1000;
 
 export type ShownColumn = Pick<MysqlColumn, "name" | "keyPosition">;
 
@@ -29,7 +29,7 @@ export type LayoutChange =
 interface StoredLayout extends TableLayout {
   /** The last statement that has changed it. */
   readonly statement?: string;
-  /** The full names of the excluded columns that the table has begun with. It can replace the tables of these. */
+  /** The full names of the excluded columns that the table has begun with, so that it can replace their tables. */
   readonly inherited?: readonly string[];
 }
 
@@ -117,7 +117,7 @@ export class ColumnHistory {
     return isChanged;
   }
 
-  /** `statement` identifies it. Returns the tables in which it has renamed a column that their layouts do not show. */
+  /** `statement` is an id. Returns the tables in which the statement has renamed a column that their layouts lack. */
   noteStatement(statement: string, changes: readonly LayoutChange[], isRead: (table: string) => boolean): string[] {
     if (changes.some(({ table }) => this.#layouts.get(table)?.statement === statement)) return [];
     const unfollowed = changes.filter((change) => !this.#apply(change, isRead(change.table))).map(({ table }) => table);
@@ -137,7 +137,7 @@ export class ColumnHistory {
   store(read: Pick<ReadonlySet<string>, "has">): SourceBatch[] {
     if (this.#isStored || (!this.#options.isEnabled && this.#stored.tables === undefined)) return [];
     this.#isStored = true;
-    for (const table of this.tables.filter((each) => !read.has(each)).slice(0, -unreadTablesMax))
+    for (const table of this.tables.filter((each) => !read.has(each)).slice(0, -otherTablesMax))
       this.#layouts.delete(table);
     return this.#stored.store(new Map(this.#layouts));
   }

@@ -164,7 +164,7 @@ export class ColumnRenames {
     await this.#renamed.beginSurvey([]);
   }
 
-  /** Another table has its name, or none. */
+  /** Call it when the table is dropped or replaced. */
   forget(table: string): void {
     if (this.#tables.delete(table)) this.#isStored = false;
   }

@@ -566,20 +566,14 @@ export class TableDiscovery {
     const name = formatTableName(table);
     const isValue = valueColumnTest(table, { isIncluded: exclusions.isIncluded, keyColumnsOf: this.#customKeyOf });
     const renamed = { name, id: table.id, columns: state.columns, isValue };
-    const missingValues =
-      earlier === undefined || this.#context.readersByName === undefined
-        ? []
-        : await findMissingValues(database, earlier, {
-            ...renamed,
-            table,
-            formerNames: findFormerNames(earlier, renamed),
-            isTypeAltered: (typeId) => isTypeAltered(earlier, state, typeId),
-            isNameWritten: (column) => current.wasMapped(name, column) || definitions.hadColumn(name, column),
-          });
-    const nullColumns =
-      earlier === undefined || this.#context.readersByName === undefined
-        ? []
-        : findPostgresNullColumns(earlier, { ...renamed, table, formerNames: findFormerNames(earlier, renamed) });
+    const known = this.#context.readersByName && earlier;
+    const filled = { ...renamed, table, formerNames: findFormerNames(known, renamed) };
+    const missingValues = await findMissingValues(database, known, {
+      ...filled,
+      isTypeAltered: (typeId) => known !== undefined && isTypeAltered(known, state, typeId),
+      isNameWritten: (column) => current.wasMapped(name, column) || definitions.hadColumn(name, column),
+    });
+    const nullColumns = known === undefined ? [] : findPostgresNullColumns(known, filled);
     current.set(state, missingValues, nullColumns);
     const hasNewDefault = missingValues.some(([position]) => earlier?.columns.every(([at]) => at !== position));
     return {

@@ -33,7 +33,7 @@ import {
   withErrorsAt,
 } from "./define-constraint.ts";
 
-/** The most unique constraints of a table. Each of them can need an index. */
+/** The maximum number of unique constraints of a table. Each of them can need an index. */
 export const uniquesMax = 32;
 
 const withTable = (catalogue: Catalogue, table: DataSource): Catalogue =>

@@ -5,7 +5,7 @@
  *
  * The *first columns* are those with which the copy was defined. An *added column* is one that the table's database has
  * got since. It moves no other value, so a view or a SELECT with fewer columns reads the same positions as before. A
- * *short row* was written before a column was added, and ends earlier. Its *missing value* stands in for that column.
+ * *short row* was written before a column was added, and ends earlier. It is read with the column's *missing value*.
  *
  * A *scale* is the number of decimal places of a numeric. The *notes* are null, or list the positions of the row's bad
  * values, and the fields that it keeps for later columns (`kept-fields.ts`).

@@ -9,7 +9,7 @@
 import { BoundedMap } from "@samsa/env";
 import { newRow } from "../../../common/values/new-row.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
-import { relationOfSource } from "../../../language/planning/read-source.ts";
+import { rowLayoutOf } from "../../../language/planning/read-source.ts";
 import { newestVersionOf, sameColumnIn } from "../../../language/sources/record-fields.ts";
 import { columnsWithRole, type DataSource, type SourceColumn, sortedKeyOf } from "../../../language/sources/source.ts";
 import type { TableRecord } from "../../dataflow/operators/latest-rows.ts";
@@ -65,7 +65,7 @@ function compileTableDecoder(
   { emit, log, defer, seen }: TableDecoderOptions,
 ): SourceDecoder {
   const { positions, scalePositions, offsetAt, outdatedAt, missing } = layoutOf(copy);
-  const decodedNames = relationOfSource(copy, copy.name).columns.map(({ name }) => name);
+  const decodedNames = rowLayoutOf(copy);
   const indexOf = (name: string): number => decodedNames.indexOf(name);
   const [key, offset] = [sortedKeyOf(copy).map(indexOf), indexOf("ROWOFFSET")];
   const columns = copy.columns.map(({ name }) => indexOf(name));

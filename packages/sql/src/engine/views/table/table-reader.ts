@@ -417,9 +417,7 @@ function readerOf({ scan }: TableUse): Pick<Use, "rowOf" | "decode" | "addedColu
   });
   const ofColumns = positions.filter((position) => layout.positions.includes(position));
   const ofEntry = names.map((name) => ["ROWTIME", "ROWPARTITION"].indexOf(name));
-  const integers = names.flatMap((_, at) =>
-    scan.source.columns[layout.positions.indexOf(positions[at] as number)]?.type.kind === "INT" ? at : [],
-  );
+  const integers = indexes.flatMap((index, at) => (scan.source.columns[index]?.type.kind === "INT" ? at : []));
   const rowOf: Use["rowOf"] = (entry) => {
     const values = (entry as TableEntry)[3];
     if (badPositionsOf(values)?.some((position) => ofColumns.includes(position))) return undefined;

@@ -5,7 +5,7 @@
  */
 
 import { Builder, bytes } from "@samsa/streams";
-import { relationOfSource } from "../../../language/planning/read-source.ts";
+import { rowLayoutOf } from "../../../language/planning/read-source.ts";
 import { type DataSource, sortedKeyOf } from "../../../language/sources/source.ts";
 import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
 import type { OperatorNode, ScanNode } from "../../dataflow/nodes.ts";
@@ -35,7 +35,7 @@ export function buildTableTopology(
   log: ProcessingLog,
   widestTable: () => DataSource = () => target,
 ): ReturnType<typeof buildWholeTopology> {
-  const layout = relationOfSource(target, target.name).columns.map(({ name }) => name);
+  const layout = rowLayoutOf(target);
   const scan: ScanNode = {
     type: "scan",
     text: `READ ${target.name}`,

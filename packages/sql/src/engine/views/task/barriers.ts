@@ -30,7 +30,7 @@ export interface Epoch {
   readonly clockMs: number;
   /** A database's table is missing here until its connector has completed the initial snapshot. */
   readonly ends: TopicEnds;
-  /** By topic, the same time for a database's table, which is earlier because its connector lags. */
+  /** By topic, replaces `timeMs` for a database's table. That time is earlier, because the connector lags. */
   readonly completeMs: ReadonlyMap<string, number>;
   /** The tables that their connectors no longer read. Their ends are older than the ends of the other tables. */
   readonly unread?: readonly string[] | undefined;
@@ -109,7 +109,7 @@ export function failuresAt(
   return [...failedInputs, ...failedRows.map((failed) => ({ ...failed, queryId }))];
 }
 
-/** The view was stopped by PAUSE. Returns that view with its last step changed to fit the epoch, so that a reader continues with those rows. */
+/** Returns a paused view with its last step changed to fit the epoch, so that a reader continues with those rows. */
 export function pausedViewAt(epoch: Epoch, view: InputView): InputView {
   const last = view.steps.at(-1);
   if (last === undefined || last.epoch > epoch.number || fitsEpoch(last, epoch)) return view;

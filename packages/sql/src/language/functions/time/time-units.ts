@@ -1,8 +1,7 @@
 /** Date arithmetic: DATEADD(DAYS, 10, day) and the like. */
+import { dayMs } from "../../../common/values/microseconds.ts";
 import { reportInexactTimestamp } from "../../../common/values/value-losses.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
-
-const dayMs = 86_400_000;
 
 export const timeUnitFunctions: readonly SqlFunction[] = [
   ...addAndSubtract("DATE", (days, ms) => days + Math.floor(ms / dayMs)),

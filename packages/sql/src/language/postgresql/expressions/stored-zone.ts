@@ -6,7 +6,7 @@
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { partsOf } from "../../../common/values/intervals.ts";
-import { postgresqlTypes } from "../../../common/values/postgresql-types.ts";
+import { isInstant, postgresqlTypes } from "../../../common/values/postgresql-types.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
@@ -18,7 +18,7 @@ import { isLocal, types } from "./types.ts";
 
 /** Whether the type is a `timestamptz`, or an array of them. */
 export const hasInstants = (type: SqlType | null): boolean =>
-  type?.kind === "ARRAY" ? hasInstants(type.items) : type?.kind === "TIMESTAMP" && type.variant !== "local";
+  type?.kind === "ARRAY" ? hasInstants(type.items) : isInstant(type);
 /** Whether the value is the text of a time without a zone, such as `2026-03-17 08:00`. */
 export const lacksZone = (text: SqlValue | undefined): boolean =>
   typeof text === "string" && /^ *\d{4}[-/\d]+(?:[T ]+[\d:.]+(?: ?[ap]m)?)? *$/i.test(text);

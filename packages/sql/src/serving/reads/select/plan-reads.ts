@@ -2,7 +2,13 @@
 
 import { buildQueryDataflow } from "../../../engine/dataflow/build-dataflow.ts";
 import type { Flow } from "../../../engine/dataflow/flow.ts";
-import { allNodes, type DataflowNode, type RepartitionNode, type ScanNode } from "../../../engine/dataflow/nodes.ts";
+import {
+  allNodes,
+  allScans,
+  type DataflowNode,
+  type RepartitionNode,
+  type ScanNode,
+} from "../../../engine/dataflow/nodes.ts";
 import { isClockCall, isVolatile } from "../../../language/postgresql/expressions/volatile.ts";
 import { callsOfPlan } from "../../../language/postgresql/plan-query.ts";
 import { firstRows } from "../../../language/postgresql/relations/build.ts";
@@ -133,7 +139,7 @@ function buildReads(
     });
   }
   const ranged = [...flows].flatMap(([{ type }, { firstNode }]) => (type === "range" ? [firstNode] : []));
-  const whole = allNodes(root).filter((node): node is ScanNode => node.type === "scan" && !ranged.includes(node));
+  const whole = allScans(root).filter((scan) => !ranged.includes(scan));
   // The right sides of joins come first, so that few rows are padded and retracted again.
   const wholeScans = [...Map.groupBy(whole, ({ source }) => source).values()].reverse() as [ScanNode][];
   return {

@@ -8,7 +8,7 @@
 import { printIdentifier, printTextLiteral } from "../../../common/parser/names.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { formatSqlValue } from "../../../common/values/value-text.ts";
-import { allNodes, type ScanNode } from "../../../engine/dataflow/nodes.ts";
+import { allScans, type ScanNode } from "../../../engine/dataflow/nodes.ts";
 import { ViewTaskMoved } from "../../../engine/views/task/result-snapshot.ts";
 import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
 import { relationOfSource } from "../../../language/planning/read-source.ts";
@@ -126,10 +126,7 @@ function createScanReader(
 }
 
 function scansOf({ root }: PlannedStandardSelect): Map<DataSource, ScanNode[]> {
-  return Map.groupBy(
-    allNodes(root).filter((node) => node.type === "scan"),
-    ({ source }) => source,
-  );
+  return Map.groupBy(allScans(root), ({ source }) => source);
 }
 
 function needsOf(source: DataSource, scans: readonly ScanNode[]): ViewNeeds {

@@ -53,8 +53,8 @@ export function tableDecoder(
       row[column] = readSharedValue(reader);
       next = position + 1;
     }
-    const badColumnsAt = count <= narrowColumnsMax ? end - 1 : reader.endOfValues(reader.at, count - next);
-    if (bytes[badColumnsAt] === tags.null) return row;
+    const notesAt = count <= narrowColumnsMax ? end - 1 : reader.endOfValues(reader.at, count - next);
+    if (bytes[notesAt] === tags.null) return row;
     // The row can have a bad value, and the error names its key.
     reader.at = start;
     return whole.fromBytes(reader, end);
