@@ -2,7 +2,7 @@
 import type { IndexedColumn } from "../../connector/rows/comparable.ts";
 import { type CharacterSet, type CharacterSets, loadCharsetDecoder } from "./binlog/character-sets.ts";
 import type { TableName } from "./binlog/statements.ts";
-import type { MysqlDatabase } from "./database.ts";
+import { MysqlDatabase } from "./database.ts";
 import type { Row } from "./records/change-records.ts";
 import type { MysqlColumn } from "./records/table-mapping.ts";
 
@@ -80,6 +80,16 @@ const loggedTypes: ReadonlyMap<string, string> = new Map([
 
 export async function readCatalogColumns(server: MysqlDatabase, table: TableName): Promise<readonly MysqlColumn[]> {
   return (await readColumnsOfTables(server, [table])).get(fullTableName(table)) ?? [];
+}
+
+/**
+ * The columns that a SELECT finds now, also within a snapshot. With the snapshot's columns, a SELECT would read an
+ * excluded column after a swap of two names.
+ */
+export async function readCurrentColumns(server: MysqlDatabase, table: TableName): Promise<readonly MysqlColumn[]> {
+  if (!server.hasOutdatedCatalog) return await readCatalogColumns(server, table);
+  await using current = await MysqlDatabase.open(server.address, server.flavor, server.clock);
+  return await readCatalogColumns(current, table);
 }
 
 /** By the tables' full names. It takes two queries for each database. */

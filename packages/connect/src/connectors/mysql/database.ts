@@ -71,6 +71,7 @@ export class MysqlDatabase implements AsyncDisposable {
   readonly clock: Clock | undefined;
   #connection: Connection;
   #version = 0;
+  #isInSnapshot = false;
 
   private constructor(address: MysqlAddress, flavor: MysqlServerFlavor, clock: Clock | undefined) {
     this.clock = clock;
@@ -105,6 +106,23 @@ export class MysqlDatabase implements AsyncDisposable {
   async reconnect(): Promise<void> {
     await using other = await MysqlDatabase.open(this.address, this.flavor, this.clock);
     [this.#connection, other.#connection] = [other.#connection, this.#connection];
+    this.#isInSnapshot = false;
+  }
+
+  async beginSnapshot(): Promise<void> {
+    await this.query("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+    await this.query("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+    this.#isInSnapshot = true;
+  }
+
+  async endSnapshot(): Promise<void> {
+    await this.query("ROLLBACK");
+    this.#isInSnapshot = false;
+  }
+
+  /** Within a snapshot, MySQL's catalog has the columns as of that snapshot. MariaDB's catalog is always current. */
+  get hasOutdatedCatalog(): boolean {
+    return this.#isInSnapshot && this.flavor === "mysql";
   }
 
   async #configure(): Promise<void> {

@@ -7,7 +7,7 @@
 import { messageWithCauses } from "../../../connect-error.ts";
 import { MysqlDatabase } from "../database.ts";
 import { type BinlogPosition, isAtOrAfterPosition } from "../position.ts";
-import { beginTransaction, beginUpToDateSnapshot, readBinlogEnd } from "../reading/snapshot-start.ts";
+import { beginUpToDateSnapshot, readBinlogEnd } from "../reading/snapshot-start.ts";
 import type { MysqlSourceRun } from "../reading/source-run.ts";
 import type { ChildTable } from "./foreign-keys.ts";
 
@@ -47,14 +47,14 @@ export class ReadViews {
   async promote(): Promise<void> {
     const former = this.current?.database;
     [this.current, this.next, this.#spare] = [this.next, undefined, former];
-    await this.attempt(async () => former?.query("ROLLBACK"));
+    await this.attempt(async () => former?.endSnapshot());
   }
 
   /** Opens the next view if that is due. */
   async renew(): Promise<void> {
     if (this.next !== undefined || this.#nowMs < this.#dueMs) return await this.keepAlive();
     await this.#open(async (database) => {
-      await beginTransaction(database);
+      await database.beginSnapshot();
       const end = await readBinlogEnd(database);
       return { start: database.flavor === "mariadb" ? end : undefined, end };
     });
@@ -65,7 +65,7 @@ export class ReadViews {
     this.#spare ??= this.next?.database;
     this.next = undefined;
     await this.#open(async (database) => {
-      await database.query("ROLLBACK");
+      await database.endSnapshot();
       const start = await beginUpToDateSnapshot(this.#reading, database, async () => tables);
       return { start, end: start.isExact ? start : await readBinlogEnd(database) };
     });

@@ -5,7 +5,13 @@ import { WithdrawnColumns } from "../../debezium/exclusions/withdrawn-columns.ts
 import { listTablesBeforeReset } from "../../debezium/known-tables.ts";
 import { MigrationRows } from "../../debezium/migration-rows.ts";
 import type { BinlogStatement, TableName } from "../binlog/statements.ts";
-import { fullTableName, parseTableName, readCatalogColumns, readColumnsOfTables } from "../catalog.ts";
+import {
+  fullTableName,
+  parseTableName,
+  readCatalogColumns,
+  readColumnsOfTables,
+  readCurrentColumns,
+} from "../catalog.ts";
 import type { ShownColumn } from "../columns/column-history.ts";
 import type { LayoutEvidence, OutdatedByRename } from "../columns/column-renames.ts";
 import { layoutChangesOf } from "../columns/layout-changes.ts";
@@ -47,7 +53,7 @@ export class FollowedColumns {
     const { exclusions, history } = this.#tracked;
     const name = fullTableName(table);
     if (exclusions.secretsOf(name).size === 0) return false;
-    return !history.hasColumns(name, await readCatalogColumns(this.#reading.database, table));
+    return !history.hasColumns(name, await readCurrentColumns(this.#reading.database, table));
   }
 
   /** Takes `unexplainedTables` from before the reader has caught up, and the list of tables from that time. */

@@ -120,7 +120,7 @@ async function* readRowsAndChanges(
     yield* addTables(reading, tables);
     await reading.openBoundaries(stack);
     yield* writeSnapshot(reading, tables, start);
-    await database.query("ROLLBACK");
+    await database.endSnapshot();
     if (isSnapshotOnly) return;
     await checkBinlog();
   } else {
@@ -225,7 +225,7 @@ async function* updateTables(
   if (gone.length + unexplainedTables.length === 0 && !isSnapshotNeeded) return false;
   if (isSnapshotNeeded) await reading.cascades.prepareSnapshot();
   const end = await beginUpToDateSnapshot(reading, reading.database, isSnapshotNeeded ? async () => tables : undefined);
-  if (!isSnapshotNeeded) await reading.database.query("ROLLBACK");
+  if (!isSnapshotNeeded) await reading.database.endSnapshot();
   const created = yield* changes.catchUp(end);
   yield* reading.columns.settle(unexplainedTables, tables);
   // Until here, their changes needed the roles of their columns.
@@ -237,7 +237,7 @@ async function* updateTables(
   if (isStopped) transactions.stop();
   const [hasReplacements, startMs] = [Boolean(reading.position.replaced?.length), reading.context.clock.monotonicMs()];
   yield* writeSnapshot(reading, tables, end);
-  await reading.database.query("ROLLBACK");
+  await reading.database.endSnapshot();
   if (hasReplacements) yield* pauseReplacements(reading, startMs);
   return isStopped;
 }

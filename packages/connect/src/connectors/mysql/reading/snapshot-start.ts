@@ -66,7 +66,7 @@ export async function beginSnapshot(
     if (locked === "denied") throw new ConfigurationRefused(await database.missingLockMessage());
     await context.sleep(commitWaitMs);
   }
-  await beginTransaction(database);
+  await database.beginSnapshot();
   return { ...at, isExact: false, warning: lacksGtids ? slowCommitWarning("a commit") : undefined };
 }
 
@@ -96,13 +96,8 @@ export async function readBinlogEnd(database: MysqlDatabase): Promise<SnapshotBi
 const mayLock = ({ config }: MysqlConnectorContext): boolean =>
   config["snapshot.locking.mode"].toLowerCase() !== "none";
 
-export async function beginTransaction(database: MysqlDatabase): Promise<void> {
-  await database.query("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
-  await database.query("START TRANSACTION WITH CONSISTENT SNAPSHOT");
-}
-
 async function beginOnMariadb(database: MysqlDatabase): Promise<SnapshotBinlogPosition> {
-  await beginTransaction(database);
+  await database.beginSnapshot();
   const { file, pos } = await database.snapshotPosition();
   const [gtid] = await database.query("SELECT BINLOG_GTID_POS(?, ?) AS gtids", [file, String(pos)]);
   return { file, pos, gtids: String(gtid?.gtids ?? ""), isExact: true };
@@ -165,7 +160,7 @@ async function beginWithLock(
   }
   if (outcome !== "locked") return outcome;
   const at = await database.binlogEnd();
-  await beginTransaction(database);
+  await database.beginSnapshot();
   // This fails if the lock was lost with its connection.
   await locker.query("UNLOCK TABLES");
   // A new table may not be locked.

@@ -4,8 +4,7 @@ import { createProblem } from "@samsa/health/problems";
 import { ConfigurationRefused } from "../../../connector/index.ts";
 import { SnapshotMeter } from "../../../connector/snapshot-meter.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
-import { type CatalogTable, estimateRows, fullTableName, readCatalogColumns } from "../catalog.ts";
-import { MysqlDatabase } from "../database.ts";
+import { type CatalogTable, estimateRows, fullTableName, readCurrentColumns } from "../catalog.ts";
 import type { ChangeOrigin } from "../records/change-records.ts";
 import { buildMysqlTableMapping, type MysqlColumn, type MysqlTableMapping } from "../records/table-mapping.ts";
 import { encodeKey, keyOrderClauses, orderedKeyOf } from "./key-order.ts";
@@ -46,18 +45,6 @@ export async function* writeSnapshot(
     yield* reading.replacedRows.store();
   }
   yield* reading.storeTables();
-}
-
-/**
- * Uses another connection. Within a snapshot, MySQL's catalog has the columns as of that snapshot, but a SELECT has the
- * current columns. After a swap of two names, the SELECT would read an excluded column.
- */
-async function readCurrentColumns(
-  { address, flavor, clock }: MysqlDatabase,
-  table: CatalogTable,
-): Promise<readonly MysqlColumn[]> {
-  await using current = await MysqlDatabase.open(address, flavor, clock);
-  return await readCatalogColumns(current, table);
 }
 
 async function* writeTable(
