@@ -12,7 +12,7 @@
 
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
 import { printAsWritten } from "../../common/parser/names.ts";
-import { visitExpression } from "../../common/parser/visit.ts";
+import { hasSubexpression } from "../../common/parser/visit.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { compileAssignment, withScaleOf } from "../../language/postgresql/binding/row-expressions.ts";
 import { refusingAt } from "../../language/postgresql/expressions/evaluation.ts";
@@ -96,12 +96,8 @@ function commonValueOf(
   { keepsScales }: DataSource,
   contextOf: () => PlanContext,
 ): string | undefined {
-  let isVolatile = false;
-  visitExpression(expression, (part) => {
-    isVolatile ||= part.type === "call" && part.arguments.length === 0 && !isClockCall(part);
+  if (hasSubexpression(expression, (part) => part.type === "call" && part.arguments.length === 0 && !isClockCall(part)))
     return undefined;
-  });
-  if (isVolatile) return undefined;
   const value = compileAssignment(expression, column.type, [], contextOf());
   const evaluate = keepsScales ? withScaleOf(expression, value, [], contextOf()) : value.evaluate;
   // A user-defined function does not say whether it is volatile, so two results are compared.

@@ -5,7 +5,7 @@
  */
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
 import { defaultSpelling } from "../../common/parser/names.ts";
-import { visitExpression } from "../../common/parser/visit.ts";
+import { findOutermostCalls } from "../../common/parser/visit.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { varcharType } from "../../common/values/sql-type.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
@@ -104,11 +104,9 @@ function computedColumn(
   // A change event can omit large values, which are only filled in later.
   if (source.kind === "TABLE" && source.envelope !== undefined)
     throw new StatementError(expression, "A table of a database cannot have a computed column. Use a view.");
-  visitExpression(expression, (part) => {
-    if (part.type === "call" && isVolatile(part))
-      throw new StatementError(part, "A computed column must have the same value each time that its record is read.");
-    return undefined;
-  });
+  const [volatile] = findOutermostCalls([expression], isVolatile);
+  if (volatile !== undefined)
+    throw new StatementError(volatile, "A computed column must have the same value each time that its record is read.");
   const stored = new Set(
     source.columns.filter(({ role }) => role === "key" || role === "value").map(({ name }) => name),
   );

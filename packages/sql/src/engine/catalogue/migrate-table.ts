@@ -11,7 +11,7 @@
 import type { Expression } from "../../common/parser/expression-tree.ts";
 import { defaultSpelling } from "../../common/parser/names.ts";
 import type { SyntaxNode } from "../../common/parser/tree.ts";
-import { visitExpression } from "../../common/parser/visit.ts";
+import { subexpressionsOf } from "../../common/parser/visit.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { formatPostgresqlType, printPostgresqlType } from "../../common/values/postgresql-types.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
@@ -130,13 +130,12 @@ function followColumns({ changes }: AlterTable, old: DataSource): ChangedColumn[
 function requireKeptOperands(changed: readonly ChangedColumn[], old: DataSource, node: SyntaxNode): void {
   for (const [at, { name, computed }] of old.declaration?.columns.entries() ?? []) {
     if (computed === undefined || !changed.some((each) => each.old === old.columns[at])) continue;
-    visitExpression(computed.expression, (part) => {
+    for (const part of subexpressionsOf(computed.expression)) {
       const [operand] = part.type === "column" ? matchingName(old.columns, part.name) : [];
-      if (operand === undefined || changed.some((each) => each.old === operand && each.name === operand.name))
-        return undefined;
+      if (operand === undefined || changed.some((each) => each.old === operand && each.name === operand.name)) continue;
       const message = `${name.token} is computed from ${defaultSpelling(operand.name)}. Drop it first, and add it again afterwards.`;
       throw new StatementError(node, message, "dependent_objects_still_exist");
-    });
+    }
   }
 }
 

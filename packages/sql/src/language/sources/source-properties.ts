@@ -4,7 +4,7 @@
 
 import { printLiteral } from "../../common/parser/names.ts";
 import { findClosestName } from "../../common/parser/nearest-name.ts";
-import type { WithClauseProperty } from "../../common/parser/tree.ts";
+import type { TextRange, WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { parseDurationMs } from "../../common/values/durations.ts";
 import { parseFormatName } from "../../storage/formats/create-format.ts";
@@ -109,7 +109,7 @@ const windowProperties = ["WINDOW_TYPE", "WINDOW_SIZE"] as const;
 export function readSourceProperties(properties: readonly WithClauseProperty[]): SourceProperties {
   const given = new Map<string, WithClauseProperty>();
   for (const property of properties) {
-    const name = property.name.name.toUpperCase();
+    const name = nameOfProperty(property);
     if (given.has(name)) throw new StatementError(property, `${name} is specified twice.`);
     given.set(name, property);
   }
@@ -191,7 +191,7 @@ export function withProperties(
   properties: readonly WithClauseProperty[],
   changed: readonly WithClauseProperty[],
 ): WithClauseProperty[] {
-  const byName = new Map([...properties, ...changed].map((each) => [each.name.name.toUpperCase(), each]));
+  const byName = new Map([...properties, ...changed].map((each) => [nameOfProperty(each), each]));
   return [...byName.values()];
 }
 
@@ -282,9 +282,18 @@ export function wholeNumberOf({ name, value }: WithClauseProperty, least: number
   throw new StatementError(value, `${name.name} must be a whole number of at least ${least}.`);
 }
 
+export const nameOfProperty = ({ name }: WithClauseProperty): string => name.name.toUpperCase();
+
 /** The names are in upper case. That of the property can have any. */
-export const isNamed = ({ name }: WithClauseProperty, ...names: readonly string[]): boolean =>
-  names.includes(name.name.toUpperCase());
+export const isNamed = (property: WithClauseProperty, ...names: readonly string[]): boolean =>
+  names.includes(nameOfProperty(property));
+
+/** Returns a property for each value that is defined. */
+export function textProperties(values: Record<string, string | undefined>, at: TextRange): WithClauseProperty[] {
+  return Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : { name: { name, at }, value: { type: "text", value, at }, at },
+  );
+}
 
 /** Throws StatementError if there are several with that name. */
 export function findOnlyProperty(all: readonly WithClauseProperty[], name: string): WithClauseProperty | undefined {

@@ -12,12 +12,12 @@ import { asReadFor } from "../../../engine/catalogue/query-expressions.ts";
 import { withDefaultStorage } from "../../../engine/catalogue/stored-tables.ts";
 import { postgresqlVersion, syntaxOf } from "../../../language/settings/statement-version.ts";
 import { type DataSource, hasJsonFields } from "../../../language/sources/source.ts";
-import { readSourceProperties } from "../../../language/sources/source-properties.ts";
+import { nameOfProperty, readSourceProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { AlterType, CreateType } from "../../../language/statements/custom-types.ts";
 import { parseStatements } from "../../../language/statements/read-statements.ts";
 import type { Statement } from "../../../language/statements/statement.ts";
-import { isSameSyntax, nameOfProperty } from "./same-syntax.ts";
+import { isSameSyntax } from "./same-syntax.ts";
 
 const statementOf = (query: PersistentQuery): Statement | undefined =>
   parseStatements(query.statement, syntaxOf(query))[0];

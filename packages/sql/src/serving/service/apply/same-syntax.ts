@@ -1,6 +1,7 @@
 /** Compares parts of statements without their layout, comments, quotes and the case of their keywords. */
 
 import type { WithClauseProperty } from "../../../common/parser/tree.ts";
+import { nameOfProperty } from "../../../language/sources/source-properties.ts";
 
 const spellingKeys = new Set([
   "at",
@@ -24,7 +25,6 @@ function canonicalText(tree: unknown): string {
   });
 }
 
-export const nameOfProperty = ({ name }: WithClauseProperty): string => name.name.toUpperCase();
 const entryOf = (property: WithClauseProperty) => [nameOfProperty(property), property.value] as const;
 
 export const isSameSyntax = (one: unknown, other: unknown): boolean => canonicalText(one) === canonicalText(other);

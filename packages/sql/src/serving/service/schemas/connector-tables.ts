@@ -6,12 +6,12 @@
 
 import { type Clock, messageOf, sleep } from "@samsa/env";
 import { nameInSchema } from "../../../common/parser/qualified-names.ts";
-import type { Identifier, WithClauseProperty } from "../../../common/parser/tree.ts";
+import type { Identifier } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
-import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
+import { type Catalogue, hasSourceOrPlainView } from "../../../engine/catalogue/catalogue.ts";
 import type { ApplyStatementOptions } from "../../../engine/catalogue/catalogue-statement.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
-import { isNamed, readSourceProperties } from "../../../language/sources/source-properties.ts";
+import { isNamed, readSourceProperties, textProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { ImportSchema } from "../../../language/statements/postgresql/import-schema.ts";
 import type { Statement } from "../../../language/statements/statement.ts";
@@ -144,9 +144,8 @@ function requireExceptedTables({ except }: ImportSchema, { tables, others }: Con
 }
 
 /** Whether a view of that name has been created here instead. */
-function hasStandIn(table: string, statement: ImportSchema, { sources, plainViews }: Catalogue): boolean {
-  const { name } = importedNameOf({ table }, statement);
-  return sources.has(name) || plainViews?.has(name) === true;
+function hasStandIn(table: string, statement: ImportSchema, catalogue: Catalogue): boolean {
+  return hasSourceOrPlainView(catalogue, importedNameOf({ table }, statement).name);
 }
 
 /** Throws if LIMIT TO names one of them. */
@@ -239,11 +238,9 @@ async function withMigrations(
   const known =
     table === undefined
       ? (old?.declaration?.properties ?? [])
-      : Object.entries(migrationPropertiesOf(table.columns)).map(
-          ([name, value]): WithClauseProperty => ({ name: { name, at }, value: { type: "text", value, at }, at }),
-        );
+      : textProperties(migrationPropertiesOf(table.columns), at);
   const lacking = ["FORMER_NAMES", "MISSING_VALUES"].filter((name) => !properties.some((each) => isNamed(each, name)));
-  const added = known.filter((each) => lacking.some((name) => isNamed(each, name)));
+  const added = known.filter((each) => isNamed(each, ...lacking));
   return { ...create, properties: [...properties, ...added] };
 }
 

@@ -22,7 +22,12 @@ import { pseudoColumnNames } from "../../../language/planning/read-source.ts";
 import { areUsualSettings } from "../../../language/settings/database-settings.ts";
 import { isUtc } from "../../../language/settings/time-zone.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
-import { readSourceProperties, type SourceProperties } from "../../../language/sources/source-properties.ts";
+import {
+  nameOfProperty,
+  readSourceProperties,
+  type SourceProperties,
+  textProperties,
+} from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import { printMissingValues } from "../../../storage/formats/change-events/missing-values.ts";
 import { type FormatName, hadName } from "../../../storage/formats/row-format.ts";
@@ -44,21 +49,19 @@ export function withDefinedColumns(create: CreateSource, table: DefinedTable, ca
   const { omittedColumns = [] } = readSourceProperties(create.properties);
   const defined = columnsOfTable(create, table).filter((column) => !isOmitted(column, omittedColumns));
   const { columns, notices } = old?.declaration
-    ? migrate(create, old, { table, defined, omittedColumns }, catalogue)
+    ? migrate(create, old, table, defined, omittedColumns, catalogue)
     : { columns: defined, notices: [] };
   const { topic, keyFormat, valueFormat } = table;
-  const added = Object.entries({
+  const added = {
     KAFKA_TOPIC: topic,
     KEY_FORMAT: keyFormat,
     VALUE_FORMAT: valueFormat,
     ENVELOPE: "DEBEZIUM",
     ...settingPropertiesOf(table),
-  });
-  const given = new Set(create.properties.map(({ name }) => name.name.toUpperCase()));
+  };
+  const given = new Set(create.properties.map(nameOfProperty));
   if (given.has("FORMAT")) given.add("KEY_FORMAT").add("VALUE_FORMAT");
-  const properties = added.flatMap(([name, value]): WithClauseProperty[] =>
-    given.has(name) ? [] : [{ name: { name, at }, value: { type: "text", value, at }, at }],
-  );
+  const properties = textProperties(added, at).filter(({ name }) => !given.has(name.name));
   // The deletions in a stream can lack all but their key.
   const withNullability = (column: ColumnDefinition): ColumnDefinition => ({
     ...column,
@@ -171,15 +174,9 @@ function apartFromPseudocolumns(name: Omit<Identifier, "at">): Omit<Identifier, 
 function migrate(
   create: CreateSource,
   old: DataSource,
-  {
-    table: { columns: described },
-    defined,
-    omittedColumns,
-  }: {
-    readonly table: DefinedTable;
-    readonly defined: readonly ColumnDefinition[];
-    readonly omittedColumns: readonly string[];
-  },
+  { columns: described }: DefinedTable,
+  defined: readonly ColumnDefinition[],
+  omittedColumns: readonly string[],
   catalogue: Catalogue,
 ): { readonly columns: ColumnDefinition[]; readonly notices: string[] } {
   const { written: table, at } = create.name;

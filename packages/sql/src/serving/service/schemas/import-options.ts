@@ -13,6 +13,7 @@ import {
   isNamed,
   readSourceProperties,
   splitNames,
+  textProperties,
   withProperties,
 } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
@@ -50,11 +51,10 @@ export function requireNoRenamedSecret(create: CreateSource, table: DefinedTable
 
 /** A CREATE that takes its columns from a connector keeps these properties, as an import does. */
 export function withKeptProperties(create: CreateSource, old: DataSource | undefined): CreateSource {
-  const nameOf = ({ name }: WithClauseProperty): string => name.name.toUpperCase();
   const names = ["STORED_SET", "OMIT_COLUMNS", "INHERITED_BY", "KEEP_SCALES", "IGNORE_ROW_SECURITY"].filter(
-    (name) => !create.properties.map(nameOf).includes(name),
+    (name) => !create.properties.some((each) => isNamed(each, name)),
   );
-  const kept = old?.envelope && old.declaration?.properties.filter((each) => names.includes(nameOf(each)));
+  const kept = old?.envelope && old.declaration?.properties.filter((each) => isNamed(each, ...names));
   return kept?.length ? { ...create, properties: [...create.properties, ...kept] } : create;
 }
 
@@ -81,7 +81,7 @@ export function importedPropertiesOf(
   ): WithClauseProperty[] =>
     items.length === 0
       ? all.filter((each) => !isNamed(each, name))
-      : withProperties(all, [{ name: { name, at }, value: { type: "text", value: items.join(", "), at }, at }]);
+      : withProperties(all, textProperties({ [name]: items.join(", ") }, at));
   // The settings keep their places, so that an import without a change has the same text.
   const settings = settingPropertiesOf(table);
   const earlier = ["DATABASE_SETTINGS", "COLLATIONS", "FORMER_NAMES", "MISSING_VALUES"].reduce<
@@ -107,8 +107,6 @@ export function importedPropertiesOf(
   const names = table.columns.map(({ name }) => name).filter(isOmitted);
   const withOmitted = omitted ? withList(kept, "OMIT_COLUMNS", names) : kept;
   if (!statement.inherits && table.inherited_by !== undefined)
-    return withProperties(withOmitted, [
-      { name: { name: "INHERITED_BY", at }, value: { type: "text", value: "", at }, at },
-    ]);
+    return withProperties(withOmitted, textProperties({ INHERITED_BY: "" }, at));
   return withList(withOmitted, "INHERITED_BY", inheritedTopicsOf(table, statement));
 }

@@ -9,9 +9,10 @@
  */
 
 import { type Field, isPlainObject, printType, type Type } from "@samsa/values";
+import type { Dialect } from "../../../common/dialects.ts";
 import { type ColumnDefinition, type ColumnRole, isKeyColumn } from "../../../common/parser/columns.ts";
 import type { DataType } from "../../../common/parser/data-types.ts";
-import type { TextRange, WithClauseProperty } from "../../../common/parser/tree.ts";
+import type { TextRange } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { postgresqlDataType } from "../../../common/values/postgresql-types.ts";
 import { resolveType } from "../../../common/values/resolve-type.ts";
@@ -22,7 +23,11 @@ import type { SampleRecord } from "../../../engine/topics/newest-records.ts";
 import type { DefaultFormats } from "../../../language/settings/settings.ts";
 import { dialectOf, type SqlSemanticsVersion } from "../../../language/settings/statement-version.ts";
 import { columnsWithRole } from "../../../language/sources/source.ts";
-import { readSourceProperties, type SourceProperties } from "../../../language/sources/source-properties.ts";
+import {
+  readSourceProperties,
+  type SourceProperties,
+  textProperties,
+} from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { Statement } from "../../../language/statements/statement.ts";
 import { printMissingValues } from "../../../storage/formats/change-events/missing-values.ts";
@@ -119,14 +124,8 @@ async function withInferredParts(
   const keyKinds = create.columns
     .filter(isKeyColumn)
     .map((key) => resolveType(key.dataType, context.catalogue.types).kind);
-  const inferKey = () =>
-    keyOf(
-      { ...create, keyKinds, version: context.version },
-      types,
-      { ...given, ...(keyFormat && { keyFormat }) },
-      envelope,
-      all,
-    );
+  const statement = { kind: create.kind, keyKinds, dialect: dialectOf(context) };
+  const inferKey = () => keyOf(statement, types, { ...given, ...(keyFormat && { keyFormat }) }, envelope, all);
   const skipsKey = needsKeys && isKeyOptional && !(await types.hasPlainKeysOf(keyFormat));
   let key = needsKeys && !skipsKey ? await inferKey() : undefined;
   if (isKeyOptional) {
@@ -256,11 +255,7 @@ interface InferredKey extends Pick<DetectedKeyOrValueType, "format" | "fullName"
 
 /** Undefined if the topic has no keys that can be columns. */
 async function keyOf(
-  {
-    kind,
-    keyKinds,
-    version,
-  }: CreateSource & Pick<SchemaInferenceContext, "version"> & { readonly keyKinds: readonly SqlType["kind"][] },
+  { kind, keyKinds, dialect }: Pick<CreateSource, "kind"> & { keyKinds: SqlType["kind"][]; dialect: Dialect },
   types: TopicTypeDetector,
   { keyFormat: name, keySchemaId: schemaId, keyFullName: fullName, window }: SourceProperties,
   envelope: ChangeEnvelopeKind | undefined,
@@ -271,7 +266,7 @@ async function keyOf(
     throw new Error("The keys of the topic are windowed. Add WINDOW_TYPE, and WINDOW_SIZE unless they are sessions.");
   const named = envelope === undefined ? fieldsOf(header?.key) : undefined;
   if (named !== undefined && header?.keyFormat === "kafka" && (name ?? "KAFKA") === "KAFKA") {
-    const columns = columnsOfFields(named, { keepsCase: true, dialect: dialectOf({ version }) });
+    const columns = columnsOfFields(named, { keepsCase: true, dialect });
     const written = columns[0]?.type.kind;
     if (keyKinds.some((each) => each !== written && each !== "BYTES"))
       throw new Error(`The keys are ${written} in the format KAFKA. List that type, or add KEY_FORMAT.`);
@@ -305,12 +300,7 @@ async function keyOf(
   const { format, type, plain } = found;
   if (isGuessed && keyKinds.includes("BYTES") && types.hasNonBase64Keys(found))
     throw new Error(`The keys are text in the format ${format}. List a VARCHAR, or add KEY_FORMAT.`);
-  const options = {
-    isKey: true,
-    dialect: dialectOf({ version }),
-    keepsCase: schemaId !== undefined,
-    isJson: format.startsWith("JSON"),
-  };
+  const options = { isKey: true, dialect, keepsCase: schemaId !== undefined, isJson: format.startsWith("JSON") };
   // A query writes a single key column without a struct around it, and names it in the header.
   const isNamed = named !== undefined && (named.length > 1 || !isPlainObject(plain) || !(`${named[0]?.name}` in plain));
   const fields = isNamed ? named : envelope !== undefined || format === "PROTOBUF" ? fieldsOf(type) : undefined;
@@ -349,13 +339,10 @@ function withAdded(
     at,
   });
   const role = create.kind === "TABLE" ? "PRIMARY KEY" : "KEY";
-  const properties = Object.entries(added).flatMap(([name, value]): WithClauseProperty[] =>
-    value === undefined ? [] : [{ name: { name, at }, value: { type: "text", value, at }, at }],
-  );
   return {
     ...create,
     columns: [...keys.map((key) => define(key, role)), ...create.columns, ...values.map((value) => define(value))],
-    properties: [...create.properties, ...properties],
+    properties: [...create.properties, ...textProperties(added, at)],
   };
 }
 
