@@ -29,6 +29,11 @@ export interface BuiltIndex {
   readonly rowOf?: ((entry: Row) => Row) | undefined;
 }
 
+/** Returns the key of a row's entry in an ordered index. `rowKey` has no prefix. */
+export function entryKeyOf({ prefix, order, rowOf }: BuiltIndex, rowKey: string, entry: Row): string {
+  return prefix + orderedKeyOfColumns(rowOf?.(entry) ?? currentResult(entry).value, order) + rowKey;
+}
+
 /** The filter takes 2 MB. After 100,000 changes, 0.6 % of the unchanged entries are checked in vain. */
 const filterBits = 24;
 const entriesPerYield = 64;
@@ -150,12 +155,12 @@ export class IndexBuild {
     if (((this.#filter[bit >>> 3] as number) & (1 << (bit & 7))) === 0) return false;
     const { key } = entry;
     if (this.#store.has(key)) return true;
-    const { prefix, order, search, rowOf } = this.index;
+    const { search } = this.index;
     const rowKey = key.slice(key.length - rowKeyLength);
     const row = this.#store.get(this.#rowsPrefix + rowKey);
     if (row === undefined) return true;
     if (search !== undefined) return search(rowKey, undefined, row).every(([own]) => own !== key);
-    return prefix + orderedKeyOfColumns(rowOf?.(row) ?? currentResult(row).value, order) + rowKey !== key;
+    return entryKeyOf(this.index, rowKey, row) !== key;
   }
 }
 

@@ -18,11 +18,10 @@ import type { DataSource, ViewIndex } from "../../../language/sources/source.ts"
 import { sortAtOnce } from "../../../storage/stores/incremental-sort.ts";
 import { bulkLoad, EntrySorter, type OpenTemporaryFile } from "../../../storage/stores/lsm/entry-sorter.ts";
 import type { LsmStore } from "../../../storage/stores/lsm/lsm-store.ts";
-import { orderedKeyOfColumns, type SortIndex, sortKey } from "../../../storage/stores/sort-keys.ts";
+import { sortKey } from "../../../storage/stores/sort-keys.ts";
 import type { Work } from "../../dataflow/operators/operator.ts";
-import { currentResult } from "../../dataflow/operators/result-rows.ts";
-import { type BuiltIndex, IndexBuild } from "./index-build.ts";
-import { type EntryChange, type SearchEntries, searchEntriesOf } from "./search-entries.ts";
+import { type BuiltIndex, entryKeyOf, IndexBuild } from "./index-build.ts";
+import { type EntryChange, searchEntriesOf } from "./search-entries.ts";
 
 export const rowsPrefix = "\0";
 const statesPrefix = "\x02";
@@ -48,12 +47,8 @@ export class ResultIndexes {
   readonly #states = new Map<number, IndexState>();
   /** By index id, the versions of the collations with which the entries were written. */
   readonly #versions = new Map<number, string>();
-  /** The order of each index in the catalogue, by its id. */
-  #wanted = new Map<number, readonly SortIndex[]>();
-  /** The wanted indexes that have several entries for a row. */
-  #searches = new Map<number, SearchEntries>();
-  /** By the ids of the wanted indexes. */
-  #rowReaders = new Map<number, BuiltIndex["rowOf"]>();
+  /** By id, in the order in which the indexes are built. */
+  readonly #wanted = new Map<number, BuiltIndex>();
   /** The indexes that have missed changes. They must be removed, even if they are wanted again. */
   readonly #outdated = new Set<number>();
   #pending: EntryChange[] = [];
@@ -79,7 +74,7 @@ export class ResultIndexes {
 
   /** The ids of the wanted indexes that are no search indexes. */
   get orderedIds(): number[] {
-    return [...this.#wanted.keys()].filter((id) => !this.#searches.has(id));
+    return [...this.#wanted.values()].filter(({ search }) => search === undefined).map(({ id }) => id);
   }
 
   /** Whether no index has entries. */
@@ -98,20 +93,18 @@ export class ResultIndexes {
     view: Pick<DataSource, "columns">,
     rowReaderOf?: (index: ViewIndex) => BuiltIndex["rowOf"],
   ): void {
-    this.#rowReaders = new Map(indexes.map((index) => [index.id, rowReaderOf?.(index)]));
-    this.#wanted = new Map();
-    this.#searches = new Map();
-    // The indexes are built in this order.
+    this.#wanted.clear();
     for (const index of indexes.toSorted((one, other) => Number(!!one.search) - Number(!!other.search))) {
       const { id, columns } = index;
-      const search = searchEntriesOf(index, view, indexPrefix(id), this.#rowReaders.get(id));
-      if (search !== undefined) this.#searches.set(id, search);
-      else if (index.search !== undefined) continue;
+      const prefix = indexPrefix(id);
+      const rowOf = rowReaderOf?.(index);
+      const search = searchEntriesOf(index, view, prefix, rowOf);
+      if (search === undefined && index.search !== undefined) continue;
       const order = columns.map((each) => ({
         ...each,
         index: view.columns.findIndex(({ name }) => name === each.name),
       }));
-      if (order.every(({ index }) => index >= 0)) this.#wanted.set(id, order);
+      if (order.every(({ index }) => index >= 0)) this.#wanted.set(id, { id, prefix, order, search, rowOf });
     }
     for (const [id, name] of this.#states.values())
       if (name === "dropping" || this.#wantedVersions(id) !== (this.#versions.get(id) ?? "")) this.#outdated.add(id);
@@ -138,13 +131,16 @@ export class ResultIndexes {
     if (this.#states.size === 0) return;
     const before = this.#store.get(key);
     for (const id of this.#states.keys()) {
-      if (this.#outdated.has(id)) continue;
-      const search = this.#searches.get(id);
-      if (search !== undefined) {
-        this.#pendingBytes += appendEntries(this.#pending, search(key.slice(1), before, after));
+      const index = this.#wanted.get(id);
+      if (index === undefined || this.#outdated.has(id)) continue;
+      if (index.search !== undefined) {
+        this.#pendingBytes += appendEntries(this.#pending, index.search(key.slice(1), before, after));
         continue;
       }
-      const [oldKey, newKey] = [before && this.#keyOf(id, key, before), after && this.#keyOf(id, key, after)];
+      const [oldKey, newKey] = [
+        before && entryKeyOf(index, key.slice(1), before),
+        after && entryKeyOf(index, key.slice(1), after),
+      ];
       if (oldKey !== undefined && oldKey !== newKey) this.#pending.push([oldKey, undefined, before]);
       if (newKey !== undefined) this.#pending.push([newKey, after, oldKey === newKey ? before : undefined]);
       this.#pendingBytes += estimateBytes(after ?? before ?? null);
@@ -170,11 +166,6 @@ export class ResultIndexes {
   close(): void {
     this.#build?.close();
     this.#build = undefined;
-  }
-
-  #keyOf(id: number, rowKey: string, entry: Row): string {
-    const row = this.#rowReaders.get(id)?.(entry) ?? currentResult(entry).value;
-    return indexPrefix(id) + orderedKeyOfColumns(row, this.#wanted.get(id) ?? []) + rowKey.slice(1);
   }
 
   #takePending(): EntryChange[] {
@@ -209,16 +200,9 @@ export class ResultIndexes {
   }
 
   #nextBuild(): IndexBuild | undefined {
-    for (const [id, order] of this.#wanted) {
+    for (const [id, index] of this.#wanted) {
       const state = this.#states.get(id);
       if (state?.[1] !== "building" || this.#outdated.has(id)) continue;
-      const index = {
-        id,
-        prefix: indexPrefix(id),
-        order,
-        search: this.#searches.get(id),
-        rowOf: this.#rowReaders.get(id),
-      };
       return new IndexBuild(index, this.#store, new EntrySorter(this.#openFile), state[2]);
     }
     return undefined;
@@ -239,7 +223,7 @@ export class ResultIndexes {
   #wantedVersions(id: number): string | undefined {
     return this.#wanted
       .get(id)
-      ?.flatMap(({ collation }) => collation?.version ?? [])
+      ?.order.flatMap(({ collation }) => collation?.version ?? [])
       .join();
   }
 
