@@ -20,7 +20,7 @@ import {
   type TopicEnds,
   type ViewProgress,
 } from "@samsa/client/internals";
-import type { InternalRunOptions, WholeTaskContext } from "@samsa/streams/internals";
+import type { InternalRunOptions, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
 import { settingValueOf, watermarkOptionsOf } from "../../language/settings/settings.ts";
 import { addedColumnsOf, type DataSource, type ViewIndex } from "../../language/sources/source.ts";
 import type { PersistentQuery } from "../catalogue/persistent-query.ts";
@@ -44,7 +44,6 @@ import {
   type StepProgress,
 } from "../views/task/barriers.ts";
 import { smallSegments } from "../views/task/shared-store.ts";
-import type { MemberProcessor } from "../views/task/shared-task.ts";
 import { type BarrierSource, ViewTask } from "../views/task/view-task.ts";
 import { buildWholeTopology } from "../views/task/whole-topology.ts";
 import { ensureInternalTopic } from "./epoch-log.ts";
@@ -373,7 +372,7 @@ export class TrackedView implements BarrierSource {
     };
   }
 
-  readonly openTask = async (context: WholeTaskContext, tables?: SharedTables): Promise<MemberProcessor> => {
+  readonly openTask = async (context: WholeTaskContext, tables?: SharedTables): Promise<WholeTaskProcessor> => {
     const deadline = new Deadline(context.kafka.cluster.world.clock, openTimeoutMs, context.signal);
     const { format } = this.graph.view;
     await this.running.watch?.sources.confirmStop(deadline);
@@ -459,7 +458,7 @@ export class TrackedView implements BarrierSource {
       .flatMap((node) => (node.type === "lookup" ? tableLookupsOf(node.root) : []))
       .flatMap(({ use, index }) => (index && use.scan.source.stored?.id === this.running.query.id ? index : []));
     task.setIndexes([...this.indexes, ...ofReaders]);
-    task.history?.setReaders(this.#readers.map(({ running }) => running.query.id));
+    task.circuit.history?.setReaders(this.#readers.map(({ running }) => running.query.id));
   }
 
   barriersFrom(first: number): Barrier[] {

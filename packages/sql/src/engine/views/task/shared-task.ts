@@ -19,15 +19,12 @@ import { Deadline, progressKeys } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
 import type { StoreContext, WholeTaskContext, WholeTaskProcessor } from "@samsa/streams/internals";
 import type { PageStorage } from "../../../storage/stores/operator-store.ts";
-import type { TableHistory } from "../table/table-history.ts";
 import type { SharedTables } from "../table/table-reader.ts";
 import { Checkpoints } from "./checkpoints.ts";
 import { memberPrefixBytes, openSection, sharedStoreName } from "./shared-store.ts";
 import { StoredPositions } from "./stored-positions.ts";
 import { UndoableWrites } from "./undoable-writes.ts";
 import { ViewTask } from "./view-task.ts";
-
-export type MemberProcessor = WholeTaskProcessor & { readonly history?: TableHistory | undefined };
 
 export interface TaskMember {
   /** The key of the member's progress records. */
@@ -37,7 +34,7 @@ export interface TaskMember {
   readonly topics: readonly string[];
   /** Set for a view: the topics of its rows and of its progress. */
   readonly outputs?: { readonly rows: string; readonly progress: string } | undefined;
-  readonly open: (context: WholeTaskContext, tables: SharedTables) => Promise<MemberProcessor>;
+  readonly open: (context: WholeTaskContext, tables: SharedTables) => Promise<WholeTaskProcessor>;
   /** Describes long work for other servers. The text is written with each commit in which it has changed. */
   readonly describeWork: () => string;
   /** Whether the member is paused, or waits for a repair. */
@@ -61,7 +58,7 @@ interface Slot {
   readonly inputs: WholeTaskContext["inputs"];
   readonly closing: AbortController;
   /** Undefined while the member is being opened. */
-  processor: MemberProcessor | undefined;
+  processor: WholeTaskProcessor | undefined;
   /** The same object as `processor`, if the member is a stored table. */
   table?: ViewTask | undefined;
   /** Set for a view. */
@@ -105,10 +102,10 @@ export class SharedTask implements WholeTaskProcessor {
   readonly #store: PageStorage;
   readonly #positions: StoredPositions;
   readonly #directory: Map<string, number>;
-  readonly #slots = new Map<TaskMember, Slot>();
+  /** By the id of their member. */
+  readonly #slots = new Map<string, Slot>();
   /** The last progress record of each member. */
   readonly #written = new Map<string, string>();
-  readonly #slotsById = new Map<string, Slot>();
   /** The keys of the records that this task has written about members that have left. */
   readonly #announced = new Set<string>();
   readonly #checkpoints: Checkpoints;
@@ -211,7 +208,7 @@ export class SharedTask implements WholeTaskProcessor {
           due.push(slot);
           preparations.push(preparation);
         }
-        for (const { processor } of this.#slots.values()) processor?.history?.save(timestamp, this.#isRunning);
+        for (const { table } of this.#slots.values()) table?.circuit.history?.save(timestamp, this.#isRunning);
       }
       this.#updateDirectory(due, timestamp);
     } finally {
@@ -315,7 +312,7 @@ export class SharedTask implements WholeTaskProcessor {
     }
   }
 
-  readonly #isRunning = (id: string): boolean => this.#slotsById.get(id)?.member.isStopped() === false;
+  readonly #isRunning = (id: string): boolean => this.#slots.get(id)?.member.isStopped() === false;
 
   /** A view can have got work from the tables of this commit. */
   #isDue(slot: Slot): boolean {
@@ -356,8 +353,8 @@ export class SharedTask implements WholeTaskProcessor {
     this.#hasNewMembers = false;
     for (const slot of this.#slots.values()) if (!members.has(slot.member)) this.#remove(slot);
     for (const member of members)
-      if (!this.#slotsById.has(member.id) && this.#directory.get(member.id) !== partlyRemoved) void this.#open(member);
-    const open = new Set([...Array.from(members, ({ id }) => id), ...this.#slotsById.keys()]);
+      if (!this.#slots.has(member.id) && this.#directory.get(member.id) !== partlyRemoved) void this.#open(member);
+    const open = new Set([...Array.from(members, ({ id }) => id), ...this.#slots.keys()]);
     this.#obsoleteIds = [...this.#directory].flatMap(([id, number]) =>
       number === partlyRemoved || (!open.has(id) && isObsolete(id, number)) ? id : [],
     );
@@ -373,11 +370,10 @@ export class SharedTask implements WholeTaskProcessor {
     const signal = AbortSignal.any([context.signal, slot.closing.signal]);
     const store = writes?.store ?? section;
     const tables: SharedTables = {
-      historyOf: (id) => this.#slotsById.get(id)?.processor?.history,
+      historyOf: (id) => this.#slots.get(id)?.table?.circuit.history,
       whenPrepared: (action) => writes?.defer(action),
     };
-    this.#slots.set(member, slot);
-    this.#slotsById.set(member.id, slot);
+    this.#slots.set(member.id, slot);
     try {
       slot.processor = await member.open(
         {
@@ -422,8 +418,7 @@ export class SharedTask implements WholeTaskProcessor {
   }
 
   #close(slot: Slot): void {
-    this.#slots.delete(slot.member);
-    if (this.#slotsById.get(slot.member.id) === slot) this.#slotsById.delete(slot.member.id);
+    if (this.#slots.get(slot.member.id) === slot) this.#slots.delete(slot.member.id);
     this.#leaving.delete(slot);
     slot.closing.abort();
     slot.processor?.close();

@@ -27,7 +27,6 @@ import type { Row } from "../../../common/values/sql-value.ts";
 import { addedColumnsOf, type ViewIndex } from "../../../language/sources/source.ts";
 import { currentResult } from "../../dataflow/operators/result-rows.ts";
 import { columnsOfRow } from "../table/row-layout.ts";
-import type { TableHistory } from "../table/table-history.ts";
 import { type Barrier, endsOf, isSameBarrier, type StepProgress } from "./barriers.ts";
 import { Handover, type HandoverHost } from "./handover.ts";
 import { type LongWork, LongWorkMeter } from "./long-work.ts";
@@ -178,10 +177,6 @@ export class ViewTask implements WholeTaskProcessor {
       await context.inputs.open({ sources: task.circuit.createSources(), watermarks: options.watermarks, load });
     if (task.#positions.get(phaseKey) === undefined) await options.handoverHost?.begin();
     return task;
-  }
-
-  get history(): TableHistory | undefined {
-    return this.circuit.history;
   }
 
   get isInFirstStep(): boolean {
@@ -550,7 +545,7 @@ export class ViewTask implements WholeTaskProcessor {
       badValues: this.circuit.badValues,
       addedColumns,
     };
-    this.history?.stepEnded({ ...progress, timeMs: this.#context.inputs.streamTimeMs });
+    this.circuit.history?.stepEnded({ ...progress, timeMs: this.#context.inputs.streamTimeMs });
     // Each start takes a step, which does not make a table busy.
     if (this.#last !== undefined) this.#reservation.stepped(this.#nowMs);
     this.#reservation.needsRecord = true;

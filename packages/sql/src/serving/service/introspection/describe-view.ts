@@ -73,7 +73,7 @@ async function describeStoredTable(
   const bad = (running.view.steps.at(-1)?.badValues ?? []).map(
     ([column, rows]) => `bad values in ${spellingOfColumn(source, column)}: ${rows}`,
   );
-  const oldCount = running.view.task?.history?.size ?? 0;
+  const oldCount = running.view.task?.circuit.history?.size ?? 0;
   const history = oldCount > 0 ? [`old rows and index entries for views that are behind: ${oldCount}`] : [];
   const failure = [running, next].flatMap((each) => (each?.failure ? `failed: ${each.failure.reason}` : []));
   const view: DescribedView = {
