@@ -34,7 +34,6 @@ import { type Epoch, isPartOf, type OutdatedColumns, rankOf } from "../views/tas
 import { smallSegments } from "../views/task/shared-store.ts";
 import { CommitLog, type CommitParts, commitLogDeniedError } from "./commit-log.ts";
 import { EpochBreaks } from "./epoch-breaks.ts";
-import type { ClockSample } from "./epoch-clock.ts";
 import { partialEpochsMax } from "./epoch-pacing.ts";
 import { fetchOffsetOf, isLoaded, type LogTail, type LogTails } from "./log-tails.ts";
 import { mergeEpochs, type NewEpoch } from "./merge-epochs.ts";
@@ -57,6 +56,14 @@ export interface SourceSample {
   readonly timeMs: number;
 }
 
+export interface ClockSample {
+  /** The value of `now()` for the next epoch. */
+  readonly clockMs: number;
+  readonly isDue: boolean;
+  /** Infinite if no view waits for the clock. */
+  readonly dueInMs: number;
+}
+
 const version = 1;
 const configs = { "cleanup.policy": "delete", "retention.ms": "3600000", "retention.bytes": "-1", ...smallSegments };
 /** The last epochs never expire, because a stored table needs them after a crash, however long the stop was. */
@@ -77,8 +84,6 @@ export class EpochLog {
   /** The epochs before these breaks stay in `recent`. */
   readonly breaks: EpochBreaks = new EpochBreaks();
   sample: SourceSample | undefined;
-  /** When the newest epoch arrived, by the monotonic clock. */
-  arrivedMs: number = Number.NEGATIVE_INFINITY;
   readonly tail: LogTail;
   onEpoch: (epoch: Epoch) => void = () => {};
   /** Called with the views that have live queries on a server without their tasks. */
@@ -419,7 +424,6 @@ export class EpochLog {
     const taken = { ...epoch, number, fullNumber };
     this.recent = [...kept, taken];
     this.onEpoch(taken);
-    this.arrivedMs = this.#kafka.cluster.world.clock.monotonicMs();
   }
 }
 

@@ -41,6 +41,8 @@ interface PacedView {
 
 /** All times are of the monotonic clock. */
 export class EpochPacing {
+  /** When the newest epoch arrived. */
+  arrivedMs: number = Number.NEGATIVE_INFINITY;
   pauseEndMs: number = Number.NEGATIVE_INFINITY;
   /** When all views may take their next step. */
   fullAtMs: number = Number.NEGATIVE_INFINITY;
@@ -51,7 +53,6 @@ export class EpochPacing {
   /** Until when each view has live queries on another server. */
   readonly #remoteUntilMs = new Map<PacedView, number>();
   #fullEpoch = 0;
-  #arrivedMs = Number.NEGATIVE_INFINITY;
   #spentUntilMs = Number.NEGATIVE_INFINITY;
   #noticedMs = Number.NEGATIVE_INFINITY;
 
@@ -107,8 +108,8 @@ export class EpochPacing {
   dueMs(intervalMs: number): number {
     if (intervalMs === Number.POSITIVE_INFINITY) return intervalMs;
     if (intervalMs >= epochIntervalMs) return this.fullAtMs;
-    const affordableMs = Math.min(this.#spentUntilMs - budget.burstMs, this.#arrivedMs + epochIntervalMs);
-    return Math.min(this.fullAtMs, Math.max(this.#arrivedMs + intervalMs, affordableMs));
+    const affordableMs = Math.min(this.#spentUntilMs - budget.burstMs, this.arrivedMs + epochIntervalMs);
+    return Math.min(this.fullAtMs, Math.max(this.arrivedMs + intervalMs, affordableMs));
   }
 
   /** Charges the work that a step has caused for live queries. Heavy work delays the next early epoch. */
@@ -118,8 +119,8 @@ export class EpochPacing {
 
   /** Returns the remote views that have live queries here, if their owners are due for a reminder. */
   takeNotice(): string[] {
-    if (this.#arrivedMs < this.#noticedMs + notice.intervalMs) return [];
-    this.#noticedMs = this.#arrivedMs;
+    if (this.arrivedMs < this.#noticedMs + notice.intervalMs) return [];
+    this.#noticedMs = this.arrivedMs;
     const live = [...this.#readers].flatMap(([view, intervals]) => (intervals.includes(liveIntervalMs) ? view : []));
     return live.filter((view) => [...withInputs([view])].some(({ task }) => !task)).map(({ topic }) => topic);
   }
@@ -136,7 +137,7 @@ export class EpochPacing {
 
   readonly arrived = (epoch: Epoch): void => {
     const nowMs = this.#clock.monotonicMs();
-    this.#arrivedMs = nowMs;
+    this.arrivedMs = nowMs;
     const stepping = [...this.#views.values()].filter(
       (view) =>
         epoch.only?.includes(view.topic) !== false &&

@@ -9,31 +9,13 @@
  */
 
 import assert from "node:assert";
-import { areSameEnds, coversEnds, type SourceBoundaries, type TopicEnds } from "@samsa/client/internals";
-import { type Logger, messageOf, type Timer, type World } from "@samsa/env";
-import type { ClockSample } from "./epoch-clock.ts";
-import type { EpochLog } from "./epoch-log.ts";
-import { type EpochPacing, epochIntervalMs } from "./epoch-pacing.ts";
+import { areSameEnds, coversEnds, type TopicEnds } from "@samsa/client/internals";
+import { messageOf, type Timer } from "@samsa/env";
+import { clockSkewMsMax, isValidAt } from "../views/task/barriers.ts";
+import type { ClockSample } from "./epoch-log.ts";
+import { epochIntervalMs } from "./epoch-pacing.ts";
 import { isLoaded } from "./log-tails.ts";
-
-export interface EpochWriterOptions {
-  readonly log: EpochLog;
-  readonly pacing: EpochPacing;
-  readonly boundaries: SourceBoundaries;
-  readonly world: Pick<World, "clock" | "random">;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
-  readonly hasViews: () => boolean;
-  readonly sourceTopics: () => readonly string[];
-  /** The sources of the running views whose tasks are not here. */
-  readonly remoteTopics: () => readonly string[];
-  /** Whether a view closes windows by the time that samples confirm. */
-  readonly hasWatermarks: () => boolean;
-  readonly sampleClock: () => ClockSample;
-  /** `sampled` is undefined if the brokers were not asked. */
-  readonly written: (sampled: TopicEnds | undefined) => void;
-  readonly failed: () => void;
-}
+import type { ServiceEpochs } from "./service-epochs.ts";
 
 /** The time between samples of idle sources. These samples find added partitions, and confirm that nothing is new. */
 export const quietIntervalMs = { watched: 1000, unwatched: 4000 } as const;
@@ -50,7 +32,7 @@ export class EpochWriter {
   confirmedCount = 0;
   /** When the last sample began. */
   sampledMs: number = Number.NEGATIVE_INFINITY;
-  readonly #options: EpochWriterOptions;
+  readonly #epochs: ServiceEpochs;
   /** The shortest intervals that were requested since the last write began. */
   #requestedMs = { sample: never, boundary: never };
   /** The ends that tasks have fetched in the topics of connectors, until a progress record accounts for them. */
@@ -66,9 +48,9 @@ export class EpochWriter {
   #isWriting = false;
   #timer: (Timer & { readonly dueMs: number }) | undefined;
 
-  constructor(options: EpochWriterOptions) {
-    this.#options = options;
-    options.signal.addEventListener("abort", () => this.#timer?.cancel());
+  constructor(epochs: ServiceEpochs) {
+    this.#epochs = epochs;
+    epochs.closing.addEventListener("abort", () => this.#timer?.cancel());
   }
 
   /** Requests a sample at most `intervalMs` after the newest epoch. */
@@ -89,13 +71,13 @@ export class EpochWriter {
 
   /** A reader that polls must not wait long for the records of an added partition. */
   noteRead(): void {
-    const [nowMs, lastMs] = [this.#options.world.clock.monotonicMs(), this.#readMs];
+    const [nowMs, lastMs] = [this.#epochs.clock.monotonicMs(), this.#readMs];
     this.#readMs = nowMs;
     if (nowMs - lastMs >= quietIntervalMs.unwatched) this.schedule();
   }
 
   noteBoundary(): void {
-    const { log, boundaries, pacing } = this.#options;
+    const { log, boundaries, pacing } = this.#epochs;
     const newest = log.recent.at(-1)?.ends;
     const hasChanged = (topic: string): boolean => {
       const ends = boundaries.known(topic, newest?.get(topic)?.length ?? 0)?.ends;
@@ -109,13 +91,13 @@ export class EpochWriter {
 
   /** Takes the last stable offsets that a task has got with its fetches. */
   noteFetched(fetched: TopicEnds): void {
-    const { log, boundaries, pacing, world } = this.#options;
+    const { log, boundaries, pacing, clock } = this.#epochs;
     const changed: string[] = [];
     for (const [topic, ends] of fetched) {
       if (!log.sample?.boundaries.has(topic)) {
         if (!areSameEnds(ends, log.recent.at(-1)?.ends.get(topic))) changed.push(topic);
       } else if (!coversEnds(boundaries.writtenOf(topic), ends)) {
-        const sinceMs = this.#unreported.get(topic)?.sinceMs ?? world.clock.monotonicMs();
+        const sinceMs = this.#unreported.get(topic)?.sinceMs ?? clock.monotonicMs();
         this.#unreported.set(topic, { ends, sinceMs });
       }
     }
@@ -125,14 +107,14 @@ export class EpochWriter {
 
   /** Must be called after each epoch or step, because either can make another epoch due. */
   schedule(): void {
-    const { log, world, signal, hasViews } = this.#options;
-    if (this.#isWriting || signal.aborted || !isLoaded(log.tail) || !hasViews()) return;
-    const [nowMs, sampleAtMs] = [world.clock.monotonicMs(), this.#sampleAtMs()];
+    const { log, clock, closing, versions } = this.#epochs;
+    if (this.#isWriting || closing.aborted || !isLoaded(log.tail) || versions.size === 0) return;
+    const [nowMs, sampleAtMs] = [clock.monotonicMs(), this.#sampleAtMs()];
     const dueMs = Math.max(this.#retryAtMs, Math.min(sampleAtMs, this.#boundaryAtMs()));
     if (dueMs <= nowMs) return void this.#write(sampleAtMs <= nowMs);
     if (this.#timer !== undefined && this.#timer.dueMs <= dueMs) return;
     this.#timer?.cancel();
-    const timer = world.clock.setTimer(Math.ceil(dueMs - nowMs), () => {
+    const timer = clock.setTimer(Math.ceil(dueMs - nowMs), () => {
       this.#timer = undefined;
       this.schedule();
     });
@@ -141,12 +123,12 @@ export class EpochWriter {
 
   /** A full epoch must follow a partial epoch. */
   #boundaryAtMs(): number {
-    const { log, pacing } = this.#options;
+    const { log, pacing } = this.#epochs;
     return Math.min(pacing.dueMs(this.#requestedMs.boundary), log.recent.at(-1)?.only ? pacing.fullAtMs : never);
   }
 
   #sampleAtMs(): number {
-    const { log, pacing, world, sampleClock } = this.#options;
+    const { pacing, clock } = this.#epochs;
     const { sampledMs } = this;
     if (this.#requestedMs.sample === 0) return 0;
     const requestedAtMs = Math.max(pacing.dueMs(this.#requestedMs.sample), sampledMs + sampleIntervalMsMin);
@@ -157,8 +139,8 @@ export class EpochWriter {
         ? pacing.pauseEndMs
         : Math.min(pacing.pauseEndMs, requestedAtMs, sampledMs + epochIntervalMs);
     const clockAtMs = Math.max(
-      world.clock.monotonicMs() + sampleClock().dueInMs,
-      Math.max(sampledMs, log.arrivedMs) + epochIntervalMs,
+      clock.monotonicMs() + this.#sampleClock().dueInMs,
+      Math.max(sampledMs, pacing.arrivedMs) + epochIntervalMs,
     );
     let checkAtMs = sampledMs + quietIntervalMs[this.#isWatched ? "watched" : "unwatched"];
     for (const { sinceMs } of this.#unreported.values()) checkAtMs = Math.min(checkAtMs, sinceMs + progressWaitMs);
@@ -174,35 +156,55 @@ export class EpochWriter {
    * because the owner's samples would always lose the race against this server's quicker epochs from boundaries.
    */
   get #mayLackRecords(): boolean {
-    const { log, world, remoteTopics } = this.#options;
-    if (world.clock.monotonicMs() - this.sampledMs < epochIntervalMs) return false;
-    return remoteTopics().some((topic) => !log.sample?.boundaries.has(topic));
+    const { log, clock, versions } = this.#epochs;
+    if (clock.monotonicMs() - this.sampledMs < epochIntervalMs) return false;
+    const remote = [...versions].filter(({ task, isPaused }) => task === undefined && !isPaused);
+    return remote.some(({ sourceTopics }) => sourceTopics.some((topic) => !log.sample?.boundaries.has(topic)));
   }
 
   /** Whether samples must be frequent, as for watermarks, or for readers of topics that no connector reports. */
   get #isWatched(): boolean {
-    const { log, pacing, world, hasWatermarks } = this.#options;
+    const { log, pacing, clock, versions } = this.#epochs;
     const { sample } = log;
-    if (sample === undefined || !sample.isSteady || this.problem !== undefined || hasWatermarks()) return true;
-    const isRead = world.clock.monotonicMs() - this.#readMs < quietIntervalMs.unwatched;
+    if (sample === undefined || !sample.isSteady || this.problem !== undefined) return true;
+    // A view with a watermark closes windows by the time that samples confirm.
+    if ([...versions].some(({ isTimed }) => isTimed)) return true;
+    const isRead = clock.monotonicMs() - this.#readMs < quietIntervalMs.unwatched;
     if (isRead && [...sample.ends.keys()].some((topic) => !sample.boundaries.has(topic))) return true;
     return pacing.intervalMsOf((topic) => !sample.boundaries.has(topic)) < epochIntervalMs;
   }
 
+  /** Chooses the value of `now()` for the next epoch. Time alone needs an epoch only when a view's rows would change. */
+  #sampleClock(): ClockSample {
+    const { log, views } = this.#epochs;
+    const nowMs = this.#epochs.nowMs();
+    const lastMs = log.recent.at(-1)?.clockMs ?? 0;
+    const clockMs = nowMs < lastMs - clockSkewMsMax ? nowMs : Math.max(nowMs, lastMs);
+    let dueInMs = Number.POSITIVE_INFINITY;
+    for (const { steps } of views.values()) {
+      const step = steps.at(-1);
+      // A view whose rows do not hold at the newest epoch already has an epoch to take. A paused view never takes that
+      // epoch, and must not cause further epochs.
+      if (step?.clock !== undefined && isValidAt(step, lastMs))
+        dueInMs = Math.min(dueInMs, isValidAt(step, clockMs) ? step.clock[1] - clockMs : 0);
+    }
+    return { clockMs, isDue: dueInMs === 0, dueInMs };
+  }
+
   async #write(isSampleDue: boolean): Promise<void> {
-    const { world, logger, signal } = this.#options;
+    const { kafka, log, tails, clock, logger, closing } = this.#epochs;
     this.#isWriting = true;
     try {
       // The caller may be in the middle of a change. Waiting also lets other requests of this turn share the epoch.
       await undefined;
       const isCurrent = await this.#update(isSampleDue);
       // Two servers that retry in step would invalidate each other's records again.
-      this.#retryAtMs = isCurrent ? 0 : world.clock.monotonicMs() + world.random.integer(sampleIntervalMsMin);
+      this.#retryAtMs = isCurrent ? 0 : clock.monotonicMs() + kafka.cluster.world.random.integer(sampleIntervalMsMin);
     } catch (error) {
-      if (this.problem === undefined && !signal.aborted) logger.warn(`Views cannot advance: ${messageOf(error)}`);
+      if (this.problem === undefined && !closing.aborted) logger.warn(`Views cannot advance: ${messageOf(error)}`);
       this.problem = messageOf(error);
-      this.#options.failed();
-      this.#retryAtMs = world.clock.monotonicMs() + quietIntervalMs.watched;
+      if (kafka.cluster.metadata.errors.has(log.tail.topic)) tails.restart(log.tail);
+      this.#retryAtMs = clock.monotonicMs() + quietIntervalMs.watched;
     }
     this.#isWriting = false;
     this.schedule();
@@ -210,25 +212,25 @@ export class EpochWriter {
 
   /** Returns false if another server's record came first. */
   async #update(isSampleDue: boolean): Promise<boolean> {
-    const { log, pacing, world, signal, sourceTopics, sampleClock, written } = this.#options;
-    const [requestedMs, topics, clock] = [this.#requestedMs, sourceTopics(), sampleClock()];
+    const { log, pacing, closing } = this.#epochs;
+    const [requestedMs, topics, clock] = [this.#requestedMs, [...this.#epochs.sourceTopics], this.#sampleClock()];
     this.#requestedMs = { sample: never, boundary: never };
     const isFull = this.confirmedCount < this.#fullCount || (requestedMs.sample === 0 && !pacing.isPausing);
     const only = isFull ? undefined : pacing.only;
     const needsSample = isSampleDue || requestedMs.sample < never || clock.isDue || this.problem !== undefined;
     const advancing =
-      needsSample || this.#mayLackRecords ? undefined : log.advance(topics, clock.clockMs, signal, only);
+      needsSample || this.#mayLackRecords ? undefined : log.advance(topics, clock.clockMs, closing, only);
     if (advancing !== undefined) {
       const isCurrent = await advancing;
       if (!isCurrent) this.#requestedMs.boundary = Math.min(this.#requestedMs.boundary, requestedMs.boundary);
-      written(undefined);
+      this.#epochs.notify();
       return isCurrent;
     }
     const number = ++this.#begunCount;
-    this.sampledMs = world.clock.monotonicMs();
+    this.sampledMs = this.#epochs.clock.monotonicMs();
     this.#unreported.clear();
     const isDue = clock.isDue || this.confirmedCount < this.#timedCount;
-    const isCurrent = await log.update(topics, { ...clock, isDue }, signal, only, requestedMs.sample === 0);
+    const isCurrent = await log.update(topics, { ...clock, isDue }, closing, only, requestedMs.sample === 0);
     assert(number === this.#begunCount, "a server takes one sample at a time");
     const intervalMs = Math.min(requestedMs.sample, requestedMs.boundary, epochIntervalMs);
     this.problem = undefined;
@@ -237,7 +239,7 @@ export class EpochWriter {
     else this.request(only && pacing.isPausing ? 0 : intervalMs);
     // No task reports the records of the held-back commit again.
     if (log.sample?.isHeldBack) this.request(Math.max(sampleIntervalMsMin, intervalMs));
-    written(log.sample?.ends);
+    this.#epochs.notify(log.sample?.ends);
     return isCurrent;
   }
 }

@@ -25,7 +25,6 @@ import { type Epoch, type EpochEnds, fitsEpoch, stepsAt } from "../views/task/ba
 import { ReadPermits } from "../views/task/read-permits.ts";
 import { ViewTaskMoved } from "../views/task/result-snapshot.ts";
 import type { CommitParts } from "./commit-log.ts";
-import { sampleClock } from "./epoch-clock.ts";
 import { EpochLog } from "./epoch-log.ts";
 import { EpochPacing } from "./epoch-pacing.ts";
 import { EpochWriter, quietIntervalMs } from "./epoch-writer.ts";
@@ -50,6 +49,8 @@ export class ServiceEpochs {
   /** The topics of the consistent views whose queries were terminated. */
   terminatedTopics: ReadonlySet<string> = new Set();
   readonly kafka: Kafka;
+  readonly logger: Logger;
+  readonly clock: Clock;
   /** The clock of `now()`. */
   readonly nowMs: () => number;
   readonly tails: LogTails;
@@ -65,9 +66,9 @@ export class ServiceEpochs {
   /** The topic of epochs. */
   readonly topic: string;
   readonly #commitsTopic: string;
-  readonly #logger: Logger;
-  readonly #clock: Clock;
   readonly #closing = new AbortController();
+  /** Aborts when this server stops. */
+  readonly closing: AbortSignal = this.#closing.signal;
   readonly #waiters = new Set<() => void>();
   #opened: { readonly log: EpochLog; readonly writer: EpochWriter } | undefined;
 
@@ -77,11 +78,11 @@ export class ServiceEpochs {
     this.kafka = kafka;
     this.topic = `${prefix}epochs`;
     this.#commitsTopic = `${prefix}commits`;
-    this.#logger = logger;
-    this.#clock = kafka.cluster.world.clock;
-    this.pacing = new EpochPacing(this.#clock, this.views);
-    this.readPermits = new ReadPermits(this.#clock);
-    this.tails = new LogTails(kafka, logger, this.#closing.signal, () => this.notify());
+    this.logger = logger;
+    this.clock = kafka.cluster.world.clock;
+    this.pacing = new EpochPacing(this.clock, this.views);
+    this.readPermits = new ReadPermits(this.clock);
+    this.tails = new LogTails(kafka, logger, this.closing, () => this.notify());
     this.boundaries = new SourceBoundaries(kafka, {
       logger,
       changed: () => this.#opened?.writer.noteBoundary(),
@@ -103,7 +104,7 @@ export class ServiceEpochs {
   }
 
   get isClosed(): boolean {
-    return this.#closing.signal.aborted;
+    return this.closing.aborted;
   }
 
   /** Why there are no new epochs. */
@@ -133,9 +134,9 @@ export class ServiceEpochs {
 
   /** Samples the sources, unless the last sample is recent or connectors report all `topics`. Never rejects. */
   async confirmQuiet(topics: readonly string[], waitMs: number): Promise<void> {
-    const isRecent = this.#clock.monotonicMs() - this.#writer.sampledMs <= quietIntervalMs.watched;
+    const isRecent = this.clock.monotonicMs() - this.#writer.sampledMs <= quietIntervalMs.watched;
     if (isRecent || topics.every((topic) => this.log.sample?.boundaries.has(topic))) return;
-    await this.sampleNow(new Deadline(this.#clock, Math.min(waitMs, confirmMsMax))).catch(() => {});
+    await this.sampleNow(new Deadline(this.clock, Math.min(waitMs, confirmMsMax))).catch(() => {});
   }
 
   /**
@@ -162,10 +163,10 @@ export class ServiceEpochs {
     // In a shared table, another transaction can begin between the records of one partition.
     const partsMin = all.reduce((sum, [, , first, end]) => sum + end - first, 0) > recordCount ? 1 : 2;
     if (all.length < partsMin) return;
-    const topics = this.#sourceTopics;
+    const topics = this.sourceTopics;
     const parts = all.filter(([topic]) => topics.has(topic));
     if (parts.length < partsMin) return;
-    const deadline = new Deadline(this.#clock, recordTimeoutMs, this.#closing.signal);
+    const deadline = new Deadline(this.clock, recordTimeoutMs, this.closing);
     await deadline.within(this.log.recordCommit(parts), `the topic ${this.#commitsTopic} was not written`);
   }
 
@@ -219,7 +220,7 @@ export class ServiceEpochs {
   ): Promise<Result | undefined> {
     for (;;) {
       const found = find();
-      if (found !== undefined || deadline.hasEnded || this.#closing.signal.aborted) return found;
+      if (found !== undefined || deadline.hasEnded || this.closing.aborted) return found;
       const dropped = views.find((view) => this.views.get(view.topic) !== view);
       if (dropped?.running.target.stored || (dropped?.running.query.retirement && this.views.has(dropped.topic)))
         throw viewReplacedError(dropped.running.target);
@@ -242,7 +243,7 @@ export class ServiceEpochs {
     await this.#opened?.log.close();
   }
 
-  get #sourceTopics(): Set<string> {
+  get sourceTopics(): Set<string> {
     return new Set([...this.versions].flatMap(({ sourceTopics }) => sourceTopics));
   }
 
@@ -268,19 +269,7 @@ export class ServiceEpochs {
     log.onNotice = pacing.noticed;
     log.onMetadata = this.sourceIds.check;
     log.isNeeded = (epoch) => this.hasLaggingView((last) => last.epoch <= epoch.number && fitsEpoch(last, epoch));
-    const writer = new EpochWriter({
-      ...{ log, pacing, boundaries, world: kafka.cluster.world, logger: this.#logger, signal: this.#closing.signal },
-      hasViews: () => this.versions.size > 0,
-      sourceTopics: () => [...this.#sourceTopics],
-      remoteTopics: () => [...this.versions].flatMap((view) => (view.task || view.isPaused ? [] : view.sourceTopics)),
-      hasWatermarks: () => [...this.versions].some(({ isTimed }) => isTimed),
-      sampleClock: () => sampleClock(this.nowMs(), log.recent.at(-1), this.views.values()),
-      written: (sampled) => this.notify(sampled),
-      failed: () => {
-        if (kafka.cluster.metadata.errors.has(this.topic)) tails.restart(log.tail);
-      },
-    });
-    return { log, writer };
+    return { log, writer: new EpochWriter(this) };
   }
 
   get #writer(): EpochWriter {

@@ -141,7 +141,7 @@ export class TrackedView implements BarrierSource {
     this.#versions = versions;
     this.intervalMs = Number(settingValueOf(query.properties, "commit.interval.ms"));
     this.#epochs = epochs;
-    this.advancedMs = epochs.kafka.cluster.world.clock.monotonicMs();
+    this.advancedMs = epochs.clock.monotonicMs();
     this.#hasClock = hasClock(this.graph.view.dataflow.root);
     this.isTimed = allScans(this.graph.view.dataflow.root).some(({ isTimed }) => isTimed);
     this.#readsOwnColumns = createColumnTest(this.graph.view.dataflow.root);
@@ -165,10 +165,10 @@ export class TrackedView implements BarrierSource {
         },
       });
     this.lease = shared?.lease ?? new StepLease(this.tail, epochs);
-    this.silentOwner = new SilentOwner(epochs.kafka.cluster.world.clock);
-    this.ownerWait = new LimitedWait(epochs.kafka.cluster.world.clock);
-    this.confirmationWait = new LimitedWait(epochs.kafka.cluster.world.clock);
-    this.#replayWait = new LimitedWait(epochs.kafka.cluster.world.clock);
+    this.silentOwner = new SilentOwner(epochs.clock);
+    this.ownerWait = new LimitedWait(epochs.clock);
+    this.confirmationWait = new LimitedWait(epochs.clock);
+    this.#replayWait = new LimitedWait(epochs.clock);
     epochs.versions.add(this);
     if (query.properties.has("commit.interval.ms") && this.intervalMs <= epochIntervalMs)
       running.closing.addEventListener("abort", epochs.pacing.hurry([this], this.intervalMs));
@@ -267,17 +267,17 @@ export class TrackedView implements BarrierSource {
   /** Whether the task can have moved to another server while this server cannot reach the brokers. */
   get isCutOff(): boolean {
     if (this.lease.hasBrokers || this.task === undefined) return false;
-    return this.#epochs.kafka.cluster.world.clock.monotonicMs() - this.advancedMs > cutOffMsMin;
+    return this.#epochs.clock.monotonicMs() - this.advancedMs > cutOffMsMin;
   }
 
   /**
    * Earlier reads of the table's topic returned all its records, so the first read of the copy must contain them too.
    */
   async skipStepsBeforeNow(): Promise<void> {
-    const { kafka, log } = this.#epochs;
+    const { clock, log } = this.#epochs;
     const { target, closing } = this.running;
     this.#gate = { name: "sampling" };
-    await this.#epochs.sampleNow(new Deadline(kafka.cluster.world.clock, openTimeoutMs, closing)).catch(() => {});
+    await this.#epochs.sampleNow(new Deadline(clock, openTimeoutMs, closing)).catch(() => {});
     const ends = log.recent.at(-1)?.ends.get(target.topic);
     this.#gate = ends === undefined ? { name: "open" } : { name: "waiting", ends };
     this.#epochs.notify();
@@ -432,7 +432,7 @@ export class TrackedView implements BarrierSource {
       return epoch >= this.#survey.epoch && found !== undefined && !found.outdatedColumns?.has(target.topic);
     }
     // After a failure, the task asks again at the next sample.
-    this.#sampleAfterSurvey(new Deadline(this.#epochs.kafka.cluster.world.clock, openTimeoutMs, closing)).then(
+    this.#sampleAfterSurvey(new Deadline(this.#epochs.clock, openTimeoutMs, closing)).then(
       () => this.task?.notify(),
       () => {},
     );
@@ -478,7 +478,7 @@ export class TrackedView implements BarrierSource {
   }
 
   awaitEpochs(signal: AbortSignal): Promise<void> {
-    return this.#epochs.catchUp(new Deadline(this.#epochs.kafka.cluster.world.clock, openTimeoutMs, signal));
+    return this.#epochs.catchUp(new Deadline(this.#epochs.clock, openTimeoutMs, signal));
   }
 
   lastBarrierUntil(timeMs: number): Barrier | undefined {
@@ -580,7 +580,7 @@ export class TrackedView implements BarrierSource {
     const completeMs = Math.max(step.completeMs, Math.min(...times));
     if (this.completeMs !== undefined && completeMs <= this.completeMs) return;
     this.completeMs = completeMs;
-    this.advancedMs = this.#epochs.kafka.cluster.world.clock.monotonicMs();
+    this.advancedMs = this.#epochs.clock.monotonicMs();
   }
 
   close(): void {

@@ -32,7 +32,7 @@ export class QueryCompleteness {
   constructor(running: TrackedQuery, epochs: ServiceEpochs, signal: AbortSignal) {
     this.#running = running;
     this.#epochs = epochs;
-    this.#createdMs = epochs.kafka.cluster.world.clock.monotonicMs();
+    this.#createdMs = epochs.clock.monotonicMs();
     this.#probe = new CompletenessProbe(epochs.kafka, signal, async () => {
       const ofWriters = this.#writersOf(this.inputs).map(({ completeness }) =>
         completeness.completeMs(completenessWaitMs.single),
@@ -41,7 +41,7 @@ export class QueryCompleteness {
       const { tableSet, view } = running;
       // The group of stored tables that share a task commits no offsets for them, so the probe waits for a step.
       const isRead = (): true | undefined => (view?.completeMs ?? 0) >= completeMs || undefined;
-      if (tableSet && !(await epochs.until(isRead, new Deadline(epochs.kafka.cluster.world.clock, staleMsMin, signal))))
+      if (tableSet && !(await epochs.until(isRead, new Deadline(epochs.clock, staleMsMin, signal))))
         throw new Error(`${running.query.id} has not caught up.`);
       return {
         groupId: (tableSet ?? running).applicationId,
@@ -78,7 +78,7 @@ export class QueryCompleteness {
    */
   get isStale(): boolean {
     const { view } = this.#running;
-    const { clock } = this.#epochs.kafka.cluster.world;
+    const { clock } = this.#epochs;
     if (view?.steps.length === 0) return false;
     const { completeMs = 0, standstillMs } =
       view === undefined || this.#needsProbes
@@ -119,9 +119,7 @@ export class QueryCompleteness {
     const topics = this.upstreamTopics;
     // The epochs keep the boundaries of a consistent view current.
     if (this.#running.view === undefined)
-      await new Deadline(this.#epochs.kafka.cluster.world.clock, boundariesWaitMs).wait(
-        this.#fetch(topics).catch(() => {}),
-      );
+      await new Deadline(this.#epochs.clock, boundariesWaitMs).wait(this.#fetch(topics).catch(() => {}));
     return this.#epochs.boundaries.silentConnectorsOf(topics);
   }
 
