@@ -155,7 +155,7 @@ export class RunningQuery implements TrackedQuery {
     this.diskFailure = tableSet?.diskFailure ?? new DiskFailure(world, stateDirectory);
     const isStrict = "relation" in query.plan && dialectOf(query).hasStrictReads;
     this.problems = new QueryErrorLog(query.id, { clock: world.clock, logger, isStrict });
-    this.watch = watchView(this, environment, this.#closing.signal);
+    this.watch = watchView(this, epochs, environment.statusTopic);
     this.view =
       target.view?.hasEpochs || tableSet
         ? new TrackedView(this, query, epochs, versions, target.stored && tableSet?.progress)

@@ -6,10 +6,11 @@
  * the view's topics, which change when a topic is replaced, and a time up to which the view has read everything.
  */
 
-import { type Kafka, KafkaError, type TopicInfo } from "@samsa/client";
+import { KafkaError, type TopicInfo } from "@samsa/client";
 import { Deadline, fetchAvailableEnds } from "@samsa/client/internals";
-import { type Logger, messageOf, sleep } from "@samsa/env";
+import { messageOf, sleep } from "@samsa/env";
 import { type DataSource, kindInWords } from "../../language/sources/source.ts";
+import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import type { TrackedQuery } from "../epochs/tracked-query.ts";
 import { refreshStatementOf } from "./remedies.ts";
 import type { ViewStatus } from "./view-status.ts";
@@ -18,9 +19,7 @@ export interface WatchOptions {
   readonly running: TrackedQuery;
   readonly sources: readonly DataSource[];
   readonly status: ViewStatus;
-  readonly kafka: Kafka;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
+  readonly epochs: ServiceEpochs;
 }
 
 const checkpointIntervalMs = 5 * 60_000;
@@ -41,9 +40,9 @@ export class InputWatch {
 
   /** Loads the view's status and takes a checkpoint. The view must not read before this call has ended. */
   async start(): Promise<void> {
-    const { status, running, kafka, signal } = this.#options;
+    const { status, running, epochs } = this.#options;
     try {
-      const deadline = new Deadline(kafka.cluster.world.clock, timeoutMs, signal);
+      const deadline = new Deadline(epochs.clock, timeoutMs, running.closing);
       await deadline.within(status.topic.load(), "the status of the views was not read");
       if (status.get("start") === undefined) await this.#storeStart(deadline);
       await this.#checkpoint();
@@ -120,18 +119,18 @@ export class InputWatch {
   };
 
   get #nowMs(): number {
-    return Math.floor(this.#options.kafka.cluster.world.clock.nowMs());
+    return Math.floor(this.#options.epochs.clock.nowMs());
   }
 
   get #callOptions(): { readonly timeoutMs: number; readonly signal: AbortSignal } {
-    return { timeoutMs, signal: this.#options.signal };
+    return { timeoutMs, signal: this.#options.running.closing };
   }
 
   async #keepCheckpoints(): Promise<void> {
-    const { kafka, signal, status, running } = this.#options;
+    const { epochs, status, running } = this.#options;
     for (;;) {
-      await sleep(kafka.cluster.world.clock, checkpointIntervalMs, { signal, background: true });
-      if (signal.aborted) return;
+      await sleep(epochs.clock, checkpointIntervalMs, { signal: running.closing, background: true });
+      if (running.closing.aborted) return;
       this.#retentions.clear();
       if (status.get("checkpoint") === undefined || running.tasks.length === 0) continue;
       await running.completeness
@@ -142,19 +141,19 @@ export class InputWatch {
   }
 
   async #storeStart(deadline: Deadline): Promise<void> {
-    const { kafka, sources, status } = this.#options;
+    const { epochs, sources, status } = this.#options;
     const topics = sources.flatMap(({ topic, envelope }) => (envelope === undefined ? [] : [topic]));
     if (topics.length === 0) return;
-    const ends = await fetchAvailableEnds(kafka.cluster, topics, { isReadCommitted: false, deadline });
+    const ends = await fetchAvailableEnds(epochs.kafka.cluster, topics, { isReadCommitted: false, deadline });
     if (status.get("start") === undefined) status.set("start", { ends: Object.fromEntries(ends) });
   }
 
   async #checkpoint(givenMs = 0): Promise<void> {
-    const { kafka, sources, status, running } = this.#options;
+    const { epochs, sources, status, running } = this.#options;
     // A stored table's copy writes no topic of rows. Its progress topic tells whether all topics were replaced.
     const own = running.target.stored && running.view ? running.view.tail : running.target;
     const names = [...new Set([...sources, own].map(({ topic }) => topic))];
-    const described = await kafka.admin().topics.describe(names, this.#callOptions);
+    const described = await epochs.kafka.admin().topics.describe(names, this.#callOptions);
     const ids = described.flatMap((topic) => (topic.error === undefined ? [[topic.name, topic.id] as const] : []));
     const last = status.get("checkpoint");
     const before = new Map(last === undefined ? running.query.topicIds : Object.entries(last.topicIds ?? {}));
@@ -184,12 +183,14 @@ export class InputWatch {
   async #fetchSetting(topics: readonly string[], key: string): Promise<string[]> {
     if (topics.length === 0) return [];
     const resources = topics.map((name) => ({ type: "topic", name }) as const);
-    const found = await this.#options.kafka.admin().configs.describe(resources, { keys: [key], ...this.#callOptions });
+    const { kafka } = this.#options.epochs;
+    const found = await kafka.admin().configs.describe(resources, { keys: [key], ...this.#callOptions });
     return found.flatMap(({ configs = [] }) => configs.find(({ name }) => name === key)?.value ?? []);
   }
 
   #warn(error: unknown): void {
-    const { signal, logger, running } = this.#options;
-    if (!signal.aborted) logger.warn(`${running.query.id} could not check its input for losses: ${messageOf(error)}`);
+    const { epochs, running } = this.#options;
+    if (!running.closing.aborted)
+      epochs.logger.warn(`${running.query.id} could not check its input for losses: ${messageOf(error)}`);
   }
 }

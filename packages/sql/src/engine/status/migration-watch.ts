@@ -15,7 +15,6 @@ import { sleep } from "@samsa/env";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { ColumnFit } from "../../storage/formats/column-fits.ts";
 import { isAmong } from "../epochs/read-columns.ts";
-import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import type { RetypedColumn } from "../records/retyped-columns.ts";
 import type { MigrationGuard, RecordPlace } from "../views/source-decoder.ts";
 import type { WatchOptions } from "./input-watch.ts";
@@ -55,7 +54,6 @@ const freshTimeoutMs = 5000;
 
 export class MigrationWatch implements MigrationGuard {
   readonly #options: WatchOptions;
-  readonly #epochs: ServiceEpochs;
   readonly #columns = new Map<DataSource, WatchedColumn[]>();
   /**
    * The snapshots after a table has lost columns and got them back, as when a reset of the database replays its
@@ -64,9 +62,8 @@ export class MigrationWatch implements MigrationGuard {
   readonly #returned = new PendingSnapshots();
   #wait: ConnectorSnapshotWait | undefined;
 
-  constructor(options: WatchOptions, epochs: ServiceEpochs) {
+  constructor(options: WatchOptions) {
     this.#options = options;
-    this.#epochs = epochs;
   }
 
   get isStopped(): boolean {
@@ -99,7 +96,7 @@ export class MigrationWatch implements MigrationGuard {
   }
 
   currentOf({ name }: DataSource): DataSource | undefined {
-    return this.#epochs.sources.get(name);
+    return this.#options.epochs.sources.get(name);
   }
 
   stopAtWiderValue(source: DataSource, retyped: RetypedColumn, place: RecordPlace): void {
@@ -138,7 +135,7 @@ export class MigrationWatch implements MigrationGuard {
       .filter((column) => column.presentMs === undefined || currentFaultOf(column) !== undefined);
     const topics = suspects
       .map(({ source }) => source.topic)
-      .filter((topic) => this.#epochs.log.sample?.boundaries.has(topic));
+      .filter((topic) => this.#options.epochs.log.sample?.boundaries.has(topic));
     if (topics.length > 0 && this.#wait?.name !== "ended") {
       if (this.#wait === undefined) void this.#awaitConnectorSnapshots(topics);
       this.#wait = { name: "waiting", ends };
@@ -176,9 +173,8 @@ export class MigrationWatch implements MigrationGuard {
 
   /** The rows have a renamed column, or a new one with a default, only after the connector has read them again. */
   async #awaitConnectorSnapshots(topics: readonly string[]): Promise<void> {
-    const { kafka, signal } = this.#options;
-    const { clock } = kafka.cluster.world;
-    const { boundaries } = this.#epochs;
+    const { clock, boundaries } = this.#options.epochs;
+    const signal = this.#options.running.closing;
     const isWaiting = (): boolean => this.#wait?.name === "waiting" && !signal.aborted;
     let ends: TopicEnds | undefined;
     do {
@@ -187,7 +183,7 @@ export class MigrationWatch implements MigrationGuard {
       ends = await boundaries.fresh(topics, new Deadline(clock, freshTimeoutMs, signal)).catch(() => undefined);
     } while (ends === undefined && boundaries.silentConnectorsOf(topics).length === 0);
     if (isWaiting()) this.#wait = { name: "ended", ends: ends ?? new Map() };
-    this.#epochs.request(0);
+    this.#options.epochs.request(0);
   }
 
   #report(column: WatchedColumn, { state, isKey, change }: Fault): void {

@@ -52,7 +52,7 @@ export class SourceWatch {
   /** A stored table stops for another key too, since it would lose or merge its rows. */
   readonly #stopsAtKeys: boolean;
 
-  constructor({ running, sources }: WatchOptions, epochs: ServiceEpochs) {
+  constructor({ running, sources, epochs }: WatchOptions) {
     const stored = sources.filter(({ view }) => view === undefined);
     const canStop = running.query.stopsAtSchemaChanges && running.target.view?.hasEpochs === true;
     this.#boundaries = epochs.boundaries;

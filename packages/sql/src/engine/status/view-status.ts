@@ -7,6 +7,7 @@ import type { FailedRows } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { canAcknowledge, createProblem, type Problem, type ProblemFilter } from "@samsa/health/problems";
 import type { Row } from "../../common/values/sql-value.ts";
+import type { TrackedQuery } from "../epochs/tracked-query.ts";
 import { type FailureStore, failuresName, parseFailures } from "../records/row-failures.ts";
 import { failedRowsReasonOf } from "./remedies.ts";
 import type { StatusTopic } from "./status-topic.ts";
@@ -38,17 +39,12 @@ export class ViewStatus {
   readonly topic: StatusTopic;
   readonly #queryId: string;
   readonly #logger: Logger;
-  readonly #failedInLastStep: () => readonly FailedRows[] | undefined;
+  readonly #running: TrackedQuery;
 
-  constructor(
-    topic: StatusTopic,
-    queryId: string,
-    logger: Logger,
-    failedInLastStep: () => readonly FailedRows[] | undefined,
-  ) {
-    this.#failedInLastStep = failedInLastStep;
+  constructor(topic: StatusTopic, running: TrackedQuery, logger: Logger) {
     this.topic = topic;
-    this.#queryId = queryId;
+    this.#running = running;
+    this.#queryId = running.query.id;
     this.#logger = logger;
   }
 
@@ -73,7 +69,7 @@ export class ViewStatus {
 
   /** The failed rows that are not acknowledged. */
   get failedRows(): FailedRows[] {
-    const all = [...(this.#failedInLastStep() ?? [])];
+    const all = [...(this.#running.view?.steps.at(-1)?.failedRows ?? [])];
     for (const [name, entry] of this.topic.entriesOf(this.#queryId))
       if (name.startsWith(failedPrefix)) all.push(...parseFailures(entry as Row));
     return all.filter((failed) => !this.isAcknowledged(failed));

@@ -4,8 +4,6 @@
  * for faults that connectors report. `status` stores the findings of the first two for all servers.
  */
 
-import type { Kafka } from "@samsa/client";
-import type { Logger } from "@samsa/env";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import type { TrackedQuery } from "../epochs/tracked-query.ts";
 import { InputWatch } from "./input-watch.ts";
@@ -21,27 +19,16 @@ export interface ViewWatch {
   readonly sources: SourceWatch;
 }
 
-interface WatchEnvironment {
-  readonly admin: Kafka;
-  readonly logger: Logger;
-  readonly epochs: ServiceEpochs;
-  readonly statusTopic: StatusTopic;
-}
-
 /** Returns undefined unless the query is that of a view. */
-export function watchView(
-  running: TrackedQuery,
-  { admin: kafka, logger, epochs, statusTopic }: WatchEnvironment,
-  signal: AbortSignal,
-): ViewWatch | undefined {
-  const { plan, id } = running.query;
+export function watchView(running: TrackedQuery, epochs: ServiceEpochs, topic: StatusTopic): ViewWatch | undefined {
+  const { plan } = running.query;
   if (!("relation" in plan)) return undefined;
-  const status = new ViewStatus(statusTopic, id, logger, () => running.view?.steps.at(-1)?.failedRows);
-  const options = { running, sources: plan.sources, status, kafka, logger, signal };
+  const status = new ViewStatus(topic, running, epochs.logger);
+  const options = { running, sources: plan.sources, status, epochs };
   return {
     status,
     input: new InputWatch(options),
-    migrations: new MigrationWatch(options, epochs),
-    sources: new SourceWatch(options, epochs),
+    migrations: new MigrationWatch(options),
+    sources: new SourceWatch(options),
   };
 }
