@@ -12,8 +12,7 @@ import { isAmong } from "../epochs/read-columns.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { badColumnsReadBy, findMigratedColumn } from "../views/table/migrated-columns.ts";
 import { lacksAddedColumn } from "../views/task/barriers.ts";
-import { changedDescendantsReasonOf } from "./changed-descendants.ts";
-import { changedKeyReasonOf } from "./changed-key.ts";
+import { changedDescendantsReasonOf, changedKeyReasonOf } from "./changed-table.ts";
 import type { WatchOptions } from "./input-watch.ts";
 import { PendingSnapshots } from "./pending-snapshots.ts";
 import {

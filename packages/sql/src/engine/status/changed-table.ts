@@ -1,17 +1,22 @@
 /**
- * Detects that a database's table has got another primary key than its declaration here has. Its new records would then
- * merge rows, or match no row. `boundaries` has what the connectors currently report about their tables.
+ * Detects two changes of a database's table since its import:
+ *
+ * - The table has got another primary key than its declaration here has. Its new records would then merge rows, or
+ *   match no row.
+ * - The set of tables which inherit from the table has changed, as when a job creates a child table each month. A query
+ *   of the parent would miss the new child's rows.
+ *
+ * `boundaries` has what the connectors currently report about their tables.
  */
-import type { KeyColumn } from "@samsa/client/internals";
+import type { KeyColumn, SourceBoundaries } from "@samsa/client/internals";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { isExactNumber } from "../catalogue/wider-types.ts";
-import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { haveSameNames } from "../records/row-reader.ts";
 import { statementNameOf } from "./remedies.ts";
 
 /** Returns the reason and its remedy as whole sentences. Fields are read by name, so another order is no change. */
-export function changedKeyReasonOf(source: DataSource, boundaries: ServiceEpochs["boundaries"]): string | undefined {
+export function changedKeyReasonOf(source: DataSource, boundaries: SourceBoundaries): string | undefined {
   const key = source.kind === "TABLE" && source.envelope ? boundaries.newKeyOf(source.topic) : undefined;
   if (key === undefined) return undefined;
   const declared = columnsWithRole(source, "key");
@@ -33,4 +38,15 @@ export function changedKeyReasonOf(source: DataSource, boundaries: ServiceEpochs
 function isOtherKind(declared: SqlType, sqlType: string): boolean {
   if (isExactNumber(declared)) return /^(uuid|text|varchar|char)/.test(sqlType);
   return declared.variant === "uuid" && /^(smallint|integer|bigint)$/.test(sqlType);
+}
+
+/** Returns the reason and its remedy as whole sentences. Undefined if nothing has changed, or nothing is known. */
+export function changedDescendantsReasonOf(source: DataSource, boundaries: SourceBoundaries): string | undefined {
+  const { inheritedBy: imported, topic } = source;
+  const current = imported && boundaries.descendantsOf(topic);
+  if (imported === undefined || current === undefined) return undefined;
+  const added = current.find((each) => !imported.includes(each));
+  const changed = added ?? imported.find((each) => !current.includes(each));
+  if (changed === undefined) return undefined;
+  return `The table of ${changed} ${added ? "now" : "no longer"} inherits from ${statementNameOf(source)} in the database. Import the tables again.`;
 }
