@@ -109,7 +109,7 @@ const sealWaitMs = 5000;
 const retirementGraceMs = 500;
 
 export class RunningQuery implements TrackedQuery {
-  #query: PersistentQuery;
+  query: PersistentQuery;
   target: DataSource;
   readonly replaced: AbortController = new AbortController();
   readonly graph: QueryTopology;
@@ -149,7 +149,7 @@ export class RunningQuery implements TrackedQuery {
     const { world, logger, epochs, stateDirectory } = environment;
     this.tableSet = tableSet;
     this.#versions = versions;
-    this.#query = query;
+    this.query = query;
     this.target = target;
     this.#environment = environment;
     this.diskFailure = tableSet?.diskFailure ?? new DiskFailure(world, stateDirectory);
@@ -189,7 +189,7 @@ export class RunningQuery implements TrackedQuery {
   }
 
   get applicationId(): string {
-    return this.applicationIdOf(this.#query.id);
+    return this.applicationIdOf(this.query.id);
   }
 
   applicationIdOf(queryId: string): string {
@@ -198,7 +198,7 @@ export class RunningQuery implements TrackedQuery {
 
   get state(): QueryState {
     if (this.failure !== undefined) return "ERROR";
-    if (this.tableSet !== undefined && this.#query.isPaused) return "PAUSED";
+    if (this.tableSet !== undefined && this.query.isPaused) return "PAUSED";
     if (this.tableSet !== undefined && this.tasks.length > 0 && this.view?.task === undefined) return "STARTING";
     const state = this.application?.state;
     if (state === undefined || state === "starting") return "STARTING";
@@ -232,13 +232,13 @@ export class RunningQuery implements TrackedQuery {
     const [own, ofSet] = [this.#repeatedFailure, this.tableSet?.repeatedFailure];
     const failure = (ofSet?.timeMs ?? 0) > (own?.timeMs ?? 0) ? ofSet : own;
     // The rows of a keeper's table come from other producers, and a SELECT can read them from the topic.
-    if (failure === undefined || this.#query.isPaused || (this.#query.isKeeper && !this.watch)) return undefined;
+    if (failure === undefined || this.query.isPaused || (this.query.isKeeper && !this.watch)) return undefined;
     return this.#environment.world.clock.nowMs() - failure.timeMs < 2 * restartMs.max ? failure : undefined;
   }
 
   /** A short pause is like any other delay. A pause from before this server's start has lasted for an unknown time. */
   get isLongPaused(): boolean {
-    return this.#query.isPaused && this.#environment.world.clock.monotonicMs() - this.#pausedMs > staleMsMin;
+    return this.query.isPaused && this.#environment.world.clock.monotonicMs() - this.#pausedMs > staleMsMin;
   }
 
   /** Why a view keeps its last state until it is replaced, or until a table is read again. */
@@ -276,13 +276,9 @@ export class RunningQuery implements TrackedQuery {
     ]);
   }
 
-  get query(): PersistentQuery {
-    return this.#query;
-  }
-
   /** The long work of a member of a table set, on whichever server it runs. */
   get longWork(): LongWork | undefined {
-    return this.tableSet?.progress.longWorkOf(this.#query.id);
+    return this.tableSet?.progress.longWorkOf(this.query.id);
   }
 
   describeView(): Promise<ViewStatistics> {
@@ -291,10 +287,10 @@ export class RunningQuery implements TrackedQuery {
 
   /** Takes a change in the catalogue that keeps the plan, such as PAUSE. */
   follow(query: PersistentQuery, target: DataSource): void {
-    const before = this.#query;
+    const before = this.query;
     if (target.view !== undefined) this.target = target;
     if (query === before) return;
-    this.#query = query;
+    this.query = query;
     if (!before.isPaused) this.#pausedMs = this.#environment.world.clock.monotonicMs();
     if (query.isPaused) this.#application?.pause();
     else if (before.isPaused) this.#application?.resume();
@@ -313,9 +309,9 @@ export class RunningQuery implements TrackedQuery {
       this.#work = this.#work.then(() => this.#start());
       return;
     }
-    if (this.view !== undefined && !this.#query.isPaused && this.#failure === undefined)
+    if (this.view !== undefined && !this.query.isPaused && this.#failure === undefined)
       await sleep(this.#environment.world.clock, sealWaitMs, { signal: this.#closing.signal });
-    if (this.#isClosed || this.#query.retirement === "sealed") return;
+    if (this.#isClosed || this.query.retirement === "sealed") return;
     this.duty = "left";
     this.#work = this.#work.then(() => {
       const application = this.#application;
@@ -328,7 +324,7 @@ export class RunningQuery implements TrackedQuery {
   checkAccess(authorize: TopicAccessAuthorizer): void {
     const application = this.#application;
     const refusal = this.#refusalBy(authorize);
-    if (refusal !== undefined && !this.#query.retirement) this.tableSet?.fail(this, new Error(refusal));
+    if (refusal !== undefined && !this.query.retirement) this.tableSet?.fail(this, new Error(refusal));
     if (application === undefined || refusal === undefined || this.#isClosed) return;
     this.#work = this.#end(application);
     this.#failed(new Error(refusal));
@@ -341,7 +337,7 @@ export class RunningQuery implements TrackedQuery {
   async leaveUntil(wait: () => Promise<void>): Promise<void> {
     const application = this.#application;
     if (application === undefined || this.#isClosed) return;
-    this.#environment.logger.info(`${this.#query.id} leaves its group, to spread the views over the servers`);
+    this.#environment.logger.info(`${this.query.id} leaves its group, to spread the views over the servers`);
     this.#application = undefined;
     this.#work = this.#end(application);
     try {
@@ -366,7 +362,7 @@ export class RunningQuery implements TrackedQuery {
 
   async #restoreProblems(): Promise<void> {
     const { clusterId } = this.#environment.admin.cluster.metadata;
-    const earlier = await this.#problemFile.read(clusterId, this.#query.statement);
+    const earlier = await this.#problemFile.read(clusterId, this.query.statement);
     this.problems.restore(earlier, (problems) => this.#problemFile.write(problems));
   }
 
@@ -384,13 +380,13 @@ export class RunningQuery implements TrackedQuery {
 
   async #end(application: Application): Promise<void> {
     await application.close().catch((error: unknown) => {
-      this.#environment.logger.warn(`${this.#query.id} was not shut down cleanly`, { error });
+      this.#environment.logger.warn(`${this.query.id} was not shut down cleanly`, { error });
     });
   }
 
   #refusalBy(authorize: TopicAccessAuthorizer): string | undefined {
-    const { author } = this.#query;
-    return author && authorize(author, topicsAccessedByQuery(this.#query, this.target));
+    const { author } = this.query;
+    return author && authorize(author, topicsAccessedByQuery(this.query, this.target));
   }
 
   /** The application reports missing topics. */
@@ -411,7 +407,7 @@ export class RunningQuery implements TrackedQuery {
   /** Runs beside the query, which does not wait for it. */
   async #sampleJoinedTables(): Promise<void> {
     const { admin, logger } = this.#environment;
-    for (const { kind, topic, window } of sourcesReadByPlan(this.#query.plan)) {
+    for (const { kind, topic, window } of sourcesReadByPlan(this.query.plan)) {
       const sample = this.graph.partitionSamples.get(topic);
       if (kind !== "TABLE" || window !== undefined || !sample?.isJoined || sample.partitionCount === 1) continue;
       try {
@@ -419,7 +415,7 @@ export class RunningQuery implements TrackedQuery {
           this.problems.note({ doing: `joining ${topic}`, reason });
       } catch (error) {
         if (this.#isClosed) return;
-        logger.warn(`${this.#query.id} could not check how ${topic} is partitioned: ${messageOf(error)}`);
+        logger.warn(`${this.query.id} could not check how ${topic} is partitioned: ${messageOf(error)}`);
       }
     }
   }
@@ -428,13 +424,13 @@ export class RunningQuery implements TrackedQuery {
     const { admin, logger } = this.#environment;
     const options = { timeoutMs: startTimeoutMs };
     try {
-      for (const error of await lateStartErrors(admin, { applicationId: group, query: this.#query }, options))
+      for (const error of await lateStartErrors(admin, { applicationId: group, query: this.query }, options))
         this.problems.note(error);
       // A consistent view has its positions in its state.
       if (!this.expectsOffsets || this.view !== undefined) return;
       const committed = await admin.admin().groups.offsets(group, options);
-      const restarted = { applicationId: group, query: this.#query, targetTopic: this.target.topic };
-      for (const { topic } of sourcesReadByPlan(this.#query.plan)) {
+      const restarted = { applicationId: group, query: this.query, targetTopic: this.target.topic };
+      for (const { topic } of sourcesReadByPlan(this.query.plan)) {
         if (committed.some((each) => each.topic === topic)) continue;
         if (!(await mayRepeatOrSkipRecords(admin, restarted, topic, options))) continue;
         this.problems.note(lostOffsetsError(topic));
@@ -443,17 +439,17 @@ export class RunningQuery implements TrackedQuery {
       }
     } catch (error) {
       if (!this.#isClosed)
-        logger.warn(`${this.#query.id} could not check whether its offsets were lost: ${messageOf(error)}`);
+        logger.warn(`${this.query.id} could not check whether its offsets were lost: ${messageOf(error)}`);
     }
   }
 
   /** Rejects if the author lacks a permission. */
   async #requirePermissions(): Promise<void> {
-    if (this.#query.author === undefined) return;
+    if (this.query.author === undefined) return;
     const { admin, readRules } = this.#environment;
     if (readRules === undefined)
       throw new Error(
-        `The query cannot run, because this server cannot read the permissions of its author ${this.#query.author.principal}.`,
+        `The query cannot run, because this server cannot read the permissions of its author ${this.query.author.principal}.`,
       );
     const refusal = this.#refusalBy(await readRules(admin));
     if (refusal !== undefined) throw new Error(refusal);
@@ -461,17 +457,17 @@ export class RunningQuery implements TrackedQuery {
 
   async #start({ needsNewProcessId = false } = {}): Promise<void> {
     if (this.#isClosed || this.duty === "left") return;
-    if (this.tableSet && this.#query.retirement) return this.#enter(this.tableSet);
+    if (this.tableSet && this.query.retirement) return this.#enter(this.tableSet);
     const { logger, world } = this.#environment;
     try {
       await this.#requirePermissions();
-      if (this.#query.outdatedBecause !== undefined) throw new Error(this.#query.outdatedBecause);
-      for (const source of sourcesReadByPlan(this.#query.plan)) requireRegistry(source, this.#query);
+      if (this.query.outdatedBecause !== undefined) throw new Error(this.query.outdatedBecause);
+      for (const source of sourcesReadByPlan(this.query.plan)) requireRegistry(source, this.query);
       await this.tableSet?.started;
       if (!this.target.stored) await this.view?.createProgressTopic();
       await this.watch?.input.start();
       if (this.tableSet !== undefined) return await this.#join(this.tableSet);
-      if (!this.#query.isKeeper) await fetchWriterSchemas(this.target);
+      if (!this.query.isKeeper) await fetchWriterSchemas(this.target);
       await this.#fetchPartitionCounts();
       const options = this.#options();
       if (this.view !== undefined) {
@@ -487,7 +483,7 @@ export class RunningQuery implements TrackedQuery {
           isFromInPast: true,
           needsNewProcessId,
           ...this.view?.runOptions,
-          topicIds: this.#query.topicIds,
+          topicIds: this.query.topicIds,
           onFromObsolete: (topic) => void this.graph.firstOffsets.delete(topic),
           ...this.lossListeners,
         },
@@ -496,7 +492,7 @@ export class RunningQuery implements TrackedQuery {
       this.#application = application;
       this.#startedMs = world.clock.monotonicMs();
       this.#failure = undefined;
-      if (this.#query.isPaused) application.pause();
+      if (this.query.isPaused) application.pause();
       if (!this.#isClosed) void this.#sampleJoinedTables();
       application.running().then(
         () => {
@@ -512,7 +508,7 @@ export class RunningQuery implements TrackedQuery {
     } catch (error) {
       this.#failed(error);
     }
-    logger.debug(`${this.#query.id} is ${this.state}`);
+    logger.debug(`${this.query.id} is ${this.state}`);
   }
 
   /** The compression of the view's own topic. Undefined for any other topic. */
@@ -567,7 +563,7 @@ export class RunningQuery implements TrackedQuery {
       () => false,
     );
     if (!isRaised) return this.#failed(error);
-    logger.info(`${this.#query.id} has raised the limits of ${error.topic}, which refused a record`);
+    logger.info(`${this.query.id} has raised the limits of ${error.topic}, which refused a record`);
     await sleep(world.clock, settingsDelayMs, { signal });
     await this.#start();
   }
@@ -577,7 +573,7 @@ export class RunningQuery implements TrackedQuery {
     const endpoint = this.view === undefined ? this.#environment.endpoint : viewEndpoint;
     return {
       ...kafka,
-      ...toStreamsRunOptions(this.#query, this.view !== undefined),
+      ...toStreamsRunOptions(this.query, this.view !== undefined),
       applicationId: this.applicationId,
       stateDirectory,
       startTimeoutMs,
@@ -593,8 +589,8 @@ export class RunningQuery implements TrackedQuery {
 
   #reportLoss(error: ProcessingError): void {
     this.problems.note(error);
-    if (this.#query.replacement?.allowsHistoryLoss === false)
-      void this.#versions.advance(this.#query, "cancel", error.reason);
+    if (this.query.replacement?.allowsHistoryLoss === false)
+      void this.#versions.advance(this.query, "cancel", error.reason);
   }
 
   #failed(error: unknown): void {
@@ -609,10 +605,10 @@ export class RunningQuery implements TrackedQuery {
     const reason = messageOf(error) + remedy;
     this.#failure = { reason, timeMs: clock.nowMs() };
     if (error instanceof WiderValueError) this.watch?.status.raise("stop", reason);
-    logger.error(`${this.#query.id} failed and restarts in ${delayMs / 1000} s: ${reason}`);
+    logger.error(`${this.query.id} failed and restarts in ${delayMs / 1000} s: ${reason}`);
     const isRepeated = isRepeatedFailure(error, this.#restarts);
     this.#repeatedFailure = isRepeated ? this.#failure : undefined;
-    if (this.#query.replacement && isRepeated) void this.#versions.advance(this.#query, "cancel", reason);
+    if (this.query.replacement && isRepeated) void this.#versions.advance(this.query, "cancel", reason);
     this.#restart = clock.setTimer(delayMs, () => {
       this.#work = this.#work.then(() => this.#start());
     });
