@@ -270,13 +270,9 @@ export class TestService {
   #start(query: PersistentQuery): void {
     const target = this.catalogue.sources.get(query.into);
     if (target === undefined) throw new Error(`${query.id} writes to ${query.into}, which does not exist`);
-    const { builder } = buildQueryTopology(
-      query,
-      target,
-      (problem) => this.problems.push(problem),
-      {},
-      { nowMs: () => this.#nowMs ?? 0 },
-    );
+    const { builder } = buildQueryTopology(query, target, (problem) => this.problems.push(problem), {
+      nowMs: () => this.#nowMs ?? 0,
+    });
     const reads = new Set(sourcesReadByPlan(query.plan).map(({ topic }) => topic));
     const old = this.#queries.get(query.id)?.driver;
     const driver = test(builder, { applicationId: query.id, ...(old === undefined ? {} : { continues: old }) });

@@ -20,7 +20,6 @@ import { buildTopologyOfNode } from "../topology/build-graph.ts";
 import type { MaterializedRows, QueryTopology } from "../topology/query-topology.ts";
 import { buildResultTypesHeader } from "../topology/result-types.ts";
 import { writeRows } from "../topology/write-rows.ts";
-import type { MigrationGuard } from "../views/source-decoder.ts";
 import type { ViewHost } from "../views/stages/stage-operator.ts";
 import { buildViewTopology } from "../views/stages/view-graph.ts";
 
@@ -31,14 +30,10 @@ export function buildQueryTopology(
   query: PersistentQuery,
   target: DataSource,
   log: ProcessingLog,
-  {
-    guard,
-    ...listeners
-  }: Pick<TopologyContext, "onUnchangedValue"> & { readonly guard?: MigrationGuard | undefined } = {},
-  host: ViewHost = {},
+  { onUnchangedValue, ...host }: ViewHost & Pick<TopologyContext, "onUnchangedValue"> = {},
 ): QueryTopology {
   const { plan, time, properties, starts, isKeeper } = query;
-  if ("relation" in plan) return buildViewTopology(query, plan, target, log, host, guard);
+  if ("relation" in plan) return buildViewTopology(query, plan, target, log, host);
   const { hasRawKeys, inheritsKeyFormat, writesTypesHeader } = versionOf(query);
   const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
   const builder = new Builder(
@@ -63,7 +58,7 @@ export function buildQueryTopology(
     hashedTopics,
     partitionSamples,
     cacheBytes,
-    ...listeners,
+    onUnchangedValue,
     earlierSources: query.earlierSources,
     lateRowsHint: () => lateRowsHintOf(builder),
     log,

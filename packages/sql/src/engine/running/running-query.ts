@@ -162,16 +162,12 @@ export class RunningQuery implements TrackedQuery {
         : undefined;
     this.graph =
       this.view?.graph ??
-      buildQueryTopology(
-        query,
-        target,
-        stoppingAtUnreadableRecords(query, this.problems.note),
-        {
-          guard: this.watch?.migrations,
-          onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
-        },
-        { closing: this.closing, failuresOf: isStrict ? this.watch?.status.failuresOf : undefined },
-      );
+      buildQueryTopology(query, target, stoppingAtUnreadableRecords(query, this.problems.note), {
+        guard: this.watch?.migrations,
+        onUnchangedValue: createCompactionCheck(environment.admin, this.problems.note),
+        closing: this.closing,
+        failuresOf: isStrict ? this.watch?.status.failuresOf : undefined,
+      });
     this.completeness = new QueryCompleteness(this, epochs, this.#closing.signal);
     this.#problemFile = new ProblemFile(world.files, logger, `${stateDirectory}/${this.applicationId}`);
     this.#work = before.then(() => this.#restoreProblems()).then(() => this.#start());

@@ -31,6 +31,7 @@ import type { ViewStore } from "./view-store.ts";
 export interface ViewHost {
   /** Aborts when the view is dropped, or its server stops. */
   readonly closing?: AbortSignal;
+  readonly guard?: MigrationGuard | undefined;
   /** Only a test runs a view with `now()` in stages. */
   readonly nowMs?: () => number;
   /** Set if a row with an error fails the view's reads. */
@@ -42,7 +43,6 @@ export interface ViewParts extends ViewHost {
   readonly storeNames: ReadonlyMap<DataflowNode, string>;
   readonly format: ViewRecordFormat;
   readonly log: ProcessingLog;
-  readonly guard: MigrationGuard | undefined;
 }
 
 /** A task that has buffered this much commits early. */

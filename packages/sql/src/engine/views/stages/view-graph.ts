@@ -40,12 +40,11 @@ export function buildViewTopology(
   target: DataSource,
   log: ProcessingLog,
   host: ViewHost,
-  guard?: ViewParts["guard"],
 ): QueryTopology {
   const { root, key, storedBy } = buildViewDataflow({ ...plan, isOneTask: false }, viewTasksOf(properties));
   const stages = stagesOf(root);
   const format = viewRecordFormat(target, key, isTypesHeaderEnabled(properties), version);
-  const parts: ViewParts = { ...host, stages, storeNames: storeNames(root), format, log, guard };
+  const parts: ViewParts = { ...host, stages, storeNames: storeNames(root), format, log };
   const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
   const isTimed = stages.flatMap(scansOf).some((scan) => scan.isTimed);
   const builder = new Builder(

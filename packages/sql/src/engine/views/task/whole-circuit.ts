@@ -35,7 +35,6 @@ import {
   createTimeExtractor,
   type DecoderOrigin,
   type DecoderRecord,
-  type MigrationGuard,
   type ScanInlet,
   type SourceDecoder,
   scansBySource,
@@ -57,7 +56,7 @@ import { ResultStore } from "./result-store.ts";
 import { openSection, sections, sharedStoreName } from "./shared-store.ts";
 import { StoredPositions } from "./stored-positions.ts";
 
-export interface ViewDefinition extends Pick<ViewHost, "closing"> {
+export interface ViewDefinition extends Pick<ViewHost, "closing" | "guard"> {
   readonly plan: PlannedView;
   readonly dataflow: ViewDataflow;
   readonly target: DataSource;
@@ -66,7 +65,6 @@ export interface ViewDefinition extends Pick<ViewHost, "closing"> {
   readonly log: ProcessingLog;
   /** Whether a row with an error fails its reads. */
   readonly isStrict: boolean;
-  readonly guard?: MigrationGuard | undefined;
   /** For a copy: its table as the catalogue has it now. */
   readonly currentTable?: () => DataSource | undefined;
   /** For a copy: `target` with the columns that the copy has got in place. */
