@@ -2,33 +2,26 @@
  * Regularly checks whether the authors of queries still have the necessary permissions, and stops the queries of those
  * who do not.
  */
-import type { Kafka } from "@samsa/client";
-import { type Clock, type Logger, sleep } from "@samsa/env";
-import type { AclLoader } from "../users/user.ts";
-import type { RunningQuery } from "./running-query.ts";
+import { sleep } from "@samsa/env";
+import type { QueryEnvironment, RunningQuery } from "./running-query.ts";
 
 /** The longest time that a query runs after its author has lost a permission. */
 const checkIntervalMs = 2000;
 
-export interface PermissionWatcherOptions {
-  readonly kafka: Kafka;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly readRules: AclLoader;
-  readonly queries: ReadonlyMap<string, RunningQuery>;
-  readonly signal: AbortSignal;
-}
-
-/** Resolves after the abort, and never rejects. */
-export async function watchPermissions(options: PermissionWatcherOptions): Promise<void> {
-  const { kafka, clock, logger, readRules, queries, signal } = options;
+/** Runs until the signal aborts, unless this server cannot read permissions. Never rejects. */
+export async function watchPermissions(
+  { admin, world, logger, readRules }: QueryEnvironment,
+  queries: ReadonlyMap<string, RunningQuery>,
+  signal: AbortSignal,
+): Promise<void> {
+  if (readRules === undefined) return;
   for (;;) {
-    await sleep(clock, checkIntervalMs, { signal });
+    await sleep(world.clock, checkIntervalMs, { signal });
     if (signal.aborted) return;
     const ofAuthors = [...queries.values()].filter(({ query }) => query.author !== undefined);
     if (ofAuthors.length === 0) continue;
     try {
-      const authorize = await readRules(kafka);
+      const authorize = await readRules(admin);
       for (const running of ofAuthors) running.checkAccess(authorize);
     } catch (error) {
       // This failure is not critical, because the queries cannot continue without the cluster either.

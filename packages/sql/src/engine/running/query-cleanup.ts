@@ -3,53 +3,43 @@
  * its internal topics. Every server tries, so it works even if some are down. What a server could not remove before it
  * stopped is removed at its next start, from the statement log.
  */
-import type { Kafka } from "@samsa/client";
-import { backoffMs, type Clock, type FileSystem, type Logger, sleep } from "@samsa/env";
-import type { StatusTopic } from "../status/status-topic.ts";
+import { backoffMs, sleep } from "@samsa/env";
 import { applicationIdOf, initialRebalanceDelayConfigs } from "./application-id.ts";
-
-export interface QueryCleanupOptions {
-  readonly kafka: Kafka;
-  readonly clock: Clock;
-  readonly files: FileSystem;
-  readonly logger: Logger;
-  readonly statusTopic: StatusTopic;
-  readonly prefix: string;
-  readonly stateDirectory: string;
-  /** A progress topic outlives its query if the view was replaced. */
-  readonly isInUse: (topic: string) => boolean;
-}
+import type { QueryEnvironment } from "./running-query.ts";
 
 /** Retries cover the session timeout of a server that died while it ran the query. */
 const backoffBounds = { min: 100, max: 15_000 };
 const triesMax = 40;
 
 export class QueryCleanup {
-  readonly #options: QueryCleanupOptions;
+  readonly #environment: QueryEnvironment;
+  /** A progress topic outlives its query if the view was replaced. */
+  readonly #isInUse: (topic: string) => boolean;
   readonly #removals = new Set<Promise<void>>();
   readonly #closed = new AbortController();
 
-  constructor(options: QueryCleanupOptions) {
-    this.#options = options;
+  constructor(environment: QueryEnvironment, isInUse: (topic: string) => boolean) {
+    this.#environment = environment;
+    this.#isInUse = isInUse;
   }
 
   /** `closed` resolves when this server has stopped the query. */
   remove(queryId: string, closed: Promise<void>): void {
     const removal = closed
-      .then(() => this.#options.statusTopic.forget(queryId))
+      .then(() => this.#environment.statusTopic.forget(queryId))
       .then(() => this.#remove(this.#applicationId(queryId)))
-      .catch((error: unknown) => this.#options.logger.warn(`Cleaning up after ${queryId} failed`, { error }))
+      .catch((error: unknown) => this.#environment.logger.warn(`Cleaning up after ${queryId} failed`, { error }))
       .finally(() => this.#removals.delete(removal));
     this.#removals.add(removal);
   }
 
   /** Cleans up after queries that ended while this server was down. */
   async removeLeftovers(queryIds: Iterable<string>): Promise<void> {
-    const { kafka, files, stateDirectory } = this.#options;
-    const hasDirectory = (await files.status(stateDirectory)) !== undefined;
-    const admin = kafka.admin();
+    const { world, stateDirectory } = this.#environment;
+    const hasDirectory = (await world.files.status(stateDirectory)) !== undefined;
+    const admin = this.#environment.admin.admin();
     const [directories, groups, topics] = await Promise.all([
-      hasDirectory ? files.listDirectories(stateDirectory) : [],
+      hasDirectory ? world.files.listDirectories(stateDirectory) : [],
       admin.groups.list({ onMissing: () => {} }),
       admin.topics.list(),
     ]);
@@ -68,12 +58,12 @@ export class QueryCleanup {
   }
 
   #applicationId(queryId: string): string {
-    return applicationIdOf(this.#options.prefix, queryId);
+    return applicationIdOf(this.#environment.prefix, queryId);
   }
 
   async #remove(applicationId: string): Promise<void> {
-    const { files, stateDirectory, logger } = this.#options;
-    await files.removeTree(`${stateDirectory}/${applicationId}`);
+    const { world, stateDirectory, logger } = this.#environment;
+    await world.files.removeTree(`${stateDirectory}/${applicationId}`);
     let obstacle: unknown;
     for (let tries = 0; tries < triesMax && !this.#closed.signal.aborted; tries++) {
       obstacle = await this.#removeFromCluster(applicationId).catch((error: unknown) => error);
@@ -86,7 +76,7 @@ export class QueryCleanup {
 
   /** Rejects while other servers still run the query. */
   async #removeFromCluster(applicationId: string): Promise<void> {
-    const { groups, topics, configs } = this.#options.kafka.admin();
+    const { groups, topics, configs } = this.#environment.admin.admin();
     const [group] = await groups.delete([applicationId]);
     if (group?.error !== undefined && group.error.code !== "GROUP_ID_NOT_FOUND") throw group.error;
     const own = (await topics.list())
@@ -98,11 +88,13 @@ export class QueryCleanup {
 
   /** Returns the id of the application that an internal topic belongs to. Any other topic gives its own name. */
   #applicationOf(topic: string): string {
-    const { prefix, isInUse } = this.#options;
-    return topic.startsWith(prefix) && !isInUse(topic) ? topic.slice(0, topic.indexOf("-", prefix.length)) : topic;
+    const { prefix } = this.#environment;
+    return topic.startsWith(prefix) && !this.#isInUse(topic)
+      ? topic.slice(0, topic.indexOf("-", prefix.length))
+      : topic;
   }
 
   #pause(ms: number): Promise<void> {
-    return sleep(this.#options.clock, ms, { signal: this.#closed.signal });
+    return sleep(this.#environment.world.clock, ms, { signal: this.#closed.signal });
   }
 }

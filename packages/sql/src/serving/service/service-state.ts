@@ -130,23 +130,14 @@ export class SqlServiceState {
     this.replacements = new ViewReplacements({ state: this, log: this.#log, logger, signal: this.#closing.signal });
     const isInUse = (name: string): boolean =>
       [...this.#running.values()].some(({ view }) => view?.tail.topic === name);
-    this.#cleanup = new QueryCleanup({ ...environment, ...world, kafka, logger, isInUse });
+    this.#cleanup = new QueryCleanup(environment, isInUse);
     this.tables = new StoredTables({
       environment,
       versions: this.replacements,
       lastStatement: () => this.#log.last,
       ended: (id, closed) => this.#cleanup.remove(id, closed),
     });
-    const { readRules } = environment;
-    if (readRules !== undefined)
-      void watchPermissions({
-        kafka,
-        logger,
-        readRules,
-        clock: world.clock,
-        queries: this.#running,
-        signal: this.#closing.signal,
-      });
+    void watchPermissions(environment, this.#running, this.#closing.signal);
   }
 
   /** A client with the credentials of the server. */
@@ -200,8 +191,7 @@ export class SqlServiceState {
   }
 
   reportProblems(problems: ProblemSource, host: ServiceHost): void {
-    const { statusTopic: topic, world, logger } = this.#options.environment;
-    void reportProblems({ problems, host, topic, world, logger, signal: this.#closing.signal });
+    void reportProblems(problems, host, this.#options.environment, this.#closing.signal);
   }
 
   get lastStatement(): number {

@@ -1,26 +1,22 @@
 /** Writes the problems of a standalone or embedded server to the status topic, where `samsa health` reads them. */
-import { type Logger, messageOf, sleep, type World } from "@samsa/env";
+import { messageOf, sleep } from "@samsa/env";
 import { compareSeverities, type ProblemSource, sqlReportAgeMsMax, sqlStatusNames } from "@samsa/health/problems";
-import type { StatusTopic } from "../../../engine/status/status-topic.ts";
+import type { QueryEnvironment } from "../../../engine/running/running-query.ts";
 
 /** A program can end on purpose, whereas a server is expected to run. */
 export type ServiceHost = "server" | "program";
-
-interface ReportOptions {
-  readonly host: ServiceHost;
-  readonly problems: ProblemSource;
-  readonly topic: StatusTopic;
-  readonly world: World;
-  readonly logger: Logger;
-  readonly signal: AbortSignal;
-}
 
 const checkIntervalMs = 2000;
 /** With these, a report fits in a record. */
 const limits = { problemsMax: 100, detailsMax: 2, detailLengthMax: 1000 };
 
 /** Runs until the signal aborts, and then withdraws its report. */
-export async function reportProblems({ problems, host, topic, world, logger, signal }: ReportOptions): Promise<void> {
+export async function reportProblems(
+  problems: ProblemSource,
+  host: ServiceHost,
+  { statusTopic: topic, world, logger }: QueryEnvironment,
+  signal: AbortSignal,
+): Promise<void> {
   const { clock, random } = world;
   const server = random.bytes(8).toString("hex");
   const warn = (error: unknown): void => {
