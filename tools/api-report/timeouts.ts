@@ -45,7 +45,7 @@ const timeouts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   "servers/src/sql-server/pg/limits.ts": { "sql pg-login": "loginMs", "sql pg-slow-client": "slowClientMs" },
   "sql/src/serving/live-server/refusals.ts": { "live run": "runMsMax" },
-  "sql/src/serving/live-server/group-results.ts": { "live stale": "staleAfterMs" },
+  "sql/src/serving/live-server/group-query.ts": { "live stale": "staleAfterMs" },
   "sql/src/live-client/protocol.ts": { "live heartbeat": "heartbeatMs" },
   "sql/src/live-client/shared-queries.ts": { "live caught-up": "caughtUpTimeoutMs", "live linger": "defaultLingerMs" },
   "sql/src/live-client/together.ts": { "live together": "waitMsMax" },

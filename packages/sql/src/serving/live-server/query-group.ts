@@ -21,6 +21,7 @@ import type { TrackedView } from "../../engine/epochs/tracked-view.ts";
 import { Frontier } from "../../live-client/frontier.ts";
 import type { ResultProgress } from "../../live-client/protocol.ts";
 import type { QueryForwarder } from "../reads/pull/forward-query.ts";
+import type { EpochReadOptions } from "../reads/views/common-epoch.ts";
 import { explainWait } from "../reads/views/fresh-reads.ts";
 import { fetchViewChanges, touches, type ViewChanges } from "./key-changes.ts";
 import { RangeIndex, type RangeNode } from "./range-index.ts";
@@ -148,6 +149,25 @@ export class QueryGroup {
     const [reads, { readPoint }] = [this.#members.get(member), this];
     if (reads === undefined || readPoint === undefined) return undefined;
     return isAtOrAfter(steps, reads.steps) && !isBefore(readPoint.steps, steps, at) ? reads.lookups[at] : undefined;
+  }
+
+  /**
+   * Returns the options with which a member reads the `preferred` steps, or the newest steps if a view has lost those.
+   * A read that starts again takes the newest steps too. `onPinned` gets the steps in the order of `views`.
+   */
+  readOptionsAt(
+    preferred: readonly ViewProgress[] | undefined,
+    onPinned: (steps: readonly ViewProgress[]) => void,
+  ): Pick<EpochReadOptions, "skipsCommitWait" | "preferredSteps" | "onPinned"> {
+    return {
+      skipsCommitWait: true,
+      preferredSteps: (own) => preferred && own.map((view) => preferred?.[this.views.indexOf(view)]),
+      onPinned: (steps, own) => {
+        this.requireCurrent();
+        preferred = undefined;
+        onPinned(this.views.map((view) => steps[own.indexOf(view)] ?? assert.fail("The view has lost its steps.")));
+      },
+    };
   }
 
   /** No step of a view goes back from one epoch to the next, so their sum orders the states on all servers. */

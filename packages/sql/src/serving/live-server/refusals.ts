@@ -10,7 +10,7 @@ import { LiveError } from "../../live-client/protocol.ts";
 import { adviseIndexes } from "../reads/access/index-advice.ts";
 import { adviseSearchIndexes } from "../reads/search/search-advice.ts";
 import type { PlannedStandardSelect } from "../reads/select/plan-select.ts";
-import type { LastResult } from "./group-results.ts";
+import type { LastResult } from "./group-query.ts";
 import { type ReadLimitExceeded, readLimitText } from "./read-set.ts";
 import { liveRowsMax } from "./subscription.ts";
 

@@ -1,5 +1,6 @@
 /** A subscription to a live query on a server. It ends at a failure, or when its user may no longer read a source. */
 
+import assert from "node:assert";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { LiveResult } from "../../live-client/protocol.ts";
 import type { QueryMemory } from "../reads/query-memory.ts";
@@ -23,27 +24,49 @@ export interface ResultListener {
   readonly leaveFrontier: () => void;
 }
 
-/** The subscriptions that share one running query. */
+/** The subscriptions that share one running query. A subscription that joins later gets the last result at once. */
 export class Subscriptions {
-  readonly listeners: Set<ResultListener & Pick<Subscription, "fail">> = new Set();
-  readonly #onLastEnd: (error: unknown) => void;
+  readonly #listeners = new Set<ResultListener & Pick<Subscription, "fail">>();
+  readonly #onEnd: (error: unknown) => void;
+  #state: "running" | "ended" = "running";
+  #last: LiveResult | undefined;
 
-  constructor(onLastEnd: (error: unknown) => void) {
-    this.#onLastEnd = onLastEnd;
+  /** `onEnd` is called once, when the query fails or its last subscription ends. */
+  constructor(onEnd: (error: unknown) => void) {
+    this.#onEnd = onEnd;
   }
 
-  add({ publish, leaveFrontier }: ResultListener, last: LiveResult | undefined): Subscription {
+  add({ publish, leaveFrontier }: ResultListener): Subscription {
+    assert(this.#state !== "ended", "a query that has ended is no longer shared");
     const failure = Promise.withResolvers<never>();
     const fail = (error: unknown): void => {
-      if (!this.listeners.delete(listener)) return;
-      if (this.listeners.size === 0) this.#onLastEnd(error);
+      if (!this.#listeners.delete(listener)) return;
+      if (this.#listeners.size === 0) this.end(error);
       leaveFrontier();
       failure.reject(error);
     };
     const listener = { publish, leaveFrontier, fail };
-    this.listeners.add(listener);
-    if (last !== undefined) publish(last);
+    this.#listeners.add(listener);
+    if (this.#last !== undefined) publish(this.#last);
     return { failure, fail };
+  }
+
+  publish(result: LiveResult): void {
+    this.#last = result;
+    for (const listener of this.#listeners) listener.publish(result);
+  }
+
+  /** Called when the query loads its rows again. A subscription that joins meanwhile waits for the new rows. */
+  leaveFrontier(): void {
+    this.#last = undefined;
+    for (const listener of this.#listeners) listener.leaveFrontier();
+  }
+
+  end(error: unknown): void {
+    if (this.#state === "ended") return;
+    this.#state = "ended";
+    this.#onEnd(error);
+    for (const listener of this.#listeners) listener.fail(error);
   }
 }
 

@@ -7,9 +7,10 @@ import { BoundedMap, type Clock, TimeSlice } from "@samsa/env";
 import { sqlStateOf } from "../../../common/parser/sql-state.ts";
 import { LiveError } from "../../../live-client/protocol.ts";
 import type { QueryMemory } from "../../reads/query-memory.ts";
+import type { QueryRequest } from "../group-query.ts";
 import { CostlyQueryError, type ReadLimitRefusal } from "../refusals.ts";
 import type { ResultListener, Subscription } from "../subscription.ts";
-import { TemporaryView, type ViewRequest } from "./temporary-view.ts";
+import { TemporaryView } from "./temporary-view.ts";
 import { temporaryViewLimits, ViewMemory } from "./view-limits.ts";
 
 /** A failed view is not loaded again for `factor` times its working time, and at least `afterLimitMs` after a limit. */
@@ -32,25 +33,25 @@ export class TemporaryViews {
   }
 
   /** Returns undefined unless the query has a view. The caller has checked the permissions. */
-  join(request: ViewRequest, listener: ResultListener): Subscription | undefined {
+  join(request: QueryRequest, listener: ResultListener): Subscription | undefined {
     if (this.#views.size === 0) return undefined;
-    return this.#views.get(keyOf(request))?.subscribe(listener, request.options, undefined);
+    return this.#views.get(keyOf(request))?.join(listener, request.options, undefined);
   }
 
   /** Continues a query whose run has read too much. Throws if it can have no view. */
-  takeOver(request: ViewRequest, refusal: ReadLimitRefusal, listener: ResultListener): Subscription {
+  takeOver(request: QueryRequest, refusal: ReadLimitRefusal, listener: ResultListener): Subscription {
     const key = keyOf(request);
     const known = this.#views.get(key);
     const view = known ?? this.#create(key, request, refusal);
     try {
-      return view.subscribe(listener, request.options, refusal.last);
+      return view.join(listener, request.options, refusal.last);
     } catch (error) {
       if (known === undefined) view.fail(error);
       throw error;
     }
   }
 
-  #create(key: string, request: ViewRequest, refusal: ReadLimitRefusal): TemporaryView {
+  #create(key: string, request: QueryRequest, refusal: ReadLimitRefusal): TemporaryView {
     const { countMax } = temporaryViewLimits;
     const failure = this.#failures.get(key);
     if (failure !== undefined && this.#clock.monotonicMs() < failure.untilMs) throw failure.error;
@@ -77,7 +78,7 @@ function isLasting(error: unknown): boolean {
 }
 
 /** A name can mean another source for another user, or after a statement. */
-function keyOf({ query: { sql, values, timeZone, exact }, plan: { sources, plainViews } }: ViewRequest): string {
+function keyOf({ query: { sql, values, timeZone, exact }, plan: { sources, plainViews } }: QueryRequest): string {
   return JSON.stringify([
     [sql, values, timeZone, exact],
     sources.map(({ name, topic, columns }) => [name, topic, columns]),

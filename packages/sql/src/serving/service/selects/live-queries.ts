@@ -36,20 +36,24 @@ import {
   type Update,
 } from "../../../live-client/protocol.ts";
 import { createRowEncoder } from "../../live-server/encode-rows.ts";
-import { staleAfterMs } from "../../live-server/group-results.ts";
+import { type QueryRequest, staleAfterMs } from "../../live-server/group-query.ts";
 import { isLivePlan, type LivePlan, planLiveQuery } from "../../live-server/live-plan.ts";
 import { parseSelect, type WrittenSelect } from "../../live-server/parse-select.ts";
 import { CostlyQueryError, ReadLimitRefusal } from "../../live-server/refusals.ts";
 import { type RerunPlan, RerunPlans } from "../../live-server/rerun-plans.ts";
 import { RerunQuery } from "../../live-server/rerun-query.ts";
-import { SharedSubscriber } from "../../live-server/shared-subscriber.ts";
 import { type StatementCost, StatementCosts } from "../../live-server/statement-costs.ts";
 import type { LiveStatement } from "../../live-server/statistics/report.ts";
 import { StatementUse } from "../../live-server/statistics/statement-use.ts";
 import { failureWithoutValues, nameOfLabel, textWithoutValues } from "../../live-server/statistics/without-values.ts";
-import { followView } from "../../live-server/subscriber.ts";
-import type { ResultListener } from "../../live-server/subscription.ts";
-import { type FollowOptions, liveRowsMax, runSubscription } from "../../live-server/subscription.ts";
+import { followView, type RowsListener } from "../../live-server/subscriber.ts";
+import {
+  type FollowOptions,
+  liveRowsMax,
+  type ResultListener,
+  runSubscription,
+  Subscriptions,
+} from "../../live-server/subscription.ts";
 import { TemporaryViews } from "../../live-server/temporary-views/temporary-views.ts";
 import { followChanges } from "../../live-server/view-changes.ts";
 import type { PlannedStandardSelect, SelectContext } from "../../reads/select/plan-select.ts";
@@ -105,7 +109,7 @@ export class LiveQueries implements LiveSource {
   readonly #views: TemporaryViews;
   /** The running queries that equal subscriptions share, by their JSON. */
   readonly #reruns = new Map<string, RerunQuery>();
-  readonly #subscribers = new Map<string, SharedSubscriber>();
+  readonly #subscribers = new Map<string, Subscriptions>();
   readonly #plans = new RerunPlans();
   /** The last catalogue that a query was planned with, and its number. */
   #catalogue: { readonly value: Catalogue | undefined; readonly version: number } = { value: undefined, version: 0 };
@@ -326,15 +330,16 @@ export class LiveQueries implements LiveSource {
   }
 
   async #follow(
-    query: QueryText,
+    query: SqlText,
     { plan, sources, cost, catalogueVersion }: PlannedQuery,
     options: FollowOptions,
     listener: ResultListener,
   ): Promise<never> {
     cost.subscribers++;
     try {
-      if ("use" in plan) return await this.#followRuns(query as SqlText, plan, cost, options, listener);
-      const subscribe = () => this.#subscriberOf(query, plan, cost, catalogueVersion).subscribe(listener);
+      if ("use" in plan)
+        return await this.#followRuns({ query, plan, statement: cost, options: this.#options }, options, listener);
+      const subscribe = () => this.#subscriptionsOf(query, plan, cost, catalogueVersion).add(listener);
       return await runSubscription(sources, options, subscribe);
     } catch (error) {
       if (error instanceof CostlyQueryError) cost.refusals++;
@@ -344,52 +349,46 @@ export class LiveQueries implements LiveSource {
     }
   }
 
-  /** A temporary view takes over when a run reads too much. */
-  async #followRuns(
-    query: SqlText,
-    plan: RerunPlan,
-    statement: StatementCost,
-    options: FollowOptions,
-    listener: ResultListener,
-  ): Promise<never> {
-    // A view holds up no run, so it can wait for its sources.
-    const request = { query, plan, statement, options: { ...this.#rerunOptions, properties } };
-    const start = () =>
-      this.#views.join(request, listener) ?? this.#rerunOf(query, plan, statement).subscribe(listener);
+  /** A temporary view takes over when a run reads too much. A view holds up no run, so it can wait for its sources. */
+  async #followRuns(request: QueryRequest, options: FollowOptions, listener: ResultListener): Promise<never> {
+    const { sources } = request.plan;
+    const start = () => this.#views.join(request, listener) ?? this.#rerunOf(request).subscribe(listener);
     try {
-      return await runSubscription(plan.sources, options, start);
+      return await runSubscription(sources, options, start);
     } catch (error) {
       if (!(error instanceof ReadLimitRefusal)) throw error;
-      return runSubscription(plan.sources, options, () => this.#views.takeOver(request, error, listener));
+      return runSubscription(sources, options, () => this.#views.takeOver(request, error, listener));
     }
   }
 
-  /** Each subscription checks the permissions for itself. */
-  #subscriberOf(query: QueryText, plan: LivePlan, cost: StatementCost, catalogueVersion: number): SharedSubscriber {
+  /** Equal queries follow the view only once. Each subscription checks the permissions for itself. */
+  #subscriptionsOf(query: SqlText, plan: LivePlan, cost: StatementCost, catalogueVersion: number): Subscriptions {
     const key = JSON.stringify([catalogueVersion, query]);
-    const follow = ({ publish, leaveFrontier }: ResultListener, signal: AbortSignal): Promise<never> => {
-      const { columns, encode } = createRowEncoder(plan.fields, (query as SqlText).exact);
-      return followView(
-        plan,
-        {
-          encode,
-          leaveFrontier,
-          statement: cost,
-          rowsMax: () => liveRowsMax,
-          publish: (rows, progress) => publish({ columns, rows, ...progress }),
-        },
-        { ...this.#options, authorize: undefined, signal },
-      );
+    const known = this.#subscribers.get(key);
+    if (known !== undefined) return known;
+    const ending = new AbortController();
+    const shared = new Subscriptions((error) => {
+      this.#subscribers.delete(key);
+      ending.abort(error);
+    });
+    const { columns, encode } = createRowEncoder(plan.fields, query.exact);
+    const listener: RowsListener<string> = {
+      encode,
+      statement: cost,
+      rowsMax: () => liveRowsMax,
+      publish: (rows, progress) => shared.publish({ columns, rows, ...progress }),
+      leaveFrontier: () => shared.leaveFrontier(),
     };
-    const shared = this.#subscribers.get(key) ?? new SharedSubscriber(follow, () => this.#subscribers.delete(key));
+    const options = { ...this.#options, authorize: undefined, signal: ending.signal };
+    followView(plan, listener, options).catch((error: unknown) => shared.end(error));
     this.#subscribers.set(key, shared);
     return shared;
   }
 
-  #rerunOf(query: QueryText, plan: RerunPlan, cost: StatementCost): RerunQuery {
-    const key = JSON.stringify(query);
-    const rerun =
-      this.#reruns.get(key) ?? new RerunQuery(plan, cost, this.#rerunOptions, () => this.#reruns.delete(key));
+  #rerunOf(request: QueryRequest): RerunQuery {
+    const key = JSON.stringify(request.query);
+    const onEnd = () => this.#reruns.delete(key);
+    const rerun = this.#reruns.get(key) ?? new RerunQuery({ ...request, options: this.#rerunOptions }, onEnd);
     this.#reruns.set(key, rerun);
     return rerun;
   }
