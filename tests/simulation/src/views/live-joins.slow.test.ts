@@ -160,7 +160,8 @@ async function runScenario(node: StreamsNode, given: LiveCase, checker: StateChe
     await node.until("all queries are current", isDone, 120_000).catch(() => {});
     assert.deepEqual([...checker.wrong, ...checker.behind].slice(0, 3), [], `after commit ${number}`);
   }
-  for (const { temporaryViews } of await servers.on("one").live.statements()) checker.viewCount += temporaryViews;
+  for (const { temporaryViews } of await servers.on("one").live.reports.statements())
+    checker.viewCount += temporaryViews;
   for (const host of hosts) await servers.stop(host);
 }
 

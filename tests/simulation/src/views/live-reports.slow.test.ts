@@ -61,7 +61,7 @@ test("a query that scans is reported by its names with its plan, rows, delay and
     for (const stop of stops) stop();
     await tracker.node.sleep(120_000);
     assert.equal((await named(tracker, "chat")).state, "closed");
-    assert.deepEqual(await tracker.servers.on("one").live.statements(), []);
+    assert.deepEqual(await tracker.servers.on("one").live.reports.statements(), []);
   }));
 
 test("a search that scans is advised a search index, by a statement that its database takes too", () =>

@@ -79,7 +79,7 @@ test("the reported time of a run is measured, and has no share for each row", (t
       return take.apply(this, given);
     });
     await tracker.until(tracker.follow(["SELECT sum(modified)::int FROM issues"]), "[125250]");
-    const [statement, cheapest] = await tracker.servers.on("one").live.statements();
+    const [statement, cheapest] = await tracker.servers.on("one").live.reports.statements();
     assert.deepEqual([statement?.runs, statement?.runMs, statement?.rowsRead], [1, 2, 501]);
     assert.deepEqual([cheapest?.text, cheapest?.load], ["SELECT max(id) FROM issues WHERE id < ?", 0]);
   }));
@@ -182,7 +182,7 @@ test("a query beyond all limits is refused with its index, a costly one is paced
     }
     await tracker.until(costly, "[9]");
     assert((await tracker.runCount("one", /b\.issue/)) <= 5);
-    const statements = await tracker.servers.on("one").live.statements();
+    const statements = await tracker.servers.on("one").live.reports.statements();
     assert.equal(statements.filter(({ refusals }) => refusals > 0).length, 2);
     await tracker.run("CREATE INDEX ON notes (issue);");
     await tracker.until(refused, '["109"]');

@@ -63,7 +63,7 @@ export class Tracker {
   }
 
   async runCount(host = "one", text = /./): Promise<number> {
-    const statements = await this.servers.on(host).live.statements();
+    const statements = await this.servers.on(host).live.reports.statements();
     return statements.reduce((sum, each) => sum + (text.test(each.text) ? each.runs : 0), 0);
   }
 }

@@ -22,7 +22,7 @@ function scenario(
 }
 
 async function sumOf(tracker: Tracker, field: "temporaryViews" | "temporaryViewBytes", host = "one"): Promise<number> {
-  return (await tracker.servers.on(host).live.statements()).reduce((sum, each) => sum + each[field], 0);
+  return (await tracker.servers.on(host).live.reports.statements()).reduce((sum, each) => sum + each[field], 0);
 }
 
 scenario(

@@ -31,10 +31,10 @@ export function serveLive(server: FastifyInstance, { callerOf, responses, textOf
   /** A user cannot change the streams of another one. */
   const streamsByUser = new WeakMap<object, OpenStreams>();
   const retainedRows = new RetainedRows(heldRowsHeapShare * getHeapStatistics().heap_size_limit);
-  server.get("/samsa/live/statements", async (request) => callerOf(request).engine.live?.statements() ?? []);
+  server.get("/samsa/live/statements", async (request) => callerOf(request).engine.live?.reports.statements() ?? []);
   server.get(
     "/samsa/live/queries",
-    async (request) => callerOf(request).engine.live?.reports?.queries() ?? { queries: [], missingServers: [] },
+    async (request) => callerOf(request).engine.live?.reports.queries() ?? { queries: [], missingServers: [] },
   );
   server.post("/samsa/live", async (request, reply) => {
     const { live } = callerOf(request).engine;

@@ -337,7 +337,7 @@ test("users share a temporary view, which needs only READ on its sources, and ou
   await become("[0]");
   follow(server, 1);
   await become("[0]", "[0]");
-  const statement = (await server.live.statements()).find(({ text }) => text.includes("tickets"));
+  const statement = (await server.live.reports.statements()).find(({ text }) => text.includes("tickets"));
   assert.deepEqual([statement?.subscribers, statement?.temporaryViews], [2, 1]);
   await admin.admin().acls.delete([{ principal: "User:dora", operation: "READ", resourceName: "tickets" }]);
   await become("denied", "[0]");

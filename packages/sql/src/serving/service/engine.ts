@@ -56,8 +56,7 @@ export interface SqlEngine extends AsyncDisposable {
   /** Live queries. `ended` aborts when the engine closes. */
   readonly live?: LiveSource & {
     readonly ended: AbortSignal;
-    statements(): Promise<LiveStatement[]>;
-    readonly reports?: { queries(): Promise<LiveQueryReport> };
+    readonly reports: { statements(): Promise<LiveStatement[]>; queries(): Promise<LiveQueryReport> };
   };
   /** Makes the service equal to the CREATE statements of the text, and waits for the views. */
   apply?(text: string, session: Session, request: ApplyRequest): AsyncIterable<ApplyEvent>;

@@ -40,10 +40,9 @@ import { type QueryRequest, staleAfterMs } from "../../live-server/group-query.t
 import { isLivePlan, type LivePlan, planLiveQuery } from "../../live-server/live-plan.ts";
 import { parseSelect, type WrittenSelect } from "../../live-server/parse-select.ts";
 import { CostlyQueryError, ReadLimitRefusal } from "../../live-server/refusals.ts";
-import { type RerunPlan, RerunPlans } from "../../live-server/rerun-plans.ts";
+import { type PlanningContext, type RerunPlan, RerunPlans } from "../../live-server/rerun-plans.ts";
 import { RerunQuery } from "../../live-server/rerun-query.ts";
 import { type StatementCost, StatementCosts } from "../../live-server/statement-costs.ts";
-import type { LiveStatement } from "../../live-server/statistics/report.ts";
 import { StatementUse } from "../../live-server/statistics/statement-use.ts";
 import { failureWithoutValues, nameOfLabel, textWithoutValues } from "../../live-server/statistics/without-values.ts";
 import { followView, type RowsListener } from "../../live-server/subscriber.ts";
@@ -56,8 +55,7 @@ import {
 } from "../../live-server/subscription.ts";
 import { TemporaryViews } from "../../live-server/temporary-views/temporary-views.ts";
 import { followChanges } from "../../live-server/view-changes.ts";
-import type { PlannedStandardSelect, SelectContext } from "../../reads/select/plan-select.ts";
-import { sessionPlanContext } from "../../reads/select/plan-select.ts";
+import { type PlannedStandardSelect, sessionPlanContext } from "../../reads/select/plan-select.ts";
 import type { SharedChanges } from "../../reads/select/push.ts";
 import type { SqlServiceDependencies } from "../dependencies.ts";
 import { findViewWarning } from "../problems/query-problems.ts";
@@ -116,14 +114,8 @@ export class LiveQueries implements LiveSource {
   #lastPlanning: Promise<unknown> = Promise.resolve();
 
   constructor(parts: SqlServiceDependencies) {
-    const {
-      kafka,
-      state,
-      user,
-      forwardQuery,
-      logger,
-      world: { clock },
-    } = parts;
+    const { kafka, state, user, forwardQuery, logger } = parts;
+    const { clock } = parts.world;
     this.#parts = parts;
     this.#slice = new TimeSlice(clock, foregroundSliceMs);
     this.#costs = statementCosts.get(state) ?? new StatementCosts(clock);
@@ -159,7 +151,7 @@ export class LiveQueries implements LiveSource {
     else {
       this.#running.add(ending);
       const use = new StatementUse(nameOfLabel(label), this.#parts.world.clock);
-      void this.#run(query, use, listener, { ...this.#options, signal: ending.signal });
+      void this.#run(query, use, listener, ending.signal);
     }
     return () => {
       this.#running.delete(ending);
@@ -231,11 +223,6 @@ export class LiveQueries implements LiveSource {
     return followChanges(() => this.#plan({ statement: select.statement, text }, state, options), options);
   }
 
-  /** Returns the statements of all users on this server whose sources this user may read. The costliest comes first. */
-  statements(): Promise<LiveStatement[]> {
-    return this.reports.statements();
-  }
-
   close(): void {
     this.#closing.abort();
     for (const ending of this.#running) ending.abort();
@@ -245,9 +232,9 @@ export class LiveQueries implements LiveSource {
     query: SqlText,
     use: StatementUse,
     listener: (update: Update) => void,
-    options: FollowOptions,
+    signal: AbortSignal,
   ): Promise<void> {
-    const [{ signal }, { clock }] = [options, this.#parts.world];
+    const { clock } = this.#parts.world;
     let last: LiveResult | undefined;
     /** Set while the listener still has rows from before a failure that was not reported to it. */
     let staleTimer: { cancel(): void } | undefined;
@@ -260,7 +247,7 @@ export class LiveQueries implements LiveSource {
     for (let failures = 1; !signal.aborted; failures++) {
       const refusal = new AbortController();
       try {
-        const planned = await this.#planInTurn(query, options).catch((error: unknown) => {
+        const planned = await this.#planInTurn(query, signal).catch((error: unknown) => {
           if (!signal.aborted) use.moveTo(this.#costs.of(this.reports.unplanned(query)));
           throw error;
         });
@@ -275,26 +262,21 @@ export class LiveQueries implements LiveSource {
         const ends = [signal, refusal.signal, ...planned.plan.plainViews.map((view) => state.endOf(view))];
         using watched = state.inheritance.watch(sources);
         if (watched !== undefined) ends.push(watched.ended);
-        await this.#follow(
-          query,
-          planned,
-          { ...options, signal: AbortSignal.any(ends) },
-          {
-            publish: (result) => {
-              // Only the verdict that the sources are right is cached, so that a repaired view is served at once.
-              const wrong =
-                (this.#check(wrongKey, findWrong) && findWrong()) ??
-                findFailureSince(result.epochs?.[0] ?? Number.POSITIVE_INFINITY, sources, state);
-              if (wrong !== undefined) return refusal.abort(wrong);
-              failures = 0;
-              use.noteResult();
-              send({ ...result, warning: this.#check(warningKey, findWarning) ?? result.warning });
-            },
-            leaveFrontier: () => {
-              if (last?.frontier !== undefined && !signal.aborted) send(withoutFrontier(last));
-            },
+        await this.#follow(query, planned, AbortSignal.any(ends), {
+          publish: (result) => {
+            // Only the verdict that the sources are right is cached, so that a repaired view is served at once.
+            const wrong =
+              (this.#check(wrongKey, findWrong) && findWrong()) ??
+              findFailureSince(result.epochs?.[0] ?? Number.POSITIVE_INFINITY, sources, state);
+            if (wrong !== undefined) return refusal.abort(wrong);
+            failures = 0;
+            use.noteResult();
+            send({ ...result, warning: this.#check(warningKey, findWarning) ?? result.warning });
           },
-        );
+          leaveFrontier: () => {
+            if (last?.frontier !== undefined && !signal.aborted) send(withoutFrontier(last));
+          },
+        });
       } catch (thrown) {
         const isWrong = refusal.signal.aborted && thrown === refusal.signal.reason;
         const error = isWrong ? await this.#errorOf(refusal.signal.reason) : thrown;
@@ -329,12 +311,9 @@ export class LiveQueries implements LiveSource {
     );
   }
 
-  async #follow(
-    query: SqlText,
-    { plan, sources, cost, catalogueVersion }: PlannedQuery,
-    options: FollowOptions,
-    listener: ResultListener,
-  ): Promise<never> {
+  async #follow(query: SqlText, planned: PlannedQuery, signal: AbortSignal, listener: ResultListener): Promise<never> {
+    const { plan, sources, cost, catalogueVersion } = planned;
+    const options = { ...this.#options, signal };
     cost.subscribers++;
     try {
       if ("use" in plan)
@@ -394,14 +373,14 @@ export class LiveQueries implements LiveSource {
   }
 
   /** Other requests are served while thousands of queries are planned. */
-  async #planInTurn(query: QueryText, options: FollowOptions): Promise<PlannedQuery> {
+  async #planInTurn(query: SqlText, signal: AbortSignal): Promise<PlannedQuery> {
     const { state, user } = this.#parts;
     const visible = user === undefined ? state : await this.#check("list", () => stateVisibleToUser(state, user));
     const planning = this.#lastPlanning.then(async () => {
       if (this.#slice.isOver) await this.#slice.pause();
-      options.signal.throwIfAborted();
+      signal.throwIfAborted();
       const written = parseSelect(query);
-      const plan = this.#choosePlan(query as SqlText, written, visible);
+      const plan = this.#choosePlan(query, written, visible);
       const [kind, sources] = "use" in plan ? (["runs", plan.sources] as const) : (["rows", [plan.source]] as const);
       const cost = this.#costs.of({ text: textWithoutValues(written.text, written.tokens), kind, sources });
       return { plan, sources, cost, catalogueVersion: this.#catalogue.version };
@@ -434,7 +413,7 @@ export class LiveQueries implements LiveSource {
     return withSqlErrors(text, () => planLiveQuery(statement, context, options.log));
   }
 
-  #contextOf({ catalogue }: CatalogueAndQueries, given: ReadonlyMap<string, string>): Omit<SelectContext, "text"> {
+  #contextOf({ catalogue }: CatalogueAndQueries, given: ReadonlyMap<string, string>): PlanningContext {
     const plan = sessionPlanContext(catalogue, this.#parts.functions, given);
     return { catalogue, properties: given, plan: { ...plan, showsScales: dialectOf(plan).hasExactTypes } };
   }

@@ -53,7 +53,7 @@ export class LiveReports {
     this.#costs = costs;
   }
 
-  /** Returns the active statements on this server. The costliest comes first. */
+  /** Returns the active statements on this server whose sources this user may read. The costliest comes first. */
   async statements(): Promise<LiveStatement[]> {
     const visible = await this.#visible(this.#costs.all.filter(({ isActive }) => isActive));
     return visible.map((cost) => cost.describe() as LiveStatement).sort(byLoad);
