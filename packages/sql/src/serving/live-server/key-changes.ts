@@ -36,11 +36,8 @@ export async function fetchViewChanges(
     changes = task.circuit.result?.keyChanges(from.step, to.step);
   } else if (task === undefined) {
     const fetching = RemoteView.of(view, to.step, forward, ending.signal)?.fetchKeyChanges(from.step);
-    const take = (fetched: KeyChanges | undefined): void => {
-      changes = fetched;
-    };
     // After a failure the changes are unknown, so the queries run again. They report the failure if it lasts.
-    if (fetching !== undefined) await deadline.wait(fetching.then(take, () => {}));
+    changes = fetching && (await deadline.within(fetching, "the owner did not respond").catch(() => undefined));
     if (deadline.isOver) ending.abort();
   }
   return changes === undefined ? "unknown" : { ...changes, keys: changes.keys.toSorted() };

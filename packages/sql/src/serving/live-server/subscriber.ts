@@ -114,15 +114,12 @@ class Subscriber<Item extends SqlValue> implements FollowingSubscriber {
   async load(): Promise<void> {
     if (!this.#is("queued")) return;
     const follower = this.#follower;
-    const loading: State<Item> = {
-      name: "loading",
-      changes: new Map(),
-      memory: this.#options.queryMemory.openAccount(),
-    };
+    using memory = this.#options.queryMemory.openAccount();
+    const loading: State<Item> = { name: "loading", changes: new Map(), memory };
     this.#become(loading);
     follower.router.loading.add(this);
     try {
-      const { rows, step } = await this.#readFirstRows(loading.memory);
+      const { rows, step } = await this.#readFirstRows(memory);
       if (this.#state !== loading) return;
       this.#become({ name: "following", loadedStep: step.step });
       this.#window.load(rows);
@@ -132,8 +129,6 @@ class Subscriber<Item extends SqlValue> implements FollowingSubscriber {
       follower.requestPublish([this]);
     } catch (error) {
       this.fail(error);
-    } finally {
-      loading.memory.close();
     }
   }
 

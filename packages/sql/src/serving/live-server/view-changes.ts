@@ -7,8 +7,7 @@ import { sleep } from "@samsa/env";
 import { isSameType } from "../../common/values/sql-type.ts";
 import type { Row } from "../../common/values/sql-value.ts";
 import { pickColumns } from "../../engine/dataflow/operators/operator.ts";
-import type { Change } from "../../storage/stores/change-set.ts";
-import { rowText } from "../../storage/stores/sort-keys.ts";
+import { type Change, consolidate } from "../../storage/stores/change-set.ts";
 import type { LivePlan } from "./live-plan.ts";
 import { followView } from "./subscriber.ts";
 import { type FollowOptions, liveRowsMax } from "./subscription.ts";
@@ -93,15 +92,11 @@ function positionsOfFields(first: LivePlan, { fields, source }: LivePlan): numbe
   });
 }
 
-/** An unchanged row is usually the same object, so most rows need not be serialized to be compared. */
+/** An unchanged row is usually the same object, so most rows need not be compared by their values. */
 function differenceOf(before: readonly Row[], after: readonly Row[]): Change[] {
-  const changes = new Map<string, Change>();
-  const add = (row: Row, weight: number): void => {
-    const text = rowText(row);
-    changes.set(text, { row, weight: weight + (changes.get(text)?.weight ?? 0) });
-  };
+  const changes: Change[] = [];
   const left = new Set(before);
-  for (const row of after) if (!left.delete(row)) add(row, 1);
-  for (const row of left) add(row, -1);
-  return [...changes.values()].filter(({ weight }) => weight !== 0);
+  for (const row of after) if (!left.delete(row)) changes.push({ row, weight: 1 });
+  for (const row of left) changes.push({ row, weight: -1 });
+  return consolidate(changes);
 }
