@@ -19,7 +19,7 @@ import {
   type Update,
 } from "./protocol.ts";
 import { lengthOf, RetainedRows, type RowRetainer } from "./retained-rows.ts";
-import { inPieces, withCommas } from "./text-pieces.ts";
+import { inPieces, withRows } from "./text-pieces.ts";
 import { assertTransition, type Transitions } from "./transitions.ts";
 
 interface SentQuery extends Pick<AddedQuery, "id" | "digest" | "notice"> {
@@ -230,11 +230,7 @@ function* textsOfEvent(frames: readonly EncodedFrame[]): Generator<string, void,
   for (const [at, { head, edits }] of frames.entries()) {
     if (at > 0) yield ",";
     if (edits === undefined) yield head;
-    else {
-      yield `${head.slice(0, -1)},"rows":[`;
-      yield* withCommas(edits);
-      yield "]}";
-    }
+    else yield* withRows(head, edits);
   }
   yield "]\n\n";
 }

@@ -1,7 +1,7 @@
 /** Decodes the requests of clients, and encodes the response to a read. */
 import { requestLengthMax } from "./known-rows.ts";
 import { LiveError, type LiveRequest, type ResultRows } from "./protocol.ts";
-import { inPieces, withCommas } from "./text-pieces.ts";
+import { inPieces, withRows } from "./text-pieces.ts";
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
 
@@ -23,20 +23,11 @@ function isKnownRows(known: unknown): boolean {
 
 /** Throws LiveError if the JSON has another form. */
 export function decodeRequest(body: unknown): LiveRequest {
-  const {
-    read,
-    fresh,
-    freshEpochs,
-    add,
-    streams = {},
-    epochs,
-    together,
-    poll,
-    short,
-    known,
-  } = isObject(body) ? body : {};
+  const request = isObject(body) ? body : {};
+  const { read, fresh, freshEpochs } = request;
   if (isListOf(freshEpochs, isQuery)) return { freshEpochs } as LiveRequest;
   if (isQuery(read)) return { read, fresh: fresh === true } as LiveRequest;
+  const { add, streams = {}, epochs, together, poll, short, known } = request;
   if (
     isListOf(add, (each) => isObject(each) && Number.isSafeInteger(each.id) && isQuery(each.query)) &&
     (together === undefined || Number.isSafeInteger(together)) &&
@@ -48,12 +39,6 @@ export function decodeRequest(body: unknown): LiveRequest {
   throw new LiveError("invalid", "The body is not a request of samsa/live.");
 }
 
-export function encodeRowsInPieces(result: ResultRows): Iterable<string> {
-  return inPieces(textsOfRows(result));
-}
-
-function* textsOfRows({ columns, rows, warning }: ResultRows): Generator<string, void, undefined> {
-  yield `${JSON.stringify({ columns, warning }).slice(0, -1)},"rows":[`;
-  yield* withCommas(rows);
-  yield "]}";
+export function encodeRowsInPieces({ columns, rows, warning }: ResultRows): Iterable<string> {
+  return inPieces(withRows(JSON.stringify({ columns, warning }), rows));
 }

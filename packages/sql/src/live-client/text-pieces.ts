@@ -17,10 +17,12 @@ export function* inPieces(texts: Iterable<string>): Generator<string, void, unde
   if (piece !== "") yield piece;
 }
 
-/** Yields the items of a JSON array, and the commas between them. */
-export function* withCommas(items: readonly string[]): Generator<string, void, undefined> {
-  for (const [at, item] of items.entries()) {
+/** Yields the JSON of an object: the members of `head`, which is not empty, and the list `rows`. */
+export function* withRows(head: string, rows: readonly string[]): Generator<string, void, undefined> {
+  yield `${head.slice(0, -1)},"rows":[`;
+  for (const [at, row] of rows.entries()) {
     if (at > 0) yield ",";
-    yield item;
+    yield row;
   }
+  yield "]}";
 }
