@@ -135,7 +135,7 @@ export function connectLive<
     Record<string, (user: never, input?: unknown) => LiveQuery<Record<string, unknown>>>
   >,
 >(options: ConnectLiveOptions): LiveClient<Handler["queries"]> {
-  const source = new HandlerSource(new Endpoint(urlsOf(options), postOf(options, {})), options, realTimers);
+  const source = new HandlerSource(new Endpoint(urlsOf(options), postOf(options, {})), options);
   const queries = new SharedQueries(source, realTimers, options.together);
   return {
     query: (name, ...[input]) => createLiveQuery(queries, namedText(name, input)) as never,

@@ -23,7 +23,7 @@ import {
   problemOf,
   type QueryText,
   type ResultRows,
-  type Timers,
+  realTimers,
   type Update,
 } from "./protocol.ts";
 import { StreamSlot, suspended } from "./stream-slot.ts";
@@ -84,7 +84,6 @@ const unbufferedBytesMax = 2000;
 export class HandlerSource implements LiveSource {
   readonly #endpoint: Endpoint;
   readonly #options: HandlerSourceOptions;
-  readonly #timers: Timers;
   readonly #slot: StreamSlot;
   readonly #queries = new Map<number, FollowedQuery>();
   readonly #waiters = new Set<FreshWaiter>();
@@ -99,10 +98,9 @@ export class HandlerSource implements LiveSource {
   #epoch = 0;
   #lastId = 0;
 
-  constructor(endpoint: Endpoint, options: HandlerSourceOptions, timers: Timers) {
+  constructor(endpoint: Endpoint, options: HandlerSourceOptions) {
     this.#endpoint = endpoint;
     this.#options = options;
-    this.#timers = timers;
     this.#slot = new StreamSlot(
       endpoint.url,
       () => this.#followSlot(),
@@ -181,7 +179,7 @@ export class HandlerSource implements LiveSource {
   #schedule(delayMs: number, timeoutMs: number = silenceMsMax, state: "scheduled" | "paused" = "scheduled"): void {
     this.#disconnect();
     if (this.#queries.size === 0) return;
-    this.#become({ state, timer: this.#timers.setTimer(delayMs, () => void this.#connect(timeoutMs)) });
+    this.#become({ state, timer: realTimers.setTimer(delayMs, () => void this.#connect(timeoutMs)) });
   }
 
   async #connect(timeoutMs: number): Promise<void> {
@@ -206,9 +204,9 @@ export class HandlerSource implements LiveSource {
         // The first poll has the rest of the time after which a silent server is reported.
         else this.#schedule(0, silenceMsMax - streamMs);
       };
-      timers = [this.#timers.setTimer(isPoll ? pollMs : streamMs, onSilence)];
+      timers = [realTimers.setTimer(isPoll ? pollMs : streamMs, onSilence)];
       if (isPoll && bytes > 0 && bytes < unbufferedBytesMax)
-        timers.push(this.#timers.setTimer(heartbeatMs / 2, () => (this.#isBuffered = false)));
+        timers.push(realTimers.setTimer(heartbeatMs / 2, () => (this.#isBuffered = false)));
     };
     try {
       watchSilence(firstSilenceMs, timeoutMs, 0);

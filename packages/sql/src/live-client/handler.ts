@@ -17,7 +17,6 @@ import {
   LiveError,
   type LiveRequest,
   type QueryText,
-  realTimers,
 } from "./protocol.ts";
 import { decodeRequest, encodeRowsInPieces } from "./requests.ts";
 import { RetainedRows } from "./retained-rows.ts";
@@ -167,7 +166,7 @@ class NamedQueryServer<User, Context> {
     );
     if (this.#state === "closed" || request.signal.aborted)
       throw new Refusal("unavailable", "The server is shutting down.");
-    const stream = new PageStream(body, resolved, (error) => this.#conceal(error), realTimers, this.#retainedRows);
+    const stream = new PageStream(body, resolved, (error) => this.#conceal(error), this.#retainedRows);
     const { recheckMs } = this.#options;
     const hasThrown = resolved.some((query) => "error" in query && query.error === "unavailable");
     // Pages that have connected together drift apart.

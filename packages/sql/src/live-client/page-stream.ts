@@ -21,7 +21,7 @@ import {
   LiveError,
   type LiveResult,
   type ResultFrame,
-  type Timers,
+  realTimers,
   type Update,
 } from "./protocol.ts";
 import type { RetainedRows } from "./retained-rows.ts";
@@ -64,12 +64,11 @@ export class PageStream extends EventStream {
     { add, together, poll, short, known }: FollowRequest,
     queries: readonly (LiveQuery<unknown> | Failure)[],
     conceal: (error: LiveError) => Failure,
-    timers: Timers,
     retainedRows: RetainedRows,
   ) {
     // The results of one epoch must not be split into several events.
-    super(timers, retainedRows, together === undefined ? undefined : Number.POSITIVE_INFINITY);
-    this.#together = together === undefined ? undefined : new Together(together, timers);
+    super(realTimers, retainedRows, together === undefined ? undefined : Number.POSITIVE_INFINITY);
+    this.#together = together === undefined ? undefined : new Together(together, realTimers);
     this.#isPoll = poll === true;
     this.#known = known;
     this.#awaited = short === true ? new Set(add.map(({ id }) => id)) : undefined;
@@ -97,7 +96,7 @@ export class PageStream extends EventStream {
         return query.encoded.follow(take, lingerMs);
       });
     }
-    if (short === true) this.#limitLoading(loading, timers);
+    if (short === true) this.#limitLoading(loading);
     if (add.some((added) => added.fresh)) void this.#reportFresh(fresh);
   }
 
@@ -135,15 +134,15 @@ export class PageStream extends EventStream {
   }
 
   /** A short poll must not keep its connection while queries load. `loading` has those without an update. */
-  #limitLoading(loading: ReadonlyMap<AddedQuery, (update: Update) => void>, timers: Timers): void {
+  #limitLoading(loading: ReadonlyMap<AddedQuery, (update: Update) => void>): void {
     const isShown = ({ digest, notice }: AddedQuery): boolean =>
       digest !== undefined && notice !== stillLoading.message;
     this.#loadTimers.push(
-      timers.setTimer(shortPollLoadMs, () => {
+      realTimers.setTimer(shortPollLoadMs, () => {
         for (const added of loading.keys()) if (!isShown(added)) this.#awaited?.delete(added.id);
         this.requestEvent();
       }),
-      timers.setTimer(shortPollReloadMs, () => {
+      realTimers.setTimer(shortPollReloadMs, () => {
         for (const [added, listener] of loading) if (isShown(added)) listener(stillLoading);
       }),
     );
