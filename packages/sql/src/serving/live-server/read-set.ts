@@ -50,13 +50,10 @@ export const readLimitText = (): string => `A live query can read ${runLimits.re
 
 export class ReadLimitExceeded extends Error {
   readonly sources: ReadonlyMap<string, SourceReads>;
-  /** The source from which the run has read most. */
-  readonly largest: SourceReads;
 
   constructor(sources: ReadonlyMap<string, SourceReads>) {
     super(readLimitText());
     this.sources = sources;
-    this.largest = [...sources.values()].reduce((most, each) => (each.count > most.count ? each : most));
   }
 }
 

@@ -66,10 +66,11 @@ export class ReadLimitRefusal extends Error {
 }
 
 export function readLimitRefusal(
-  { largest, sources }: ReadLimitExceeded,
+  { sources }: ReadLimitExceeded,
   select: PlannedStandardSelect,
   last: LastResult | undefined,
 ): Error {
+  const largest = [...sources.values()].reduce((most, each) => (each.count > most.count ? each : most));
   if (largest.store === undefined) return refusalWithoutStore(largest.source);
   const indexesOf = (source: DataSource) => sources.get(source.name)?.store?.indexes;
   const indexes = [...adviseSearchIndexes(select, indexesOf), ...adviseIndexes(select, indexesOf)];

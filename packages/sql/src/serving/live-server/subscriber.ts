@@ -31,7 +31,7 @@ import type { ChangeTimes } from "./statistics/change-times.ts";
 import { countingReader } from "./statistics/count-rows.ts";
 import { type FollowOptions, runSubscription } from "./subscription.ts";
 import { type FollowingSubscriber, ViewFollower } from "./view-follower.ts";
-import { viewOf } from "./view-progress.ts";
+import { completeMsOf, requireCurrent, viewOf } from "./view-progress.ts";
 
 export interface RowsListener<Item> {
   /** Returns the most rows that the result may have. Called for each load and step. */
@@ -123,7 +123,7 @@ class Subscriber<Item extends SqlValue> implements FollowingSubscriber {
       if (this.#state !== loading) return;
       this.#become({ name: "following", loadedStep: step.step });
       this.#window.load(rows);
-      this.publish(step, follower.completeMsOf(step));
+      this.publish(step, completeMsOf(follower.view, step));
       for (const [key, row] of loading.changes) if (this.#is("following")) this.#window.set(key, row);
       follower.router.loading.delete(this);
       follower.requestPublish([this]);
@@ -222,7 +222,7 @@ class Subscriber<Item extends SqlValue> implements FollowingSubscriber {
       memory.add(bytesOf(row.key, row));
       rows.push(row);
     }
-    this.#follower.requireCurrent();
+    requireCurrent(this.#follower.view, options.epochs);
     assert(step?.topicId === start.topicId && step.step >= start.step, "The view has lost its newest steps.");
     this.#listener.statement?.measure({
       runMs: clock.monotonicMs() - load.startMs,

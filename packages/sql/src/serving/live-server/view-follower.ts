@@ -50,11 +50,11 @@ const loadsMax = 8;
 const followers = new WeakMap<TrackedView, ViewFollower>();
 
 export class ViewFollower {
+  readonly view: TrackedView;
   readonly router: RowRouter<FollowingSubscriber> = new RowRouter();
   readonly frontier: Frontier = new Frontier();
   /** The timing of the step that is being read, or else of the last one. */
   lastChange: ChangeTimes | undefined;
-  readonly #view: TrackedView;
   readonly #epochs: ServiceEpochs;
   readonly #clock: Clock;
   readonly #ending = new AbortController();
@@ -76,7 +76,7 @@ export class ViewFollower {
   }
 
   private constructor(view: TrackedView, epochs: ServiceEpochs) {
-    this.#view = view;
+    this.view = view;
     this.#epochs = epochs;
     this.#clock = epochs.kafka.cluster.world.clock;
     this.#loadSlice = new TimeSlice(this.#clock, foregroundSliceMs);
@@ -111,17 +111,9 @@ export class ViewFollower {
     const state = this.#state;
     if (state.name === "reading") for (const subscriber of subscribers) state.due.add(subscriber);
     else if (state.name === "idle") {
-      const completeMs = this.completeMsOf(state.step);
+      const completeMs = completeMsOf(this.view, state.step);
       for (const subscriber of subscribers) subscriber.publish(state.step, completeMs);
     }
-  }
-
-  completeMsOf(step: ViewProgress): number {
-    return completeMsOf(this.#view, step);
-  }
-
-  requireCurrent(): void {
-    requireCurrent(this.#view, this.#epochs);
   }
 
   #become<Next extends State>(state: Next): Next {
@@ -131,7 +123,7 @@ export class ViewFollower {
   }
 
   #close(): void {
-    if (followers.get(this.#view) === this) followers.delete(this.#view);
+    if (followers.get(this.view) === this) followers.delete(this.view);
     this.#ending.abort();
   }
 
@@ -155,19 +147,19 @@ export class ViewFollower {
 
   async #reportProgress(): Promise<void> {
     const { signal } = this.#ending;
-    const { running, tail } = this.#view;
+    const { running, tail } = this.view;
     for (;;) {
       await sleep(this.#clock, progressIntervalMs, { signal });
       if (signal.aborted || this.#subscribers.size === 0) return this.#close();
-      this.requireCurrent();
+      requireCurrent(this.view, this.#epochs);
       if (this.step === undefined && (running.failure || running.stopReason || running.query.isPaused || tail.problem))
-        throw new Error(explainWait([this.#view], this.#epochs, ({ steps }) => steps.length === 0));
+        throw new Error(explainWait([this.view], this.#epochs, ({ steps }) => steps.length === 0));
       this.requestPublish(this.#subscribers);
     }
   }
 
   async #stepAfter(last: ViewProgress | undefined): Promise<ViewProgress> {
-    const view = this.#view;
+    const view = this.view;
     let checked: unknown;
     const newest = (): ViewProgress | undefined => {
       // The step of an idle view also fits later epochs.
@@ -187,7 +179,7 @@ export class ViewFollower {
   }
 
   async #readSteps(): Promise<void> {
-    const { target: source, problems } = this.#view.running;
+    const { target: source, problems } = this.view.running;
     const { signal } = this.#ending;
     const { source: observed, scales, begin } = observeScales(source);
     const decoder = new SourceChangeDecoder({ source: observed }, problems.note, true);
@@ -223,7 +215,7 @@ export class ViewFollower {
           }
         // If compaction has removed records, the read can pass the step's end. Only a later step is then complete.
         if (signal.aborted || !coversEnds(step.ends, records.takenBefore)) continue;
-        this.requireCurrent();
+        requireCurrent(this.view, this.#epochs);
         this.#become({ name: "idle", step });
         this.requestPublish(due);
         this.#epochs.pacing.charge(due.size * updateMs);

@@ -59,16 +59,12 @@ export class TemporaryViews {
     if (this.#views.size >= countMax) throw refusal.because(`the server has its limit of ${countMax} temporary views`);
     const onEnd = (error: unknown, workMs: number): void => {
       this.#views.delete(key);
-      if (isLasting(error)) this.#remember(key, error, workMs);
+      const pauseMs = Math.max(pause.factor * workMs, error instanceof CostlyQueryError ? pause.afterLimitMs : 0);
+      if (isLasting(error)) this.#failures.set(key, { error, untilMs: this.#clock.monotonicMs() + pauseMs });
     };
     const view = new TemporaryView(request, refusal, { memory: this.#memory, slice: this.#slice, onEnd });
     this.#views.set(key, view);
     return view;
-  }
-
-  #remember(key: string, error: unknown, workMs: number): void {
-    const pauseMs = Math.max(pause.factor * workMs, error instanceof CostlyQueryError ? pause.afterLimitMs : 0);
-    this.#failures.set(key, { error, untilMs: this.#clock.monotonicMs() + pauseMs });
   }
 }
 
