@@ -31,13 +31,10 @@ import { fetchTableEnds } from "../copy/whole-table.ts";
 import type { ExecutedStatement } from "../service-state.ts";
 import { waitingSourcesOf } from "../sessions/planned-catalogue.ts";
 import { stateOfSession } from "../sessions/session-state.ts";
-import { type WriteContext, withLease } from "../sessions/with-lease.ts";
-import type { Enforcement } from "./enforce-constraints.ts";
+import { type CancellableContext, type LeasedContext, type WriteContext, withLease } from "../sessions/with-lease.ts";
 import { lockTables, withScans } from "./whole-tables.ts";
 
-type Context = WriteContext & { readonly signal: AbortSignal };
-
-export interface Addition extends Omit<Enforcement, "lease"> {
+export interface Addition extends Omit<LeasedContext, "lease"> {
   readonly before: Catalogue;
   readonly after: Catalogue;
   /** The new constraints of the tables that can have rows. */
@@ -48,7 +45,7 @@ export interface Addition extends Omit<Enforcement, "lease"> {
 
 export async function logWithConstraints(
   statement: CatalogueStatement,
-  context: Context,
+  context: CancellableContext,
   log: () => Promise<ExecutedStatement>,
 ): Promise<ExecutedStatement> {
   const before = context.state.catalogue;
@@ -72,7 +69,7 @@ export function planAddition(
   statement: CatalogueStatement,
   before: Catalogue,
   outcome: StatementOutcome,
-  context: Context,
+  context: CancellableContext,
 ): Addition | undefined {
   const all = newRulesOf(statement, outcome, before);
   if (all.length === 0) return undefined;
@@ -148,8 +145,8 @@ export async function lockAndCheck(addition: Addition, checked?: string): Promis
   const { pending, locked, rules, user } = addition;
   const topics = locked.map(({ topic }) => topic);
   if (user !== undefined) await requirePermissions(user, { reads: topics, writes: topics });
-  return withLease(pending, locked.length > 0, addition, async (lease) => {
-    await lockTables(locked, { ...addition, lease });
+  return withLease(pending, locked.length > 0, addition, async (leased) => {
+    await lockTables(locked, leased);
     const endsOf = (source: DataSource) => fetchTableEnds({ ...addition, source });
     const ends = JSON.stringify(rules.length > 0 ? await Promise.all(locked.map(endsOf)) : []);
     if (ends !== checked) for (const each of rules) await checkRows(each, addition);
@@ -160,7 +157,7 @@ export async function lockAndCheck(addition: Addition, checked?: string): Promis
 function checkRows({ table, rowRules, uniques, foreignKeys }: TableRules, addition: Addition): Promise<void> {
   const { after, functions } = addition;
   const context = createPlanContext(after, functions, postgresqlVersion);
-  return withScans(table, addition, async (options) => {
+  return withScans(addition, async (options) => {
     const check = compileRowRules(rowRules.filter(isValidated), table, context, "existing");
     for await (const rows of rowRules.some(isValidated) ? scanRows(table, options) : []) rows.forEach(check);
     for (const unique of uniques) await requireUniqueRows(unique.name, compileUnique(unique, table, context), options);

@@ -14,17 +14,17 @@ import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import { type Claim, isDeferred } from "../../writes/constraints/claims.ts";
 import { conflictError } from "../../writes/write-conflicts.ts";
 import { committedSourceOf } from "../sessions/planned-catalogue.ts";
-import { type Enforcement, lockClaims, otherTableOf, verifyClaims } from "./enforce-constraints.ts";
+import type { LeasedContext } from "../sessions/with-lease.ts";
+import { lockClaims, otherTableOf, verifyClaims } from "./enforce-constraints.ts";
 import { checkLoads, guardTogether, lockTables, parentsOf } from "./whole-tables.ts";
 
 const isDeferredConstraint = ({ timing }: Constraint): boolean => timing === "deferred";
 
-export async function checkDeferred(enforcement: Enforcement): Promise<void> {
-  await verifyClaims(openClaimsOf(enforcement).filter(isDeferred), enforcement);
-  for (const table of loadedTablesOf(enforcement)) {
+export async function checkDeferred(leased: LeasedContext): Promise<void> {
+  await verifyClaims(openClaimsOf(leased).filter(isDeferred), leased);
+  for (const table of loadedTablesOf(leased)) {
     const { uniques = [], foreignKeys = [] } = table.constraints ?? {};
-    if ([...uniques, ...foreignKeys].some(isDeferredConstraint))
-      await checkLoads(table, isDeferredConstraint, enforcement);
+    if ([...uniques, ...foreignKeys].some(isDeferredConstraint)) await checkLoads(table, isDeferredConstraint, leased);
   }
 }
 
@@ -32,8 +32,8 @@ export async function checkDeferred(enforcement: Enforcement): Promise<void> {
  * Checks the immediate constraints under a new lease. With `has locks`, another lease still has the locks, and the new
  * lease only needs the fences.
  */
-export async function checkAgain(enforcement: Enforcement, need: "needs locks" | "has locks"): Promise<void> {
-  const { pending, state } = enforcement;
+export async function checkAgain(leased: LeasedContext, need: "needs locks" | "has locks"): Promise<void> {
+  const { pending, state } = leased;
   const written = [...new Set([...pending.records, ...pending.loads].map(({ source }) => source))].filter(
     (source) => !isUncommitted(source),
   );
@@ -41,19 +41,19 @@ export async function checkAgain(enforcement: Enforcement, need: "needs locks" |
     !hasSameConstraints(state.catalogue.sources.get(old.name) ?? old, old);
   const changed = need === "needs locks" ? written.map(committedSourceOf).find(hasMissedConstraint) : undefined;
   if (changed !== undefined) throw conflictError(changed);
-  const [claims, loaded] = [openClaimsOf(enforcement), loadedTablesOf(enforcement)];
-  const parents = loaded.flatMap((table) => parentsOf(table, enforcement));
+  const [claims, loaded] = [openClaimsOf(leased), loadedTablesOf(leased)];
+  const parents = loaded.flatMap((table) => parentsOf(table, leased));
   const guarded = [...written.filter(isGuarded), ...claims.flatMap(otherTableOf), ...parents];
-  await guardTogether(guarded, enforcement);
+  await guardTogether(guarded, leased);
   if (need === "needs locks") {
-    await lockTables(parents, enforcement);
-    await lockClaims(claims, enforcement);
+    await lockTables(parents, leased);
+    await lockClaims(claims, leased);
   }
   try {
-    await verifyClaims(claims.filter((claim) => !isDeferred(claim)).map(asNoAction), enforcement);
+    await verifyClaims(claims.filter((claim) => !isDeferred(claim)).map(asNoAction), leased);
     // Any write to a loaded table is a conflict anyway, so its unique values are still unique.
     for (const table of loaded)
-      await checkLoads(table, (each) => each.kind === "foreign key" && !isDeferredConstraint(each), enforcement);
+      await checkLoads(table, (each) => each.kind === "foreign key" && !isDeferredConstraint(each), leased);
   } catch (error) {
     throw sqlStateOf(error).startsWith("23") ? conflictError(guarded[0] as DataSource) : error;
   }
@@ -63,7 +63,7 @@ export async function checkAgain(enforcement: Enforcement, need: "needs locks" |
 const asNoAction = (claim: Claim): Claim => (claim.kind === "children" ? { ...claim, action: "NO ACTION" } : claim);
 
 /** Returns the transaction's claims, except those of constraints that have been dropped. */
-function openClaimsOf({ pending, state }: Enforcement): Claim[] {
+function openClaimsOf({ pending, state }: LeasedContext): Claim[] {
   return pending.claims.filter((claim) => {
     const { source } = claim.kind === "unique" ? claim.key : claim.child;
     if (isUncommitted(source)) return true;
@@ -75,7 +75,7 @@ function openClaimsOf({ pending, state }: Enforcement): Claim[] {
   });
 }
 
-function loadedTablesOf({ pending, state }: Enforcement): DataSource[] {
+function loadedTablesOf({ pending, state }: LeasedContext): DataSource[] {
   const loaded = pending.loads.flatMap(({ source, truncation }) =>
     truncation || !isGuarded(source) ? [] : source.name,
   );

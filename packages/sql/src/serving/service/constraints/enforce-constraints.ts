@@ -24,19 +24,11 @@ import { claimsOf, locksOf } from "../../writes/constraints/changed-values.ts";
 import { type Claim, isDeferred, verifyClaim } from "../../writes/constraints/claims.ts";
 import { findMatches } from "../../writes/constraints/find-matches.ts";
 import { hasAction, planAction } from "../../writes/constraints/referential-actions.ts";
-import type { PendingWrites } from "../../writes/pending-writes.ts";
 import type { PlannedWrite } from "../../writes/plan-write.ts";
-import type { WriteLease } from "../../writes/write-lease.ts";
 import type { WrittenRow } from "../../writes/write-target.ts";
 import { withCurrentRows } from "../copy/whole-table.ts";
 import { committedSourceOf, plannedCatalogueOf, requireUsableSources } from "../sessions/planned-catalogue.ts";
-import { leaseWaitOf, lockWaitOf, type WriteContext } from "../sessions/with-lease.ts";
-
-export interface Enforcement extends WriteContext {
-  readonly pending: PendingWrites;
-  readonly lease: WriteLease;
-  readonly signal: AbortSignal;
-}
+import { type LeasedContext, leaseWaitOf, lockWaitOf, type WriteContext } from "../sessions/with-lease.ts";
 
 /** Returns the locks on the constraints' values that the rows need beside their own locks. */
 export type ValueLocker = (written: readonly WrittenRow[]) => Promise<readonly string[]>;
@@ -60,13 +52,13 @@ export async function addEnforcing(
   statement: WriteRows,
   first: PlannedWrite,
   add: AddRecords,
-  enforcement: Enforcement,
+  leased: LeasedContext,
 ): ReturnType<AddRecords> {
-  const { pending } = enforcement;
+  const { pending } = leased;
   const { records, loads } = pending.mark;
   let written: readonly WrittenRow[] | undefined;
   try {
-    written = await addWithActions(statement, first, add, enforcement);
+    written = await addWithActions(statement, first, add, leased);
     return written;
   } finally {
     if (written === undefined) pending.dropRecords(Math.min(records, pending.records.length), loads);
@@ -77,10 +69,10 @@ async function addWithActions(
   statement: WriteRows,
   first: PlannedWrite,
   add: AddRecords,
-  enforcement: Enforcement,
+  leased: LeasedContext,
 ): ReturnType<AddRecords> {
-  const { pending, user, world, state } = enforcement;
-  const selectContext = contextOfConstraints(enforcement);
+  const { pending, user, world, state } = leased;
+  const selectContext = contextOfConstraints(leased);
   const { name, constraints } = committedSourceOf(first.source);
   if (!isUncommitted(first.source) && state.catalogue.sources.get(name)?.constraints !== constraints) return undefined;
   const all: Claim[] = [];
@@ -109,17 +101,17 @@ async function addWithActions(
     if (!hasAction(claim)) continue;
     const { source } = claim.child;
     if (user !== undefined) await requirePermissions(user, { writes: [source.topic] });
-    await guardTables([source], enforcement);
+    await guardTables([source], leased);
     if ((await addClaiming(planAction(claim, { statement, selectContext }))) === undefined) return undefined;
   }
   // A default can be the very value that the parent has given up.
   const open = all.filter((claim) => !hasAction(claim) || claim.action === "SET DEFAULT");
-  await guardTables(open.flatMap(otherTableOf), enforcement);
+  await guardTables(open.flatMap(otherTableOf), leased);
   await lockClaims(
     open.filter(({ kind }) => kind === "parent"),
-    enforcement,
+    leased,
   );
-  await verifyClaims(open.filter((claim) => !isDeferred(claim)).sort(restrictionsFirst), enforcement);
+  await verifyClaims(open.filter((claim) => !isDeferred(claim)).sort(restrictionsFirst), leased);
   return written;
 }
 
@@ -132,31 +124,27 @@ export const otherTableOf = (claim: Claim): DataSource[] =>
   claim.kind === "unique" ? [] : [claim.kind === "parent" ? claim.parent.source : claim.child.source];
 
 /** Takes or confirms the fences of tables that a constraint reads. The written tables must be fenced before. */
-export async function guardTables(
-  tables: readonly DataSource[],
-  { lease, session, signal }: Enforcement,
-): Promise<void> {
+export async function guardTables(tables: readonly DataSource[], leased: LeasedContext): Promise<void> {
   for (const table of new Map(tables.map((each) => [each.topic, each])).values())
-    if (!isUncommitted(table)) await lease.guard(table, leaseWaitOf(session, signal));
+    if (!isUncommitted(table)) await leased.lease.guard(table, leaseWaitOf(leased.session, leased.signal));
 }
 
 /** The rows are read afterwards, so it does not matter who had the locks before. */
-export async function lockClaims(claims: readonly Claim[], { lease, session, signal }: Enforcement): Promise<void> {
+export async function lockClaims(claims: readonly Claim[], { lease, session, signal }: LeasedContext): Promise<void> {
   const shared = claims.filter((claim) => !isUncommitted((claim.kind === "unique" ? claim.key : claim.parent).source));
   if (shared.length > 0) await lease.lock([...new Set(shared.flatMap(locksOf))].sort(), lockWaitOf(session, signal));
 }
 
 /** Rejects with the violation of the first claim that is false. */
-export async function verifyClaims(claims: readonly Claim[], enforcement: Enforcement): Promise<void> {
-  const { user, pending } = enforcement;
+export async function verifyClaims(claims: readonly Claim[], leased: LeasedContext): Promise<void> {
+  const { user, pending } = leased;
   for (const claim of claims) {
     const work = verifyClaim(claim);
     for (let next = work.next(); !next.done;) {
       const request = next.value;
-      const { source } = request.key;
-      if (user !== undefined) await requirePermissions(user, { reads: [source.topic] });
+      if (user !== undefined) await requirePermissions(user, { reads: [request.key.source.topic] });
       const rows: Row[] = [];
-      await withCurrentRows({ ...enforcement, source }, async (options) => {
+      await withCurrentRows(leased, async (options) => {
         for await (const row of findMatches(request, { ...options, pending })) {
           options.memory.add(entryBytes + estimateBytes(row));
           rows.push(row);

@@ -14,30 +14,29 @@ import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { tableLockOf } from "../../writes/row-locks.ts";
 import { type TableAccess, withCurrentRows } from "../copy/whole-table.ts";
 import { requireUsableSources } from "../sessions/planned-catalogue.ts";
-import { lockWaitOf, type WriteContext, withLease } from "../sessions/with-lease.ts";
-import { contextOfConstraints, type Enforcement, guardTables } from "./enforce-constraints.ts";
+import { type LeasedContext, lockWaitOf, type WriteContext, withLease } from "../sessions/with-lease.ts";
+import { contextOfConstraints, guardTables } from "./enforce-constraints.ts";
 
 /** Guards the tables twice. The second round confirms each fence, so this server has held all of them at one time. */
-export async function guardTogether(tables: readonly DataSource[], enforcement: Enforcement): Promise<void> {
-  await guardTables(tables, enforcement);
-  if (tables.length > 1) await guardTables(tables, enforcement);
+export async function guardTogether(tables: readonly DataSource[], leased: LeasedContext): Promise<void> {
+  await guardTables(tables, leased);
+  if (tables.length > 1) await guardTables(tables, leased);
 }
 
 /** Guards and locks the tables. This waits for the transactions that have written one of them. */
-export async function lockTables(tables: readonly DataSource[], enforcement: Enforcement): Promise<void> {
-  const { lease, session, signal } = enforcement;
+export async function lockTables(tables: readonly DataSource[], leased: LeasedContext): Promise<void> {
+  const { lease, session, signal } = leased;
   if (tables.length === 0) return;
-  await guardTogether(tables, enforcement);
+  await guardTogether(tables, leased);
   await lease.lock([...new Set(tables.map(({ topic }) => tableLockOf(topic)))].sort(), lockWaitOf(session, signal));
 }
 
 export function withScans(
-  source: DataSource,
-  enforcement: Omit<Enforcement, "lease">,
+  context: Omit<LeasedContext, "lease">,
   work: (options: ScanOptions) => Promise<void>,
 ): Promise<void> {
-  const { pending, memory: queryMemory } = enforcement;
-  return withCurrentRows({ ...enforcement, source }, (options) => work({ ...options, pending, queryMemory }));
+  const { pending, memory: queryMemory } = context;
+  return withCurrentRows(context, (options) => work({ ...options, pending, queryMemory }));
 }
 
 export function parentsOf(table: DataSource, context: WriteContext): DataSource[] {
@@ -53,10 +52,9 @@ export function lockAndCheckLoads(
   pending: PendingWrites,
   isChosen: (constraint: Constraint) => boolean,
 ): Promise<void> {
-  return withLease(pending, true, access, async (lease) => {
-    const enforcement = { ...access, pending, lease };
-    await lockTables([access.source, ...parentsOf(access.source, access)], enforcement);
-    await checkLoads(access.source, isChosen, enforcement);
+  return withLease(pending, true, access, async (leased) => {
+    await lockTables([access.source, ...parentsOf(access.source, access)], leased);
+    await checkLoads(access.source, isChosen, leased);
   });
 }
 
@@ -64,13 +62,13 @@ export function lockAndCheckLoads(
 export async function checkLoads(
   table: DataSource,
   isChosen: (constraint: Constraint) => boolean,
-  enforcement: Enforcement,
+  leased: LeasedContext,
 ): Promise<void> {
-  const { user, pending } = enforcement;
-  const { catalogue, plan } = contextOfConstraints(enforcement);
-  const reads = [table, ...parentsOf(table, enforcement)].map(({ topic }) => topic);
+  const { user, pending } = leased;
+  const { catalogue, plan } = contextOfConstraints(leased);
+  const reads = [table, ...parentsOf(table, leased)].map(({ topic }) => topic);
   if (user !== undefined) await requirePermissions(user, { reads });
-  await withScans(table, enforcement, async (options) => {
+  await withScans(leased, async (options) => {
     async function* readLoaded(): RowBatches {
       for await (const records of pending.loadedRecordsOf(table)) yield* decodeEach(table, records, options);
     }

@@ -132,7 +132,7 @@ async function insert(data: Spool, load: Load): Promise<number> {
       rows.push(row);
     }
   const planned = { source, columns: undefined, run: () => insertLoadedRows(rows, plan) };
-  if (rows.length > 0) await executeWrite(plan.target.statement, planned, load, load);
+  if (rows.length > 0) await executeWrite(plan.target.statement, planned, load);
   return rows.length;
 }
 

@@ -7,13 +7,13 @@
  * transaction's locks and fences at one server.
  */
 
-import { Deadline } from "@samsa/client/internals";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
-import { waitTimeoutOf } from "../../../language/settings/settings.ts";
 import { hasSameConstraints } from "../../../language/sources/constraints.ts";
 import { checksWrites, type DataSource } from "../../../language/sources/source.ts";
 import type { RecordSpool } from "../../copy/record-spool.ts";
+import type { MemoryAccount } from "../../reads/query-memory.ts";
+import type { EpochReadOptions } from "../../reads/views/common-epoch.ts";
 import type { CurrentRowsOptions } from "../../writes/current-copy.ts";
 import { keptPartitionsInTopic } from "../../writes/current-rows.ts";
 import { type KeptPartitions, PendingWrites } from "../../writes/pending-writes.ts";
@@ -23,11 +23,18 @@ import { fetchStableEnds, keyIdentifier, type TableRecord } from "../../writes/t
 import type { LocalLease, WriteLease } from "../../writes/write-lease.ts";
 import { committedSourceOf } from "../sessions/planned-catalogue.ts";
 import { stateOfSession } from "../sessions/session-state.ts";
-import { leaseWaitOf, lockWaitOf, type WriteContext, withLease, withOwnLease } from "../sessions/with-lease.ts";
+import {
+  type CancellableContext,
+  type LeasedContext,
+  leaseWaitOf,
+  lockWaitOf,
+  readOptionsOf,
+  withLease,
+  withOwnLease,
+} from "../sessions/with-lease.ts";
 
-export interface TableAccess extends WriteContext {
+export interface TableAccess extends CancellableContext {
   readonly source: DataSource;
-  readonly signal: AbortSignal;
 }
 
 export interface FencedTable {
@@ -36,33 +43,31 @@ export interface FencedTable {
   commit(spools: readonly RecordSpool[], keptPartitions: KeptPartitions): Promise<void>;
 }
 
-/** Calls `work` with what it needs to read the table's rows as the session's transaction sees them. */
+/** Calls `work` with what it needs to read rows as the session's transaction sees them. */
 export async function withCurrentRows<Result>(
-  { kafka, forwardQuery, state, session, writer, world, signal, memory }: TableAccess,
+  context: CancellableContext,
   work: (options: CurrentRowsOptions) => Promise<Result>,
 ): Promise<Result> {
-  const { properties } = session;
-  using account = memory.openAccount();
+  using memory = context.memory.openAccount();
   return await work({
-    kafka,
-    forwardQuery,
-    properties,
-    signal,
-    queries: state.queries,
-    epochs: state.epochs,
-    isForwarded: false,
-    log() {},
-    memory: account,
-    passBytesMax: memory.passBytesMax,
-    tables: writer.tables,
-    pending: stateOfSession(session).transaction?.pending,
-    deadline: new Deadline(world.clock, waitTimeoutOf(properties), signal),
+    ...epochReadOptionsOf(context, memory),
+    ...readOptionsOf(context),
+    passBytesMax: context.memory.passBytesMax,
+    tables: context.writer.tables,
+    pending: stateOfSession(context.session).transaction?.pending,
   });
 }
 
+/** With these options, a read reports no bad records. */
+export function epochReadOptionsOf(context: CancellableContext, memory: MemoryAccount): EpochReadOptions {
+  const { kafka, forwardQuery, signal, state, session } = context;
+  const [{ queries, epochs }, { properties }] = [state, session];
+  return { kafka, forwardQuery, signal, queries, epochs, properties, memory, isForwarded: false, log() {} };
+}
+
 /** Returns the end offsets of the table's topic, once every acknowledged commit can be read. */
-export function fetchTableEnds(access: TableAccess): Promise<readonly number[]> {
-  return withCurrentRows(access, async (options) => (await fetchStableEnds(access.source.topic, options)).ends);
+export async function fetchTableEnds(access: TableAccess): Promise<readonly number[]> {
+  return (await fetchStableEnds(access.source.topic, readOptionsOf(access))).ends;
 }
 
 /** Calls `work` again if another server takes the table before the commit. */
@@ -74,7 +79,7 @@ export async function withWholeTable<Result>(
   const pending = stateOfSession(access.session).transaction?.pending ?? new PendingWrites(access.memory.openAccount());
   try {
     return await withOwnLease(access, async (lease) => {
-      await withLease(pending, needsLease(access.source), access, (atLockServer) => lockTable(atLockServer, access));
+      await withLease(pending, needsLease(access.source), access, lockTable);
       return work(await fenceTable(lease, access));
     });
   } finally {
@@ -88,13 +93,11 @@ export async function withLockedTable<Result>(
   pending: PendingWrites,
   work: (lease: WriteLease, ends: readonly number[]) => Promise<Result>,
 ): Promise<Result> {
-  const { source, session, kafka, world, signal } = access;
+  const { source, session } = access;
   try {
-    return await withLease(pending, needsLease(source), access, async (lease) => {
-      await lockTable(lease, access);
-      if (!checksWrites(source)) return work(lease, []);
-      const deadline = new Deadline(world.clock, waitTimeoutOf(session.properties), signal);
-      return work(lease, (await fetchStableEnds(source.topic, { kafka, signal, deadline })).ends);
+    return await withLease(pending, needsLease(source), access, async (leased) => {
+      await lockTable(leased);
+      return work(leased.lease, checksWrites(source) ? await fetchTableEnds(access) : []);
     });
   } finally {
     // The session can have ended meanwhile.
@@ -110,7 +113,7 @@ export function fetchKeptPartitions(access: TableAccess): Promise<KeptPartitions
   return withCurrentRows(access, (options) => keptPartitionsInTopic(access.source, options));
 }
 
-async function lockTable(lease: WriteLease, { source, session, signal }: TableAccess): Promise<void> {
+async function lockTable({ lease, source, session, signal }: TableAccess & LeasedContext): Promise<void> {
   if (!needsLease(source)) return;
   await lease.begin(source, leaseWaitOf(session, signal));
   await lease.lock([tableLockOf(source.topic)], lockWaitOf(session, signal));

@@ -14,7 +14,7 @@ import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { LocalLease } from "../../writes/write-lease.ts";
 import type { StatementRunOptions } from "../engine.ts";
-import { commitWrites } from "./execute-write.ts";
+import { commitWrites } from "./commit-writes.ts";
 import { applyDeferred } from "./planned-catalogue.ts";
 import { type DeferredDefinition, type SessionTransaction, stateOfSession } from "./session-state.ts";
 import { commitUncommittedRows } from "./uncommitted-rows.ts";

@@ -35,7 +35,7 @@ import {
   stateOfSession,
   type UncommittedTable,
 } from "./session-state.ts";
-import type { WriteContext } from "./with-lease.ts";
+import { uncancellable, type WriteContext } from "./with-lease.ts";
 
 /** The statements that keep the topic of each table that they change. */
 const alterations: readonly CatalogueStatement["type"][] = [
@@ -101,7 +101,7 @@ export async function deferDefinition(
     (isDestructive(statement) || replacesView) &&
     emptyTopic === undefined &&
     changed.some((name) => !created.has(name));
-  const addition = planAddition(statement, before, outcome, { ...context, signal: new AbortController().signal });
+  const addition = planAddition(statement, before, outcome, uncancellable(context));
   const waits = dependsOnDeferred || destroys || [...dropped, migratedTopic, filled].some(isWritten);
   if (!waits && !(addition && (await restsOnOwnRows(addition)))) return undefined;
   const isNew = changed.some((name) => unusable.has(name) || newTables.has(name));

@@ -25,7 +25,7 @@ import { serialColumnsOf } from "../../writes/table-records.ts";
 import { lockTables } from "../constraints/whole-tables.ts";
 import { type TableAccess, withCurrentRows, withLockedTable } from "../copy/whole-table.ts";
 import { restartSequencesOf } from "../statements/restart-sequence.ts";
-import { executeWrite, type WriteOptions, type WriteResult } from "./execute-write.ts";
+import { executeWrite, type WriteResult, type WriteStatementContext } from "./execute-write.ts";
 import {
   needsCommitError,
   plannedCatalogueOf,
@@ -34,7 +34,7 @@ import {
 } from "./planned-catalogue.ts";
 import { requireWritableSession, stateOfSession } from "./session-state.ts";
 import { withTransaction } from "./whole-transactions.ts";
-import { leaseWaitOf, type WriteContext, withLease } from "./with-lease.ts";
+import { leaseWaitOf, withLease } from "./with-lease.ts";
 
 /** Up to this number, the rows are locked one by one and wait in memory. */
 const lockedRowsMax = 10_000;
@@ -43,20 +43,17 @@ const lockedRowsMax = 10_000;
 export async function executeWriteStatement(
   statement: WriteRows,
   plan: PlannedWrite,
-  context: WriteContext,
-  options: WriteOptions,
+  context: WriteStatementContext,
 ): Promise<WriteResult> {
   const { action, returning } = statement;
   const targets = [plan, ...(plan.others ?? [])].map(({ source }) => source);
   requireUsableSources(targets);
-  if (action.command !== "DELETE" && action.command !== "TRUNCATE")
-    return executeWrite(statement, plan, context, options);
+  if (action.command !== "DELETE" && action.command !== "TRUNCATE") return executeWrite(statement, plan, context);
   requireNoMoveToUncommitted(targets, context.session);
-  if (action.where ?? action.from ?? returning) return executeWrite(statement, plan, context, options);
+  if (action.where ?? action.from ?? returning) return executeWrite(statement, plan, context);
   // Each row needs the actions of its foreign keys.
-  if (action.command === "DELETE" && isReferenced(plan.source)) return executeWrite(statement, plan, context, options);
-  const { session, user } = context;
-  const { signal, onNotice } = options;
+  if (action.command === "DELETE" && isReferenced(plan.source)) return executeWrite(statement, plan, context);
+  const { session, user, onNotice } = context;
   requireWritableSession(session);
   const plans = [...new Map([plan, ...(plan.others ?? [])].map((each) => [each.source.topic, each]))];
   // The tables are locked in sorted order, so two such statements do not deadlock.
@@ -71,16 +68,15 @@ export async function executeWriteStatement(
   if (uncommitted !== undefined) throw needsCommitError(uncommitted, "truncated");
   const whole = new Set<PlannedWrite>();
   for (const [, each] of plans)
-    if (hasForeignKeys || (await needsTableLock(action, { ...context, signal, source: each.source }))) whole.add(each);
-  if (plans.length === 1 && whole.size === 0) return executeWrite(statement, plan, context, options);
+    if (hasForeignKeys || (await needsTableLock(action, { ...context, source: each.source }))) whole.add(each);
+  if (plans.length === 1 && whole.size === 0) return executeWrite(statement, plan, context);
   const isInTransaction = stateOfSession(session).transaction !== undefined;
   return withTransaction(context, async (pending) => {
-    if (hasForeignKeys)
-      await withLease(pending, true, context, (lease) => lockTables(tables, { ...context, pending, lease, signal }));
+    if (hasForeignKeys) await withLease(pending, true, context, (leased) => lockTables(tables, leased));
     let count = 0;
     for (const [, each] of plans)
-      if (whole.has(each)) count += await addTombstones(action, pending, { ...context, signal, source: each.source });
-      else await executeWrite(statement, each, context, { signal, onNotice });
+      if (whole.has(each)) count += await addTombstones(action, pending, { ...context, source: each.source });
+      else await executeWrite(statement, each, { ...context, planAgain: undefined });
     // Only the locks keep a new foreign key out.
     requireAllChildren(
       [...whole].map(({ source }) => source.name),

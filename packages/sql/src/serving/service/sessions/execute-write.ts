@@ -13,20 +13,16 @@
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { toBufferView } from "@samsa/values";
 import { mapIncrementally, runInSlices } from "../../../common/parser/incremental-work.ts";
-import { isSameType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
-import { isWiderKey } from "../../../engine/catalogue/wider-types.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { fieldsOfRow } from "../../../language/postgresql/binding/row-expressions.ts";
 import { isFreshRead, skipsBadRecords } from "../../../language/settings/settings.ts";
 import { hasSameConstraints, isGuarded } from "../../../language/sources/constraints.ts";
-import { fieldNamesOf, sameColumnIn } from "../../../language/sources/record-fields.ts";
-import { columnsWithRole, type DataSource, type SourceColumn } from "../../../language/sources/source.ts";
-import { isUncommitted, topicAfterCommit } from "../../../language/sources/uncommitted-tables.ts";
+import { sameColumnIn } from "../../../language/sources/record-fields.ts";
+import { columnsWithRole, type DataSource } from "../../../language/sources/source.ts";
 import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
 import type { WriteRows } from "../../../language/statements/postgresql/write-rows.ts";
-import { fieldNameOf } from "../../../storage/formats/row-format.ts";
 import { sortIncrementally } from "../../../storage/stores/incremental-sort.ts";
 import { runStandardPull } from "../../reads/select/pull.ts";
 import { withScanReader } from "../../reads/select/scan-rows.ts";
@@ -48,30 +44,35 @@ import { tableChangedError } from "../../writes/served-leases.ts";
 import type { CachedTable, TableReader } from "../../writes/table-cache.ts";
 import { needsLease } from "../../writes/table-fences.ts";
 import { highestNumber, keyIdentifier } from "../../writes/table-records.ts";
-import type { WriteLease } from "../../writes/write-lease.ts";
 import type { WriteRequest, WrittenRow } from "../../writes/write-target.ts";
-import { checkAgain, checkDeferred } from "../constraints/commit-checks.ts";
-import { addEnforcing, type Enforcement, type ValueLocker } from "../constraints/enforce-constraints.ts";
-import { withCurrentRows } from "../copy/whole-table.ts";
+import { addEnforcing, type ValueLocker } from "../constraints/enforce-constraints.ts";
+import { epochReadOptionsOf, withCurrentRows } from "../copy/whole-table.ts";
 import type { StatementRunOptions } from "../engine.ts";
 import { createResultCheck } from "../problems/wrong-results.ts";
 import type { SelectOptions } from "../selects/start-select.ts";
-import { restartSequencesOf } from "../statements/restart-sequence.ts";
-import { commitLoads } from "./commit-loads.ts";
+import { commitUnderLease } from "./commit-writes.ts";
 import { awaitOwnWrites, ownRowsOptions } from "./own-writes.ts";
 import { committedSourceOf, refilledTableError, uncommittedTableOf } from "./planned-catalogue.ts";
 import { createRowErrorLog } from "./row-error-log.ts";
 import { noteReadSources, requireWritableSession, stateOfSession } from "./session-state.ts";
-import { leaseWaitOf, lockWaitOf, resumeTransaction, type WriteContext, withLease } from "./with-lease.ts";
+import {
+  type CancellableContext,
+  type LeasedContext,
+  leaseWaitOf,
+  lockWaitOf,
+  uncancellable,
+  type WriteContext,
+  withLease,
+} from "./with-lease.ts";
 
-export interface WriteOptions {
-  readonly signal: AbortSignal;
+export interface WriteStatementContext extends CancellableContext {
   readonly onNotice?: StatementRunOptions["onNotice"];
   /** Plans the statement with the newest catalogue. Without this function, a new constraint fails the statement. */
-  readonly planAgain?: () => Promise<PlannedWrite>;
-  readonly candidates?: Candidates | undefined;
-  readonly lockValues?: ValueLocker | undefined;
+  readonly planAgain?: (() => Promise<PlannedWrite>) | undefined;
 }
+
+/** One run of a statement, under the transaction's current lease. */
+type WriteRun = WriteStatementContext & LeasedContext;
 
 /** As in PostgreSQL, a statement that runs again changes only the rows that its first run has found. */
 interface Candidates {
@@ -80,8 +81,6 @@ interface Candidates {
 
 /** What one run of a statement has read of its table. */
 interface TargetReads {
-  readonly lease: WriteLease;
-  readonly pending: PendingWrites;
   readonly tables: TableReader;
   /** The end offsets at the first read. */
   ends: readonly number[] | undefined;
@@ -101,10 +100,9 @@ export interface WriteResult {
 export async function executeWrite(
   statement: WriteRows,
   given: PlannedWrite,
-  context: WriteContext,
-  options: WriteOptions,
+  context: WriteStatementContext,
 ): Promise<WriteResult> {
-  const { session, user, memory } = context;
+  const { session, user, memory, signal, onNotice, planAgain } = context;
   const { command } = statement.action;
   let plan = given;
   requireWritableSession(session);
@@ -117,33 +115,23 @@ export async function executeWrite(
   try {
     if (user !== undefined) await requirePermissions(user, { writes: [plan.source.topic] });
     await fetchWriterSchemas(plan.source);
-    const written = await withLease(
-      pending,
-      needsLease(plan.source) || isGuarded(plan.source),
-      context,
-      async (lease) => {
-        // A statement that is its own transaction simply runs again at a new lock server.
-        if (isImplicit) pending.dropRecords(0);
-        const add = (each: PlannedWrite, lockValues?: ValueLocker) =>
-          addRecords(each, pending, lease, context, {
-            ...options,
-            lockValues,
-            candidates: each === plan ? candidates : undefined,
-          });
-        const rows = await (isGuarded(plan.source) && !plan.isLock
-          ? addEnforcing(statement, plan, add, { ...context, pending, lease, signal: options.signal })
-          : add(plan));
-        if (rows === undefined) {
-          if (options.planAgain === undefined) throw tableChangedError(plan.source.name);
-          plan = await options.planAgain();
-          throw new ReadOutdated();
-        }
-        options.signal.throwIfAborted();
-        if (isImplicit) await commitWith(lease, pending, context);
-        return rows;
-      },
-    );
-    for (const loss of new Set(written.flatMap(({ record }) => record.losses))) options.onNotice?.(loss);
+    const needsLocks = needsLease(plan.source) || isGuarded(plan.source);
+    const written = await withLease(pending, needsLocks, context, async (run) => {
+      // A statement that is its own transaction simply runs again at a new lock server.
+      if (isImplicit) pending.dropRecords(0);
+      const add = (each: PlannedWrite, lockValues?: ValueLocker) =>
+        addRecords(each, run, each === plan ? candidates : undefined, lockValues);
+      const rows = await (isGuarded(plan.source) && !plan.isLock ? addEnforcing(statement, plan, add, run) : add(plan));
+      if (rows === undefined) {
+        if (planAgain === undefined) throw tableChangedError(plan.source.name);
+        plan = await planAgain();
+        throw new ReadOutdated();
+      }
+      signal.throwIfAborted();
+      if (isImplicit) await commitUnderLease(uncancellable(run));
+      return rows;
+    });
+    for (const loss of new Set(written.flatMap(({ record }) => record.losses))) onNotice?.(loss);
     const tag =
       command === "TRUNCATE" ? "TRUNCATE TABLE" : `${command === "INSERT" ? "INSERT 0" : command} ${written.length}`;
     return { rows: written.map(({ row }) => row), tag };
@@ -153,65 +141,21 @@ export async function executeWrite(
   }
 }
 
-export async function commitWrites(pending: PendingWrites, context: WriteContext): Promise<void> {
-  const needsLocks = [...pending.sources.values()].some(needsLease) || pending.locked.size > 0;
-  await withLease(pending, needsLocks, context, (lease) => commitWith(lease, pending, context));
-  const restarted = pending.loads.filter(({ truncation }) => truncation === "restart identity");
-  for (const { source } of restarted) await restartSequencesOf(source, context);
-}
-
-async function commitWith(lease: WriteLease, pending: PendingWrites, context: WriteContext): Promise<void> {
-  const { records, loads, sources } = pending;
-  const { session } = context;
-  if (pending.isEmpty) return;
-  requireKeptColumns(pending, context);
-  const { written, freshSources } = stateOfSession(session);
-  for (const topic of sources.keys()) written.add(topicAfterCommit(topic));
-  freshSources.clear();
-  const enforcement = (): Enforcement => ({ ...context, pending, lease, signal: new AbortController().signal });
-  if (pending.hasLostLease) {
-    await resumeTransaction(pending, lease, context);
-    await checkAgain(enforcement(), "needs locks");
-  }
-  if ([...sources.values()].some(isGuarded)) await checkDeferred(enforcement());
-  const committed = records.filter(({ source }) => !isUncommitted(source));
-  if (loads.length > 0) await commitLoads(pending, lease, context, () => requireKeptColumns(pending, context));
-  else if (committed.length > 0) await lease.commit(committed);
-}
-
-function requireKeptColumns({ sources }: PendingWrites, { state }: WriteContext): void {
-  for (const { name, topic, columns } of Array.from(sources.values(), committedSourceOf)) {
-    if (isUncommitted({ topic })) continue;
-    const now = state.catalogue.sources.get(name);
-    const isKept = (old: SourceColumn): boolean => {
-      // A migrated table reads the records of all its earlier versions.
-      const migrated = now?.droppedFields && [...now.droppedFields, ...now.columns.flatMap(fieldNamesOf)];
-      if (migrated) return migrated.includes(fieldNameOf(old));
-      const same = now && sameColumnIn(now, old);
-      return same?.role === old.role && (isSameType(same.type, old.type) || isWiderKey(same.type, old.type));
-    };
-    if (now?.topic !== topic || !columns.every(isKept)) throw tableChangedError(name);
-  }
-}
-
 /** Returns undefined if the statement must be planned again. */
 async function addRecords(
   plan: PlannedWrite,
-  pending: PendingWrites,
-  lease: WriteLease,
-  context: WriteContext,
-  options: WriteOptions,
+  run: WriteRun,
+  candidates: Candidates | undefined,
+  lockValues: ValueLocker | undefined,
 ): Promise<readonly WrittenRow[] | undefined> {
   const { source } = plan;
-  const { session, world } = context;
+  const { session, world, pending, lease, signal } = run;
   const idOf = keyIdentifier(source);
   const nameOf = ({ key }: RecordToInsert): string | undefined =>
     source.kind === "TABLE" && key !== null ? rowNameOf(source, idOf(key)) : undefined;
-  if (needsLease(source)) await lease.begin(source, leaseWaitOf(session, options.signal), plan.isLock);
-  const reads = trackReads(source, lease, pending, context);
-  const { candidates } = options;
-  const reading = { kafka: context.kafka, signal: options.signal, pending };
-  const computed = await withOtherFields(await computeRows(plan, reads, context, options), source, reading);
+  if (needsLease(source)) await lease.begin(source, leaseWaitOf(session, signal), plan.isLock);
+  const reads = trackReads(source, run);
+  const computed = await withOtherFields(await computeRows(plan, reads, run), source, run);
   const written = candidates?.rows ? computed.filter(({ record }) => candidates.rows?.has(nameOf(record))) : computed;
   const names = await runInSlices(
     mapIncrementally(written, ({ record }) => nameOf(record)),
@@ -221,30 +165,26 @@ async function addRecords(
   const lockOf = lockNamerOf(source);
   const locks = hasCaselessKey(source) ? written.map(({ record: { key } }) => lockOf(key as Uint8Array)) : names;
   const sorting = sortIncrementally(
-    locks.filter((name) => name !== undefined).concat(options.lockValues ? await options.lockValues(written) : []),
+    locks.filter((name) => name !== undefined).concat(lockValues ? await lockValues(written) : []),
     (key) => ({ key }),
   );
   const rows = (await runInSlices(sorting, world.clock)).map(({ key }) => key);
   const uncommitted = uncommittedTableOf(source, session);
   if (uncommitted?.replacesReadRows && written.length > 0) throw refilledTableError(uncommitted);
-  if (!uncommitted && !(await lease.lock(rows, lockWaitOf(session, options.signal)))) throw new ReadOutdated();
+  if (!uncommitted && !(await lease.lock(rows, lockWaitOf(session, signal)))) throw new ReadOutdated();
   // A row that the statement has waited for can have a new field, which this plan would not write back.
   const committed = committedSourceOf(source);
-  const now = context.state.catalogue.sources.get(source.name) ?? committed;
-  if (now !== committed && now.topic === source.topic && !hasSameConstraints(now, committed)) return undefined;
-  if (
-    options.planAgain &&
-    now !== committed &&
-    now.topic === source.topic &&
-    now.columns.some((each) => !sameColumnIn(committed, each))
-  )
-    return undefined;
+  const now = run.state.catalogue.sources.get(source.name) ?? committed;
+  if (now !== committed && now.topic === source.topic) {
+    if (!hasSameConstraints(now, committed)) return undefined;
+    if (run.planAgain && now.columns.some((each) => !sameColumnIn(committed, each))) return undefined;
+  }
   if (plan.isLock) {
     if (written.length > 0 && !uncommitted) pending.locked.set(source.topic, source);
     return written;
   }
   const basis = basisOf(source, reads);
-  const live = await liveRecordsOfDeleted(written, source, reads, context, options);
+  const live = await liveRecordsOfDeleted(written, source, reads, run);
   const adding = mapIncrementally(written, ({ record }, index) => {
     const { value, headers, timestamp = Math.floor(world.clock.nowMs()) } = record;
     const row = names[index];
@@ -285,21 +225,15 @@ async function liveRecordsOfDeleted(
   written: readonly WrittenRow[],
   source: DataSource,
   { cached, ends }: TargetReads,
-  context: WriteContext,
-  { signal }: WriteOptions,
+  run: WriteRun,
 ): Promise<readonly LiveRecord[][]> {
   if (source.kind !== "TABLE" || written[0]?.record.value !== null) return [];
   if (source.ownsTopic && hasCurrentCopy(source) && ends?.length === 1) return [];
   const keys = written.map(({ record }) => record.key as Uint8Array);
-  return withCurrentRows({ ...context, source, signal }, (options) => findLiveRecords(source, keys, options, cached));
+  return withCurrentRows(run, (options) => findLiveRecords(source, keys, options, cached));
 }
 
-function trackReads(
-  target: DataSource,
-  lease: WriteLease,
-  pending: PendingWrites,
-  { writer }: WriteContext,
-): TargetReads {
+function trackReads(target: DataSource, { writer }: WriteContext): TargetReads {
   const current: TableReader["current"] = async (source, options) => {
     const table = await writer.tables.current(source, options);
     if (source !== target) return table;
@@ -316,7 +250,7 @@ function trackReads(
   const spellings: TableReader["spellings"] = (source, folded, options) =>
     writer.tables.spellings(source, folded, options);
   const tables = { current, tail, spellings };
-  const reads: TargetReads = { lease, pending, tables, ends: undefined, storedPartitions: new Map(), reserved: [] };
+  const reads: TargetReads = { tables, ends: undefined, storedPartitions: new Map(), reserved: [] };
   return reads;
 }
 
@@ -341,41 +275,24 @@ function hasReservedNumber(existing: readonly Row[], source: DataSource, { reser
   });
 }
 
-async function computeRows(
-  { source, run }: PlannedWrite,
-  reads: TargetReads,
-  context: WriteContext,
-  { signal, onNotice }: WriteOptions,
-): Promise<WrittenRow[]> {
-  const {
-    kafka,
-    forwardQuery,
-    world: { clock },
-    state: { queries, epochs, commits },
-    session: { properties },
-  } = context;
-  using memory = context.memory.openAccount();
+async function computeRows(plan: PlannedWrite, reads: TargetReads, run: WriteRun): Promise<WrittenRow[]> {
+  const { source } = plan;
+  const { world, session, signal, onNotice } = run;
+  using memory = run.memory.openAccount();
   const options: SelectOptions = {
-    kafka,
-    forwardQuery,
-    clock,
-    queries,
-    epochs,
-    commits,
-    properties,
-    memory,
-    signal,
-    isForwarded: false,
-    log: createRowErrorLog(onNotice, (topic) => topic === source.topic || skipsBadRecords(properties)),
-    ...ownRowsOptions({ ...context, writer: reads }, source),
+    ...epochReadOptionsOf(run, memory),
+    ...ownRowsOptions({ ...run, writer: reads }, source),
+    clock: world.clock,
+    commits: run.state.commits,
+    log: createRowErrorLog(onNotice, (topic) => topic === source.topic || skipsBadRecords(session.properties)),
   };
-  const work = run();
-  const slice = new TimeSlice(clock, foregroundSliceMs);
+  const work = plan.run();
+  const slice = new TimeSlice(world.clock, foregroundSliceMs);
   for (let next = work.next(); ;) {
     if (next.done) return next.value;
     const rows: Row[] = [];
     if (next.value !== undefined)
-      for await (const row of rowsFor(next.value, source, reads, context, options)) {
+      for await (const row of rowsFor(next.value, source, reads, run, options)) {
         memory.add(3 * (entryBytes + estimateBytes(row)));
         rows.push(row);
         if (slice.isOverAfterStep()) await slice.pause();
@@ -391,11 +308,11 @@ async function computeRows(
 async function* rowsFor(
   request: WriteRequest,
   target: DataSource,
-  { lease, pending, tables, storedPartitions, reserved }: TargetReads,
-  context: WriteContext,
+  { tables, storedPartitions, reserved }: TargetReads,
+  run: WriteRun,
   options: SelectOptions,
 ): AsyncGenerator<Row> {
-  const { user, session } = context;
+  const { user, session, lease, pending, signal } = run;
   const sources = request.type === "select" ? request.select.sources : [target];
   if (user !== undefined) await requirePermissions(user, { reads: sources.map(({ topic }) => topic) });
   const reading = {
@@ -407,16 +324,15 @@ async function* rowsFor(
   };
   const { highest } = uncommittedTableOf(target, session) ?? {};
   if (request.type === "retire" && highest !== undefined) return;
+  const atLockServer = { lease, wait: leaseWaitOf(session, signal) };
   if (request.type === "numbers") {
-    const wait = leaseWaitOf(session, options.signal);
     const first = highest
       ? highestNumber([request.above, highest.get(request.column)]) + 1n
-      : await reserveNumbers(target, request, { lease, wait }, reading);
+      : await reserveNumbers(target, request, atLockServer, reading);
     highest?.set(request.column, first + BigInt(request.count - 1));
     reserved.push({ ...request, first });
     yield [first];
-  } else if (request.type === "retire")
-    await retireNumbers(target, request, { lease, wait: leaseWaitOf(session, options.signal) });
+  } else if (request.type === "retire") await retireNumbers(target, request, atLockServer);
   else if (request.type === "matches") yield* findMatches(request, { ...reading, pending });
   else if (request.type === "keys")
     for await (const rows of readCurrentRows(target, await withAllSpellings(target, request.keys, reading), reading))
@@ -429,12 +345,12 @@ async function* rowsFor(
     );
     const current = options.ownTables?.among(sources);
     const others = sources.filter((source) => source !== target && !current?.includes(source));
-    await awaitOwnWrites(others, context, options);
+    await awaitOwnWrites(others, run, options);
     if (isFreshRead(session.properties)) await awaitFresh(others, reading);
     // A write must be able to repair its own table.
     const checkResult = createResultCheck(
       sources.filter(({ name }) => name !== target.name),
-      context,
+      run,
     );
     yield* withScanReader(select, { ...options, checkResult }, runStandardPull);
   }

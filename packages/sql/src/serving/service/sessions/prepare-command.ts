@@ -137,7 +137,8 @@ async function prepareWrite(statement: WriteRows, types: GivenTypes, context: Co
     columns,
     revalidate: (values) => (columns === undefined || state.catalogue === preparedAt ? undefined : planAgain(values)),
     execute: async ({ signal, onNotice }, values) =>
-      executeWriteStatement(statement, await planAgain(values), context, {
+      executeWriteStatement(statement, await planAgain(values), {
+        ...context,
         signal,
         onNotice,
         planAgain: () => planAgain(values),

@@ -12,7 +12,7 @@ import { serialColumnsOf } from "../../writes/table-records.ts";
 import { lockAndCheckLoads } from "../constraints/whole-tables.ts";
 import { withLockedTable } from "../copy/whole-table.ts";
 import { withTransaction } from "./whole-transactions.ts";
-import type { WriteContext } from "./with-lease.ts";
+import { uncancellable, type WriteContext } from "./with-lease.ts";
 
 const recordsPerBlock = 1000;
 
@@ -27,7 +27,7 @@ export async function commitUncommittedRows(
   context: WriteContext,
 ): Promise<void> {
   const { world, state, kafka } = context;
-  const access = { ...context, source, signal: new AbortController().signal };
+  const access = { ...uncancellable(context), source };
   await withTransaction(context, async (pending) => {
     await withLockedTable(access, pending, async (_, ends) => {
       if (await hasRecords(kafka, source.topic))

@@ -31,7 +31,7 @@ import { fetchTableEnds, type TableAccess, withCurrentRows } from "../copy/whole
 import type { ExecutedStatement } from "../service-state.ts";
 import { changedNames } from "./planned-catalogue.ts";
 import { type SessionTransaction, stateOfSession, type Undo } from "./session-state.ts";
-import { type WriteContext, withLease } from "./with-lease.ts";
+import { uncancellable, type WriteContext, withLease } from "./with-lease.ts";
 
 interface UndoContext extends WriteContext {
   /** Logs a statement of the session's user. */
@@ -68,8 +68,7 @@ export async function logWithUndo(
   if (transaction === undefined) return log();
   const addsColumns = statement.type === "alter table" && statement.changes.some(({ type }) => type === "add");
   const altered = addsColumns ? context.state.catalogue.sources.get(statement.name.name) : undefined;
-  const { signal } = new AbortController();
-  const starts = altered?.ownsTopic ? await fetchTableEnds({ ...context, source: altered, signal }) : [];
+  const starts = altered?.ownsTopic ? await fetchTableEnds({ ...uncancellable(context), source: altered }) : [];
   const done = await log();
   if (done.number === -1) return done;
   const { before, catalogue: after } = done;
@@ -209,8 +208,8 @@ async function remove(
   // ALTER keeps the identity of the declaration's name, so another object means a DROP or a new declaration.
   if (source?.declaration?.name !== added?.declaration?.name) return source && "It was declared again.";
   if (source !== undefined && hasValues !== undefined) {
-    const access = { ...context, source, signal: new AbortController().signal };
-    await withLease(pending, true, context, (lease) => lockTables([source], { ...access, pending, lease }));
+    const access = { ...uncancellable(context), source };
+    await withLease(pending, true, access, (leased) => lockTables([source], leased));
     if (await hasValues(access)) return "It has values that another session has committed.";
   }
   await context.change(parseStatements(text, { dialect: "postgresql" })[0] as CatalogueStatement, properties);

@@ -19,8 +19,8 @@ import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { LeaseLost, retryWrite } from "../../writes/retry-write.ts";
 import { WriteConflict } from "../../writes/write-conflicts.ts";
 import { StatementFailed } from "../statement-failed.ts";
+import { commitWrites } from "./commit-writes.ts";
 import { beginTransaction } from "./control-session.ts";
-import { commitWrites } from "./execute-write.ts";
 import { discardTransaction, stateOfSession } from "./session-state.ts";
 import type { WriteContext } from "./with-lease.ts";
 

@@ -7,12 +7,10 @@
 import { Deadline } from "@samsa/client/internals";
 import { durationSettingMs } from "../../../language/settings/postgresql-settings.ts";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";
-import { lockNamerOf } from "../../writes/caseless-keys.ts";
 import type { PendingWrites } from "../../writes/pending-writes.ts";
 import { LeaseLost, retryWrite, takeoversError } from "../../writes/retry-write.ts";
-import { tableLockOf } from "../../writes/row-locks.ts";
-import { needsLease } from "../../writes/table-fences.ts";
-import { lostLockError, requireNoConflict, requireNoWriteSince } from "../../writes/write-conflicts.ts";
+import type { TableReadOptions } from "../../writes/table-records.ts";
+import { lostLockError } from "../../writes/write-conflicts.ts";
 import type { LeaseWait, LocalLease, WriteLease } from "../../writes/write-lease.ts";
 import type { SqlServiceDependencies } from "../dependencies.ts";
 import type { Session } from "../engine.ts";
@@ -21,6 +19,26 @@ export interface WriteContext extends SqlServiceDependencies {
   readonly session: Session;
   /** The transaction whose COMMIT runs this definition. It still has its locks, but no records any more. */
   readonly heldLocks?: PendingWrites | undefined;
+}
+
+export interface CancellableContext extends WriteContext {
+  readonly signal: AbortSignal;
+}
+
+/** The context of work within a transaction: `pending` has its uncommitted writes, and `lease` its locks. */
+export interface LeasedContext extends CancellableContext {
+  readonly pending: PendingWrites;
+  readonly lease: WriteLease;
+}
+
+/** For work that must run to its end, such as a commit or a rollback. */
+export function uncancellable<Context extends WriteContext>(context: Context): Context & CancellableContext {
+  return { ...context, signal: new AbortController().signal };
+}
+
+/** Each call begins a new deadline. */
+export function readOptionsOf({ kafka, world, session, signal }: CancellableContext): TableReadOptions {
+  return { kafka, signal, deadline: new Deadline(world.clock, waitTimeoutOf(session.properties), signal) };
 }
 
 export function leaseWaitOf({ properties }: Session, signal: AbortSignal): LeaseWait {
@@ -35,11 +53,11 @@ export function lockWaitOf({ properties }: Session, signal: AbortSignal): LeaseW
  * Calls `work` with the transaction's lease, and again after LeaseLost or ReadOutdated. `needsLocks` is false if the
  * work writes only streams, which need no lock server.
  */
-export function withLease<Result>(
+export function withLease<Context extends CancellableContext, Result>(
   pending: PendingWrites,
   needsLocks: boolean,
-  context: WriteContext,
-  work: (lease: WriteLease) => Promise<Result>,
+  context: Context,
+  work: (leased: Context & LeasedContext) => Promise<Result>,
 ): Promise<Result> {
   const { writer, session, world } = context;
   let lease: WriteLease | undefined;
@@ -53,7 +71,7 @@ export function withLease<Result>(
     if (needsLocks && (pending.lease === undefined || failed)) pending.lease = await writer.openLease(context, failed);
     lease = (needsLocks && pending.lease) || writer.localLease(context);
     try {
-      return await work(lease);
+      return await work({ ...context, pending, lease });
     } finally {
       if (pending.lease !== lease) lease.close();
     }
@@ -69,26 +87,4 @@ export function withOwnLease<Result>(
     const lease = context.writer.localLease(context);
     return work(lease).finally(() => lease.close());
   });
-}
-
-/**
- * Takes the transaction's locks at a new lock server. Rejects if another transaction has written its rows meanwhile.
- */
-export async function resumeTransaction(
-  { records, loads, sources, latest }: PendingWrites,
-  lease: WriteLease,
-  { session, kafka, world }: WriteContext,
-): Promise<void> {
-  const { signal } = new AbortController();
-  const wait = leaseWaitOf(session, signal);
-  for (const source of sources.values()) if (needsLease(source)) await lease.begin(source, wait);
-  const tables = new Set(loads.flatMap(({ source }) => (needsLease(source) ? tableLockOf(source.topic) : [])));
-  const rows = [...Map.groupBy(latest.values(), ({ source }) => source)].flatMap(([source, own]) => {
-    const lockOf = lockNamerOf(source);
-    return own.map(({ key }) => lockOf(key as Buffer));
-  });
-  await lease.lock([...rows, ...tables].sort(), lockWaitOf(session, signal));
-  const options = { kafka, signal, deadline: new Deadline(world.clock, wait.timeoutMs) };
-  await requireNoConflict(records, options);
-  await requireNoWriteSince(loads, options);
 }

@@ -14,7 +14,7 @@ import { tableChangedError } from "../../writes/served-leases.ts";
 import type { ColumnValues } from "../../writes/write-target.ts";
 import type { SqlServiceDependencies } from "../dependencies.ts";
 import { executeWrite } from "../sessions/execute-write.ts";
-import type { WriteContext } from "../sessions/with-lease.ts";
+import { uncancellable, type WriteContext } from "../sessions/with-lease.ts";
 
 interface WaitingRow extends PromiseWithResolvers<void> {
   readonly values: ColumnValues;
@@ -65,8 +65,11 @@ export class BatchedInserts {
     const { name } = this.#source;
     const statement = insertOfValues({ name, token: name, at: { start: 0, end: 0 } }, rows);
     const planAgain = (): Promise<PlannedWrite> => this.#plan(statement);
-    const options = { signal: new AbortController().signal, onNotice: this.#report, planAgain };
-    await executeWrite(statement, await planAgain(), this.#context, options);
+    await executeWrite(statement, await planAgain(), {
+      ...uncancellable(this.#context),
+      onNotice: this.#report,
+      planAgain,
+    });
   }
 
   async #plan(statement: WriteRows): Promise<PlannedWrite> {

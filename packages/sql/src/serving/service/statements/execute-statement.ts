@@ -74,7 +74,7 @@ import {
   transactionStatusOf,
 } from "../sessions/session-state.ts";
 import { logWithUndo } from "../sessions/undo-additions.ts";
-import type { WriteContext } from "../sessions/with-lease.ts";
+import { uncancellable, type WriteContext } from "../sessions/with-lease.ts";
 import { StatementFailed } from "../statement-failed.ts";
 import { findDroppedViewReaders } from "../views/view-readers.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
@@ -439,8 +439,8 @@ async function writeRows(
   const plan = await planWith(state);
   const { user, state: newest } = writing;
   const remarks: string[] = [];
-  const { tag } = await executeWriteStatement(statement, plan, writing, {
-    signal: new AbortController().signal,
+  const { tag } = await executeWriteStatement(statement, plan, {
+    ...uncancellable(writing),
     onNotice: (notice) => remarks.push(notice),
     planAgain: async () => planWith(withPlannedCatalogue(await stateVisibleToUser(newest, user), session)),
   });
