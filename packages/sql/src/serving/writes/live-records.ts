@@ -18,7 +18,7 @@ import { sortKey } from "../../storage/stores/sort-keys.ts";
 import { type CurrentRowsOptions, hasCurrentCopy, withCurrentCopy } from "./current-copy.ts";
 import { encodeKey } from "./insert-values.ts";
 import { positionOf, readAtPositions } from "./other-fields.ts";
-import { keyPickerOf, readEntriesOfIds } from "./stored-rows.ts";
+import { keyPickerOf, readPrefixes, storeKeyReader } from "./stored-rows.ts";
 import type { CachedTable } from "./table-cache.ts";
 import { keyIdentifier, readBetween } from "./table-records.ts";
 
@@ -76,7 +76,7 @@ function findInCopy(
     async ({ store, taken: { starts, ends, isInTail } }) => {
       const found: LiveRecords = new Map(ids.map((id) => [id, []]));
       const positions = new Map<string, { readonly id: string; readonly partition: number; readonly offset: number }>();
-      for await (const entries of readEntriesOfIds(source, store, ids, options))
+      for await (const entries of readPrefixes(store, { prefixes: ids.map(storeKeyReader(source)) }, options))
         for (const entry of entries) {
           const [, partition, older] = entry[1] as TableEntry;
           const row = store.rowOf(entry);

@@ -78,31 +78,28 @@ export function readStoredKeys(
     const rows = await decode(source, newer, partitions, options);
     const keep = partitionKeeper(source, partitions, options);
     const storeKeys = stored.map(storeKeyConverter(source));
-    for await (const entries of entriesOfKeys(store, storeKeys, options))
+    for await (const entries of readPrefixes(store, { prefixes: storeKeys }, options))
       for (const entry of entries) rows.push(keep(store.rowOf(entry)));
     return rows;
   });
 }
 
-/** Reads the entries of these keys from the copy alone, without the newer records. */
-export function readEntriesOfIds(
-  source: DataSource,
-  store: StoreReader,
-  ids: readonly string[],
-  options: CurrentRowsOptions,
-): AsyncIterable<readonly StoreEntry[]> {
-  return entriesOfKeys(store, ids.map(storeKeyReader(source)), options);
+/** Beginnings of keys in an index of a store, or without `index` in its rows. */
+export interface KeyPrefixes {
+  readonly index?: number | undefined;
+  readonly prefixes: readonly string[];
 }
 
-async function* entriesOfKeys(
+/** Yields the entries whose keys begin with one of the prefixes. */
+export async function* readPrefixes(
   store: StoreReader,
-  storeKeys: readonly string[],
+  { index, prefixes }: KeyPrefixes,
   options: CurrentRowsOptions,
 ): AsyncGenerator<readonly StoreEntry[]> {
-  for (let first = 0; first < storeKeys.length; first += keysPerRead) {
-    const prefixes = storeKeys.slice(first, first + keysPerRead).map((key) => rowsPrefix + key);
-    const ranges = mergeRanges(prefixes.map((prefix) => [prefix, prefix + afterAllKeys]));
-    yield* entriesOf(store, { ranges }, options);
+  const start = index === undefined ? rowsPrefix : indexPrefix(index);
+  for (let first = 0; first < prefixes.length; first += keysPerRead) {
+    const keys = prefixes.slice(first, first + keysPerRead).map((prefix) => start + prefix);
+    yield* entriesOf(store, { index, ranges: mergeRanges(keys.map((key) => [key, key + afterAllKeys])) }, options);
   }
 }
 
@@ -265,7 +262,7 @@ function partitionKeeper(
 }
 
 /** Returns a function from a key's id to the store's key. An id that cannot be decoded gives a key of no row. */
-function storeKeyReader(source: DataSource): (id: string) => string {
+export function storeKeyReader(source: DataSource): (id: string) => string {
   const read = createKeyReader(sourceKeyFormatAndColumns(source));
   const convert = storeKeyConverter(source);
   return (id) => {

@@ -4,26 +4,22 @@
  */
 
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
-import { indexPrefix, rowsPrefix } from "../../../engine/views/task/result-indexes.ts";
+import { indexPrefix } from "../../../engine/views/task/result-indexes.ts";
 import { ViewTaskMoved } from "../../../engine/views/task/result-snapshot.ts";
 import { type RowKey, termOfText } from "../../../language/postgresql/constraints/row-keys.ts";
 import { isCitext } from "../../../language/postgresql/expressions/types.ts";
 import { columnsWithRole, type IndexColumn, sortedKeyOf } from "../../../language/sources/source.ts";
-import { type KeyRange, mergeRanges } from "../../../storage/stores/key-ranges.ts";
 import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
-import { afterAllKeys, ascending, orderedKey } from "../../../storage/stores/sort-keys.ts";
+import { ascending, orderedKey } from "../../../storage/stores/sort-keys.ts";
 import type { StoreReader } from "../../reads/access/store-reader.ts";
-import { withEventLoopYields } from "../../reads/pull/time-slices.ts";
 import { hasCaselessKey, idOfKey } from "../caseless-keys.ts";
 import { type CurrentRowsOptions, hasCurrentCopy, withAllSpellings } from "../current-copy.ts";
 import { readCurrentRows } from "../current-rows.ts";
 import { ReadOutdated } from "../retry-write.ts";
 import { rowNameOf } from "../row-locks.ts";
-import { keyPickerOf, openCurrentStore } from "../stored-rows.ts";
+import { type KeyPrefixes, keyPickerOf, openCurrentStore, readPrefixes } from "../stored-rows.ts";
 import { type KeyValues, type MatchesRequest, textOfRow } from "./claims.ts";
 import { findPendingMatches } from "./pending-matches.ts";
-
-const rangesPerRead = 2000;
 
 export async function* findMatches({ key, values }: MatchesRequest, options: CurrentRowsOptions): AsyncGenerator<Row> {
   try {
@@ -54,8 +50,8 @@ async function* readCandidates(
   const pickKey = keyPickerOf(source);
   const isCurrent = (row: Row): boolean => !own?.latest.has(rowNameOf(source, idOfKey(pickKey(row), source)));
   try {
-    const chosen = (await findByTerms(key, values, store, options)) ?? chooseRanges(key, values, store);
-    for await (const entries of readRanges(chosen, store, options))
+    const chosen = (await findByTerms(key, values, store, options)) ?? choosePrefixes(key, values, store);
+    for await (const entries of readDistinct(store, chosen, options))
       yield entries
         .map((entry) => store.rowOf(entry))
         .filter((row) => values.has(textOfRow(key, row) ?? "") && isCurrent(row));
@@ -65,36 +61,20 @@ async function* readCandidates(
   if (own !== undefined) yield await findPendingMatches(key, values, own, options);
 }
 
-interface IndexRanges {
-  /** Undefined for the table's key. */
-  readonly index: number | undefined;
-  readonly ranges: readonly KeyRange[];
-}
-
-function rangesOf(index: number | undefined, starts: Iterable<string>): IndexRanges {
-  const prefix = index === undefined ? rowsPrefix : indexPrefix(index);
-  return {
-    index,
-    ranges: mergeRanges(Array.from(new Set(starts), (start) => [prefix + start, prefix + start + afterAllKeys])),
-  };
-}
-
-async function* readRanges(
-  { index, ranges }: IndexRanges,
+/** Reads each entry once, even if several values have the same prefix. */
+async function* readDistinct(
   store: StoreReader,
-  { kafka, signal }: CurrentRowsOptions,
+  { index, prefixes }: KeyPrefixes,
+  options: CurrentRowsOptions,
 ): AsyncGenerator<readonly StoreEntry[]> {
-  for (let first = 0; first < ranges.length; first += rangesPerRead) {
-    const request = { index, ranges: ranges.slice(first, first + rangesPerRead), isBackward: false, count: undefined };
-    for await (const entries of withEventLoopYields(store.read(request), kafka.cluster.world.clock)) {
-      signal.throwIfAborted();
-      yield entries;
-    }
+  for await (const entries of readPrefixes(store, { index, prefixes: [...new Set(prefixes)].sort() }, options)) {
+    options.signal.throwIfAborted();
+    yield entries;
   }
 }
 
 /**
- * Returns the key ranges of the candidate rows, or undefined unless the store has an index of this constraint's
+ * Returns the keys of the candidate rows, or undefined unless the store has an index of this constraint's
  * *terms*. A term encodes a row's values of the constraint, and an entry's key is the index's prefix, the term and the
  * row's key.
  */
@@ -103,15 +83,16 @@ async function findByTerms(
   values: KeyValues,
   store: StoreReader,
   options: CurrentRowsOptions,
-): Promise<IndexRanges | undefined> {
+): Promise<KeyPrefixes | undefined> {
   const index = store.indexes.find(({ term }) => term?.keyId === key.id);
   if (index === undefined) return undefined;
   const rowKeys = [...(store.unindexedKeys?.() ?? [])];
+  const terms = { index: index.id, prefixes: Array.from(values.keys(), termOfText) };
   const start = indexPrefix(index.id).length;
   // A term ends with its only zero byte, and the row's key follows.
-  for await (const entries of readRanges(rangesOf(index.id, Array.from(values.keys(), termOfText)), store, options))
+  for await (const entries of readDistinct(store, terms, options))
     for (const [entryKey] of entries) rowKeys.push(entryKey.slice(entryKey.indexOf("\0", start) + 1));
-  return rangesOf(undefined, rowKeys);
+  return { prefixes: rowKeys };
 }
 
 /** Undefined unless the values give the whole PRIMARY KEY. */
@@ -128,7 +109,7 @@ function primaryKeysOf({ source, parts }: RowKey, values: KeyValues): Row[] | un
 }
 
 /** Chooses the key or index that begins with most of the constraint's columns. If none does, all rows are read. */
-function chooseRanges({ source, parts }: RowKey, values: KeyValues, { indexes }: StoreReader): IndexRanges {
+function choosePrefixes({ source, parts }: RowKey, values: KeyValues, { indexes }: StoreReader): KeyPrefixes {
   const positionOf = ({ name }: IndexColumn): number =>
     parts.findIndex((part) => part.isExact && part.column?.name === name);
   const ofKey = { id: undefined, columns: sortedKeyOf(source).map((name) => ({ name, ...ascending })) };
@@ -143,5 +124,5 @@ function chooseRanges({ source, parts }: RowKey, values: KeyValues, { indexes }:
     .reduce((best, each) => (each.columns.length > best.columns.length ? each : best));
   const startOf = (each: Row): string =>
     columns.map((column) => orderedKey(each[positionOf(column)] ?? null, column)).join("");
-  return rangesOf(id, Array.from(values.values(), startOf));
+  return { index: id, prefixes: Array.from(values.values(), startOf) };
 }
