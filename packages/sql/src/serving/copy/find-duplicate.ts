@@ -20,7 +20,7 @@ import { visitRecords } from "../writes/current-keys.ts";
 import { keptPartitionsInTopic } from "../writes/current-rows.ts";
 import type { KeptPartitions } from "../writes/pending-writes.ts";
 import { keyPickerOf, readStoredKeys } from "../writes/stored-rows.ts";
-import { fetchStableEnds } from "../writes/table-records.ts";
+import { fetchStableEnds, keyDecoderOf } from "../writes/table-records.ts";
 import type { RecordSpool, SpooledRecord } from "./record-spool.ts";
 
 export interface DuplicateKey {
@@ -36,12 +36,10 @@ export interface KeySearch {
   readonly keptPartitions: KeptPartitions;
 }
 
-type Found = Omit<DuplicateKey, "key"> & { readonly id: string };
-
 /** Each call gets a new deadline and its own memory. */
 type WithRows = <Result>(work: (options: CurrentRowsOptions) => Promise<Result>) => Promise<Result>;
 
-/** Finds a key that two of the records have. */
+/** Finds a key that two of the records have. The keys are Samsa's own, so equal ones have equal bytes. */
 export async function findRepeatedKey(
   records: RecordSpool,
   source: DataSource,
@@ -52,7 +50,20 @@ export async function findRepeatedKey(
   await using folded = hasCaselessKey(source)
     ? await records.map(async (batch) => batch.map(withFoldedKey))
     : undefined;
-  return withKey(await findRepeated(folded ?? records, signal), source);
+  const compared = folded ?? records;
+  for await (const hashes of (await compared.index()).repeatedHashes()) {
+    const lines = new Map<string, number>();
+    for await (const batch of compared.withHashes(hashes)) {
+      signal.throwIfAborted();
+      for (const record of batch) {
+        const id = idOf(record);
+        const earlierLine = lines.get(id);
+        if (earlierLine !== undefined) return { key: keyDecoderOf(source)(id), line: record.line, earlierLine };
+        lines.set(id, record.line);
+      }
+    }
+  }
+  return undefined;
 }
 
 /** Finds a key of the records that a row of the table has. */
@@ -93,14 +104,9 @@ async function findSameBytes(records: RecordSpool, source: DataSource, withRows:
     inCopy ??
     withRows(async (options) => ({
       keptPartitions: isTruncated ? new Map() : await keptPartitionsInTopic(source, options),
-      duplicate: withKey(await findExistingInPasses(records, source, options), source),
+      duplicate: await findExistingInPasses(records, source, options),
     }))
   );
-}
-
-function withKey(found: Found | undefined, source: DataSource): DuplicateKey | undefined {
-  const readKey = keyReaderOf(source);
-  return found && { ...found, key: readKey(Buffer.from(found.id, "latin1")) };
 }
 
 /** Returns undefined if the rows must come from the topic. */
@@ -128,54 +134,27 @@ async function searchCopy(
   return { duplicate: undefined, keptPartitions };
 }
 
-/** The keys are Samsa's own, so equal ones have equal bytes. */
-async function findRepeated(records: RecordSpool, signal: AbortSignal): Promise<Found | undefined> {
-  for await (const hashes of (await records.index()).repeatedHashes()) {
-    const lines = new Map<string, number>();
-    for await (const batch of records.withHashes(hashes)) {
-      signal.throwIfAborted();
-      for (const record of batch) {
-        const id = idOf(record);
-        const earlierLine = lines.get(id);
-        if (earlierLine !== undefined) return { id, line: record.line, earlierLine };
-        lines.set(id, record.line);
-      }
-    }
-  }
-  return undefined;
-}
-
 async function findExistingInPasses(
   records: RecordSpool,
   source: DataSource,
   options: CurrentRowsOptions,
-): Promise<Found | undefined> {
+): Promise<DuplicateKey | undefined> {
   const { memory, passBytesMax = Number.POSITIVE_INFINITY } = options;
   const share = new HashRange(passBytesMax);
   do {
     try {
       const lines = new LatestByKey<number>(source.name, memory, () => 0, share);
       for await (const batch of records.batches()) for (const record of batch) lines.set(idOf(record), record.line);
-      const found = await findExisting(source, lines.items, options);
-      if (found !== undefined) return found;
+      // A negative line marks a key that has a row, which needs no further memory.
+      const mark = (id: string, { value }: StoredRecord): void => {
+        const line = lines.items.get(id);
+        if (line !== undefined) lines.items.set(id, value === null ? Math.abs(line) : -Math.abs(line));
+      };
+      await visitRecords(source, options, mark, lines.items);
+      for (const [id, line] of lines.items) if (line < 0) return { key: keyDecoderOf(source)(id), line: -line };
     } finally {
       memory.close();
     }
   } while (share.advance());
-  return undefined;
-}
-
-/** Marks the keys that have a row by a negative line, which needs no further memory. */
-async function findExisting(
-  source: DataSource,
-  lines: Map<string, number>,
-  options: CurrentRowsOptions,
-): Promise<Found | undefined> {
-  const mark = (id: string, { value }: StoredRecord): void => {
-    const line = lines.get(id);
-    if (line !== undefined) lines.set(id, value === null ? Math.abs(line) : -Math.abs(line));
-  };
-  await visitRecords(source, options, mark, lines);
-  for (const [id, line] of lines) if (line < 0) return { id, line: -line };
   return undefined;
 }

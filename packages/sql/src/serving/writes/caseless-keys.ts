@@ -6,9 +6,8 @@
  */
 
 import type { Row } from "../../common/values/sql-value.ts";
-import { createKeyReader } from "../../engine/records/key-writer.ts";
 import type { RecordHeader } from "../../engine/records/row-reader.ts";
-import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "../../engine/records/source-keys.ts";
+import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
 import { Mutex } from "../../engine/topics/mutex.ts";
 import { offsetsBetween } from "../../engine/topics/offsets-between.ts";
 import { lower } from "../../language/postgresql/expressions/texts.ts";
@@ -18,7 +17,7 @@ import { LatestByKey } from "../reads/pull/latest-records.ts";
 import type { MemoryAccount } from "../reads/query-memory.ts";
 import { encodeKey } from "./insert-values.ts";
 import { rowNameOf } from "./row-locks.ts";
-import { fetchStableEnds, keyIdentifier, readBetween, type TableReadOptions } from "./table-records.ts";
+import { fetchStableEnds, keyDecoderOf, keyIdentifier, readBetween, type TableReadOptions } from "./table-records.ts";
 
 /** Only a table with its own topic enforces its key. */
 export function hasCaselessKey(source: DataSource): boolean {
@@ -36,10 +35,10 @@ export function keyFolderOf(source: DataSource): (key: Row) => Row {
 /** Returns a function that folds the id of a key. An id that cannot be decoded stays as it is. */
 export function idFolderOf(source: DataSource): (id: string) => string {
   if (!hasCaselessKey(source)) return (id) => id;
-  const [read, fold] = [createKeyReader(sourceKeyFormatAndColumns(source)), keyFolderOf(source)];
+  const [read, fold] = [keyDecoderOf(source), keyFolderOf(source)];
   return (id) => {
     try {
-      return idOfKey(fold(read(Buffer.from(id, "latin1"))), source);
+      return idOfKey(fold(read(id)), source);
     } catch {
       return id;
     }

@@ -7,8 +7,7 @@
 import { coversEnds, Deadline, type ViewProgress } from "@samsa/client/internals";
 import type { Row } from "../../common/values/sql-value.ts";
 import { viewReplacedError } from "../../engine/epochs/service-epochs.ts";
-import { createKeyReader } from "../../engine/records/key-writer.ts";
-import { hasIrreproducibleKeyBytes, sourceKeyFormatAndColumns } from "../../engine/records/source-keys.ts";
+import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
 import { ViewTaskMoved } from "../../engine/views/task/result-snapshot.ts";
 import { rowLayoutOf } from "../../language/planning/read-source.ts";
 import { type DataSource, extensionOffsetsOf } from "../../language/sources/source.ts";
@@ -22,7 +21,7 @@ import { hasCaselessKey, idFolderOf, idOfKey } from "./caseless-keys.ts";
 import { extendedColumnsOf } from "./extended-copy.ts";
 import type { PendingWrites } from "./pending-writes.ts";
 import type { TableReader } from "./table-cache.ts";
-import type { TableReadOptions } from "./table-records.ts";
+import { keyDecoderOf, type TableReadOptions } from "./table-records.ts";
 import type { TailState } from "./table-tail.ts";
 
 export interface CurrentRowsOptions extends EpochReadOptions, TableReadOptions {
@@ -124,7 +123,7 @@ export async function withAllSpellings(
   options: CurrentRowsOptions,
 ): Promise<readonly Row[]> {
   if (!hasCaselessKey(source)) return keys;
-  const [read, fold] = [createKeyReader(sourceKeyFormatAndColumns(source)), idFolderOf(source)];
+  const [read, fold] = [keyDecoderOf(source), idFolderOf(source)];
   const folded = new Set(keys.map((key) => fold(idOfKey(key, source))));
   const committed = isUncommitted(source) ? [] : await options.tables.spellings(source, folded, options);
   const ids = new Set([...folded, ...committed]);
@@ -135,5 +134,5 @@ export async function withAllSpellings(
       // Only a capital letter or a character beyond ASCII can have another lower case.
       if (/[A-Z\\\x80-\xff]/.test(id) && folded.has(fold(id))) ids.add(id);
     }
-  return Array.from(ids, (id) => read(Buffer.from(id, "latin1")));
+  return Array.from(ids, (id) => read(id));
 }

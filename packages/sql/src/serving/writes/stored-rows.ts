@@ -10,8 +10,6 @@ import { partitionByKey } from "@samsa/client/internals";
 import { mapIncrementally, runInSlices } from "../../common/parser/incremental-work.ts";
 import type { Row } from "../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../common/values/value-bytes.ts";
-import { createKeyReader } from "../../engine/records/key-writer.ts";
-import { sourceKeyFormatAndColumns } from "../../engine/records/source-keys.ts";
 import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import { indexPrefix, rowsPrefix } from "../../engine/views/task/result-indexes.ts";
 import type { RangeRequest } from "../../engine/views/task/result-snapshot.ts";
@@ -36,7 +34,7 @@ import { type CurrentCopy, type CurrentRowsOptions, openCurrentCopy, withCurrent
 import { encodeKey } from "./insert-values.ts";
 import { keyIdOfRow } from "./pending-writes.ts";
 import { rowNameOf } from "./row-locks.ts";
-import { counterOf, highestNumber, keyIdentifier } from "./table-records.ts";
+import { counterOf, highestNumber, keyDecoderOf, keyIdentifier } from "./table-records.ts";
 import type { TailState } from "./table-tail.ts";
 
 const keysPerRead = 2000;
@@ -263,11 +261,11 @@ function partitionKeeper(
 
 /** Returns a function from a key's id to the store's key. An id that cannot be decoded gives a key of no row. */
 export function storeKeyReader(source: DataSource): (id: string) => string {
-  const read = createKeyReader(sourceKeyFormatAndColumns(source));
+  const read = keyDecoderOf(source);
   const convert = storeKeyConverter(source);
   return (id) => {
     try {
-      return convert(read(Buffer.from(id, "latin1")));
+      return convert(read(id));
     } catch {
       return afterAllKeys;
     }

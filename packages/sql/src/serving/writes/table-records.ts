@@ -3,10 +3,15 @@
 import type { Kafka } from "@samsa/client";
 import { type Deadline, fetchHighWatermarks, type TopicEnds } from "@samsa/client/internals";
 import { toBufferView } from "@samsa/values";
-import type { SqlValue } from "../../common/values/sql-value.ts";
+import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { entryBytes } from "../../common/values/value-bytes.ts";
+import { createKeyReader } from "../../engine/records/key-writer.ts";
 import { keyWithoutWindow, type RecordHeader } from "../../engine/records/row-reader.ts";
-import { createKeyNormalizer, hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
+import {
+  createKeyNormalizer,
+  hasIrreproducibleKeyBytes,
+  sourceKeyFormatAndColumns,
+} from "../../engine/records/source-keys.ts";
 import {
   partitionRangesOf,
   readTopicRecords,
@@ -36,6 +41,12 @@ export function keyIdentifier(source: DataSource): (key: Uint8Array, headers?: r
   const normalize = hasIrreproducibleKeyBytes(source) ? undefined : createKeyNormalizer(source);
   return (key, headers = []) =>
     toBufferView(keyWithoutWindow(normalize?.(key, headers, () => {}) ?? key)).toString("latin1");
+}
+
+/** Returns a function from a key's id to its values. The function throws if the id cannot be decoded. */
+export function keyDecoderOf(source: DataSource): (id: string) => Row {
+  const read = createKeyReader(sourceKeyFormatAndColumns(source));
+  return (id) => read(Buffer.from(id, "latin1"));
 }
 
 /** `ends` are after everything that was committed before the call, and no transaction is open before them. */
