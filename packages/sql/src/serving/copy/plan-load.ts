@@ -9,11 +9,11 @@ import { mapIncrementally } from "../../common/parser/incremental-work.ts";
 import { conditionOf } from "../../common/parser/sql-state.ts";
 import { violationOf, withViolation } from "../../common/parser/violations.ts";
 import type { Row } from "../../common/values/sql-value.ts";
-import { compileWrittenValue, fieldsOfRow } from "../../language/postgresql/binding/row-expressions.ts";
+import { compileWrittenValue } from "../../language/postgresql/binding/row-expressions.ts";
 import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
-import { columnsWithRole, type DataSource, enforcesKey, type SourceColumn } from "../../language/sources/source.ts";
+import { type DataSource, enforcesKey, type SourceColumn } from "../../language/sources/source.ts";
 import type { CopyLoad, CopyStatement } from "../../language/statements/postgresql/copy.ts";
-import type { WriteRows } from "../../language/statements/postgresql/write-rows.ts";
+import { insertOfValues } from "../../language/statements/postgresql/write-rows.ts";
 import { rowText } from "../../storage/stores/sort-keys.ts";
 import type { SelectContext } from "../reads/select/plan-select.ts";
 import { keyFolderOf } from "../writes/caseless-keys.ts";
@@ -26,9 +26,9 @@ import {
   formatKey,
   primaryKeyOf,
   requireAssignable,
-  type WriteTarget,
   type WriteWork,
   type WrittenRow,
+  writeTargetOf,
   writtenRowOf,
 } from "../writes/write-target.ts";
 import { copyFormatOf } from "./copy-format.ts";
@@ -41,21 +41,9 @@ export function planLoad(
   { into, columns: names }: CopyLoad,
   selectContext: SelectContext,
 ): LoadPlan {
-  const { plan: context } = selectContext;
-  const source = context.source(into);
+  const source = selectContext.plan.source(into);
   checkSourceWritable(source, into);
-  const statement: WriteRows = {
-    type: "write rows",
-    into,
-    alias: into,
-    action: { command: "INSERT", columns: names, rows: [] },
-    with: [],
-    returning: undefined,
-    text: copy.text,
-    at: copy.at,
-  };
-  const keys = columnsWithRole(source, "key");
-  const target: WriteTarget = { statement, selectContext, source, context, keys, fields: fieldsOfRow(source) };
+  const target = writeTargetOf(source, { ...insertOfValues(into, []), text: copy.text, at: copy.at }, selectContext);
   const columns = names.length > 0 ? findTargetColumns(names, target) : insertedColumns(source);
   for (const column of columns) requireAssignable(column, copy);
   const spellings = columns.map(({ name }) => spellingOfColumn(source, name));

@@ -47,7 +47,7 @@ export function* planInsert(insert: InsertAction, target: WriteTarget): Incremen
   const given = "body" in rows ? planSelected(insert, rows, target) : yield* planValues(insert, rows, target);
   const arbiters = onConflict && findArbiters(onConflict, target);
   const update = onConflict?.update && compileUpdate(onConflict.update, target);
-  const resolveConflicts = planConflicts(arbiters || !onConflict ? "fail" : (update ?? "skip"), target);
+  const onExistingKey = arbiters || !onConflict ? "fail" : (update ?? "skip");
   const checksKeys = checksWrites(source) ? enforcesKey(source) : onConflict !== undefined;
   return function* () {
     const inserted = insert.values?.map((values) => new Map(values)) ?? (yield* given());
@@ -61,7 +61,7 @@ export function* planInsert(insert: InsertAction, target: WriteTarget): Incremen
     if (!checksKeys) return written;
     const added = arbiters ? written.filter(({ record }) => record.before === undefined) : written;
     const addedKeys = yield* mapIncrementally(added, ({ row }) => primaryKeyOf(row, target));
-    const resolved = yield* resolveConflicts(added, yield { type: "keys", keys: addedKeys });
+    const resolved = yield* resolveConflicts(added, yield { type: "keys", keys: addedKeys }, onExistingKey, target);
     return arbiters ? written : resolved;
   };
 }
@@ -166,45 +166,40 @@ export function* numberRows(
   );
 }
 
-/** `action` is for a row whose PRIMARY KEY exists. */
-function planConflicts(
+/** `rows` are the table's rows with the written keys. `action` is for a written row whose PRIMARY KEY exists. */
+function* resolveConflicts(
+  written: readonly WrittenRow[],
+  rows: readonly Row[],
   action: "fail" | "skip" | ReturnType<typeof compileUpdate>,
   target: WriteTarget,
-): (written: readonly WrittenRow[], existing: readonly Row[]) => IncrementalWork<WrittenRow[]> {
+): IncrementalWork<WrittenRow[]> {
   const { statement, source } = target;
   const update = typeof action === "function" ? action : undefined;
   const fold = keyFolderOf(target.source);
   const idOf = (row: Row): string => rowText(fold(primaryKeyOf(row, target)));
   const spellingOf = (row: Row): string => rowText(primaryKeyOf(row, target));
-  return function* (written, rows) {
-    const existing = new Map<string, Row>();
-    // Of several rows with the same key in lower case, that with the same spelling counts.
-    const spellings = new Set(hasCaselessKey(target.source) ? written.map(({ row }) => spellingOf(row)) : []);
-    yield* mapIncrementally(rows, (row) => {
-      const id = idOf(row);
-      if (!existing.has(id) || spellings.has(spellingOf(row))) existing.set(id, row);
-    });
-    const seen = new Set<string>();
-    const resolved = yield* mapIncrementally(written, (each) => {
-      const id = idOf(each.row);
-      const [old, isRepeated] = [existing.get(id), seen.has(id)];
-      seen.add(id);
-      if (old === undefined && !isRepeated) return each;
-      if (action === "skip") return [];
-      if (update && old && !isRepeated) return update([...old, ...each.row]);
-      const reason = isRepeated
-        ? "the statement has it twice"
-        : "such a row exists. ON CONFLICT … DO UPDATE changes it";
-      const key = primaryKeyOf(each.row, target);
-      const message = `Duplicate key ${formatKey(source, key)}: ${reason}.`;
-      if (update) throw new StatementError(statement, message, "cardinality_violation");
-      throw withViolation(
-        duplicateKeyViolation(source, key),
-        new StatementError(statement, message, "unique_violation"),
-      );
-    });
-    return resolved.flat();
-  };
+  const existing = new Map<string, Row>();
+  // Of several rows with the same key in lower case, that with the same spelling counts.
+  const spellings = new Set(hasCaselessKey(target.source) ? written.map(({ row }) => spellingOf(row)) : []);
+  yield* mapIncrementally(rows, (row) => {
+    const id = idOf(row);
+    if (!existing.has(id) || spellings.has(spellingOf(row))) existing.set(id, row);
+  });
+  const seen = new Set<string>();
+  const resolved = yield* mapIncrementally(written, (each) => {
+    const id = idOf(each.row);
+    const [old, isRepeated] = [existing.get(id), seen.has(id)];
+    seen.add(id);
+    if (old === undefined && !isRepeated) return each;
+    if (action === "skip") return [];
+    if (update && old && !isRepeated) return update([...old, ...each.row]);
+    const reason = isRepeated ? "the statement has it twice" : "such a row exists. ON CONFLICT … DO UPDATE changes it";
+    const key = primaryKeyOf(each.row, target);
+    const message = `Duplicate key ${formatKey(source, key)}: ${reason}.`;
+    if (update) throw new StatementError(statement, message, "cardinality_violation");
+    throw withViolation(duplicateKeyViolation(source, key), new StatementError(statement, message, "unique_violation"));
+  });
+  return resolved.flat();
 }
 
 /** The function takes the existing row, followed by the excluded one. */

@@ -21,7 +21,7 @@ import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
 import { defaultColumnName } from "../../language/postgresql/expressions/column-names.ts";
 import { refusingAt } from "../../language/postgresql/expressions/evaluation.ts";
 import { timeZoneOf } from "../../language/settings/time-zone.ts";
-import { columnsWithRole, type DataSource, isGeneratedKey } from "../../language/sources/source.ts";
+import { type DataSource, isGeneratedKey } from "../../language/sources/source.ts";
 import type { WriteRows } from "../../language/statements/postgresql/write-rows.ts";
 import type { Statement } from "../../language/statements/statement.ts";
 import type { SelectContext } from "../reads/select/plan-select.ts";
@@ -29,7 +29,7 @@ import { checkSourceWritable } from "./insert-values.ts";
 import { planChange } from "./plan-change.ts";
 import { planInsert } from "./plan-insert.ts";
 import { planLock } from "./plan-lock.ts";
-import { type WriteTarget, type WriteWork, type WrittenRow, withoutSubquery } from "./write-target.ts";
+import { type WriteTarget, type WriteWork, type WrittenRow, withoutSubquery, writeTargetOf } from "./write-target.ts";
 
 export interface PlannedWrite {
   readonly source: DataSource;
@@ -68,14 +68,7 @@ export function* planWrite(statement: WriteRows, selectContext: SelectContext): 
     written: spellingOfColumn(source, field.name),
     unqualifiedTable: alias.schema && withoutSchema(alias).name,
   }));
-  const target: WriteTarget = {
-    statement,
-    selectContext: { ...selectContext, plan: context },
-    source,
-    context,
-    keys: columnsWithRole(source, "key"),
-    fields: own,
-  };
+  const target = writeTargetOf(source, statement, { ...selectContext, plan: context }, own);
   if (action.command === "SELECT") return refusingAt(statement, () => planLock(action, target));
   const { fields, run } =
     action.command === "INSERT"

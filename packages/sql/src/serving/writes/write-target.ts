@@ -18,7 +18,12 @@ import type { StoredRecord } from "../../engine/topics/topic-records.ts";
 import type { CompiledExpression } from "../../language/expressions/compiled.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { hasSubquery } from "../../language/postgresql/binding/expression-binder.ts";
-import { asAssigned, valuesOfRow, withScalesApart } from "../../language/postgresql/binding/row-expressions.ts";
+import {
+  asAssigned,
+  fieldsOfRow,
+  valuesOfRow,
+  withScalesApart,
+} from "../../language/postgresql/binding/row-expressions.ts";
 import { type Field, matchingName } from "../../language/postgresql/binding/scope.ts";
 import { describeKey, labelOfColumn } from "../../language/postgresql/constraints/row-keys.ts";
 import { compileRowRules } from "../../language/postgresql/constraints/row-rules.ts";
@@ -78,6 +83,22 @@ export interface WriteTarget {
   /** The layout of the table's rows, from `fieldsOfRow`. */
   readonly fields: readonly Field[];
   readonly context: PlanContext;
+}
+
+export function writeTargetOf(
+  source: DataSource,
+  statement: WriteRows,
+  selectContext: SelectContext,
+  fields: readonly Field[] = fieldsOfRow(source),
+): WriteTarget {
+  return {
+    statement,
+    selectContext,
+    source,
+    keys: columnsWithRole(source, "key"),
+    fields,
+    context: selectContext.plan,
+  };
 }
 
 /** Plans a query that can use the statement's WITH. */

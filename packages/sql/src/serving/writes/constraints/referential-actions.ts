@@ -6,11 +6,11 @@
 
 import { mapIncrementally } from "../../../common/parser/incremental-work.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
-import { asAssigned, fieldsOfRow } from "../../../language/postgresql/binding/row-expressions.ts";
-import { columnsWithRole, type SourceColumn } from "../../../language/sources/source.ts";
+import { asAssigned } from "../../../language/postgresql/binding/row-expressions.ts";
+import type { SourceColumn } from "../../../language/sources/source.ts";
 import { deleteRow, retireSerials } from "../plan-change.ts";
 import type { PlannedWrite } from "../plan-write.ts";
-import { updateRow, type WriteTarget } from "../write-target.ts";
+import { updateRow, type WriteTarget, writeTargetOf } from "../write-target.ts";
 import { type ChildrenClaim, type Claim, textOfRow } from "./claims.ts";
 
 export const hasAction = (claim: Claim): claim is ChildrenClaim =>
@@ -23,8 +23,7 @@ export function planAction(
 ): PlannedWrite {
   const { child: key, values, action, successors } = claim;
   const { source } = key;
-  const [keys, fields] = [columnsWithRole(source, "key"), fieldsOfRow(source)];
-  const target: WriteTarget = { statement, selectContext, source, keys, fields, context: selectContext.plan };
+  const target = writeTargetOf(source, statement, selectContext);
   const setters = action === "CASCADE" && successors === undefined ? undefined : settersOf(claim, target);
   return {
     source,
