@@ -51,8 +51,9 @@ export interface LargeCommit {
 
 type SeveralRecords = readonly TableRecord[] | LargeCommit;
 
-/** The parts of the server that must learn of each commit, so that reads see it. */
-export interface CommitListeners {
+/** `epochs` and `acknowledged` must learn of each commit, so that reads see it. */
+export interface CommitsOptions {
+  readonly kafka: Kafka;
   readonly epochs: Pick<ServiceEpochs, "sampling" | "recordCommit">;
   readonly acknowledged: Pick<AcknowledgedCommits, "record">;
 }
@@ -93,11 +94,9 @@ export function unknownOutcomeError(cause: unknown): Error {
 }
 
 export class Commits {
-  readonly #kafka: Kafka;
+  readonly #options: CommitsOptions;
   readonly #idPrefix: string;
   readonly #ownIdPrefix: string;
-  readonly #epochs: CommitListeners["epochs"];
-  readonly #acknowledged: CommitListeners["acknowledged"];
   readonly #tables: TableCache;
   /** By topic, the end of the Kafka transaction that is under way. */
   readonly #open = new Map<string, Promise<void>>();
@@ -106,18 +105,10 @@ export class Commits {
   readonly #idle: BytesProducer[] = [];
   #producerCount = 0;
 
-  constructor(
-    kafka: Kafka,
-    idPrefix: string,
-    serverId: string,
-    { epochs, acknowledged }: CommitListeners,
-    tables: TableCache,
-  ) {
-    this.#kafka = kafka;
+  constructor(options: CommitsOptions, idPrefix: string, serverId: string, tables: TableCache) {
+    this.#options = options;
     this.#idPrefix = idPrefix;
     this.#ownIdPrefix = `${idPrefix}${serverId}-`;
-    this.#epochs = epochs;
-    this.#acknowledged = acknowledged;
     this.#tables = tables;
   }
 
@@ -133,16 +124,16 @@ export class Commits {
     await this.#tables.append(first.source, { ...first, partition, offset });
     // The record is hidden while an earlier commit is open.
     await this.#open.get(topic);
-    await this.#acknowledged.record(endsOfRecord(topic, { partition, offset }));
+    await this.#options.acknowledged.record(endsOfRecord(topic, { partition, offset }));
   }
 
   /** Aborts the commits to the topic that other servers leave open, because these hide all later records. */
   async abortAbandoned(topic: string): Promise<void> {
-    const { cluster } = this.#kafka;
-    const { transactions } = this.#kafka.admin();
+    const { cluster } = this.#options.kafka;
+    const { transactions } = this.#options.kafka.admin();
     const deadline = new Deadline(cluster.world.clock, handoverMs);
     const written = await fetchHighWatermarks(cluster, [topic], deadline);
-    const isStable = await awaitStable(written, this.#kafka, deadline, "The handover").then(
+    const isStable = await awaitStable(written, this.#options.kafka, deadline, "The handover").then(
       () => true,
       () => false,
     );
@@ -166,7 +157,7 @@ export class Commits {
   }
 
   async #openCommitsOfOthers(): Promise<{ readonly transactionalId: string; readonly topics: string[] }[]> {
-    const { transactions } = this.#kafka.admin();
+    const { transactions } = this.#options.kafka.admin();
     const ids = (await transactions.list({ states: ["Ongoing"], onMissing() {} }))
       .map(({ transactionalId }) => transactionalId)
       .filter((id) => id.startsWith(this.#idPrefix) && !id.startsWith(this.#ownIdPrefix));
@@ -210,7 +201,7 @@ export class Commits {
     let ends: TopicEnds;
     try {
       ends = await this.#transact(records, scope, done.promise, "batches" in records ? undefined : this.#idle.pop());
-      await awaitStable(ends, this.#kafka, this.#deadline(visibleTimeoutMs), "COMMIT").catch(() => {});
+      await awaitStable(ends, this.#options.kafka, this.#deadline(visibleTimeoutMs), "COMMIT").catch(() => {});
     } finally {
       for (const topic of topics) {
         assert(this.#open.get(topic) === done.promise, "a topic has one open commit at a time");
@@ -218,7 +209,7 @@ export class Commits {
       }
       done.resolve();
     }
-    await this.#acknowledged.record(ends);
+    await this.#options.acknowledged.record(ends);
   }
 
   async #transact(
@@ -233,17 +224,15 @@ export class Commits {
       const ends = await producer.transaction(async (transaction) => {
         const parts = await sendAll(records, transaction);
         const sent = endsOf(parts);
+        const topics = new Set([...sent.keys(), ...scope.locked]);
         await Promise.all([
-          ...Array.from(sent.keys(), (topic) => this.#verify(topic, records, sent, scope)),
-          // A new holder fences all partitions, so checking the first partition is enough.
-          ...Array.from(scope.locked, (topic) =>
-            sent.has(topic) ? undefined : this.#verify(topic, records, new Map([[topic, [1]]]), scope),
-          ),
-          this.#epochs.recordCommit(parts, "batches" in records ? Number.POSITIVE_INFINITY : records.length),
+          // A new holder fences all partitions, so checking the first partition of a locked topic is enough.
+          ...Array.from(topics, (topic) => this.#verify(topic, sent.get(topic) ?? [1], records, scope)),
+          this.#options.epochs.recordCommit(parts, "batches" in records ? Number.POSITIVE_INFINITY : records.length),
         ]);
         await new Promise<void>(
           (begin) =>
-            void this.#epochs.sampling.run(() => {
+            void this.#options.epochs.sampling.run(() => {
               begin();
               return done;
             }),
@@ -268,15 +257,15 @@ export class Commits {
     }
   }
 
-  /** Throws LeaseLost if the transaction must be aborted. */
-  async #verify(topic: string, records: SeveralRecords, ends: TopicEnds, scope: CommitScope): Promise<void> {
+  /** Throws LeaseLost if the transaction must be aborted. `ends` is zero for a partition without its records. */
+  async #verify(topic: string, ends: readonly number[], records: SeveralRecords, scope: CommitScope): Promise<void> {
     const fence = scope.fences.get(topic);
     if (fence === undefined) return;
     const deadline = this.#deadline(transactionTimeoutMs);
     const checking =
       fence instanceof SharedFence
         ? this.#verifyShared(topic, fence, records, { read: scope.read, ends }, deadline)
-        : verifyExclusive(fence, ends.get(topic) ?? [], deadline);
+        : verifyExclusive(fence, ends, deadline);
     const isValid = await checking.catch((error: unknown) =>
       Promise.reject(explainFenceRefusal(error, topic, this.#idPrefix)),
     );
@@ -294,14 +283,14 @@ export class Commits {
     const own = records.filter(({ source }) => source.topic === topic);
     const [isValid, hasConflict] = await Promise.all([
       fence.verify(deadline),
-      hasConcurrentWrite(own, offsets, { kafka: this.#kafka, deadline }),
+      hasConcurrentWrite(own, offsets, { kafka: this.#options.kafka, deadline }),
     ]);
     return isValid && !hasConflict;
   }
 
   #createProducer(timeoutMs: number): BytesProducer {
     const transactionalId = `${this.#ownIdPrefix}${this.#producerCount++}`;
-    return this.#kafka.limitedProducer(
+    return this.#options.kafka.limitedProducer(
       { transactionalId, transactionTimeoutMs: timeoutMs, lingerMs: 0 },
       topicSizeLimits,
     );
@@ -313,11 +302,10 @@ export class Commits {
   }
 
   #deadline(timeoutMs: number): Deadline {
-    return new Deadline(this.#kafka.cluster.world.clock, timeoutMs);
+    return new Deadline(this.#options.kafka.cluster.world.clock, timeoutMs);
   }
 }
 
-/** `ends` is zero for a partition without a record of the commit. */
 async function verifyExclusive(fence: TopicFence, ends: readonly number[], deadline: Deadline): Promise<boolean> {
   const partitions = ends.flatMap((end, partition) => (end > 0 ? partition : []));
   await fence.renew(deadline);

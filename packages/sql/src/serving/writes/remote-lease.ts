@@ -11,7 +11,6 @@ import type { Timer, World } from "@samsa/env";
 import { conditionError, conditionNamed } from "../../common/parser/sql-state.ts";
 import { Mutex } from "../../engine/topics/mutex.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import { isRowLine, type QueryForwarder } from "../reads/pull/forward-query.ts";
 import { unknownOutcomeError } from "./commits.ts";
 import {
@@ -24,7 +23,7 @@ import {
   leaseTimeoutMs,
 } from "./lease-messages.ts";
 import { LeaseLost } from "./retry-write.ts";
-import { headerBytesOf, type TableRecord } from "./table-records.ts";
+import { counterOf, headerBytesOf, type TableRecord } from "./table-records.ts";
 import type { LeaseWait, SerialRequest, WriteLease } from "./write-lease.ts";
 
 /** The lock server, as its entry in the status topic names it. */
@@ -75,19 +74,11 @@ export class RemoteLease implements WriteLease {
     await this.#request({ type: "guard", source: name, timeoutMs: finite(timeoutMs) }, signal);
   }
 
-  async reserve({ name, columns }: DataSource, request: SerialRequest, wait: LeaseWait): Promise<bigint> {
-    const { column, count, above, isAboveRows, isRetiring } = request;
-    const fields = {
-      source: name,
-      // The column is sent as its field in the records, because the lock server can know the column by another name.
-      column: fieldNameOf(columns.find((each) => each.name === column) ?? { name: column }),
-      count,
-      above: String(above),
-      isAboveRows,
-      isRetiring,
-      timeoutMs: finite(wait.timeoutMs),
-    };
-    return BigInt(String(await this.#request({ type: "reserve", ...fields }, wait.signal)));
+  async reserve(source: DataSource, request: SerialRequest, { timeoutMs, signal }: LeaseWait): Promise<bigint> {
+    // The column is sent as its field in the records, because the lock server can know the column by another name.
+    const column = counterOf(source, request.column).field;
+    const fields = { source: source.name, column, above: String(request.above), timeoutMs: finite(timeoutMs) };
+    return BigInt(String(await this.#request({ ...request, ...fields, type: "reserve" }, signal)));
   }
 
   async lock(all: readonly string[], { timeoutMs, signal }: LeaseWait): Promise<boolean> {

@@ -169,13 +169,8 @@ async function execute(
       const serial = source.columns.find((each) => fieldNameOf(each) === request.column && each.default === "identity");
       if (serial === undefined) throw tableChangedError(source.name);
       if (user !== undefined) await requirePermissions(user, { reads: [source.topic] });
-      return String(
-        await lease.reserve(
-          source,
-          { ...request, column: serial.name, above: BigInt(request.above) },
-          { ...request, signal },
-        ),
-      );
+      const numbers = { ...request, column: serial.name, above: BigInt(request.above) };
+      return String(await lease.reserve(source, numbers, { ...request, signal }));
     }
     case "lock":
       for (const row of request.rows) {

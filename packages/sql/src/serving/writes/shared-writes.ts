@@ -7,7 +7,7 @@
  */
 
 import assert from "node:assert";
-import { coversEnds, type TopicEnds } from "@samsa/client/internals";
+import { coversEnds } from "@samsa/client/internals";
 import { offsetsBetween } from "../../engine/topics/offsets-between.ts";
 import { lockNamerOf } from "./caseless-keys.ts";
 import { topicOfRow } from "./row-locks.ts";
@@ -51,7 +51,7 @@ export class ReadOffsets {
  */
 export async function hasConcurrentWrite(
   records: readonly TableRecord[],
-  { read, ends }: { readonly read: ReadOffsets; readonly ends: TopicEnds },
+  { read, ends }: { readonly read: ReadOffsets; readonly ends: Offsets },
   { kafka, deadline }: Omit<TableReadOptions, "signal">,
 ): Promise<boolean> {
   const { source } = records[0] ?? assert.fail("a written topic has a record");
@@ -66,11 +66,11 @@ export async function hasConcurrentWrite(
     expected.set(row, (expected.get(row) ?? 0) + 1);
     if (starts === undefined || !coversEnds(read.of(row), starts)) starts = read.of(row);
   }
-  if (offsetsBetween(starts ?? [], ends.get(topic) ?? []) === records.length) return false;
+  if (offsetsBetween(starts ?? [], ends) === records.length) return false;
   const ending = new AbortController();
   async function search(): Promise<boolean> {
     const options = { kafka, signal: ending.signal, isolation: "read_uncommitted" } as const;
-    for await (const batch of readBetween(topic, starts ?? [], ends.get(topic) ?? [], options))
+    for await (const batch of readBetween(topic, starts ?? [], ends, options))
       for (const { key, headers, partition, offset } of batch) {
         const row = key === null ? "" : lockOf(key, headers?.headers);
         const count = expected.get(row);

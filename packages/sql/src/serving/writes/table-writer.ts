@@ -7,13 +7,12 @@
  * (`table-fences.ts`).
  */
 
-import type { Kafka } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { type Logger, messageOf } from "@samsa/env";
 import { sqlStatusNames } from "@samsa/health/problems";
 import type { StatusTopic } from "../../engine/status/status-topic.ts";
 import type { QueryForwarder } from "../reads/pull/forward-query.ts";
-import { type CommitListeners, Commits, type WriteCredentials } from "./commits.ts";
+import { Commits, type CommitsOptions, type WriteCredentials } from "./commits.ts";
 import { LockServerRegistry } from "./lock-server-registry.ts";
 import { type LockServer, RemoteLease } from "./remote-lease.ts";
 import { RetiredNumbers } from "./retired-numbers.ts";
@@ -23,8 +22,7 @@ import { TableCache } from "./table-cache.ts";
 import { type FollowedStatements, TableFences } from "./table-fences.ts";
 import { LocalLease, type LockServerState, type WriteLease } from "./write-lease.ts";
 
-interface TableWriterOptions extends CommitListeners, FollowedStatements {
-  readonly kafka: Kafka;
+interface TableWriterOptions extends CommitsOptions, FollowedStatements {
   readonly logger: Logger;
   /** The prefix of the service's topics and transactional ids. */
   readonly prefix: string;
@@ -58,7 +56,7 @@ export class TableWriter {
     const idPrefix = `${prefix}writes-`;
     this.#options = options;
     this.#id = random.bytes(8).toString("hex");
-    const commits = new Commits(kafka, idPrefix, this.#id, options, this.tables);
+    const commits = new Commits(options, idPrefix, this.#id, this.tables);
     // If that fails, the coordinator aborts the abandoned transactions after their timeout.
     const abortAbandoned = (topic: string): void => void commits.abortAbandoned(topic).catch(() => {});
     const fences = new TableFences(kafka, idPrefix, options, abortAbandoned);
