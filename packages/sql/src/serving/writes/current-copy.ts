@@ -7,18 +7,21 @@
 import { coversEnds, Deadline, type ViewProgress } from "@samsa/client/internals";
 import type { Row } from "../../common/values/sql-value.ts";
 import { viewReplacedError } from "../../engine/epochs/service-epochs.ts";
+import { missingScalesOf } from "../../engine/records/record-scales.ts";
 import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
 import { ViewTaskMoved } from "../../engine/views/task/result-snapshot.ts";
 import { rowLayoutOf } from "../../language/planning/read-source.ts";
-import { type DataSource, extensionOffsetsOf } from "../../language/sources/source.ts";
+import { sameColumnIn } from "../../language/sources/record-fields.ts";
+import { type DataSource, extensionOffsetsOf, scaledColumnsOf } from "../../language/sources/source.ts";
 import { isUncommitted } from "../../language/sources/uncommitted-tables.ts";
+import { valueOfJson } from "../../storage/formats/json.ts";
+import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import type { StoreReader } from "../reads/access/store-reader.ts";
 import { hasSmallTopic, restorePollIntervalMs, restoreWaitMsMax } from "../reads/pull/restoring-table.ts";
 import type { EpochReadOptions } from "../reads/views/common-epoch.ts";
 import { TableColumns } from "../reads/views/table-columns.ts";
 import { ViewRead } from "../reads/views/view-read.ts";
 import { hasCaselessKey, idFolderOf, idOfKey } from "./caseless-keys.ts";
-import { extendedColumnsOf } from "./extended-copy.ts";
 import type { PendingWrites } from "./pending-writes.ts";
 import type { TableReader } from "./table-cache.ts";
 import { keyDecoderOf, type TableReadOptions } from "./table-records.ts";
@@ -36,6 +39,12 @@ export interface CurrentCopy<Taken> {
   /** What the caller has taken from the records after the store's step. */
   readonly taken: Taken;
   close(): void;
+}
+
+interface CopyColumns {
+  /** The table's columns that the former copy contains. */
+  readonly table: TableColumns;
+  complete(store: StoreReader): StoreReader;
 }
 
 const triesMax = 3;
@@ -94,6 +103,37 @@ export async function openCurrentCopy<Taken>(
     // A small topic is read instead, but only if the table owns it. Another topic can have lost rows that the copy has.
     if (source.ownsTopic && (await hasSmallTopic(kafka, source))) return undefined;
   }
+}
+
+/**
+ * Lets statements use a stored table right after ADD COLUMN. The table's next copy, which has the new column, takes
+ * time to build. Meanwhile, statements read the former copy, and *extend* each row with the new columns' defaults.
+ *
+ * For example, after `ADD COLUMN n int DEFAULT 5`, the stored row (1, 'a') is read as (1, 'a', 5). That is wrong if an
+ * UPDATE has set `n` since, because the former copy drops that field. So the tail must begin at the ADD COLUMN.
+ */
+function extendedColumnsOf(source: DataSource, copy: DataSource): CopyColumns {
+  const names = rowLayoutOf(source);
+  const added = source.columns.filter((column) => sameColumnIn(copy, column) === undefined);
+  const defaults = added.map((column) => {
+    const json = source.missingFields?.get(fieldNameOf(column)) ?? "null";
+    return [names.indexOf(column.name), valueOfJson(json, column)] as const;
+  });
+  const scales = missingScalesOf(source);
+  for (const [at, column] of scaledColumnsOf(source).entries())
+    if (added.includes(column)) defaults.push([names.length + at, scales[at] ?? null]);
+  return {
+    table: new TableColumns(source, new Set(names.filter((name) => !added.some((column) => column.name === name)))),
+    complete: (store) => ({
+      ...store,
+      rowReaderOf: undefined,
+      rowOf(entry) {
+        const row = [...store.rowOf(entry)];
+        for (const [at, value] of defaults) row[at] = value;
+        return row;
+      },
+    }),
+  };
 }
 
 /** Calls `use` again if the task moves meanwhile. Returns undefined if the rows must come from the topic. */

@@ -10,16 +10,24 @@ import { messageOf } from "@samsa/env";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError, conditionOf } from "../../../common/parser/sql-state.ts";
 import { findSource } from "../../../engine/catalogue/catalogue.ts";
+import { hasRecords } from "../../../engine/topics/topic-records.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
 import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
-import type { PendingWrites } from "../../writes/pending-writes.ts";
+import { RecordSpool } from "../../copy/record-spool.ts";
+import type { PendingRecord, PendingWrites } from "../../writes/pending-writes.ts";
+import { serialColumnsOf } from "../../writes/table-records.ts";
 import { LocalLease } from "../../writes/write-lease.ts";
+import { lockAndCheckLoads } from "../constraints/whole-tables.ts";
+import { withLockedTable } from "../copy/whole-table.ts";
 import type { StatementRunOptions } from "../engine.ts";
 import { commitWrites } from "./commit-writes.ts";
 import { applyDeferred } from "./planned-catalogue.ts";
 import { type DeferredDefinition, type SessionTransaction, stateOfSession } from "./session-state.ts";
-import { commitUncommittedRows } from "./uncommitted-rows.ts";
+import { withTransaction } from "./whole-transactions.ts";
 import { widenWrittenColumns } from "./widen-columns.ts";
-import type { WriteContext } from "./with-lease.ts";
+import { uncancellable, type WriteContext } from "./with-lease.ts";
+
+const recordsPerBlock = 1000;
 
 /** The transaction has no changes and no locks afterwards, also after an error. */
 export async function commitTransaction(
@@ -82,6 +90,38 @@ async function runDefinitions(
       // The error has no `cause`, because a driver would then get only the message of a violated constraint.
       throw conditionError("transaction_resolution_unknown", `${state}: ${messageOf(cause)}`);
     }
+}
+
+/**
+ * Writes the rows that the transaction has inserted into a table whose CREATE had to wait for COMMIT. That table had no
+ * topic, so the rows stayed in the transaction, and are committed separately once the CREATE has run.
+ *
+ * `records` has the last record of each row. Other sessions have had a moment to write to the new table, or to delete
+ * the rows that it refers to. So the whole table is locked and checked, as for a large COPY. The context's session must
+ * have no transaction.
+ */
+async function commitUncommittedRows(
+  source: DataSource,
+  records: readonly PendingRecord[],
+  context: WriteContext,
+): Promise<void> {
+  const { world, state, kafka } = context;
+  const access = { ...uncancellable(context), source };
+  await withTransaction(context, async (pending) => {
+    await withLockedTable(access, pending, async (_, ends) => {
+      if (await hasRecords(kafka, source.topic))
+        throw new Error(`Another session has written to the new table ${defaultSpelling(source.name)} first.`);
+      await using stack = new AsyncDisposableStack();
+      const spool = stack.use(new RecordSpool(world, state.stateDirectory));
+      for (let first = 0; first < records.length; first += recordsPerBlock)
+        await spool.add(records.slice(first, first + recordsPerBlock).map((record) => ({ ...record, line: 1 })));
+      stack.move();
+      const timestamp = Math.floor(world.clock.nowMs());
+      pending.addLoad({ source, spool, ends, highest: serialColumnsOf(source), timestamp });
+    });
+    if (source.constraints?.foreignKeys.length)
+      await lockAndCheckLoads(access, pending, ({ kind }) => kind === "foreign key");
+  });
 }
 
 function requireValidDefinitions(deferred: readonly DeferredDefinition[], { state }: WriteContext): void {

@@ -4,6 +4,8 @@
  * commit, a read waits until its views are *fresh*, which means that they include that commit.
  */
 
+import { KafkaError } from "@samsa/client";
+import { coversEnds, fetchHighWatermarks, type TopicEnds } from "@samsa/client/internals";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -13,10 +15,9 @@ import type { DataSource } from "../../../language/sources/source.ts";
 import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import type { LookupKey } from "../../reads/pull/key-lookup.ts";
 import { type EpochReadOptions, type OwnTables, waitDeadlineOf } from "../../reads/views/common-epoch.ts";
-import { awaitFresh } from "../../reads/views/fresh-reads.ts";
+import { awaitFresh, awaitStable } from "../../reads/views/fresh-reads.ts";
 import { type CurrentRowsOptions, hasCurrentCopy } from "../../writes/current-copy.ts";
 import { readCurrentRows } from "../../writes/current-rows.ts";
-import { fetchStatementEnds } from "../../writes/statement-ends.ts";
 import { openCurrentStore } from "../../writes/stored-rows.ts";
 import type { TableReader } from "../../writes/table-cache.ts";
 import type { Session } from "../engine.ts";
@@ -33,6 +34,7 @@ export interface OwnWritesContext {
 }
 
 const freshSourcesMax = 1000;
+const sampleRetryMs = 2;
 
 /** Returns the first source that is computed from a table which the open transaction has written, and that table. */
 export function findViewOfOpenWrites(
@@ -123,6 +125,25 @@ export function ownRowsOptions(
       return readCurrentRows(source, keys, currentOf(options));
     },
   };
+}
+
+/**
+ * Chooses the offsets up to which a statement reads its stored tables, so that it sees each commit wholly or not at
+ * all. It samples offsets between whole commits until they are after everything that was committed before the call.
+ */
+async function fetchStatementEnds(
+  topics: readonly string[],
+  { kafka, epochs, deadline }: CurrentRowsOptions,
+): Promise<TopicEnds> {
+  const written = await fetchHighWatermarks(kafka.cluster, topics, deadline);
+  for (;;) {
+    const ends = await epochs.log.sampleWholeCommits(topics, deadline);
+    const behind = topics.find((topic) => !ends.has(topic) || !coversEnds(ends.get(topic), written.get(topic)));
+    if (behind === undefined) return ends;
+    await awaitStable(written, kafka, deadline, "The statement");
+    await deadline.sleep(sampleRetryMs);
+    deadline.throwIfEnded("The statement", new KafkaError("TIMED_OUT", `A commit to ${behind} has not ended.`));
+  }
 }
 
 function keysOf(lookups: readonly LookupKey[] | undefined): Row[] | undefined {
