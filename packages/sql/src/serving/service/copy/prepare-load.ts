@@ -5,10 +5,10 @@
  * load.
  */
 
+import assert from "node:assert";
 import { foregroundSliceMs, TimeSlice } from "@samsa/env";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { withSqlErrors } from "../../../common/statement-error.ts";
-import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts";
 import { requireQualifiedTables } from "../../../engine/catalogue/search-path.ts";
 import { hasIrreproducibleKeyBytes } from "../../../engine/records/source-keys.ts";
@@ -35,7 +35,7 @@ import { sessionPlanContext } from "../../reads/select/plan-select.ts";
 import type { KeptPartitions, PendingWrites } from "../../writes/pending-writes.ts";
 import { reserveNumbers } from "../../writes/serial-numbers.ts";
 import { highestNumber, serialColumnsOf } from "../../writes/table-records.ts";
-import type { WriteLease } from "../../writes/write-lease.ts";
+import type { SerialRequest, WriteLease } from "../../writes/write-lease.ts";
 import { lockAndCheckLoads } from "../constraints/whole-tables.ts";
 import type { PreparedStatement, StatementRun } from "../engine.ts";
 import { executeWrite } from "../sessions/execute-write.ts";
@@ -192,22 +192,16 @@ async function encodeAll(
   const { source, plan, world, state, session, signal, onNotice } = load;
   await using stack = new AsyncDisposableStack();
   const records = stack.use(new RecordSpool(world, state.stateDirectory));
+  const reserve = (request: SerialRequest): Promise<bigint> => {
+    assert(lease !== undefined, "serial numbers are taken under the lock of the table");
+    const numbers = { ...request, above: highestNumber([request.above, highest.get(request.column)]) };
+    const wait = leaseWaitOf(session, signal);
+    return withCurrentRows(load, (options) => reserveNumbers(source, numbers, { lease, wait }, options));
+  };
   for await (const rows of rowsOf(data.blocks(), load)) {
     const work = encodeLoadedRows(rows, plan);
     let next = work.next();
-    while (!next.done) {
-      const request = next.value;
-      const numbers = request?.type === "numbers" && {
-        ...request,
-        above: highestNumber([request.above, highest.get(request.column)]),
-      };
-      const wait = leaseWaitOf(session, signal);
-      const first =
-        numbers &&
-        lease &&
-        (await withCurrentRows(load, (rows) => reserveNumbers(source, numbers, { lease, wait }, rows)));
-      next = work.next(typeof first === "bigint" ? [[first] as Row] : []);
-    }
+    while (!next.done) next = work.next(next.value?.type === "numbers" ? [[await reserve(next.value)]] : []);
     for (const [name, number] of highest) {
       const index = plan.target.fields.findIndex((field) => field.name === name);
       highest.set(name, highestNumber([number, ...next.value.map(({ row }) => row[index])]));
