@@ -3,6 +3,7 @@
  * its retraction cancel out.
  */
 import type { Row } from "../../common/values/sql-value.ts";
+import { estimateBytes } from "../../common/values/value-bytes.ts";
 import { sortIncrementally } from "./incremental-sort.ts";
 import { groupPrefix } from "./operator-store.ts";
 import { identityId, isIdentical, RowMap } from "./row-map.ts";
@@ -33,8 +34,12 @@ export class ChangeSet {
     return this.#changes.length;
   }
 
-  add(row: Row, weight: number): void {
-    this.#changes.push({ row, weight });
+  /** Returns an operator's input, which adds each change to this set. `buffer` counts the memory of the changes. */
+  input({ buffer }: { readonly buffer: (bytes: number) => void }): (row: Row, weight: number) => void {
+    return (row, weight) => {
+      this.#changes.push({ row, weight });
+      buffer(estimateBytes(row));
+    };
   }
 
   /** Returns and removes the changes. Without retractions, a row may occur several times. */

@@ -23,7 +23,6 @@ import { sortAtOnce } from "../../../storage/stores/incremental-sort.ts";
 import { groupPrefix } from "../../../storage/stores/operator-store.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
 import { rowId } from "../../../storage/stores/sort-keys.ts";
-import { bufferedInput } from "./buffered-input.ts";
 import { countValue, type ValueCounts } from "./combine.ts";
 import { DeferredChanges } from "./deferred-changes.ts";
 import {
@@ -77,7 +76,7 @@ export class AggregateOperator implements ChangeOperator {
       options.closing === undefined && options.calls.some(({ accumulator }) => accumulator.kind === "list");
     const backlog = readsGroups ? context.openSharedBacklog() : undefined;
     this.#deferred = backlog && new DeferredChanges(context.store, backlog);
-    this.inputs = [bufferedInput(this.#partials, context)];
+    this.inputs = [this.#partials.input(context)];
   }
 
   *flush(watermarkMs: number = Number.NEGATIVE_INFINITY): Work {

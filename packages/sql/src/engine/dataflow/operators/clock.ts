@@ -16,7 +16,6 @@ import { groupPrefix } from "../../../storage/stores/operator-store.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
 import { rowId, sortKey } from "../../../storage/stores/sort-keys.ts";
 import type { OperatorContext } from "../nodes.ts";
-import { bufferedInput } from "./buffered-input.ts";
 import { type ChangeOperator, type Emit, requireWeight, type Work } from "./operator.ts";
 
 export interface ClockOptions {
@@ -49,7 +48,7 @@ export class ClockOperator implements ChangeOperator {
     this.#backlog = context.openBacklog();
     this.#timeMs = Number(context.store.get(timeKey)?.[0] ?? 0);
     this.#findDue();
-    this.inputs = [bufferedInput(this.#changes, context)];
+    this.inputs = [this.#changes.input(context)];
   }
 
   get validity(): readonly [fromMs: number, untilMs: number] {

@@ -8,7 +8,6 @@ import type { Row } from "../../../common/values/sql-value.ts";
 import { ChangeSet } from "../../../storage/stores/change-set.ts";
 import { groupPrefix } from "../../../storage/stores/operator-store.ts";
 import { rowId, sortKey } from "../../../storage/stores/sort-keys.ts";
-import { bufferedInput } from "./buffered-input.ts";
 import { type ChangeContext, type ChangeOperator, finalAfterMs, requireWeight, type TimeIndex } from "./operator.ts";
 
 type StoredRow = readonly [weight: number, row: Row];
@@ -20,7 +19,7 @@ export function finalRowsOperator(closing: TimeIndex, context: ChangeContext): C
   const changes = new ChangeSet();
   let emittedMs = Number.NEGATIVE_INFINITY;
   return {
-    inputs: [bufferedInput(changes, context)],
+    inputs: [changes.input(context)],
     *flush() {
       for (const { row, weight } of changes.take()) {
         const key = prefix + sortKey(finalAfterMs(row, closing)) + rowId(row);

@@ -9,7 +9,6 @@ import { entryBytes, estimateBytes } from "../../../common/values/value-bytes.ts
 import { ChangeSet } from "../../../storage/stores/change-set.ts";
 import { RowMap } from "../../../storage/stores/row-map.ts";
 import { compareRows } from "../../../storage/stores/sort-keys.ts";
-import { bufferedInput } from "./buffered-input.ts";
 import type { ChangeContext, ChangeOperator, Emit, Work } from "./operator.ts";
 import type { OrderedOptions } from "./ordered.ts";
 import { clearClosedGroups, groupPrefixFunction } from "./window-groups.ts";
@@ -67,7 +66,7 @@ export class FirstRowOperator implements ChangeOperator {
   constructor(options: OrderedOptions, context: ChangeContext) {
     this.#options = options;
     this.#context = context;
-    this.inputs = [bufferedInput(this.#buffered, context)];
+    this.inputs = [this.#buffered.input(context)];
   }
 
   *flush(): Work {

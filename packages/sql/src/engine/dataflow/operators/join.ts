@@ -18,7 +18,6 @@ import { ExpiryIndex } from "../../../storage/stores/expiry-index.ts";
 import { groupPrefixOf } from "../../../storage/stores/operator-store.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
 import { compareSortValues, rowId, sortKey } from "../../../storage/stores/sort-keys.ts";
-import { bufferedInput } from "./buffered-input.ts";
 import {
   type ChangeContext,
   type ChangeOperator,
@@ -98,7 +97,7 @@ export class JoinOperator implements ChangeOperator {
     this.#context = context;
     this.#expiry = new ExpiryIndex(context.store);
     this.#backlog = context.openBacklog();
-    this.inputs = this.#changes.map((changes) => bufferedInput(changes, context));
+    this.inputs = this.#changes.map((changes) => changes.input(context));
   }
 
   *flush(watermarkMs: number = Number.NEGATIVE_INFINITY): Work {

@@ -14,7 +14,6 @@ import { sortIncrementally } from "../../../storage/stores/incremental-sort.ts";
 import { groupPrefix, type OperatorStore } from "../../../storage/stores/operator-store.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
 import { sortKey } from "../../../storage/stores/sort-keys.ts";
-import { bufferedInput } from "./buffered-input.ts";
 import type { ChangeContext, ChangeOperator, Emit, Work } from "./operator.ts";
 
 /** A record without a key is a TRUNCATE, and one without a row a deletion. `unchanged` columns keep their values. */
@@ -119,7 +118,7 @@ export function latestRowsOperator(
       yield replace(key, before, after);
     }
   }
-  const buffer = bufferedInput(records, context);
+  const buffer = records.input(context);
   const add: Emit = (record, weight) => {
     buffer(record, weight);
     // The task flushes before it reads on, so no record overtakes the backlog.

@@ -17,7 +17,6 @@ import { sortIncrementally } from "../../../storage/stores/incremental-sort.ts";
 import { groupPrefixOf } from "../../../storage/stores/operator-store.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
 import { orderedKeyOfColumns, rowId, type SortIndex } from "../../../storage/stores/sort-keys.ts";
-import { bufferedInput } from "./buffered-input.ts";
 import { DeferredChanges, type PartitionChanges } from "./deferred-changes.ts";
 import {
   type ChangeContext,
@@ -82,7 +81,7 @@ export class OrderedOperator implements ChangeOperator {
     const backlog = context.openSharedBacklog();
     this.#deferred = backlog && new DeferredChanges(context.store, backlog);
     this.#lookingAhead = options.calls.flatMap((call) => call.function.seesLater ?? []);
-    this.inputs = [bufferedInput(this.#changes, context)];
+    this.inputs = [this.#changes.input(context)];
   }
 
   *flush(): Work {

@@ -15,7 +15,6 @@ import { type Change, ChangeSet, consolidate } from "../../../storage/stores/cha
 import { groupPrefix } from "../../../storage/stores/operator-store.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
 import { keyOfColumns } from "../../../storage/stores/sort-keys.ts";
-import { bufferedInput } from "./buffered-input.ts";
 import type { ChangeContext, ChangeOperator } from "./operator.ts";
 import { requireWeight, timestampOfRow } from "./operator.ts";
 
@@ -63,7 +62,7 @@ export function resultRowsOperator(
 ): ChangeOperator {
   const { store, emit, origin } = context;
   const buffered = new ChangeSet();
-  const buffer = bufferedInput(buffered, context);
+  const buffer = buffered.input(context);
   // `origin` has the timestamp of a row's source record only during the call, so a buffered row must remember it.
   const timestamps = new Map<Row | undefined, number>();
   const add = (row: Row, weight: number): void => {

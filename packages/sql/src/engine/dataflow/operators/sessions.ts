@@ -10,7 +10,6 @@ import type { Fold } from "../../../language/postgresql/functions/accumulator.ts
 import { ChangeSet } from "../../../storage/stores/change-set.ts";
 import { ExpiryIndex } from "../../../storage/stores/expiry-index.ts";
 import { sortKey } from "../../../storage/stores/sort-keys.ts";
-import { bufferedInput } from "./buffered-input.ts";
 import type { ChangeContext, ChangeOperator } from "./operator.ts";
 
 export interface SessionsOptions {
@@ -64,7 +63,7 @@ export function sessionsOperator({ keyCount, calls, lagMs }: SessionsOptions, co
   }
 
   return {
-    inputs: [bufferedInput(partials, context)],
+    inputs: [partials.input(context)],
     *flush() {
       for (const { key, changes } of yield* partials.takeGroups(keys)) {
         const sorted = changes.map(({ row }) => row).sort((one, other) => startOf(one) - startOf(other));

@@ -16,7 +16,6 @@ import { writeValue } from "../../../storage/formats/write-row.ts";
 import { ChangeSet } from "../../../storage/stores/change-set.ts";
 import { groupLengthMax, groupPrefix } from "../../../storage/stores/operator-store.ts";
 import type { RepartitionNode } from "../../dataflow/nodes.ts";
-import { bufferedInput } from "../../dataflow/operators/buffered-input.ts";
 import type { ChangeContext, ChangeOperator, Emit } from "../../dataflow/operators/operator.ts";
 
 export interface ChangeBatch {
@@ -79,7 +78,7 @@ export function batchingOperator(
   }
 
   return {
-    inputs: [isAppendOnly ? add : bufferedInput(changes, context)],
+    inputs: [isAppendOnly ? add : changes.input(context)],
     *flush() {
       for (const { row, weight } of changes.take()) add(row, weight);
       for (const [partition, out] of open) if (out.length > 0) full.push({ partition, bytes: out.take() });
