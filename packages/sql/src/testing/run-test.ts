@@ -146,7 +146,7 @@ function valuesOf({ key, value, timestamp, headers = [] }: TestTopicRecord, sour
   const reader = createRowReader(source);
   const keyOfRow = key === null ? null : serializedKeyType(source.window).decode(Buffer.from(key));
   const row = reader.read(keyOfRow, value ?? undefined, headers);
-  reader.complete(row, { timestamp, headers, partition: 0, offset: undefined });
+  reader.complete(row, { timestamp, headers }, { partition: 0, offset: undefined });
   const named = [
     ...columnsWithRole(source, "value"),
     ...source.columns.filter(({ role }) => role !== "key" && role !== "value"),

@@ -13,7 +13,8 @@ import { escapeControlCharacters, shortened } from "../../common/values/readable
 import type { Row } from "../../common/values/sql-value.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { ProcessingError, ProcessingLog } from "./graph-context.ts";
-import { keyWithoutWindow, type RecordHeader } from "./row-reader.ts";
+import { keyWithoutWindow } from "./row-reader.ts";
+import type { SourceRecord } from "./source-changes.ts";
 import { createKeyNormalizer, type KeyNormalizer } from "./source-keys.ts";
 
 interface Failure extends FailedRows {
@@ -27,11 +28,7 @@ export interface FailureStore {
   set(name: string, row: Row | undefined): void;
 }
 
-interface KeyedRecord {
-  readonly key: Uint8Array | null;
-  readonly value: Uint8Array | null;
-  readonly headers: readonly RecordHeader[];
-}
+type KeyedRecord = Omit<SourceRecord, "timestamp">;
 
 /** The name of the store's entry with the counts. Each failed key has an entry of its own. */
 export const failuresName = "failed rows";

@@ -58,9 +58,12 @@ export interface RecordHeader {
   readonly value: string | Uint8Array | null;
 }
 
-export interface RecordPosition {
+export interface TimestampAndHeaders {
   readonly timestamp: number;
   readonly headers: readonly RecordHeader[];
+}
+
+export interface RecordPosition {
   /** Undefined if the record does not come from a topic. */
   readonly partition: number | undefined;
   readonly offset: number | undefined;
@@ -72,12 +75,11 @@ export interface RowReader {
   /** The metadata of the record that was read last. */
   readonly notes: ChangeEventMetadata;
   /** Sets the columns for the timestamp, headers, partition and offset. */
-  complete(row: SqlValue[], position: RecordPosition): void;
+  complete(row: SqlValue[], record: TimestampAndHeaders, position: RecordPosition | undefined): void;
   /** The index of the first key column. */
   readonly keysAt: number;
   /** The index of ROWTIME. */
   readonly timeAt: number;
-  readonly width: number;
 }
 
 /** Columns whose positions are not among the `needed` ones may be NULL. With `isWatched`, the notes have their `fits`. */
@@ -111,7 +113,6 @@ export function createRowReader(source: DataSource, needed?: readonly number[], 
   return {
     keysAt,
     timeAt,
-    width,
     notes,
     read(key, value, headers = noHeaders) {
       notes.operation = undefined;
@@ -139,15 +140,15 @@ export function createRowReader(source: DataSource, needed?: readonly number[], 
       if (hasComputed && !notes.isTombstone) computeColumns(row, headerColumns, headersAt, notes);
       return row;
     },
-    complete(row, { timestamp, headers, partition, offset }) {
+    complete(row, { timestamp, headers }, position) {
       let at = headersAt;
       for (const { role } of headerColumns) {
         if (role !== "computed") row[at] = headerValue(headers, role);
         at++;
       }
       row[timeAt] = timestamp;
-      row[timeAt + 1] = partition ?? null;
-      row[timeAt + 2] = offset ?? null;
+      row[timeAt + 1] = position?.partition ?? null;
+      row[timeAt + 2] = position?.offset ?? null;
     },
   };
 }

@@ -14,8 +14,9 @@ import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { takeValueLosses } from "../../common/values/value-losses.ts";
 import type { ReadNode } from "../../language/planning/plan-nodes.ts";
 import { columnsWithRole, type DataSource, eventTimeColumnOf } from "../../language/sources/source.ts";
+import type { ChangeEventMetadata } from "../../storage/formats/database-format.ts";
 import type { FormatColumn } from "../../storage/formats/row-format.ts";
-import { type FieldMeanings, isTypeChangeWarning } from "../../storage/formats/typed/changed-types.ts";
+import { isTypeChangeWarning } from "../../storage/formats/typed/changed-types.ts";
 import { isBlankText } from "../../storage/formats/utf8-text.ts";
 import type { SerializedKey } from "./flow.ts";
 import { logValueLosses, type ProcessingError, type ProcessingLog } from "./graph-context.ts";
@@ -26,6 +27,7 @@ import {
   type RecordHeader,
   type RecordPosition,
   type RowReader,
+  type TimestampAndHeaders,
 } from "./row-reader.ts";
 import {
   createKeyNormalizer,
@@ -47,11 +49,9 @@ export const hasChangedKey = (headers: readonly RecordHeader[]): boolean =>
 
 export const keylessRowWarning = "The record has no key, so it is not a row of the table.";
 
-export interface SourceRecord {
+export interface SourceRecord extends TimestampAndHeaders {
   readonly key: SerializedKey | null;
   readonly value: Uint8Array | null;
-  readonly timestamp: number;
-  readonly headers: readonly RecordHeader[];
 }
 
 export type RowChange =
@@ -87,13 +87,11 @@ function missingValueReason(headers: readonly RecordHeader[]): string {
 /** What an error has done to its record. */
 type Outcome = "skipped" | "changed";
 
-type RecordOrigin = Pick<RecordPosition, "partition" | "offset">;
-
 /** The error of a record that is left out, or lacks a value that is needed. */
 export function unreadableRecordError(
   topic: string,
   reason: string,
-  origin: RecordOrigin | undefined,
+  origin: RecordPosition | undefined,
 ): ProcessingError {
   const place =
     origin === undefined ? "A record" : `The record at offset ${origin.offset} in partition ${origin.partition}`;
@@ -118,6 +116,8 @@ export function timeColumnsOf(source: DataSource): number[] {
 export class SourceChangeDecoder {
   /** The row of the last change. For a deletion, it has the key columns. */
   lastRow: Row = [];
+  /** What else is known about the last record. Its `fits` are only set with `isWatched`. */
+  readonly notes: Readonly<ChangeEventMetadata>;
   readonly #source: DataSource;
   readonly #time: ReadNode["time"];
   readonly #needed: readonly number[];
@@ -134,7 +134,7 @@ export class SourceChangeDecoder {
   readonly #normalizeKey: KeyNormalizer | undefined;
   /** Counts the errors of records with other key columns, so that they can be withdrawn. Only a view can do that. */
   readonly #ofOtherKeys: Record<Outcome, number> | undefined;
-  readonly #addLoss = (loss: string): void => void this.#reader.notes.losses.add(loss);
+  readonly #addLoss = (loss: string): void => void this.notes.losses.add(loss);
 
   /** With `hasRawKeys`, keys are not normalized. */
   constructor(
@@ -151,32 +151,12 @@ export class SourceChangeDecoder {
     this.#log = log;
     this.#ofOtherKeys = isWatched && source.envelope ? { skipped: 0, changed: 0 } : undefined;
     this.#reader = createRowReader(source, used, isWatched);
+    this.notes = this.#reader.notes;
     this.#timeReader = time === undefined ? this.#reader : createRowReader(source, timeColumnsOf(source));
     this.#columns = columnsWithRole(source, "value");
     this.#keyCount = columnsWithRole(source, "key").length;
     if (hasIrreproducibleKeyBytes(source))
       this.#writeKey = this.#keyCount === 0 ? () => null : createKeyWriter(sourceKeyFormatAndColumns(source));
-  }
-
-  /**
-   * Whether the last record has each read column with its type. Set only with `isWatched`, for a database's new row.
-   */
-  get fits(): RowReader["notes"]["fits"] {
-    return this.#reader.notes.fits;
-  }
-
-  /** The positions of the last record's columns that could not be read or computed. */
-  get failedColumns(): readonly number[] {
-    return this.#reader.notes.failed;
-  }
-
-  /** Whether the header of the last record names other key columns than its table. */
-  get hasOtherKey(): boolean {
-    return this.#reader.notes.hasOtherKey === true;
-  }
-
-  get firstMeanings(): FieldMeanings {
-    return this.#reader.notes.firstMeanings;
   }
 
   /** The time of the record's row; negative if the record is skipped. */
@@ -206,7 +186,7 @@ export class SourceChangeDecoder {
    */
   changeOf(
     record: SourceRecord,
-    origin: RecordOrigin | undefined,
+    origin: RecordPosition | undefined,
     previous?: (key: SerializedKey) => Row | undefined,
   ): RowChange | undefined {
     const { key, value, headers } = record;
@@ -226,20 +206,19 @@ export class SourceChangeDecoder {
     if (typeof change !== "object" || change.row === null) return change;
     if (change.key === null && this.#source.kind === "TABLE")
       this.#reportUnreadable(keylessRowWarning, "changed", origin);
-    else if (this.#lacksNeededValue)
-      this.#reportUnreadable([...this.#reader.notes.losses].join(" "), "changed", origin);
+    else if (this.#lacksNeededValue) this.#reportUnreadable([...this.notes.losses].join(" "), "changed", origin);
     return change;
   }
 
   /** Sets the columns for the timestamp, headers, partition and offset. */
-  complete(row: SqlValue[], { timestamp, headers }: SourceRecord, origin: RecordOrigin | undefined): void {
-    this.#reader.complete(row, { timestamp, headers, partition: origin?.partition, offset: origin?.offset });
+  complete(row: SqlValue[], record: SourceRecord, origin: RecordPosition | undefined): void {
+    this.#reader.complete(row, record, origin);
   }
 
   #ofProducer({ key, headers }: SourceRecord, row: Row): RowChange {
     const ownKey = key && (this.#normalizeKey?.(key, headers, this.#addLoss) ?? this.#keyOf(key, row));
     if (!this.#lacksNeededValue) this.#reportLosses();
-    return { key: ownKey, row: this.#reader.notes.isTombstone ? null : row };
+    return { key: ownKey, row: this.notes.isTombstone ? null : row };
   }
 
   #ofDatabase(
@@ -248,7 +227,7 @@ export class SourceChangeDecoder {
     previous: ((key: SerializedKey) => Row | undefined) | undefined,
   ): RowChange | undefined {
     const { kind, envelope } = this.#source;
-    const { notes } = this.#reader;
+    const { notes } = this;
     const allowsNull = headers.some((header) => header.key === nullKeyHeaderName);
     const key = this.#keyOf(given, row) ?? (allowsNull ? given : null);
     if (kind === "TABLE") {
@@ -282,7 +261,7 @@ export class SourceChangeDecoder {
    * and the view's check for migrations decides.
    */
   get #lacksNeededValue(): boolean {
-    const { failed, fits } = this.#reader.notes;
+    const { failed, fits } = this.notes;
     if (failed.length === 0 || fits?.some(({ state }) => state === "unfit")) return false;
     return failed.some((index) => this.#needed.includes(index));
   }
@@ -319,19 +298,19 @@ export class SourceChangeDecoder {
   }
 
   #reportLosses(): void {
-    const { losses } = this.#reader.notes;
+    const { losses } = this.notes;
     if (losses.size > 0) for (const loss of losses) this.#report(loss);
   }
 
   /** The rows of a former key fail no read, because the connector replaces them. */
-  #reportUnreadable(reason: string, outcome: Outcome, origin: RecordOrigin | undefined): void {
+  #reportUnreadable(reason: string, outcome: Outcome, origin: RecordPosition | undefined): void {
     const error = unreadableRecordError(this.#source.topic, reason, origin);
-    if (this.hasOtherKey) this.#report(reason, outcome);
+    if (this.notes.hasOtherKey) this.#report(reason, outcome);
     else this.#log(outcome === "skipped" ? error : { ...error, code: "row-errors" });
   }
 
   #report(reason: string, outcome: Outcome = "changed"): void {
-    if (this.#ofOtherKeys && this.#reader.notes.hasOtherKey) this.#ofOtherKeys[outcome]++;
+    if (this.#ofOtherKeys && this.notes.hasOtherKey) this.#ofOtherKeys[outcome]++;
     this.#log(this.#errorOf(reason, outcome));
   }
 

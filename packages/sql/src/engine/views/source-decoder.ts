@@ -122,7 +122,8 @@ export function createTimeExtractor(
     error = undefined;
     const change = decoder.changeOf(record as SourceRecord, undefined);
     const row = typeof change === "object" ? (change.row as SqlValue[] | null) : null;
-    record.decoded = { source, row, fits: decoder.fits, error, timestamp: record.timestamp } satisfies DecodedRecord;
+    const { fits } = decoder.notes;
+    record.decoded = { source, row, fits, error, timestamp: record.timestamp } satisfies DecodedRecord;
     const timeMs = row === null ? -1 : timeOf(row);
     return Number.isSafeInteger(timeMs) && timeMs >= 0 ? timeMs : Math.max(partitionTimeMs, 0);
   };
@@ -161,7 +162,7 @@ export function createSourceDecoder(
     const change = decoder.changeOf(record, origin, previous);
     widening?.check(record, origin, change && decoder.lastRow);
     if (guard?.isStopped) return;
-    if (stopsAt(decoder.fits, origin, record.timestamp) || change === undefined) return;
+    if (stopsAt(decoder.notes.fits, origin, record.timestamp) || change === undefined) return;
     const { partition } = origin;
     const whole = change === "truncate" ? null : change.row && withScales(change.row);
     for (const scan of scans) {

@@ -58,7 +58,7 @@ export interface ChangeEventMetadata {
   isTombstone: boolean;
   /** The indexes of the value columns that have Debezium's placeholder. They are NULL in the row. */
   readonly unchanged: number[];
-  /** The indexes of the value columns that could not be read. They are NULL in the row. */
+  /** The indexes of the columns that could not be read or computed. They are NULL in the row. */
   readonly failed: number[];
   /** A message for each value that did not arrive unchanged. */
   readonly losses: Set<string>;

@@ -150,7 +150,8 @@ function createDecoder(
   const decode = (record: DecoderRecord, origin: DecoderOrigin): DecodedRecord | undefined => {
     const change = decoder.changeOf(record, origin, previous);
     if (change === undefined) return source.envelope === undefined ? salvage(record, origin) : undefined;
-    const { fits, failedColumns, lastRow: row } = decoder;
+    const { fits, failed: failedColumns } = decoder.notes;
+    const row = decoder.lastRow;
     if (change === "truncate" || change.row === null) return { change, row, bad: none };
     const lost = fits === undefined ? none : seen.lostIn(fits, origin.partition);
     if (failedColumns.length === 0 && !fits?.some(({ state }) => state === "unfit"))

@@ -50,7 +50,8 @@ function findMisfits(source: DataSource, records: readonly SampleRecord[]): Misf
   const earlier = source.columns.map(() => "");
   const decoded = records.toReversed().map((record) => {
     decoder.changeOf({ ...record, timestamp: 0 }, undefined, () => earlier);
-    return { hasOtherKey: decoder.hasOtherKey, misfits: reports.splice(0).map((report) => ({ ...report, record })) };
+    const { hasOtherKey } = decoder.notes;
+    return { hasOtherKey, misfits: reports.splice(0).map((report) => ({ ...report, record })) };
   });
   // The connector has replaced the rows of a former key.
   const lastOwn = decoded.findLastIndex(({ hasOtherKey }) => !hasOtherKey);
