@@ -8,6 +8,7 @@
 import { hash } from "node:crypto";
 import type { FailedRows } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
+import { memoize } from "../../common/memoize.ts";
 import { conditionError, conditionNamed, conditionOf } from "../../common/parser/sql-state.ts";
 import { escapeControlCharacters, shortened } from "../../common/values/readable-text.ts";
 import type { Row } from "../../common/values/sql-value.ts";
@@ -15,7 +16,7 @@ import type { DataSource } from "../../language/sources/source.ts";
 import type { ProcessingError, ProcessingLog } from "./graph-context.ts";
 import { keyWithoutWindow } from "./row-reader.ts";
 import type { SourceRecord } from "./source-changes.ts";
-import { createKeyNormalizer, type KeyNormalizer } from "./source-keys.ts";
+import { createKeyNormalizer } from "./source-keys.ts";
 
 interface Failure extends FailedRows {
   readonly rows: number;
@@ -42,7 +43,7 @@ export class RowFailures {
   readonly #failures: Map<string, Failure>;
   /** The entries of failed keys that are not saved yet. Undefined is a deletion. */
   readonly #keys = new Map<string, Row | undefined>();
-  readonly #normalizers = new Map<DataSource, KeyNormalizer | undefined>();
+  readonly #normalizerOf = memoize(createKeyNormalizer);
   #source: DataSource | undefined;
   #record: KeyedRecord | undefined;
   #isSaved = true;
@@ -130,8 +131,7 @@ export class RowFailures {
   #nameOfKey(): string | undefined {
     const [source, record] = [this.#source, this.#record];
     if (source === undefined || !record?.key) return undefined;
-    if (!this.#normalizers.has(source)) this.#normalizers.set(source, createKeyNormalizer(source));
-    const key = this.#normalizers.get(source)?.(record.key, record.headers, () => {}) ?? record.key;
+    const key = this.#normalizerOf(source)?.(record.key, record.headers, () => {}) ?? record.key;
     return `failed ${hash("sha256", Buffer.concat([Buffer.from(`${source.name}\0`), keyWithoutWindow(key)]), "base64url")}`;
   }
 }

@@ -20,6 +20,7 @@ import {
   toBufferView,
   typesHeaderName,
 } from "@samsa/values";
+import { memoize } from "../../common/memoize.ts";
 import { newRow } from "../../common/values/new-row.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
 import { fieldNamesOf } from "../../language/sources/record-fields.ts";
@@ -196,16 +197,11 @@ export function memoizeByTypesHeader<Compiled>(
   compile: (types: RecordTypes | undefined) => Compiled,
 ): (headers: readonly RecordHeader[]) => Compiled {
   const untyped = compile(undefined);
-  const typed = new WeakMap<RecordTypes, Compiled>();
+  const typed = memoize(compile);
   const reader = new TypesHeaderReader();
   return (headers) => {
     const types = headers.length === 0 ? undefined : reader.read(lastHeaderValue(headers, typesHeaderName), topic);
-    if (types === undefined) return untyped;
-    const known = typed.get(types);
-    if (known !== undefined) return known;
-    const compiled = compile(types);
-    typed.set(types, compiled);
-    return compiled;
+    return types === undefined ? untyped : typed(types);
   };
 }
 

@@ -8,9 +8,10 @@
 
 import { isPlainObject, type RecordTypes, type Type, withSqlType } from "@samsa/values";
 import type { Dialect } from "../../common/dialects.ts";
+import { memoize } from "../../common/memoize.ts";
 import { formatPostgresqlType } from "../../common/values/postgresql-types.ts";
 import { isSameType, type SqlType } from "../../common/values/sql-type.ts";
-import { createDocumentRowReader, type DecodedDocument, memoizeByType, withHeaderTypes } from "./documents.ts";
+import { createDocumentRowReader, type DecodedDocument, withHeaderTypes } from "./documents.ts";
 import type { FormatColumn } from "./row-format.ts";
 import { matchFieldsToColumns } from "./typed/aligned-types.ts";
 import { sqlTypeOfValueType } from "./typed/sql-types.ts";
@@ -52,7 +53,7 @@ export function createFitCheck(options: FitOptions): (row: DecodedDocument) => r
   const { keys, columns, written, sqlTypes, dialect, losses, failures, removesLosses } = options;
   const all = [...keys, ...columns];
   const ofType = (isJson: boolean) =>
-    memoizeByType((schema) => {
+    memoize((schema: Type | undefined) => {
       const type = withHeaderTypes(schema, written);
       if (type?.kind !== "struct") return undefined;
       const fields = matchFieldsToColumns(type.fields, all);
@@ -69,18 +70,9 @@ export function createFitCheck(options: FitOptions): (row: DecodedDocument) => r
     });
   const [ofJson, ofSchema] = [ofType(true), ofType(false)];
   const ofNames = createNameCheck(all, keys.length);
-  const readTests = new WeakMap<ColumnFit, (row: DecodedDocument) => boolean>();
-  /** For a value that its column has refused: whether the database's own type would too. */
-  const isUnsupported = (fit: ColumnFit, row: DecodedDocument): boolean => {
-    const { name, ownType, state } = fit;
-    if (ownType === undefined) return state === "declared";
-    if (ownType === "none") return isNonFinite(row.plain, name);
-    const canRead = readTests.get(fit) ?? createReadTest(name, ownType, written);
-    readTests.set(fit, canRead);
-    return !canRead(row);
-  };
+  const unsupportedTestOf = memoize((fit: ColumnFit) => createUnsupportedTest(fit, written));
   const withLosses = (fit: ColumnFit, row: DecodedDocument): ColumnFit => {
-    if (failures.has(fit.name) && isUnsupported(fit, row)) return { ...fit, isUnsupported: true };
+    if (failures.has(fit.name) && unsupportedTestOf(fit)(row)) return { ...fit, isUnsupported: true };
     if (fit.state !== "converted") return fit;
     const path = joinFieldPath("", fit.name);
     const loss = failures.get(fit.name) ?? [...losses].find((each) => each.startsWith(path));
@@ -95,14 +87,18 @@ export function createFitCheck(options: FitOptions): (row: DecodedDocument) => r
   };
 }
 
-function createReadTest(name: string, type: SqlType, written: Type | undefined): (row: DecodedDocument) => boolean {
-  const read = createDocumentRowReader([{ name, type }], true, { written });
+/** For a value that its column has refused, the returned function says whether the database's own type would too. */
+function createUnsupportedTest(fit: ColumnFit, written: Type | undefined): (row: DecodedDocument) => boolean {
+  const { name, ownType, state } = fit;
+  if (ownType === undefined) return () => state === "declared";
+  if (ownType === "none") return (row) => isNonFinite(row.plain, name);
+  const read = createDocumentRowReader([{ name, type: ownType }], true, { written });
   return (row) => {
     try {
       read(row, [null], 0);
-      return true;
-    } catch {
       return false;
+    } catch {
+      return true;
     }
   };
 }

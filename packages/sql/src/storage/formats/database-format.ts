@@ -22,6 +22,7 @@ import {
   rowTypeOfEnvelope,
 } from "@samsa/values";
 import { autoDialect, postgresqlDialect } from "../../common/dialects.ts";
+import { memoize } from "../../common/memoize.ts";
 import { isSameValue } from "../../common/values/comparing.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { formatSqlValue } from "../../common/values/value-text.ts";
@@ -29,7 +30,7 @@ import { withFastEnvelopes, withFastKeys } from "./change-events/fast-event-read
 import { withNamesOfFields } from "./change-events/renamed-columns.ts";
 import { type ColumnFit, createFitCheck } from "./column-fits.ts";
 import { createRowFormat, hasWrappedColumns } from "./create-format.ts";
-import { createDocumentRowReader, createJsonDocumentParser, type DecodedDocument, memoizeByType } from "./documents.ts";
+import { createDocumentRowReader, createJsonDocumentParser, type DecodedDocument } from "./documents.ts";
 import type { FormatSettings } from "./format-settings.ts";
 import { type FormatColumn, type FormatReadOptions, observing, type RowFormat } from "./row-format.ts";
 import type { FieldMeanings } from "./typed/changed-types.ts";
@@ -154,9 +155,9 @@ export function changeEventValueReader(
     if (notes.operation !== "d") checkKeys?.(document, row, keysAt);
   };
   const fields = ["before", "after"].map((name) => ({ name, type: structTypeOfColumns(columns) }));
-  const rowTypeOf = memoizeByType((type: AnnotatedType | undefined) => ({
-    row: type && rowTypeOfEnvelope(type.withEncodings?.({ kind: "struct", fields }) ?? type),
-  }));
+  const rowTypeOf = memoize((type: AnnotatedType) =>
+    rowTypeOfEnvelope(type.withEncodings?.({ kind: "struct", fields }) ?? type),
+  );
   const operationAt = isStream ? columns.findIndex(isOperationColumn) : -1;
   const general: Decode = (bytes, row, from, origin) => {
     const document = documentOf(bytes, origin);
@@ -174,7 +175,7 @@ export function changeEventValueReader(
     notes.operation = plain.op;
     const data = (plain.op === "d" ? plain.before : plain.after) ?? null;
     if (data !== null && hasMongoDocumentStrings(plain)) throw new Error(mongoDocumentStringsErrorText);
-    if (data !== null) read({ plain: data, type: rowTypeOf(type).row, isJson, replacedText }, row, from);
+    if (data !== null) read({ plain: data, type: type && rowTypeOf(type), isJson, replacedText }, row, from);
     else if (plain.op !== "d" && plain.op !== "t")
       throw new Error(`The change event with op '${plain.op}' has no row in its field 'after'.`);
     if (plain.op === "d" || (isPlainObject(plain.source) && plain.source.connector === "mongodb"))

@@ -8,6 +8,7 @@
 import { BoundedMap } from "@samsa/env";
 import type { AnnotatedType } from "@samsa/registry/types";
 import { isPlainObject, parseExactJson, type Type, typeOfConnectLogicalName, withDeclaredTypes } from "@samsa/values";
+import { memoize } from "../../common/memoize.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
 import { runWithExactNumbers } from "./json-digits.ts";
 import { type JsonReaderOptions, jsonFieldsReader, jsonValueReader } from "./json-readers.ts";
@@ -30,32 +31,20 @@ export interface DecodedDocument {
   readonly replacedText?: string | undefined;
 }
 
-/** Compiles once for each type, and once for documents without one. */
-export function memoizeByType<T>(compile: (type: Type | undefined) => T): (type: Type | undefined) => T {
-  const compiled = new WeakMap<object, T>();
-  return (type) => {
-    let result = compiled.get(type ?? compile);
-    if (result === undefined) {
-      result = compile(type);
-      compiled.set(type ?? compile, result);
-    }
-    return result;
-  };
-}
-
 /** The type of a schema, with what the header `samsa.types` declares. */
 export function withHeaderTypes(schema: Type | undefined, declared: Type | undefined): Type | undefined {
   return schema !== undefined && declared !== undefined ? withDeclaredTypes(schema, declared) : (schema ?? declared);
 }
 
-/** The type of a JSON Schema with the encodings of the times and decimals in the columns. */
-export function withColumnEncodings(
+/** Like `withHeaderTypes`, but a JSON Schema first gets the encodings of the times and decimals in the columns. */
+export function typeForColumns(
   schema: AnnotatedType | undefined,
+  declared: Type | undefined,
   columns: readonly FormatColumn[],
   isWrapped: boolean,
 ): Type | undefined {
-  const single = isWrapped ? undefined : columns[0]?.type;
-  return schema?.withEncodings?.(valueTypeOfSqlType(single ?? { kind: "STRUCT", fields: columns })) ?? schema;
+  const { column } = rootColumnOf(columns, isWrapped);
+  return withHeaderTypes(schema?.withEncodings?.(valueTypeOfSqlType(column)) ?? schema, declared);
 }
 
 /** The returned function gets the type of each record's schema. */
@@ -66,14 +55,10 @@ export function createTypeChangeReporter(
 ): (type: Type | undefined, isJson: boolean) => void {
   const detect = createTypeChangeDetector(columns, isWrapped, firstMeanings);
   const memoized = (isJson: boolean) =>
-    memoizeByType((type) => detect(withHeaderTypes(withColumnEncodings(type, columns, isWrapped), written), isJson));
+    memoize((type: Type | undefined) => detect(typeForColumns(type, written, columns, isWrapped), isJson));
   const [ofJson, ofSchema] = [memoized(true), memoized(false)];
-  let ofHeader: readonly string[] | undefined;
   return (type, isJson) => {
-    if (report === undefined) return;
-    if (type === undefined) ofHeader ??= detect(written, isJson);
-    const changes = type === undefined ? ofHeader : (isJson ? ofJson : ofSchema)(type);
-    if (changes?.length) for (const change of changes) report(change);
+    if (report !== undefined) for (const change of (isJson ? ofJson : ofSchema)(type)) report(change);
   };
 }
 
@@ -90,17 +75,14 @@ export function createDocumentRowReader(
       row[from] = read(plain);
     };
   };
-  const ofJson = memoizeByType((schema): ColumnsReader => {
-    const own = {
-      ...options,
-      written: withHeaderTypes(withColumnEncodings(schema, columns, isWrapped), options.written),
-    };
+  const ofJson = memoize((schema: Type | undefined): ColumnsReader => {
+    const own = { ...options, written: typeForColumns(schema, options.written, columns, isWrapped) };
     const read = single
       ? intoRow(jsonValueReader(single.type, `\`${single.name}\``, own))
       : jsonFieldsReader(columns, "", own);
     return (plain, row, from) => runWithExactNumbers(() => read(plain, row, from));
   });
-  const ofSchema = memoizeByType((schema): ColumnsReader => {
+  const ofSchema = memoize((schema: Type | undefined): ColumnsReader => {
     const written = withHeaderTypes(schema, options.written) ?? anyJson;
     const read = single
       ? intoRow(typedValueReader(written, single.type, single.name))

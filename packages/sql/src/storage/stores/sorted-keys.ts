@@ -4,40 +4,33 @@
  * key may ever be deleted from the map.
  */
 
+import { memoize } from "../../common/memoize.ts";
 import type { KeyRange } from "./key-ranges.ts";
 import { lowerBound } from "./lsm/layer.ts";
 
 type GrowingMap = ReadonlyMap<string, unknown>;
 
-const known = new WeakMap<GrowingMap, SortedKeys>();
-
-/** Each list is more than twice as long as the next one, so a new key is sorted again only a few times. */
-class SortedKeys {
-  readonly #lists: string[][] = [];
-  /** This iterator is never read to its end, so it also yields the keys that are added later. */
-  readonly #unsorted: Iterator<string>;
-  #count = 0;
-
-  constructor(map: GrowingMap) {
-    this.#unsorted = map.keys();
-  }
-
-  listsOf({ size }: GrowingMap): readonly (readonly string[])[] {
-    if (this.#count === size) return this.#lists;
+/**
+ * Returns a function that brings the map's lists up to date. Each list is more than twice as long as the next one, so a
+ * new key is sorted again only a few times.
+ */
+const indexOf = memoize((map: GrowingMap) => {
+  const lists: string[][] = [];
+  // This iterator is never read to its end, so it also yields the keys that are added later.
+  const unsorted = map.keys();
+  let count = 0;
+  return (): readonly (readonly string[])[] => {
+    if (count === map.size) return lists;
     let keys: string[] = [];
-    for (; this.#count < size; this.#count++) keys.push(this.#unsorted.next().value as string);
-    while ((this.#lists.at(-1)?.length ?? Number.POSITIVE_INFINITY) <= 2 * keys.length)
-      keys = (this.#lists.pop() as string[]).concat(keys);
-    this.#lists.push(keys.sort());
-    return this.#lists;
-  }
-}
+    for (; count < map.size; count++) keys.push(unsorted.next().value as string);
+    while ((lists.at(-1)?.length ?? Number.POSITIVE_INFINITY) <= 2 * keys.length)
+      keys = (lists.pop() as string[]).concat(keys);
+    lists.push(keys.sort());
+    return lists;
+  };
+});
 
-function sortedListsOf(map: GrowingMap): readonly (readonly string[])[] {
-  const keys = known.get(map) ?? new SortedKeys(map);
-  known.set(map, keys);
-  return keys.listsOf(map);
-}
+const sortedListsOf = (map: GrowingMap): readonly (readonly string[])[] => indexOf(map)();
 
 /** The returned keys are in no particular order. */
 export function keysWithin(map: GrowingMap, [first, end]: KeyRange): readonly string[] {

@@ -8,6 +8,7 @@
  * skipped by their count. Results come in batches, and an empty batch only lets the caller pause.
  */
 
+import { memoize } from "../../../common/memoize.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import type { Change } from "../../../storage/stores/change-set.ts";
 import { sortAtOnce } from "../../../storage/stores/incremental-sort.ts";
@@ -54,9 +55,8 @@ export class LookupJoins {
   /** Counts lookups, rows and pairs of rows. */
   work = 0;
   readonly #host: LookupHost;
-  readonly #rowOperators = new Map<RowNode, Emit>();
-  readonly #finders = new Map<Lookup, TableFinder>();
-  readonly #conditions = new Map<LookupJoinNode, readonly Evaluate[]>();
+  readonly #finderOf = memoize((lookup: Lookup): TableFinder => this.#createFinder(lookup, []));
+  readonly #conditionsOf = memoize(({ join }: LookupJoinNode) => join.conditionsFor(this.#host));
   #emitted: Row | undefined;
   #yieldedAt = 0;
 
@@ -172,12 +172,6 @@ export class LookupJoins {
     return false;
   }
 
-  #finderOf(lookup: Lookup): TableFinder {
-    const find = this.#finders.get(lookup) ?? this.#createFinder(lookup, []);
-    this.#finders.set(lookup, find);
-    return find;
-  }
-
   /** `operators` are the row operators above the lookup, the lowest first. A row passes them all at once. */
   #createFinder(lookup: Lookup, operators: readonly Emit[]): TableFinder {
     if (lookup.type === "row") return this.#createFinder(lookup.input, [this.#operatorOf(lookup.node), ...operators]);
@@ -230,25 +224,13 @@ export class LookupJoins {
     return joined;
   }
 
-  #conditionsOf(node: LookupJoinNode): readonly Evaluate[] {
-    const known = this.#conditions.get(node);
-    if (known !== undefined) return known;
-    const conditions = node.join.conditionsFor(this.#host);
-    this.#conditions.set(node, conditions);
-    return conditions;
-  }
-
   /** A row operator emits at most one row, and needs only `emit` and `report` of its context. */
-  #operatorOf(node: RowNode): Emit {
-    const known = this.#rowOperators.get(node);
-    if (known !== undefined) return known;
+  readonly #operatorOf = memoize(({ flowNode }: RowNode): Emit => {
     const emit: Emit = (result) => {
       this.#emitted = result;
     };
-    const operator = node.flowNode.create({ emit, report: this.#host.report } as OperatorContext).inputs[0] as Emit;
-    this.#rowOperators.set(node, operator);
-    return operator;
-  }
+    return flowNode.create({ emit, report: this.#host.report } as OperatorContext).inputs[0] as Emit;
+  });
 
   #apply(operator: Emit, row: Row, weight: number): Row | undefined {
     this.work++;

@@ -11,15 +11,14 @@ import type { RecordOrigin } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import { type AnnotatedType, schemaToAnnotatedType } from "@samsa/registry/types";
 import { createSchemaWriter, readSchemaPrefix, SlabAllocator, type StoredSchema } from "@samsa/registry/values";
+import { memoize } from "../../../common/memoize.ts";
 import { hasAmbiguousJsonForm } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import {
   createDocumentRowReader,
   createTypeChangeReporter,
   type DecodedDocument,
-  memoizeByType,
-  withColumnEncodings,
-  withHeaderTypes,
+  typeForColumns,
 } from "../documents.ts";
 import type { FormatSettings } from "../format-settings.ts";
 import { jsonFormat } from "../json.ts";
@@ -118,10 +117,10 @@ export class RegistrySubject {
 
   /** JSON can be read without its schema, which only adds units and encodings. */
   #jsonReader(columns: readonly FormatColumn[], isWrapped: boolean, options: FormatReadOptions): RowFormat["decode"] {
-    const formatFor = memoizeByType((type) =>
+    const formatFor = memoize((type: AnnotatedType | undefined) =>
       jsonFormat(columns, isWrapped, {
         ...options,
-        written: withHeaderTypes(withColumnEncodings(type, columns, isWrapped), options.written),
+        written: typeForColumns(type, options.written, columns, isWrapped),
       }),
     );
     const typeOf = (key: number | string): AnnotatedType | undefined => {
