@@ -15,18 +15,7 @@ import { closingColumn } from "../../language/postgresql/relations/facts.ts";
 import type { Aggregate, AggregateCall, Ordered, RelationFacts } from "../../language/postgresql/relations/relation.ts";
 import { type Column, columnScalar, computedScalar, labelOf } from "../../language/postgresql/relations/scalar.ts";
 import { scalarSignature, timeSignature } from "./fingerprint.ts";
-import {
-  type Demand,
-  evaluator,
-  type Flow,
-  type FlowContext,
-  indexIn,
-  namesOf,
-  project,
-  timeIndex,
-  together,
-  withOperator,
-} from "./flow.ts";
+import { type Demand, evaluator, type Flow, type FlowContext, indexIn, namesOf, timeIndex } from "./flow.ts";
 import { AggregateOperator } from "./operators/aggregate.ts";
 import { combineOperator } from "./operators/combine.ts";
 import { type SessionsOptions, sessionsOperator } from "./operators/sessions.ts";
@@ -55,11 +44,11 @@ export function aggregateFlow(node: Aggregate & RelationFacts, demand: Demand, c
     isInputAppendOnly: node.input.isAppendOnly,
     closing: closing && timeIndex({ layout }, node, closing),
   };
-  const gathered = together(partial, node.keys[0], context, { closing: options.closing ? [options.closing] : [] });
+  const gathered = partial.together(node.keys[0], context, { closing: options.closing ? [options.closing] : [] });
   const keeps = calls.every(({ accumulator }) => accumulator.kind === "fold") ? "one row" : "all different values";
   const isSortable = groupBy.length > 0 && !closing && calls.every(({ accumulator }) => accumulator.kind !== "list");
   const by = groupBy.length === 0 ? "" : ` BY ${namesOf(groupBy)}`;
-  return withOperator(gathered, layout, {
+  return gathered.withOperator(layout, {
     text: calls.length > 0 ? `AGGREGATE ${namesOf(results)}${by}` : by ? `DISTINCT ${namesOf(groupBy)}` : "ONE ROW",
     state: {
       kind: "aggregate",
@@ -90,14 +79,14 @@ function sessionsFlow(node: Aggregate & RelationFacts, demand: Demand, context: 
   const times = lagMs === undefined ? demand.times : [...demand.times, time];
   const results = calls.map(({ column }) => column);
   const layout = [...partitionBy, ...results];
-  const partial = project(combineFlow({ input, groupBy: [...partitionBy, pane], calls }, times, context), layout);
+  const partial = combineFlow({ input, groupBy: [...partitionBy, pane], calls }, times, context).project(layout);
   const options: SessionsOptions = {
     keyCount: partitionBy.length,
     calls: calls.map(({ column, accumulator }) => ({ text: column.name, fold: accumulator as Fold })),
     lagMs,
   };
   const closing = lagMs === undefined ? [] : [{ index: partitionBy.length, lagMs }];
-  return withOperator(together(partial, partitionBy, context, { closing }), layout, {
+  return partial.together(partitionBy, context, { closing }).withOperator(layout, {
     text: `AGGREGATE ${namesOf(results)} BY ${[...partitionBy.map(labelOf), "SESSION"].join(", ")}`,
     state: { kind: "sessions", keeps: `one row of each session${lagMs === undefined ? "" : " until it closes"}` },
     signature: lagMs,
@@ -112,7 +101,7 @@ function combineFlow(
   context: FlowContext,
 ): Flow {
   const flow = context.flowOf(input, { columns: [...groupBy, ...inputsOf(calls)], times });
-  return withOperator(flow, [...groupBy, { name: "rows", type: bigintType }, ...calls.map(({ column }) => column)], {
+  return flow.withOperator([...groupBy, { name: "rows", type: bigintType }, ...calls.map(({ column }) => column)], {
     text: "",
     signature: [
       groupBy.map(indexIn(flow)),

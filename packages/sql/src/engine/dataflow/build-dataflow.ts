@@ -22,18 +22,7 @@ import { nodesMax, tooManyNodesError } from "../../language/postgresql/relations
 import { aggregateFlow } from "./aggregate-flow.ts";
 import { clockExtendFlow, clockFilterFlow } from "./clock-flow.ts";
 import { timeSignature } from "./fingerprint.ts";
-import {
-  type Demand,
-  type Flow,
-  type FlowContext,
-  indexIn,
-  namesOf,
-  project,
-  timeIndex,
-  together,
-  withOperator,
-  withoutLateRows,
-} from "./flow.ts";
+import { type Demand, type Flow, type FlowContext, indexIn, namesOf, timeIndex } from "./flow.ts";
 import { joinFlow } from "./join-flow.ts";
 import { withLookups } from "./lookup-plan.ts";
 import type { RepartitionNode } from "./nodes.ts";
@@ -59,7 +48,7 @@ export function buildQueryDataflow(
   columns: readonly Column[],
   flows?: Map<Relation, Flow>,
 ): RepartitionNode {
-  return resultNode(project(buildFlow(plan, { columns, times: [] }, 1, flows).flow, columns));
+  return resultNode(buildFlow(plan, { columns, times: [] }, 1, flows).flow.project(columns));
 }
 
 /** A view whose rows only accumulate needs no store, unless they can be looked up by a key and no window bounds them. */
@@ -74,11 +63,12 @@ export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewD
   const layout = [...outputs, ...distinctColumns(key, times).filter((column) => !outputs.includes(column))];
   const indexOf = indexIn({ layout });
   const { context, flow: rows } = buildFlow(plan, { columns: layout, times }, partitions);
-  let flow = project(rows, layout);
+  let flow = rows.project(layout);
   let storedBy: ResultKey | undefined;
   if (final !== undefined && !relation.isAppendOnly) {
     const closing = timeIndex(flow, relation, final);
-    flow = withOperator(flow.partitionedBy.length > 0 ? flow : together(flow, key, context), layout, {
+    if (flow.partitionedBy.length === 0) flow = flow.together(key, context);
+    flow = flow.withOperator(layout, {
       text: "EMIT FINAL",
       state: { kind: "final", keeps: "all rows until their window closes" },
       signature: timeSignature(closing),
@@ -89,14 +79,14 @@ export function buildViewDataflow(plan: StandardPlan, partitions: number): ViewD
     // A lookup finds the task by the key. Without lookups it is enough that the rows of a key stay in one task.
     const stays =
       !fields.some(({ isKey }) => isKey) && flow.partitionedBy.some((by) => areFixedByKey(by, key, relation));
-    if (!stays) flow = together(flow, key, context);
+    if (!stays) flow = flow.together(key, context);
     const [by = []] = stays ? [] : flow.partitionedBy;
     const resultKey = {
       partitionBy: by.map(indexOf),
       others: key.filter((column) => !by.includes(column)).map(indexOf),
     };
     storedBy = resultKey;
-    flow = withOperator(flow, layout, {
+    flow = flow.withOperator(layout, {
       text: key.length === 0 ? "RESULT" : `RESULT BY ${namesOf(key)}`,
       state: { kind: "result", keeps: "the view's rows" },
       signature: [resultKey.partitionBy, resultKey.others],
@@ -159,8 +149,7 @@ function createContext(
       }
       // Only the source's task knows the time of a row's own partition, which is the same in every replay.
       const flow = belowLateRows.flowOf(relation, { columns: [...columns, ...times], times });
-      return withoutLateRows(
-        flow,
+      return flow.withoutLateRows(
         times.map((column) => timeIndex(flow, relation, column)),
         `DROP LATE ROWS BY ${namesOf(times)}`,
       );

@@ -11,16 +11,7 @@ import { withFacts } from "../../language/postgresql/relations/facts.ts";
 import type { Extend, Filter, Join } from "../../language/postgresql/relations/relation.ts";
 import { type Column, labelOf, readsClock, type Scalar } from "../../language/postgresql/relations/scalar.ts";
 import { scalarSignature } from "./fingerprint.ts";
-import {
-  type Demand,
-  evaluator,
-  type Flow,
-  type FlowContext,
-  indexIn,
-  narrow,
-  repartition,
-  withOperator,
-} from "./flow.ts";
+import { type Demand, evaluator, type Flow, type FlowContext, indexIn } from "./flow.ts";
 import type { OperatorContext } from "./nodes.ts";
 import { ClockOperator, type ClockOptions } from "./operators/clock.ts";
 import { concatRows } from "./operators/operator.ts";
@@ -43,14 +34,14 @@ export function clockFilterFlow(node: Filter | Join, demand: Demand, context: Fl
     );
   const input = node.type === "filter" && conditions.length === 0 ? node.input : withFacts({ ...node, conditions });
   const columns = [...demand.columns, ...timed.flatMap(({ inputs }) => inputs)];
-  const flow = narrow(context.flowOf(input, { columns, times: [] }), columns);
+  const flow = context.flowOf(input, { columns, times: [] }).narrow(columns);
   return withClockNode(flow, timed, [], context, (own) => filtering(timed, withClock(flow), own));
 }
 
 export function clockExtendFlow({ input, column, definition }: Extend, demand: Demand, context: FlowContext): Flow {
   if (!demand.columns.includes(column)) return context.flowOf(input, demand);
   const columns = [...demand.columns, ...definition.inputs];
-  const flow = narrow(context.flowOf(input, { columns, times: [] }), columns);
+  const flow = context.flowOf(input, { columns, times: [] }).narrow(columns);
   return withClockNode(flow, [definition], [column], context, (own) => {
     const evaluate = evaluator(definition, withClock(flow), own);
     const next = (definition.clock as ClockUse).compile(indexIn(withClock(flow)));
@@ -92,9 +83,9 @@ function withClockNode(
   context: FlowContext,
   evaluation: (own: OperatorContext) => ClockOptions,
 ): Flow {
-  const placed = flow.partitionedBy.length > 0 ? flow : repartition(flow, flow.layout, context);
+  const placed = flow.partitionedBy.length > 0 ? flow : flow.repartition(flow.layout, context);
   const texts = [...new Set(scalars.map(labelOf))].join(" AND ");
-  return withOperator(placed, [...flow.layout, ...added], {
+  return placed.withOperator([...flow.layout, ...added], {
     text: `CLOCK ${added.length === 0 ? "FILTER" : "VALUE"} ${texts}`,
     state: { kind: "clock", keeps: "the rows that time can still change" },
     signature: scalars.map((scalar) => scalarSignature(scalar, indexIn(flow))),

@@ -1,7 +1,7 @@
 /**
- * The helpers with which a dataflow is built, one node on top of another. A flow is the part built so far for one
- * relation: the nodes that produce its rows, the order of their columns (`layout`), and how the rows are divided among
- * tasks. Each helper returns a new flow. Operators pass rows with a weight: 1 inserts a row, and -1 retracts it.
+ * A dataflow is built one node on top of another. A `Flow` is the part built so far for one relation: the nodes that
+ * produce its rows, the order of their columns (`layout`), and how the rows are divided among tasks. A flow never
+ * changes: its methods return a new flow. Operators pass rows with a weight: 1 inserts a row, and -1 retracts it.
  */
 
 import { messageOf } from "@samsa/env";
@@ -27,18 +27,6 @@ import {
   type TimeIndex,
 } from "./operators/operator.ts";
 
-export interface Flow {
-  /** The topmost nodes. Only a union has several, until the next repartition. */
-  readonly branches: readonly DataflowNode[];
-  readonly layout: readonly Column[];
-  /**
-   * Lists of columns, each of whose hash gives a row's task. `[[]]` means a single task. `[]` means that the division
-   * is unknown, as in the tasks that read a source, whose producers chose the partitions. Such tasks keep no state, so
-   * a source can get more partitions.
-   */
-  readonly partitionedBy: readonly (readonly Column[])[];
-}
-
 /** What the nodes above need of a relation. */
 export interface Demand {
   readonly columns: readonly Column[];
@@ -51,6 +39,92 @@ export interface FlowContext {
   readonly sharesNodes: boolean;
   /** Ignores the columns of the demand that the relation does not have. */
   readonly flowOf: (relation: Relation, demand: Demand) => Flow;
+}
+
+interface RepartitionOptions {
+  /**
+   * The times by which late rows are dropped again after the repartition. The sources have dropped their late rows, but
+   * a partition that was added to a source can still bring rows of closed windows.
+   */
+  readonly closing?: readonly TimeIndex[];
+  readonly groupOf?: RepartitionNode["groupOf"];
+}
+
+export class Flow {
+  /** The topmost nodes. Only a union has several, until the next repartition. */
+  readonly branches: readonly DataflowNode[];
+  readonly layout: readonly Column[];
+  /**
+   * Lists of columns, each of whose hash gives a row's task. `[[]]` means a single task. `[]` means that the division
+   * is unknown, as in the tasks that read a source, whose producers chose the partitions. Such tasks keep no state, so
+   * a source can get more partitions.
+   */
+  readonly partitionedBy: readonly (readonly Column[])[];
+
+  constructor(branches: Flow["branches"], layout: Flow["layout"], partitionedBy: Flow["partitionedBy"]) {
+    this.branches = branches;
+    this.layout = layout;
+    this.partitionedBy = partitionedBy;
+  }
+
+  withOperator(layout: readonly Column[], node: Omit<OperatorNode, "type" | "inputs">): Flow {
+    const signature = [layoutSignature(layout), node.signature];
+    const above = (input: DataflowNode): OperatorNode => ({ type: "operator", inputs: [input], ...node, signature });
+    return new Flow(this.branches.map(above), layout, this.partitionedBy);
+  }
+
+  /** Adds an operator that takes one change at a time. EXPLAIN leaves out one without a text. */
+  withRowNode(
+    layout: readonly Column[],
+    description: Pick<OperatorNode, "text" | "signature" | "origins">,
+    create: (context: OperatorContext) => Emit,
+  ): Flow {
+    return this.withOperator(layout, { ...description, create: (context) => ({ inputs: [create(context)] }) });
+  }
+
+  project(layout: readonly Column[]): Flow {
+    if (isSameList(layout, this.layout)) return this;
+    const indexes = layout.map(indexIn(this));
+    const description = { text: "", signature: indexes, origins: indexes };
+    return this.withRowNode(layout, description, ({ emit }) => {
+      return (row, weight) => emit(pickColumns(row, indexes), weight);
+    });
+  }
+
+  /** Keeps only these columns, as far as the flow has them. */
+  narrow(columns: readonly Column[]): Flow {
+    return this.project(this.layout.filter((column) => columns.includes(column)));
+  }
+
+  withoutLateRows(times: readonly TimeIndex[], text = ""): Flow {
+    if (times.length === 0) return this;
+    const description = { text, signature: times.map(timeSignature) };
+    return this.withRowNode(this.layout, description, ({ emit, isFinal, reportLate }) => (row, weight) => {
+      for (const time of times) if (isFinal(finalAfterMs(row, time))) return reportLate(finalAfterMs(row, time));
+      emit(row, weight);
+    });
+  }
+
+  repartition(by: readonly Column[], context: FlowContext, { closing = [], groupOf }: RepartitionOptions = {}): Flow {
+    const partitions = by.length === 0 ? 1 : context.partitions;
+    const indexes = groupOf ? [] : by.map(indexIn(this));
+    const node: RepartitionNode = {
+      type: "repartition",
+      text: partitions === 1 ? "REPARTITION to one task" : `REPARTITION BY ${namesOf(by)}`,
+      inputs: this.branches,
+      signature: [partitions, indexes],
+      partitions,
+      groupOf: groupOf ?? ((row) => keyOfColumns(row, indexes)),
+    };
+    return new Flow([node], this.layout, [partitions === 1 ? [] : by]).withoutLateRows(closing);
+  }
+
+  /** Brings the rows with equal values in these columns into one task, unless they already are. */
+  together(columns: readonly Column[], context: FlowContext, options?: RepartitionOptions): Flow {
+    const partitionedBy = this.partitionedBy.filter((each) => isSubset(each, columns));
+    if (partitionedBy.length === 0) return this.repartition(columns, context, options);
+    return new Flow(this.branches, this.layout, partitionedBy);
+  }
 }
 
 export function indexIn({ layout }: Pick<Flow, "layout">): IndexOf {
@@ -101,100 +175,6 @@ export function reportingErrors(
       return null;
     }
   };
-}
-
-export function withOperator(flow: Flow, layout: readonly Column[], node: Omit<OperatorNode, "type" | "inputs">): Flow {
-  const signature = [layoutSignature(layout), node.signature];
-  return {
-    ...flow,
-    layout,
-    branches: flow.branches.map((input) => ({ type: "operator", inputs: [input], ...node, signature })),
-  };
-}
-
-/** Adds an operator that takes one change at a time. EXPLAIN leaves out one without a text. */
-export function withRowNode(
-  flow: Flow,
-  layout: readonly Column[],
-  description: Pick<OperatorNode, "text" | "signature" | "origins">,
-  create: (context: OperatorContext) => Emit,
-): Flow {
-  return withOperator(flow, layout, { ...description, create: (context) => ({ inputs: [create(context)] }) });
-}
-
-export function project(flow: Flow, layout: readonly Column[]): Flow {
-  if (isSameList(layout, flow.layout)) return flow;
-  const indexes = layout.map(indexIn(flow));
-  return withRowNode(
-    flow,
-    layout,
-    { text: "", signature: indexes, origins: indexes },
-    ({ emit }) =>
-      (row, weight) =>
-        emit(pickColumns(row, indexes), weight),
-  );
-}
-
-/** Keeps only these columns, as far as the flow has them. */
-export function narrow(flow: Flow, columns: readonly Column[]): Flow {
-  const layout = flow.layout.filter((column) => columns.includes(column));
-  return project(flow, layout);
-}
-
-export function withoutLateRows(flow: Flow, times: readonly TimeIndex[], text = ""): Flow {
-  if (times.length === 0) return flow;
-  return withRowNode(
-    flow,
-    flow.layout,
-    { text, signature: times.map(timeSignature) },
-    ({ emit, isFinal, reportLate }) =>
-      (row, weight) => {
-        for (const time of times) if (isFinal(finalAfterMs(row, time))) return reportLate(finalAfterMs(row, time));
-        emit(row, weight);
-      },
-  );
-}
-
-export interface RepartitionOptions {
-  /**
-   * The times by which late rows are dropped again after the repartition. The sources have dropped their late rows, but
-   * a partition that was added to a source can still bring rows of closed windows.
-   */
-  readonly closing?: readonly TimeIndex[];
-  readonly groupOf?: RepartitionNode["groupOf"];
-}
-
-export function repartition(
-  flow: Flow,
-  by: readonly Column[],
-  context: FlowContext,
-  { closing = [], groupOf }: RepartitionOptions = {},
-): Flow {
-  const partitions = by.length === 0 ? 1 : context.partitions;
-  const indexes = groupOf ? [] : by.map(indexIn(flow));
-  const node: RepartitionNode = {
-    type: "repartition",
-    text: partitions === 1 ? "REPARTITION to one task" : `REPARTITION BY ${namesOf(by)}`,
-    inputs: flow.branches,
-    signature: [partitions, indexes],
-    partitions,
-    groupOf: groupOf ?? ((row) => keyOfColumns(row, indexes)),
-  };
-  return withoutLateRows(
-    { branches: [node], layout: flow.layout, partitionedBy: [partitions === 1 ? [] : by] },
-    closing,
-  );
-}
-
-/** Brings the rows with equal values in these columns into one task, unless they already are. */
-export function together(
-  flow: Flow,
-  columns: readonly Column[],
-  context: FlowContext,
-  options?: RepartitionOptions,
-): Flow {
-  const partitionedBy = flow.partitionedBy.filter((each) => isSubset(each, columns));
-  return partitionedBy.length > 0 ? { ...flow, partitionedBy } : repartition(flow, columns, context, options);
 }
 
 export function isSameList<Item>(one: readonly Item[], other: readonly Item[]): boolean {

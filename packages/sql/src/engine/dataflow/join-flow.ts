@@ -23,16 +23,7 @@ import {
   labelOf,
 } from "../../language/postgresql/relations/scalar.ts";
 import { scalarSignature, timeSignature } from "./fingerprint.ts";
-import {
-  type Demand,
-  evaluator,
-  type Flow,
-  type FlowContext,
-  indexIn,
-  isSameList,
-  narrow,
-  repartition,
-} from "./flow.ts";
+import { type Demand, evaluator, Flow, type FlowContext, indexIn, isSameList } from "./flow.ts";
 import type { OperatorContext, OperatorNode, Signature } from "./nodes.ts";
 import { type JoinBound, type JoinInput, JoinOperator, type JoinOptions, type ReleaseUnit } from "./operators/join.ts";
 import { smallJoin } from "./operators/small-state.ts";
@@ -50,11 +41,11 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
   const columns = [...needed, ...comparisons.flatMap(({ left, right }) => [left, right])];
   const times = [...demand.times, ...releases.flatMap((release) => release?.reliesOn ?? [])];
   const keys = both(sides, (side) => side.comparisons.filter(isEquality).map(({ left }) => left));
-  const given = both(sides, ({ own }) => narrow(context.flowOf(own, { columns, times }), columns));
+  const given = both(sides, ({ own }) => context.flowOf(own, { columns, times }).narrow(columns));
   const isSingle = context.partitions === 1 || keys[0].length === 0 || given.every((flow) => isPartitionedBy(flow, []));
   const flows = both(given, (flow, side) => {
     const by = isSingle ? [] : keys[side];
-    return isPartitionedBy(flow, by) ? flow : repartition(flow, by, context);
+    return isPartitionedBy(flow, by) ? flow : flow.repartition(by, context);
   });
   const joined = { layout: flows.flatMap(({ layout }) => layout) };
   const conditions = [...comparisons.filter((each) => !isEquality(each)).map(columnComparison), ...join.conditions];
@@ -85,11 +76,8 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
     createSmall:
       kind !== "full" && comparisons.every(isEquality) ? (own) => smallJoin(optionsOf(own), own.emit) : undefined,
   };
-  return {
-    branches: [node],
-    layout: kind === "mark" ? [...flows[0].layout, mark as Column] : joined.layout,
-    partitionedBy: isSingle ? [[]] : keys.slice(0, completeSides[kind]),
-  };
+  const layout = kind === "mark" ? [...flows[0].layout, mark as Column] : joined.layout;
+  return new Flow([node], layout, isSingle ? [[]] : keys.slice(0, completeSides[kind]));
 }
 
 /** `needed` are the columns that matter beyond the comparisons. */

@@ -13,17 +13,7 @@ import type { Ordered, RelationFacts } from "../../language/postgresql/relations
 import { isSubset, labelOf } from "../../language/postgresql/relations/scalar.ts";
 import { ascending } from "../../storage/stores/sort-keys.ts";
 import { timeSignature } from "./fingerprint.ts";
-import {
-  type Demand,
-  type Flow,
-  type FlowContext,
-  indexIn,
-  namesOf,
-  narrow,
-  timeIndex,
-  together,
-  withOperator,
-} from "./flow.ts";
+import { type Demand, type Flow, type FlowContext, indexIn, namesOf, timeIndex } from "./flow.ts";
 import { candidatesOperator, FirstRowOperator } from "./operators/first-rows.ts";
 import { OrderedOperator, type OrderedOptions } from "./operators/ordered.ts";
 import { smallTop } from "./operators/small-state.ts";
@@ -39,10 +29,9 @@ export function orderedFlow(node: Ordered & RelationFacts, demand: Demand, conte
   const sorted = [...partitionBy, ...node.order.map(({ column }) => column)];
   const ties = input.keys[0].filter((column) => !sorted.includes(column));
   const columns = [...demand.columns, ...sorted, ...ties, ...calls.flatMap(({ inputs }) => inputs)];
-  const flow = narrow(
-    context.flowOf(input, { columns, times: closing ? [...demand.times, closing] : demand.times }),
-    columns,
-  );
+  const flow = context
+    .flowOf(input, { columns, times: closing ? [...demand.times, closing] : demand.times })
+    .narrow(columns);
   const indexOf = indexIn(flow);
   const options: OrderedOptions = {
     partitionBy: partitionBy.map(indexOf),
@@ -65,15 +54,15 @@ export function orderedFlow(node: Ordered & RelationFacts, demand: Demand, conte
   const order = ranking === "unique" ? options.order : options.order.slice(0, node.order.length);
   const candidates =
     dropsRows && limit >= 1 && limit <= candidatesMax
-      ? withOperator(flow, flow.layout, {
+      ? flow.withOperator(flow.layout, {
           text: "",
           create: (own) => candidatesOperator({ ...options, order }, limit, own),
         })
       : flow;
   const isFirstRow =
     input.isAppendOnly && limit === 1 && ranking === "unique" && calls.length === 1 && !options.calls[0]?.isEmitted;
-  const gathered = together(candidates, partitionBy, context, { closing: options.closing ? [options.closing] : [] });
-  return withOperator(gathered, isFirstRow ? flow.layout : [...flow.layout, ...calls.map(({ column }) => column)], {
+  const gathered = candidates.together(partitionBy, context, { closing: options.closing ? [options.closing] : [] });
+  return gathered.withOperator(isFirstRow ? flow.layout : [...flow.layout, ...calls.map(({ column }) => column)], {
     text: orderedText(node, limit),
     state: { kind: "ordered", keeps: `${keeps}${closing ? " until their window closes" : ""}` },
     signature: [

@@ -9,7 +9,7 @@ import type { Row } from "../../common/values/sql-value.ts";
 import { followsClock, withFacts } from "../../language/postgresql/relations/facts.ts";
 import type { Relation } from "../../language/postgresql/relations/relation.ts";
 import type { Column } from "../../language/postgresql/relations/scalar.ts";
-import { type Flow, withRowNode } from "./flow.ts";
+import type { Flow } from "./flow.ts";
 
 export interface Panes {
   /** The aggregate's input, in which a row has only its first window, and in `count` the number of its windows. */
@@ -42,7 +42,7 @@ export function findPanes(relation: Relation, read: readonly Column[]): Panes | 
 export function withWindowsOfPanes(flow: Flow, { bounds, slideMs }: Panes): Flow {
   const layout = flow.layout.slice(1);
   const moved = [...layout.keys()].filter((index) => bounds.includes(layout[index] as Column));
-  return withRowNode(flow, layout, { text: "COMBINE BY PANE", signature: moved }, ({ emit }) => (pane: Row) => {
+  return flow.withRowNode(layout, { text: "COMBINE BY PANE", signature: moved }, ({ emit }) => (pane: Row) => {
     for (let window = 0; window < (pane[0] as number); window++) {
       const partial = pane.slice(1);
       for (const index of moved) (partial[index] as number) += window * slideMs;

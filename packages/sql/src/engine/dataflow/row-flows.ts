@@ -21,18 +21,7 @@ import type {
 import { type Column, labelOf, type Scalar } from "../../language/postgresql/relations/scalar.ts";
 import { sortKey } from "../../storage/stores/sort-keys.ts";
 import { layoutSignature, scalarSignature } from "./fingerprint.ts";
-import {
-  type Demand,
-  evaluator,
-  type Flow,
-  type FlowContext,
-  indexIn,
-  namesOf,
-  project,
-  repartition,
-  withOperator,
-  withRowNode,
-} from "./flow.ts";
+import { type Demand, evaluator, Flow, type FlowContext, indexIn, namesOf } from "./flow.ts";
 import type { ScanNode } from "./nodes.ts";
 import { ExpandOperator } from "./operators/expand.ts";
 import { latestRowsOperator, type TableRecord } from "./operators/latest-rows.ts";
@@ -60,10 +49,10 @@ export function scanFlow(scan: Scan, demand: Demand, context: FlowContext, condi
     restrictionOf: (index) => restrictedValues(scan.columns[index] as Column, conditions),
     isTimed: demand.times.length > 0,
   };
-  const read: Flow = { branches: [scanNode], layout, partitionedBy: [] };
+  const read = new Flow([scanNode], layout, []);
   if (emitsRows) return read;
   const groupOf = (record: Row): string | undefined => (record as TableRecord)[0]?.map(sortKey).join("");
-  return withOperator(repartition(read, key, context, { groupOf }), layout, {
+  return read.repartition(key, context, { groupOf }).withOperator(layout, {
     text: `TABLE ${source.name}`,
     state: { kind: "table", keeps: "all rows" },
     create: (own) => latestRowsOperator({ table: source.name, keepsDeletions: source.view === undefined }, own),
@@ -87,7 +76,7 @@ export function extendFlow({ input, column, definition }: Extend, demand: Demand
   const flow = flowOf(input, { columns: [...demand.columns, ...definition.inputs], times });
   const signature = scalarSignature(definition, indexIn(flow));
   const origins = [...flow.layout.keys(), -1];
-  return withRowNode(flow, [...flow.layout, column], { text: "", signature, origins }, (context) => {
+  return flow.withRowNode([...flow.layout, column], { text: "", signature, origins }, (context) => {
     const evaluate = evaluator(definition, flow, context);
     return (row, weight) => {
       const extended = concatRows(row, oneColumn);
@@ -101,15 +90,15 @@ export function renameFlow({ input, renamed }: Rename, { columns, times }: Deman
   const own = (column: Column): Column => renamed.get(column) ?? column;
   const before = (some: readonly Column[]): Column[] => input.columns.filter((column) => some.includes(own(column)));
   const flow = flowOf(input, { columns: before(columns), times: before(times) });
-  return { ...flow, layout: flow.layout.map(own), partitionedBy: flow.partitionedBy.map((by) => by.map(own)) };
+  const partitionedBy = flow.partitionedBy.map((by) => by.map(own));
+  return new Flow(flow.branches, flow.layout.map(own), partitionedBy);
 }
 
 export function filterFlow({ input, conditions }: Filter, { columns, times }: Demand, context: FlowContext): Flow {
   const demand = { columns: [...columns, ...conditions.flatMap(({ inputs }) => inputs)], times };
   const isOwnScan = input.type === "scan" && (input.isAppendOnly || !context.sharesNodes);
   const flow = isOwnScan ? scanFlow(input, demand, context, conditions) : context.flowOf(input, demand);
-  return withRowNode(
-    flow,
+  return flow.withRowNode(
     flow.layout,
     {
       text: `FILTER ${[...new Set(conditions.map(labelOf))].join(" AND ")}`,
@@ -138,12 +127,12 @@ export function expandFlow(
   const signature = scalarSignature(tuples, indexIn(flow));
   // Whether a row is late is only known while its record is read.
   if (window === undefined && times.length === 0)
-    return withOperator(flow, [...flow.layout, ...added], {
+    return flow.withOperator([...flow.layout, ...added], {
       text: labelOf(tuples),
       signature,
       create: (own) => new ExpandOperator(evaluator(tuples, flow, own), expansionsOf(input), own),
     });
-  return withRowNode(flow, [...flow.layout, ...added], { text: labelOf(tuples), signature }, (context) => {
+  return flow.withRowNode([...flow.layout, ...added], { text: labelOf(tuples), signature }, (context) => {
     const evaluate = evaluator(tuples, flow, context);
     const lagMs = facts.get(added[1] as Column)?.lagMs ?? Number.POSITIVE_INFINITY;
     /**
@@ -171,9 +160,9 @@ export function unionFlow(union: Union, demand: Demand, { flowOf }: FlowContext)
   const branches = union.branches.flatMap(({ input, columns }) => {
     const own = (column: Column): Column => columns[union.columns.indexOf(column)] as Column;
     const layout = demand.columns.map(own);
-    return project(flowOf(input, { columns: layout, times: demand.times.map(own) }), layout).branches;
+    return flowOf(input, { columns: layout, times: demand.times.map(own) }).project(layout).branches;
   });
-  return { branches, layout: demand.columns, partitionedBy: [] };
+  return new Flow(branches, demand.columns, []);
 }
 
 /** A time that is computed from another column, such as `t + INTERVAL '1 hour'`, relies on that column's watermark. */

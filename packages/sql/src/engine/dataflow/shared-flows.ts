@@ -9,7 +9,7 @@ import { followsClock } from "../../language/postgresql/relations/facts.ts";
 import type { Relation } from "../../language/postgresql/relations/relation.ts";
 import { type Column, distinctColumns } from "../../language/postgresql/relations/scalar.ts";
 import type { Twins } from "../../language/postgresql/relations/twins.ts";
-import { type Demand, type Flow, narrow } from "./flow.ts";
+import { type Demand, Flow } from "./flow.ts";
 
 interface SharedFlow {
   /** The positions of the needed columns in each twin. */
@@ -45,7 +45,7 @@ export class SharedFlows {
     }
     const { flow, relation: twin } = shared.built;
     const layout = flow.layout.map((column) => relation.columns[twin.columns.indexOf(column)] ?? column);
-    return narrow({ ...flow, layout }, demand.columns);
+    return new Flow(flow.branches, layout, flow.partitionedBy).narrow(demand.columns);
   }
 
   #entryOf(origin: object, times: string): SharedFlow {

@@ -47,7 +47,7 @@ export interface PlannedReads {
 }
 
 /** The operators that compute a feed's relation. */
-export interface FeedFlow extends Flow {
+export interface FeedFlow extends Pick<Flow, "branches" | "layout"> {
   readonly firstNode: DataflowNode;
   readonly nodes: ReadonlySet<DataflowNode>;
   /** Whether rows can stay in these operators until a flush. */
