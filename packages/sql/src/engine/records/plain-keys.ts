@@ -3,6 +3,7 @@
  * `postgresql` reads both forms, by adding the quotes before the key is decoded as JSON.
  */
 
+import { trimIfValidJson } from "../../common/values/json-parts.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { hasWrappedColumns } from "../../storage/formats/create-format.ts";
 
@@ -26,11 +27,5 @@ export function createKeyQuoter(source: DataSource): ((key: Buffer) => Buffer) |
 
 /** A number is plain text, so that `1.50` stays as it is. */
 function isJsonForm(text: string): boolean {
-  if (!/^\s*(?:["[{]|null\s*$)/.test(text)) return false;
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
+  return /^\s*(?:["[{]|null\s*$)/.test(text) && trimIfValidJson(text) !== undefined;
 }

@@ -1,5 +1,6 @@
 /** KAFKA: a single column, in the bytes of Kafka's own serializers. */
 
+import { bigint64, float64, int32 } from "@samsa/client";
 import { normalizeInteger } from "@samsa/values";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
@@ -15,33 +16,13 @@ interface Serializer {
 }
 
 const serializers: Partial<Record<SqlType["kind"], Serializer>> = {
-  INT: {
-    size: 4,
-    read: (bytes) => bytes.readInt32BE(0),
-    write(value: number) {
-      const bytes = Buffer.allocUnsafe(4);
-      bytes.writeInt32BE(value);
-      return bytes;
-    },
-  },
+  INT: { size: 4, read: (bytes) => int32.decode(bytes), write: int32.encode },
   BIGINT: {
     size: 8,
-    read: (bytes) => normalizeInteger(bytes.readBigInt64BE(0)),
-    write(value: number | bigint) {
-      const bytes = Buffer.allocUnsafe(8);
-      bytes.writeBigInt64BE(BigInt(value));
-      return bytes;
-    },
+    read: (bytes) => normalizeInteger(bigint64.decode(bytes)),
+    write: (value: number | bigint) => bigint64.encode(BigInt(value)),
   },
-  DOUBLE: {
-    size: 8,
-    read: (bytes) => bytes.readDoubleBE(0),
-    write(value: number) {
-      const bytes = Buffer.allocUnsafe(8);
-      bytes.writeDoubleBE(value);
-      return bytes;
-    },
-  },
+  DOUBLE: { size: 8, read: (bytes) => float64.decode(bytes), write: float64.encode },
   VARCHAR: { read: decodeUtf8, write: (value: string) => value },
   BYTES: { read: (bytes) => bytes, write: (value: Uint8Array) => value },
 };

@@ -7,6 +7,7 @@ import type { AnnotatedField, AnnotatedType } from "@samsa/registry/types";
 import { getOwnField, isPlainObject } from "@samsa/values";
 import { lossyInsertWarnings, lossyPrimaryKeyWarnings } from "../../../common/values/insert-losses.ts";
 import { hasNullMapKey, nullMapKeyMessage } from "../../../common/values/maps.ts";
+import { mapScalarSqlTypes } from "../../../common/values/postgresql-types.ts";
 import { formatSqlType, isSameType, type SqlType, varcharType } from "../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import type { FormatReadOptions } from "../row-format.ts";
@@ -87,8 +88,5 @@ function createEnumCheck(
 
 /** A text has all digits of a time or a number. */
 function withRoundedTypesAsText(type: SqlType): SqlType {
-  if (type.kind === "ARRAY") return { ...type, items: withRoundedTypesAsText(type.items) };
-  if (type.kind === "STRUCT")
-    return { ...type, fields: type.fields.map((field) => ({ ...field, type: withRoundedTypesAsText(field.type) })) };
-  return ["TIME", "TIMESTAMP", "DOUBLE"].includes(type.kind) ? varcharType : type;
+  return mapScalarSqlTypes(type, (each) => (["TIME", "TIMESTAMP", "DOUBLE"].includes(each.kind) ? varcharType : each));
 }
