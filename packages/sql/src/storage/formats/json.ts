@@ -30,21 +30,34 @@ export function jsonFormat(
   const options =
     isTyped || isChecked || written?.kind !== "struct" ? given : { written, report, firstMeanings, readsEmptyAsNull };
   const hasDecimals = columns.some(({ type }) => formatSqlType(type).includes("DECIMAL("));
-  // A double does not show that it has lost decimal places.
-  const needsDigits = (text: string) =>
-    isTyped || (hasDecimals && /[\d.]{16}/.test(text)) || mayLoseFractionAsDouble(text);
-  if (single !== undefined) return bareValue(single, needsDigits, options);
+  const parse = (bytes: Buffer, read: (json: unknown) => void): void => {
+    const text = decodeUtf8WithoutBom(bytes, report);
+    // A double does not show that it has lost decimal places.
+    const needsDigits = isTyped || (hasDecimals && /[\d.]{16}/.test(text)) || mayLoseFractionAsDouble(text);
+    readJsonWithExactRetry(text, needsDigits, read);
+  };
+  if (single !== undefined) {
+    const readValue = jsonValueReader(single.type, `\`${single.name}\``, options);
+    const writeValue = jsonValueWriter(single.type);
+    return {
+      decode: (bytes, row, from) =>
+        parse(bytes, (json) => {
+          row[from] = readValue(json);
+        }),
+      encode(row, from) {
+        const value = row[from] ?? null;
+        return value === null ? null : writeValue(value);
+      },
+    };
+  }
   const detectRenames = withPayloadReport(createFieldRenameDetector(columns, "", options), columns, options);
   const readPlain = isTyped || isChecked ? undefined : fastJsonRowReader(columns, detectRenames, given.unused);
   const read = jsonFieldsReader(columns, "", options, detectRenames);
-  const write = jsonFieldsWriter(columns);
   return {
     decode(bytes, row, from) {
-      if (readPlain?.(bytes, row, from) === true) return;
-      const text = decodeUtf8WithoutBom(bytes, options.report);
-      readJsonWithExactRetry(text, needsDigits(text), (json) => read(json ?? {}, row, from));
+      if (readPlain?.(bytes, row, from) !== true) parse(bytes, (json) => read(json ?? {}, row, from));
     },
-    encode: write,
+    encode: jsonFieldsWriter(columns),
   };
 }
 
@@ -81,27 +94,6 @@ function needsCheck({ check, written }: FormatReadOptions, type: SqlType): boole
   return (
     check.part !== "value" || (written !== undefined && !schemaMismatchReports(check, written, type, "").next().done)
   );
-}
-
-function bareValue(
-  { name, type }: FormatColumn,
-  needsDigits: (text: string) => boolean,
-  options: FormatReadOptions,
-): RowFormat {
-  const read = jsonValueReader(type, `\`${name}\``, options);
-  const write = jsonValueWriter(type);
-  return {
-    decode(bytes, row, from) {
-      const text = decodeUtf8WithoutBom(bytes, options.report);
-      readJsonWithExactRetry(text, needsDigits(text), (json) => {
-        row[from] = read(json);
-      });
-    },
-    encode(row, from) {
-      const value = row[from] ?? null;
-      return value === null ? null : write(value);
-    },
-  };
 }
 
 function refuseOtherKeys(type: SqlType, name: string): void {
