@@ -53,9 +53,9 @@ export class Circuit {
   readonly #host: CircuitHost;
   /** Each operator comes after its inputs. */
   readonly #operators: FlushedOperator[] = [];
-  /** The position of a backlog in this list is the id of its stored jobs. */
   readonly #backlogs: Backlog[] = [];
-  readonly #sharedBacklogs: Backlog[] = [];
+  /** The backlogs that store jobs are numbered as they are opened, and that number is the id of their jobs. */
+  #nextJobsId = 0;
   /** The readers of each node that several nodes may share. Only nodes with state are shared. */
   readonly #readers = new Map<DataflowNode, Emit[]>();
   readonly #errors = new ErrorCounts();
@@ -83,6 +83,11 @@ export class Circuit {
       const store = node.state && openStore(node);
       if (store !== undefined) this.stores.push(store);
       let backlog: Backlog | undefined;
+      const register = (opened: Backlog): Backlog => {
+        backlog = opened;
+        this.#backlogs.push(opened);
+        return opened;
+      };
       const context: OperatorContext = {
         emit,
         origin: this.origin,
@@ -94,16 +99,8 @@ export class Circuit {
         requireMemory,
         buffer: this.#buffer,
         nowMs: () => this.nowMs,
-        openBacklog: () => {
-          backlog = budget && new Backlog(budget, this.#backlogs.length);
-          if (backlog !== undefined) this.#backlogs.push(backlog);
-          return backlog;
-        },
-        openSharedBacklog: () => {
-          backlog = budget?.isShared ? new Backlog(budget, withoutJobs) : undefined;
-          if (backlog !== undefined) this.#sharedBacklogs.push(backlog);
-          return backlog;
-        },
+        openBacklog: () => budget && register(new Backlog(budget, this.#nextJobsId++)),
+        openSharedBacklog: () => (budget?.isShared ? register(new Backlog(budget, withoutJobs)) : undefined),
       };
       const small = this.#host.startsSmall ? node.createSmall?.(context) : undefined;
       const operator = small === undefined ? node.create(context) : new SmallStateOperator(node, small, context);
@@ -126,19 +123,19 @@ export class Circuit {
 
   /** Whether the last flush has left work. No input may be added until that work is done. */
   get hasBacklog(): boolean {
-    return this.#backlogs.some(({ hasWork }) => hasWork) || this.#sharedBacklogs.some(({ hasWork }) => hasWork);
+    return this.#backlogs.some(({ hasWork }) => hasWork);
   }
 
   /** Whether an operator stores work that it leaves to the next flush. */
   get canDefer(): boolean {
-    return this.#backlogs.length + this.#sharedBacklogs.length > 0;
+    return this.#backlogs.length > 0;
   }
 
   /** Processes or defers all buffered changes, and releases the state that the watermark has passed. */
   *flush(watermarkMs?: number): Work {
     const { budget } = this.#host;
     if (budget !== undefined) budget.isSpent = false;
-    for (const backlog of [...this.#backlogs, ...this.#sharedBacklogs]) backlog.beginTransaction();
+    for (const backlog of this.#backlogs) backlog.beginTransaction();
     // The last backlog comes first, because the earlier ones would add to it.
     for (let index = this.#operators.length - 1; index > 0; index--)
       if (this.#operators[index]?.backlog?.hasWork) yield* this.#flushFrom(index);
