@@ -1,6 +1,6 @@
 /**
  * Builds the dataflow nodes for filters and computed columns that read `now()`, such as `WHERE due > now()`. Their
- * results change without any input. So `ClockOperator` gets two functions from here: a row's result at a given time,
+ * results change without any input. So `clockOperator` gets two functions from here: a row's result at a given time,
  * and the next time at which that result can change. To evaluate a row, the time is appended to it in `clockColumns`.
  */
 
@@ -13,7 +13,7 @@ import { type Column, labelOf, readsClock, type Scalar } from "../../language/po
 import { scalarSignature } from "./fingerprint.ts";
 import { type Demand, evaluator, type Flow, type FlowContext, indexIn } from "./flow.ts";
 import type { OperatorContext } from "./nodes.ts";
-import { ClockOperator, type ClockOptions } from "./operators/clock.ts";
+import { type ClockOptions, clockOperator } from "./operators/clock.ts";
 import { concatRows } from "./operators/operator.ts";
 
 type Layout = Pick<Flow, "layout">;
@@ -89,6 +89,6 @@ function withClockNode(
     text: `CLOCK ${added.length === 0 ? "FILTER" : "VALUE"} ${texts}`,
     state: { kind: "clock", keeps: "the rows that time can still change" },
     signature: scalars.map((scalar) => scalarSignature(scalar, indexIn(flow))),
-    create: (own) => new ClockOperator(evaluation(own), own),
+    create: (own) => clockOperator(evaluation(own), own),
   });
 }

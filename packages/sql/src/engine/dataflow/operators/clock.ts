@@ -9,14 +9,13 @@
  */
 
 import type { Row } from "../../../common/values/sql-value.ts";
-import type { Backlog } from "../../../storage/stores/backlog.ts";
 import { ChangeSet } from "../../../storage/stores/change-set.ts";
 import { sortIncrementally } from "../../../storage/stores/incremental-sort.ts";
 import { groupPrefix } from "../../../storage/stores/operator-store.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
 import { rowId, sortKey } from "../../../storage/stores/sort-keys.ts";
 import type { OperatorContext } from "../nodes.ts";
-import { type ChangeOperator, type Emit, requireWeight, type Work } from "./operator.ts";
+import { type ChangeOperator, requireWeight, type Work } from "./operator.ts";
 
 export interface ClockOptions {
   /** Returns null if the row is left out at that time. */
@@ -31,85 +30,72 @@ type StoredRow = readonly [weight: number, row: Row, untilMs: number];
 const rowsPrefix = groupPrefix("");
 const timeKey = groupPrefix("time");
 
-export class ClockOperator implements ChangeOperator {
-  readonly inputs: readonly Emit[];
-  readonly #options: ClockOptions;
-  readonly #context: OperatorContext;
-  readonly #changes = new ChangeSet();
-  readonly #backlog: Backlog | undefined;
+export function clockOperator({ resultAt, nextChangeMs }: ClockOptions, context: OperatorContext): ChangeOperator {
+  const { store, emit } = context;
+  const buffered = new ChangeSet();
+  const backlog = context.openBacklog();
   /** The time of the last evaluation. It never goes back, because expired rows are gone. */
-  #timeMs: number;
+  let timeMs = Number(store.get(timeKey)?.[0] ?? 0);
   /** The time of the first stored row. */
-  #dueMs = 0;
+  let dueMs = findDueMs();
 
-  constructor(options: ClockOptions, context: OperatorContext) {
-    this.#options = options;
-    this.#context = context;
-    this.#backlog = context.openBacklog();
-    this.#timeMs = Number(context.store.get(timeKey)?.[0] ?? 0);
-    this.#findDue();
-    this.inputs = [this.#changes.input(context)];
+  function findDueMs(): number {
+    const [first] = store.scan(rowsPrefix);
+    return (first?.[1] as StoredRow | undefined)?.[2] ?? Number.POSITIVE_INFINITY;
   }
 
-  get validity(): readonly [fromMs: number, untilMs: number] {
-    return [this.#timeMs, this.#dueMs];
-  }
-
-  *flush(): Work {
-    const [backlog, changes, nowMs] = [this.#backlog, this.#changes.take(), this.#context.nowMs()];
-    if (changes.length === 0 && Math.max(this.#timeMs, nowMs) < this.#dueMs && !backlog?.hasWork) return;
-    this.#timeMs = Math.max(this.#timeMs, nowMs);
-    this.#context.store.write(timeKey, [this.#timeMs]);
-    yield* this.#advance();
-    if (backlog?.hasWork) yield* backlog.resume((job) => this.#apply([job as WeightedRow]));
-    if (backlog?.mustDefer) for (const { row, weight } of changes) yield backlog.add([weight, row]);
-    else yield* this.#apply(changes.map(({ row, weight }) => [weight, row]));
-    this.#findDue();
-    if (backlog !== undefined && this.#dueMs <= this.#timeMs) backlog.hasWork = true;
-  }
-
-  *#advance(): Work {
-    const { resultAt, nextChangeMs } = this.#options;
-    const { store, emit } = this.#context;
-    for (const [key, value] of store.scan(rowsPrefix, rowsPrefix + sortKey(this.#timeMs))) {
-      if (this.#backlog?.mustDefer) return;
-      const [weight, row, untilMs] = value as StoredRow;
-      const [before, after] = [resultAt(row, -weight, untilMs - 1), resultAt(row, weight, this.#timeMs)];
-      store.put(key, undefined);
-      const nextMs = nextChangeMs(row, this.#timeMs);
-      this.#keep(keyOf(row, nextMs), [weight, row, nextMs]);
-      if (!isIdentical(before, after)) {
-        if (before !== null) emit(before, -weight);
-        if (after !== null) emit(after, weight);
-      }
-      yield this.#backlog?.countResults(1);
-    }
-  }
-
-  /** The store is written in the order of its keys, so that each page is visited once. */
-  *#apply(changes: readonly WeightedRow[]): Generator<void, undefined, undefined> {
-    const { resultAt, nextChangeMs } = this.#options;
-    const entries: StoredRow[] = [];
-    for (const [weight, row] of changes) {
-      const result = resultAt(row, weight, this.#timeMs);
-      if (result !== null) this.#context.emit(result, weight);
-      yield void entries.push([weight, row, nextChangeMs(row, this.#timeMs)]);
-    }
-    const sorted = yield* sortIncrementally(entries, (entry) => ({ key: keyOf(entry[1], entry[2]), entry }));
-    for (const { key, entry } of sorted) yield this.#keep(key, entry);
-  }
-
-  #keep(key: string, [weight, row, untilMs]: StoredRow): void {
+  function keep(key: string, [weight, row, untilMs]: StoredRow): void {
     if (key === "") return;
-    const { store } = this.#context;
     const after = requireWeight(((store.get(key) as StoredRow | undefined)?.[0] ?? 0) + weight);
     store.put(key, after === 0 ? undefined : [after, row, untilMs]);
   }
 
-  #findDue(): void {
-    const [first] = this.#context.store.scan(rowsPrefix);
-    this.#dueMs = (first?.[1] as StoredRow | undefined)?.[2] ?? Number.POSITIVE_INFINITY;
+  function* advance(): Work {
+    for (const [key, value] of store.scan(rowsPrefix, rowsPrefix + sortKey(timeMs))) {
+      if (backlog?.mustDefer) return;
+      const [weight, row, untilMs] = value as StoredRow;
+      const [before, after] = [resultAt(row, -weight, untilMs - 1), resultAt(row, weight, timeMs)];
+      store.put(key, undefined);
+      const nextMs = nextChangeMs(row, timeMs);
+      keep(keyOf(row, nextMs), [weight, row, nextMs]);
+      if (!isIdentical(before, after)) {
+        if (before !== null) emit(before, -weight);
+        if (after !== null) emit(after, weight);
+      }
+      yield backlog?.countResults(1);
+    }
   }
+
+  /** The store is written in the order of its keys, so that each page is visited once. */
+  function* apply(changes: readonly WeightedRow[]): Generator<void, undefined, undefined> {
+    const entries: StoredRow[] = [];
+    for (const [weight, row] of changes) {
+      const result = resultAt(row, weight, timeMs);
+      if (result !== null) emit(result, weight);
+      yield void entries.push([weight, row, nextChangeMs(row, timeMs)]);
+    }
+    const sorted = yield* sortIncrementally(entries, (entry) => ({ key: keyOf(entry[1], entry[2]), entry }));
+    for (const { key, entry } of sorted) yield keep(key, entry);
+  }
+
+  return {
+    inputs: [buffered.input(context)],
+    get validity() {
+      return [timeMs, dueMs] as const;
+    },
+    *flush() {
+      const [changes, nowMs] = [buffered.take(), context.nowMs()];
+      if (changes.length === 0 && Math.max(timeMs, nowMs) < dueMs && !backlog?.hasWork) return;
+      timeMs = Math.max(timeMs, nowMs);
+      store.write(timeKey, [timeMs]);
+      yield* advance();
+      if (backlog?.hasWork) yield* backlog.resume((job) => apply([job as WeightedRow]));
+      if (backlog?.mustDefer) for (const { row, weight } of changes) yield backlog.add([weight, row]);
+      else yield* apply(changes.map(({ row, weight }) => [weight, row]));
+      dueMs = findDueMs();
+      if (backlog !== undefined && dueMs <= timeMs) backlog.hasWork = true;
+    },
+  };
 }
 
 /** Empty for a row that needs no state. */
