@@ -22,36 +22,13 @@ function replacedIn(part: unknown, replace: (part: Expression) => Expression | u
   return copy;
 }
 
+/** A walk skips positions, the query of a subquery, and the data type of a cast. */
 const hasParts = (key: string, value: unknown): value is object =>
-  typeof value === "object" && value !== null && key !== "at" && key !== "query";
+  typeof value === "object" && value !== null && key !== "at" && key !== "query" && key !== "to";
 
-const expressionTypes: ReadonlySet<string> = new Set<Expression["type"]>([
-  "null",
-  "boolean",
-  "number",
-  "text",
-  "column",
-  "prefix",
-  "infix",
-  "is null",
-  "is distinct",
-  "between",
-  "like",
-  "in",
-  "field",
-  "subscript",
-  "call",
-  "cast",
-  "case",
-  "array",
-  "map",
-  "struct",
-  "lambda",
-  "subquery",
-]);
-
+/** Among the nodes that a walk reaches, only expressions have a `type`. */
 function isExpression(part: object): part is Expression {
-  return "type" in part && typeof part.type === "string" && expressionTypes.has(part.type);
+  return "type" in part;
 }
 
 /** Calls `visitor` for each part, the outermost first. If it returns `false`, the children of that part are skipped. */

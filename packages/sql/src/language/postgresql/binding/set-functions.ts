@@ -5,7 +5,7 @@
 
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import type { FunctionTable } from "../../../common/parser/query-tree.ts";
-import { visitExpression } from "../../../common/parser/visit.ts";
+import { findOutermostCalls } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { bigintType, type SqlType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
@@ -97,14 +97,10 @@ export function createResultExpander(
 /** Returns the calls of set-returning functions by their `idOf`, which is equal for equal calls. */
 function setCallsIn(values: readonly Expression[], binder: ExpressionBinder): Map<string, FunctionCall> {
   const calls = new Map<string, FunctionCall>();
-  for (const value of values)
-    visitExpression(value, (part) => {
-      if (part.type !== "call" || !isSetFunction(part.name.name, binder.context.plan)) return true;
-      if (isZip(part))
-        throw new StatementError(part, "UNNEST takes several arrays only in FROM.", "undefined_function");
-      calls.set(binder.idOf(part), part);
-      return false;
-    });
+  for (const call of findOutermostCalls(values, ({ name }) => isSetFunction(name.name, binder.context.plan))) {
+    if (isZip(call)) throw new StatementError(call, "UNNEST takes several arrays only in FROM.", "undefined_function");
+    calls.set(binder.idOf(call), call);
+  }
   return calls;
 }
 
