@@ -22,7 +22,6 @@ import {
   readsClock,
   type Scalar,
 } from "../relations/scalar.ts";
-import { postponeCrossJoin } from "./postpone-cross-join.ts";
 import { filter } from "./push-down-filter.ts";
 
 export function join(
@@ -61,4 +60,28 @@ export function placeJoinCondition(node: Join, condition: Scalar): Join {
     right,
     comparisons: [...node.comparisons, { operator: across.operator, left: one, right: other }],
   };
+}
+
+/**
+ * Two tables that an equality links are joined first, so that a later condition can spare the product with a third.
+ *
+ *     JOIN ON a.x = c.x               JOIN ON TRUE
+ *       JOIN ON TRUE (a, b)    ─▶       JOIN ON a.x = c.x (a, c)
+ *       c                               b
+ */
+function postponeCrossJoin(node: Join, condition: Scalar): Join | undefined {
+  const { left, right } = node;
+  const isCross = ({ kind, comparisons }: Join): boolean => kind === "inner" && comparisons.length === 0;
+  if (left.type !== "join" || !isCross(node) || !isCross(left)) return undefined;
+  const linked = [left.left, left.right].find(({ columns }) =>
+    isSubset(condition.inputs, [...columns, ...right.columns]),
+  );
+  return (
+    linked && {
+      ...node,
+      left: join("inner", linked, right, [condition]),
+      right: linked === left.left ? left.right : left.left,
+      conditions: [...left.conditions, ...node.conditions],
+    }
+  );
 }

@@ -10,10 +10,9 @@ import { withFacts } from "../relations/facts.ts";
 import { releaseOf, sidesOf } from "../relations/join-facts.ts";
 import type { Join, Relation } from "../relations/relation.ts";
 import { type Column, isSubset, readsClock, type Scalar } from "../relations/scalar.ts";
-import { filterDomain } from "./filter-domain.ts";
+import { mapInputs } from "../relations/traverse.ts";
 import { placeJoinCondition } from "./place-join-condition.ts";
 import { rankFilterToTopN } from "./rank-filter-to-top-n.ts";
-import { reduceOuterJoin } from "./reduce-outer-join.ts";
 
 export function filter(input: Relation, condition: Scalar): Relation {
   // A condition over an outer query waits for the rules that decorrelate.
@@ -69,4 +68,33 @@ function intoJoin(node: Join, condition: Scalar): Relation | undefined {
   if (kind === "inner") return withFacts(placeJoinCondition(node, condition));
   if (kind === "full" || !isSubset(condition.inputs, left.columns)) return undefined;
   return withFacts({ ...node, left: filter(left, condition) });
+}
+
+/**
+ * A left join becomes an inner join if a filter drops all rows that the join pads with NULLs. A condition does that if
+ * it is *strict* in a right column: NULL in that column makes the condition NULL.
+ *
+ *     FILTER b.n > 0                       FILTER b.n > 0
+ *       LEFT JOIN ON a.x = b.x      ─▶       JOIN ON a.x = b.x
+ */
+function reduceOuterJoin(node: Join, { strictIn = [] }: Scalar): Join {
+  const rejectsPadding = node.kind === "left" && strictIn.some((column) => node.right.columns.includes(column));
+  return rejectsPadding ? { ...node, kind: "inner" } : node;
+}
+
+/**
+ * A LATERAL subquery is computed for its *domain*: the distinct values of the outer columns that it reads. A condition
+ * over these columns also filters the domain. So `o.n <> 0` can guard a division by `o.n` in the subquery.
+ *
+ *     FILTER o.n <> 0                           FILTER o.n <> 0
+ *       JOIN                                      JOIN
+ *         READ orders o                  ─▶         READ orders o
+ *         subquery (DISTINCT o.n)                   subquery (FILTER o.n <> 0 (DISTINCT o.n))
+ */
+function filterDomain(node: Join, condition: Scalar): Join {
+  const { right } = node;
+  const { inputs } = condition;
+  // Only `detachDomain` renames columns that the other input has too.
+  const hasDomain = right.type === "rename" && inputs.length > 0 && inputs.every((column) => right.renamed.has(column));
+  return hasDomain ? { ...node, right: mapInputs(right, (input) => filter(input, condition)) } : node;
 }
