@@ -27,7 +27,7 @@ import type { Collation, SqlType } from "../../common/values/sql-type.ts";
 import type { PlainView } from "../planning/plain-view.ts";
 import type { PlanContext } from "../planning/plan-context.ts";
 import { type DatabaseSettings, mergeSettings } from "../settings/database-settings.ts";
-import { dialectOf, type RuleName, rulesOf } from "../settings/statement-version.ts";
+import { dialectOf, type RuleName, versionOf } from "../settings/statement-version.ts";
 import type { DataSource } from "../sources/source.ts";
 import { printedResult, scaleScalar } from "./binding/kept-scales.ts";
 import { bindQuery } from "./binding/query.ts";
@@ -187,7 +187,7 @@ function planWithSettings(given: QueryToPlan, plan: PlanContext, kind: QueryKind
   );
   const keepsScales = kind === "view" && bound.fields.some(({ column }) => context.scales.has(column));
   const scaled = keepsScales ? results.filter(({ type }) => type.variant === "numeric") : [];
-  const joined = rulesOf(plan, kind).reduce((relation, name) => rules[name](relation, query), bound.relation);
+  const joined = versionOf(plan).rules.reduce((relation, name) => rules[name](relation, query), bound.relation);
   const { input: unscaled, columns } = withColumns(joined, results);
   const { input: relation, columns: scales } = withColumns(
     unscaled,

@@ -1,7 +1,7 @@
 /**
  * The table of versions. A stored statement has one number, which gives its dialect, the rules of its plan, and how its
  * query runs. It is planned again at each start and continues with its state and its topic, so the row of a released
- * version never changes, except for its `oneOffRules`.
+ * version never changes.
  *
  * Code asks `versionOf(…)` for the property that it needs, and never compares the number. A new version copies the last
  * row of its dialect. Sessions store that with their statements, which a server of an earlier release cannot read.
@@ -19,8 +19,6 @@ const version1 = {
   dialect: "auto",
   /** In the order in which they run. */
   rules: [] as readonly RuleName[],
-  /** A one-off SELECT runs these instead. It stores nothing, so it can have rules that no stored plan has. */
-  oneOffRules: [] as readonly RuleName[],
   /** Common terms of an OR are factored out, and conditions with subqueries come last. */
   rewritesConditions: false,
   /** Any part of a subquery can use outer columns, which a rule removes. Otherwise only its WHERE can. */
@@ -93,7 +91,6 @@ const version4: StatementVersion = {
   ...version3,
   dialect: "postgresql",
   rules: ["requireFewNodes", "orderJoins", "propagateRestrictions", "splitDisjunctions"],
-  oneOffRules: ["requireFewNodes", "orderJoins", "propagateRestrictions", "splitDisjunctions"],
   rewritesConditions: true,
   unnestsSubqueries: true,
   onlyCompactsTables: true,
@@ -161,11 +158,6 @@ export function dialectOf(of: Versioned): Dialect {
 export function syntaxOf(of: Versioned): { readonly dialect: string; readonly hasKsqldbStreamQueries: boolean } {
   const { dialect, hasStandardStreamQueries } = versionOf(of);
   return { dialect, hasKsqldbStreamQueries: !hasStandardStreamQueries };
-}
-
-/** `pull` is a one-off SELECT. */
-export function rulesOf(of: Versioned, kind: "pull" | "push" | "view" | "live"): readonly RuleName[] {
-  return kind === "pull" ? versionOf(of).oneOffRules : versionOf(of).rules;
 }
 
 /** The settings of the query that a statement creates or replaces. */

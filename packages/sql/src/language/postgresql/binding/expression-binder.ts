@@ -20,7 +20,7 @@ import { exactType } from "../../../common/values/postgresql-types.ts";
 import { booleanType, varcharType } from "../../../common/values/sql-type.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import type { ColumnScope } from "../../expressions/scope.ts";
-import { dialectOf, rulesOf, versionOf } from "../../settings/statement-version.ts";
+import { dialectOf, versionOf } from "../../settings/statement-version.ts";
 import { clockColumns } from "../clock/clock-columns.ts";
 import { continuousClockError, withClockUse } from "../clock/clock-use.ts";
 import { withImplicitClock } from "../expressions/calls.ts";
@@ -192,7 +192,7 @@ export class ExpressionBinder {
           restriction: this.#restrictionOf(node),
           bounds: this.context.kind === "pull" && !hasSubquery(node) ? this.#boundsOf(node) : undefined,
           search,
-          branches: rulesOf(this.context.plan, this.context.kind).includes("splitDisjunctions")
+          branches: versionOf(this.context.plan).rules.includes("splitDisjunctions")
             ? this.#branchesOf(node)
             : undefined,
         };
