@@ -3,23 +3,18 @@
  * postfix operators, so `a + 1 IS NULL AND b` groups correctly. Within standard SQL, the reader has a `grammar` whose
  * parser takes over.
  */
-import type { Expression, InfixOperator, PredicateExpression, PrefixOperator } from "./expression-tree.ts";
+
+import type { Expression, PredicateExpression } from "./expression-tree.ts";
 import { readOperand } from "./operands.ts";
-import { comparisonPrecedence, infixPrecedences, prefixPrecedences } from "./operators.ts";
+import {
+  comparisonPrecedence,
+  infixPrecedences,
+  isInfixOperator,
+  operatorWords,
+  prefixPrecedences,
+} from "./operators.ts";
 import type { TokenReader } from "./token-reader.ts";
 import type { WithoutTextRange } from "./tree.ts";
-
-/** Operators that may follow a value, to suggest one for a misspelt word. */
-const operatorWords = ["AND", "OR", "NOT", "IS", "IN", "LIKE", "BETWEEN"];
-
-const infixBySign: ReadonlyMap<string, InfixOperator> = new Map<string, InfixOperator>([
-  ...Object.keys(infixPrecedences).map((operator) => [operator, operator as InfixOperator] as const),
-  ["!=", "<>"],
-]);
-
-const prefixBySign: ReadonlyMap<string, PrefixOperator> = new Map(
-  Object.keys(prefixPrecedences).map((operator) => [operator, operator as PrefixOperator]),
-);
 
 /** Parses an expression whose operators have at least the precedence `precedenceMin`. */
 export function readExpression(reader: TokenReader, precedenceMin = 0): Expression {
@@ -38,9 +33,9 @@ export function readExpression(reader: TokenReader, precedenceMin = 0): Expressi
 }
 
 function readPrefixed(reader: TokenReader): Expression {
-  const { kind, value, start } = reader.next;
-  const operator = kind === "word" || kind === "symbol" ? prefixBySign.get(value) : undefined;
-  if (operator === undefined) return readOperand(reader);
+  const { start } = reader.next;
+  const operator = reader.symbolAhead(0) ?? reader.wordAhead(0);
+  if (operator !== "NOT" && operator !== "-" && operator !== "+") return readOperand(reader);
   reader.advance();
   const operand = readExpression(reader, prefixPrecedences[operator]);
   return { type: "prefix", operator, operand, at: reader.since(start) };
@@ -53,22 +48,12 @@ function readContinuation(
   left: Expression,
   precedenceMin: number,
 ): Expression | undefined {
-  const { kind, value } = reader.next;
   reader.expecting("an operator", operatorWords);
-  if (kind !== "word" && kind !== "symbol") return undefined;
-  const operator = infixBySign.get(value);
-  if (operator !== undefined) return readInfix(reader, start, left, operator, precedenceMin);
-  if (kind === "symbol") return readAccess(reader, start, left);
-  return precedenceMin <= comparisonPrecedence ? readPredicate(reader, start, left) : undefined;
-}
-
-function readInfix(
-  reader: TokenReader,
-  start: number,
-  left: Expression,
-  operator: InfixOperator,
-  precedenceMin: number,
-): Expression | undefined {
+  const sign = reader.symbolAhead(0) ?? reader.wordAhead(0);
+  if (sign === "[" || sign === "->") return readAccess(reader, start, left);
+  const operator = sign === "!=" ? "<>" : sign;
+  if (!isInfixOperator(operator))
+    return precedenceMin <= comparisonPrecedence ? readPredicate(reader, start, left) : undefined;
   const precedence = infixPrecedences[operator];
   if (precedence < precedenceMin) return undefined;
   reader.advance();
@@ -84,7 +69,7 @@ function readAccess(reader: TokenReader, start: number, left: Expression): Expre
     reader.expectSymbol("]");
     return { type: "subscript", of: left, index, at: reader.since(start) };
   }
-  if (reader.next.value !== "->" || reader.symbolAhead(1) === "*") return undefined;
+  if (reader.symbolAhead(1) === "*") return undefined;
   reader.advance();
   const name = reader.readName();
   return { type: "field", of: left, name, at: reader.since(start) };
@@ -92,7 +77,7 @@ function readAccess(reader: TokenReader, start: number, left: Expression): Expre
 
 /** `IS [NOT] …`, and `[NOT] BETWEEN`, `LIKE` and `IN`. `a NOT IN b` has the same tree as `NOT a IN b`. */
 function readPredicate(reader: TokenReader, start: number, value: Expression): Expression | undefined {
-  const first = reader.next.value;
+  const first = reader.wordAhead(0);
   if (!["IS", "NOT", "BETWEEN", "LIKE", "IN"].includes(first)) return undefined;
   if (first === "IS") reader.advance();
   const isNegated = reader.takeWord("NOT");

@@ -27,6 +27,13 @@ export const infixPrecedences: Readonly<Record<InfixOperator, number>> = {
 
 export const prefixPrecedences: Readonly<Record<PrefixOperator, number>> = { NOT: 3, "-": 8, "+": 8 };
 
+/** Operators that may follow a value, to suggest one for a misspelt word. */
+export const operatorWords: readonly string[] = ["AND", "OR", "NOT", "IS", "IN", "LIKE", "BETWEEN"];
+
+export function isInfixOperator(operator: string): operator is InfixOperator {
+  return Object.hasOwn(infixPrecedences, operator);
+}
+
 /** The precedence of the outermost operator. */
 export function precedenceOf(expression: Expression): number {
   if (isPredicate(expression)) return comparisonPrecedence;

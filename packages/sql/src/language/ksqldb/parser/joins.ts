@@ -1,12 +1,14 @@
 /** Parses and prints the FROM clause of ksqlDB's SELECT: a stream or table, and others that are joined to it. */
+
 import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { readExpression } from "../../../common/parser/expressions.ts";
 import { printIdentifier } from "../../../common/parser/names.ts";
 import { printExpression } from "../../../common/parser/print-expression.ts";
 import { readQualifiedName } from "../../../common/parser/qualified-names.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
-import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
+import { type Identifier, present, type SyntaxNode } from "../../../common/parser/tree.ts";
 import { printWithinClause, tryReadWithinClause, type WithinClause } from "../../../common/parser/windows.ts";
+import { takeOuterJoin } from "../../postgresql/parser/from.ts";
 import { takeSchema } from "../../postgresql/parser/words.ts";
 
 export interface AliasedSource extends SyntaxNode {
@@ -29,33 +31,18 @@ export function readAliasedSource(reader: TokenReader): AliasedSource {
   return { name, ...(alias === undefined ? {} : { alias }), at: reader.since(name.at.start) };
 }
 
+/** Any number of `[INNER | LEFT | RIGHT | FULL [OUTER]] JOIN source [WITHIN …] ON condition`. */
 export function readJoins(reader: TokenReader): JoinClause[] {
   const joins: JoinClause[] = [];
-  for (let join = takeJoin(reader); join !== undefined; join = takeJoin(reader)) joins.push(join);
-  return joins;
-}
-
-/** `[INNER | LEFT | RIGHT | FULL [OUTER]] JOIN source [WITHIN …] ON condition`. */
-function takeJoin(reader: TokenReader): JoinClause | undefined {
-  const { start } = reader.next;
-  const kind = takeKind(reader);
-  if (kind === undefined) return undefined;
-  const source = readAliasedSource(reader);
-  const within = tryReadWithinClause(reader);
-  reader.expectWord("ON");
-  const on = readExpression(reader);
-  return { kind, source, ...(within === undefined ? {} : { within }), on, at: reader.since(start) };
-}
-
-function takeKind(reader: TokenReader): JoinClause["kind"] | undefined {
-  if (reader.takeWord("JOIN") || reader.takeWord("INNER", "JOIN")) return "INNER";
-  for (const kind of ["LEFT", "RIGHT", "FULL"] as const) {
-    if (!reader.takeWord(kind)) continue;
-    reader.takeWord("OUTER");
-    reader.expectWord("JOIN");
-    return kind;
+  for (;;) {
+    const { start } = reader.next;
+    const kind = reader.takeWord("JOIN") || reader.takeWord("INNER", "JOIN") ? "INNER" : takeOuterJoin(reader);
+    if (kind === undefined) return joins;
+    const source = readAliasedSource(reader);
+    const within = tryReadWithinClause(reader);
+    reader.expectWord("ON");
+    joins.push({ kind, source, ...present("within", within), on: readExpression(reader), at: reader.since(start) });
   }
-  return undefined;
 }
 
 export function printAliasedSource({ name, alias }: AliasedSource): string {

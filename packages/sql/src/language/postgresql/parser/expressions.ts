@@ -3,10 +3,10 @@
  * and the function that reads what follows it. An operator without a node of its own becomes a call with its name.
  */
 
-import type { Expression, InfixOperator } from "../../../common/parser/expression-tree.ts";
+import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { nestingDepthMax } from "../../../common/parser/limits.ts";
 import { readTextLiteral } from "../../../common/parser/names.ts";
-import { infixPrecedences } from "../../../common/parser/operators.ts";
+import { isInfixOperator, operatorWords } from "../../../common/parser/operators.ts";
 import type { SubqueryExpression } from "../../../common/parser/query-tree.ts";
 import type { Grammar, TokenReader } from "../../../common/parser/token-reader.ts";
 import { readCastTo } from "./casts.ts";
@@ -74,7 +74,6 @@ const operators = new Map(
     signs.split(" ").map((sign) => [sign, { precedence, read }] as const),
   ),
 );
-const operatorWords = ["AND", "OR", "NOT", "IS", "IN", "LIKE", "BETWEEN"];
 
 /** Parses an expression whose operators have at least that precedence. */
 export function readStandardExpression(reader: TokenReader, precedenceMin = 0): Expression {
@@ -156,7 +155,7 @@ function readPrefixed(reader: TokenReader): Expression {
 function readInfix(reader: TokenReader, { operator, precedence, left, start }: Operation): Expression {
   const right = readStandardExpression(reader, precedence + 1);
   const at = reader.since(start);
-  if (operator in infixPrecedences) return { type: "infix", operator: operator as InfixOperator, left, right, at };
+  if (isInfixOperator(operator)) return { type: "infix", operator, left, right, at };
   return negatedIf(operator.startsWith("!"), operatorCall(operator.replace("!", ""), [left, right], at));
 }
 

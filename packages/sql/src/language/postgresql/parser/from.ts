@@ -48,7 +48,10 @@ function readJoins(reader: TokenReader): FromItem {
 
 function takeJoinKind(reader: TokenReader, isNatural: boolean): JoinedTable["kind"] | undefined {
   if (reader.takeWord("JOIN") || reader.takeWord("INNER", "JOIN")) return "INNER";
-  if (!isNatural && reader.takeWord("CROSS", "JOIN")) return "CROSS";
+  return !isNatural && reader.takeWord("CROSS", "JOIN") ? "CROSS" : takeOuterJoin(reader);
+}
+
+export function takeOuterJoin(reader: TokenReader): "LEFT" | "RIGHT" | "FULL" | undefined {
   const kind = (["LEFT", "RIGHT", "FULL"] as const).find((word) => reader.takeWord(word));
   if (kind !== undefined && !reader.takeWord("OUTER", "JOIN")) reader.expectWord("JOIN");
   return kind;
