@@ -5,7 +5,7 @@
  * `defaultSpelling` convert: its `orders` and `"orders"` are the catalogue's ORDERS, and its `"Orders"` is Orders.
  */
 import type { TokenReader } from "./token-reader.ts";
-import type { BooleanLiteral, Identifier, Literal, NullLiteral, TextLiteral, WithClauseProperty } from "./tree.ts";
+import type { Identifier, Literal, TextLiteral, WithClauseProperty } from "./tree.ts";
 
 /**
  * Words that must be in backticks to be names, because a clause or an operator may start where a name may end. All
@@ -67,20 +67,16 @@ export function printLiteral(literal: Literal): string {
 
 export function tryReadLiteral(reader: TokenReader): Literal | undefined {
   const { kind, value, start, end, isParameter } = reader.next;
-  const literal = kind === "word" ? literalWords.get(value) : undefined;
-  if (literal === undefined && kind !== "number" && kind !== "text") return undefined;
+  const isLiteralWord = kind === "word" && (value === "NULL" || value === "TRUE" || value === "FALSE");
+  if (!isLiteralWord && kind !== "number" && kind !== "text") return undefined;
   reader.advance();
   const at = { start, end };
   if (kind === "text") return { type: "text", value, at };
-  const node: Literal = literal === undefined ? { type: "number", digits: value, at } : { ...literal, at };
-  return isParameter && node.type !== "null" ? { ...node, isParameter } : node;
+  if (value === "NULL") return { type: "null", at };
+  const node: Literal =
+    kind === "number" ? { type: "number", digits: value, at } : { type: "boolean", value: value === "TRUE", at };
+  return isParameter ? { ...node, isParameter } : node;
 }
-
-const literalWords = new Map<string, Omit<NullLiteral, "at"> | Omit<BooleanLiteral, "at">>([
-  ["NULL", { type: "null" }],
-  ["TRUE", { type: "boolean", value: true }],
-  ["FALSE", { type: "boolean", value: false }],
-]);
 
 export function readTextLiteral(reader: TokenReader): TextLiteral {
   const { start } = reader.next;

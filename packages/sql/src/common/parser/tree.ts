@@ -32,11 +32,11 @@ export interface WithClauseProperty extends SyntaxNode {
 
 export type Literal = NullLiteral | BooleanLiteral | NumberLiteral | TextLiteral;
 
-export interface NullLiteral extends SyntaxNode {
+interface NullLiteral extends SyntaxNode {
   readonly type: "null";
 }
 
-export interface BooleanLiteral extends SyntaxNode {
+interface BooleanLiteral extends SyntaxNode {
   readonly type: "boolean";
   readonly value: boolean;
   /** Set if a program has passed the value as a parameter of a template. */

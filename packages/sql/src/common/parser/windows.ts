@@ -53,37 +53,27 @@ export function printDuration({ count, unit }: Omit<Duration, "at">): string {
   return `${count} ${unit}${count === "1" ? "" : "S"}`;
 }
 
-const windowWords: ReadonlySet<string> = new Set(["TUMBLING", "HOPPING", "SESSION"]);
+const windowTypes = ["TUMBLING", "HOPPING", "SESSION"] as const;
 
 /** `WINDOW TUMBLING (SIZE …)`, `HOPPING (SIZE …, ADVANCE BY …)` or `SESSION (…)`, each with optional limits. */
 export function tryReadWindow(reader: TokenReader): WindowClause | undefined {
   if (!reader.takeWord("WINDOW")) return undefined;
   // An optional name, which is ignored.
-  if (![...windowWords].some((word) => reader.isWord(word)) && reader.isName()) reader.readName(undefined, windowWords);
+  if (!windowTypes.some((word) => reader.isWord(word)) && reader.isName())
+    reader.readName(undefined, new Set(windowTypes));
   const { start } = reader.next;
-  const window = readWindow(reader);
-  return { ...window, at: reader.since(start) };
+  const type = windowTypes.find((word) => reader.takeWord(word)) ?? reader.fail();
+  return { ...reader.inParentheses(() => readWindowParts(reader, type)), at: reader.since(start) };
 }
 
-function readWindow(reader: TokenReader): WithoutTextRange<WindowClause> {
-  if (reader.takeWord("TUMBLING")) {
-    return reader.inParentheses(() => ({ type: "TUMBLING", size: readSize(reader), ...takeLimits(reader) }));
-  }
-  if (reader.takeWord("HOPPING")) return reader.inParentheses(() => readHopping(reader));
-  reader.expectWord("SESSION");
-  return reader.inParentheses(() => ({ type: "SESSION", gap: readDuration(reader), ...takeLimits(reader) }));
-}
-
-function readSize(reader: TokenReader): Duration {
+function readWindowParts(reader: TokenReader, type: WindowClause["type"]): WithoutTextRange<WindowClause> {
+  if (type === "SESSION") return { type, gap: readDuration(reader), ...takeLimits(reader) };
   reader.expectWord("SIZE");
-  return readDuration(reader);
-}
-
-function readHopping(reader: TokenReader): WithoutTextRange<WindowClause> {
-  const size = readSize(reader);
+  const size = readDuration(reader);
+  if (type === "TUMBLING") return { type, size, ...takeLimits(reader) };
   reader.expectSymbol(",");
   reader.expectWord("ADVANCE", "BY");
-  return { type: "HOPPING", size, advanceBy: readDuration(reader), ...takeLimits(reader) };
+  return { type, size, advanceBy: readDuration(reader), ...takeLimits(reader) };
 }
 
 /** `[, RETENTION …] [, GRACE PERIOD …]`, in any order. */

@@ -126,7 +126,7 @@ function startsQuery(reader: TokenReader): boolean {
 }
 
 function readStatement(reader: TokenReader): Statement {
-  const { kind, value, start } = reader.next;
+  const { start } = reader.next;
   reader.expecting("a statement", firstWords);
   if (reader.dialect.hasRowWrites && startsWriteRows(reader)) return readWrite(reader);
   if (reader.dialect.hasRowWrites && startsQuery(reader) && isLockingSelect(reader))
@@ -135,8 +135,7 @@ function readStatement(reader: TokenReader): Statement {
   const own = reader.dialect.hasUtilityStatements ? tryReadPostgresqlStatement(reader) : undefined;
   if (own !== undefined) return { ...own, at: reader.since(start) };
   if (reader.wordAhead(0) === "IMPORT") reader.refuse("IMPORT FOREIGN SCHEMA needs the dialect postgresql");
-  const read = kind === "word" ? readers.get(value) : undefined;
-  if (read === undefined) return reader.fail();
+  const read = readers.get(reader.wordAhead(0)) ?? reader.fail();
   reader.advance();
   return { ...read(reader), at: reader.since(start) };
 }
@@ -194,9 +193,8 @@ function readDrop(reader: TokenReader): WithoutTextRange<Statement> {
 
 /** `EXPLAIN statement` or `EXPLAIN id`. A single word is an id, since no statement has only one word. */
 function readExplain(reader: TokenReader): WithoutTextRange<ExplainStatement> {
-  const { kind, value } = reader.next;
   const isAlone = reader.peek(1).kind === "end" || reader.symbolAhead(1) === ";";
-  if ((startsQuery(reader) || (kind === "word" && firstWords.includes(value))) && !isAlone) {
+  if ((startsQuery(reader) || firstWords.includes(reader.wordAhead(0))) && !isAlone) {
     return { type: "explain", what: reader.nested(() => readStatement(reader)) };
   }
   reader.expecting("a statement", firstWords);

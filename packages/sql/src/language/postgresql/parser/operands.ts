@@ -53,8 +53,7 @@ function readParameter(reader: TokenReader): Expression {
 function readNationalText(reader: TokenReader): Expression {
   const { start } = reader.next;
   reader.advance();
-  const { value } = reader.next;
-  reader.advance();
+  const { value } = readTextLiteral(reader);
   return { type: "text", value: value.replace(/(?<! ) +$/, ""), at: reader.since(start) };
 }
 

@@ -9,7 +9,7 @@
 
 import type { Query } from "../../../common/parser/query-tree.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
-import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
+import type { Identifier, SyntaxNode, WithoutTextRange } from "../../../common/parser/tree.ts";
 import { standardGrammar } from "../../postgresql/parser/expressions.ts";
 import { readColumnNames } from "../../postgresql/parser/from.ts";
 import { readQuery } from "../../postgresql/parser/query.ts";
@@ -36,10 +36,9 @@ export interface CopyOption extends SyntaxNode {
   readonly value: string | readonly Identifier[] | undefined;
 }
 
-export function readCopy(reader: TokenReader): CopyStatement {
-  const { start } = reader.next;
+export function readCopy(reader: TokenReader): WithoutTextRange<CopyStatement> {
   const [parts, text] = reader.withText(() => reader.firstOf({ grammar: standardGrammar, read: readParts }));
-  return { type: "copy", ...parts, text, at: reader.since(start) };
+  return { type: "copy", ...parts, text };
 }
 
 function readParts(reader: TokenReader): Pick<CopyStatement, "rows" | "options"> {

@@ -8,7 +8,7 @@
 
 import { nameInSchema } from "../../../common/parser/qualified-names.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
-import type { Identifier, SyntaxNode } from "../../../common/parser/tree.ts";
+import type { Identifier, SyntaxNode, WithoutTextRange } from "../../../common/parser/tree.ts";
 import { takeNullsNotDistinct } from "./constraints.ts";
 import { isAtStatementEnd, readCatalogueName, readNewName, skipParentheses, takeCascade } from "./parts.ts";
 import { skipStatement } from "./without-effect.ts";
@@ -44,14 +44,13 @@ export interface DropIndex extends SyntaxNode {
   readonly text: string;
 }
 
-export function tryReadIndexStatement(reader: TokenReader): CreateIndex | DropIndex | undefined {
-  const { start } = reader.next;
+export function tryReadIndexStatement(reader: TokenReader): WithoutTextRange<CreateIndex | DropIndex> | undefined {
   const [parts, text] = reader.withText(() => {
     if (reader.takePhrase("DROP INDEX")) return readDrop(reader);
     const isUnique = reader.takePhrase("CREATE UNIQUE INDEX");
     return isUnique || reader.takePhrase("CREATE INDEX") ? readCreate(reader, isUnique) : undefined;
   });
-  return parts && { ...parts, text, at: reader.since(start) };
+  return parts && { ...parts, text };
 }
 
 function readDrop(reader: TokenReader): Omit<DropIndex, "text" | "at"> {

@@ -42,10 +42,7 @@ export function readRestartNumber(reader: TokenReader): number | undefined {
 function readNumber(reader: TokenReader): number {
   reader.takeSymbol("+");
   const sign = reader.takeSymbol("-") ? -1 : 1;
-  if (reader.next.kind !== "number") reader.fail("a number");
-  const { value } = reader.next;
-  reader.advance();
-  return sign * Number(value);
+  return sign * Number(reader.takeKind("number") ?? reader.fail());
 }
 
 /** The highest numbers of the integer types, which a column reaches anyway. */

@@ -4,7 +4,7 @@
  */
 
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
-import type { SyntaxNode } from "../../../common/parser/tree.ts";
+import type { SyntaxNode, WithoutTextRange } from "../../../common/parser/tree.ts";
 import { refuseUnsupported } from "../../postgresql/parser/words.ts";
 import { isAtStatementEnd } from "./parts.ts";
 import {
@@ -63,8 +63,7 @@ const statementWords: ReadonlySet<string> = new Set([
   "SELECT",
 ]);
 
-export function tryReadWithoutEffect(reader: TokenReader): StatementWithoutEffect | undefined {
-  const { start } = reader.next;
+export function tryReadWithoutEffect(reader: TokenReader): WithoutTextRange<StatementWithoutEffect> | undefined {
   let restart: SequenceRestart | undefined;
   const [reason, text] = reader.withText(() => {
     const dumped = reasonOfDumped(reader);
@@ -81,7 +80,7 @@ export function tryReadWithoutEffect(reader: TokenReader): StatementWithoutEffec
     return undefined;
   }
   const notice = `${text.replaceAll(/\s+/g, " ")} has no effect: ${reason}.`;
-  return { type: "without effect", text, notices: [notice], ...(restart && { restart }), at: reader.since(start) };
+  return { type: "without effect", text, notices: [notice], ...(restart && { restart }) };
 }
 
 /** Parses what follows CREATE SEQUENCE or ALTER SEQUENCE. */
