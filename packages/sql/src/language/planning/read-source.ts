@@ -19,6 +19,10 @@ const pseudoColumns: ReadonlyMap<string, SqlType> = new Map([
 /** Further pseudocolumns of rows with windowed keys. */
 export const windowColumnNames = ["WINDOWSTART", "WINDOWEND"] as const;
 
+export function pseudoColumn(source: string, name: string, type: SqlType): RelationColumn {
+  return { source, name, type, isPseudo: true, isKey: false };
+}
+
 export function isWindowColumn({ name, isPseudo }: RelationColumn): boolean {
   return isPseudo && windowColumnNames.some((each) => each === name);
 }
@@ -30,13 +34,7 @@ export function relationOfSource(source: DataSource, alias: string): Relation {
   const named = { source: alias, ...(alias === source.name ? {} : { sourceName: source.name }) };
   const own = (columns: readonly { name: string; type: SqlType }[], isKey: boolean): RelationColumn[] =>
     columns.map(({ name, type }) => ({ ...named, name, type, isPseudo: false, isKey }));
-  const pseudo = (name: string, type: SqlType): RelationColumn => ({
-    ...named,
-    name,
-    type,
-    isPseudo: true,
-    isKey: false,
-  });
+  const pseudo = (name: string, type: SqlType): RelationColumn => ({ ...named, ...pseudoColumn(alias, name, type) });
   const headers = source.columns.filter(({ role }) => role !== "key" && role !== "value");
   const keys = own(columnsWithRole(source, "key"), true);
   const before = [

@@ -20,8 +20,8 @@ import {
   type AggregationWindow,
   toKeyWindow,
 } from "../../planning/plan-nodes.ts";
-import { windowColumnNames } from "../../planning/read-source.ts";
-import { type Relation, type RelationColumn, textsOfKey } from "../../planning/relation.ts";
+import { pseudoColumn, windowColumnNames } from "../../planning/read-source.ts";
+import { type Relation, textsOfKey } from "../../planning/relation.ts";
 import type { PlanStage } from "../../planning/stage.ts";
 import type { SelectStatement } from "../parser/select.ts";
 import { keyColumnsOf } from "./select-items.ts";
@@ -43,7 +43,8 @@ export function planGroupBy(
 ): PlanStage {
   const { relation, scope } = stage;
   const by = groupBy.map((expression) => planExpression(expression, scope, context));
-  const texts = groupBy.map((expression) => canonicalExpressionText(expression, relation));
+  const keys = keyColumnsOf(groupBy, by, relation);
+  const texts = keys.flatMap((key) => key.texts);
   const aggregates = [...calls.values()].map((call) => checkedCall(call, stage, context));
   const groupWindow = window === undefined ? {} : { window: windowOf(window, emit === "FINAL") };
   const isKey =
@@ -62,11 +63,12 @@ export function planGroupBy(
   // Expressions can still use the columns of the input rows; those of the window follow them.
   const [source = "", ...others] = new Set(relation.columns.map((column) => column.source));
   const windowSource = others.length === 0 ? source : "";
-  const windowed = window === undefined ? [] : windowColumnNames.map((name) => windowColumn(name, windowSource));
+  const windowed =
+    window === undefined ? [] : windowColumnNames.map((name) => pseudoColumn(windowSource, name, bigintType));
   const named: Relation = {
     kind: "TABLE",
     columns: [...relation.columns, ...windowed],
-    keys: keyColumnsOf(groupBy, by, relation),
+    keys,
     window: toKeyWindow(node.window),
   };
   const windowTexts = windowed.map(({ name }) => canonicalExpressionText(columnNamed(name), named));
@@ -90,10 +92,6 @@ export function planGroupBy(
 function columnNamed(name: string): Expression {
   const at = { start: 0, end: 0 };
   return { type: "column", name: { name, at }, at };
-}
-
-function windowColumn(name: string, source: string): RelationColumn {
-  return { source, name, type: bigintType, isPseudo: true, isKey: false };
 }
 
 function checkedCall(call: FunctionCall, { relation, scope }: PlanStage, context: PlanContext): AggregateCall {

@@ -6,7 +6,7 @@
  * value, as in a FULL JOIN, a column ROWKEY is appended. Only a foreign-key join of two tables keeps the left key.
  */
 
-import type { Expression, InfixExpression } from "../../../common/parser/expression-tree.ts";
+import type { Expression } from "../../../common/parser/expression-tree.ts";
 import { printExpression } from "../../../common/parser/print-expression.ts";
 import type { Identifier } from "../../../common/parser/tree.ts";
 import { subexpressionsOf } from "../../../common/parser/visit.ts";
@@ -18,7 +18,7 @@ import { formatSqlType, isSameType } from "../../../common/values/sql-type.ts";
 import { canonicalColumnText, canonicalExpressionText } from "../../planning/expression-text.ts";
 import { type PlanContext, planExpression } from "../../planning/plan-context.ts";
 import type { JoinKind, JoinNode, JoinSide } from "../../planning/plan-nodes.ts";
-import { relationOfSource } from "../../planning/read-source.ts";
+import { pseudoColumn, relationOfSource } from "../../planning/read-source.ts";
 import {
   type KeyColumn,
   type Relation,
@@ -79,19 +79,11 @@ function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): Pl
       source,
       "A source with windowed keys can only be joined with one that has the same windows.",
     );
-  const width = both.length;
-  const keyColumn = isForeign ? undefined : joinedKey([left, right], [leftOn, rightOn], both, kind, leftSide.on.type);
-  const hasKeyColumn = keyColumn?.texts[0] === canonicalColumnText(width);
-  const synthetic: RelationColumn = {
-    source: "",
-    name: keyColumn?.name ?? "",
-    type: leftSide.on.type,
-    isPseudo: true,
-    isKey: false,
-  };
+  const keyColumn = isForeign ? undefined : joinedKey(left.relation, [leftOn, rightOn], both, kind, leftSide.on.type);
+  const hasKeyColumn = keyColumn?.texts[0] === canonicalColumnText(both.length);
   const relation: Relation = {
     kind: leftSide.isTable ? "TABLE" : "STREAM",
-    columns: hasKeyColumn ? [...both, synthetic] : both,
+    columns: hasKeyColumn ? [...both, pseudoColumn("", keyColumn.name ?? "", keyColumn.type)] : both,
     keys: keyColumn === undefined ? left.relation.keys : [keyColumn],
     window: left.relation.window,
   };
@@ -109,33 +101,19 @@ function refuseDuplicateSource({ columns }: Relation, name: Identifier): void {
 function sidesOf(on: Expression, columns: readonly RelationColumn[], leftWidth: number): [Expression, Expression] {
   if (on.type !== "infix" || on.operator !== "=")
     throw new StatementError(on, "A join needs exactly one equality, for example ON a.id = b.id.");
-  const [one, other] = [sideOf(on.left, on, columns, leftWidth), sideOf(on.right, on, columns, leftWidth)];
+  const [one, other] = [on.left, on.right].map((operand) => {
+    const parts = subexpressionsOf(operand).filter((part) => part.type === "column");
+    const indexes = parts.map((part) => requireColumnIndex({ columns }, part));
+    if (new Set(indexes.map((index) => columns[index]?.source)).size !== 1)
+      throw new StatementError(
+        operand,
+        `${printExpression(operand)} in ${printExpression(on)} must refer to exactly one source.`,
+      );
+    return indexes.every((index) => index < leftWidth) ? "left" : "right";
+  });
   if (one === other)
     throw new StatementError(on, "Each side of the equality must refer to a different source of the join.");
   return one === "left" ? [on.left, on.right] : [on.right, on.left];
-}
-
-function sideOf(
-  expression: Expression,
-  on: InfixExpression,
-  columns: readonly RelationColumn[],
-  leftWidth: number,
-): "left" | "right" {
-  const sources = new Set<string>();
-  const sides = new Set<"left" | "right">();
-  for (const part of subexpressionsOf(expression)) {
-    if (part.type !== "column") continue;
-    const index = requireColumnIndex({ columns }, part);
-    sources.add(columns[index]?.source ?? "");
-    sides.add(index < leftWidth ? "left" : "right");
-  }
-  const [side] = sides;
-  if (side === undefined || sources.size > 1)
-    throw new StatementError(
-      expression,
-      `${printExpression(expression)} in ${printExpression(on)} must refer to exactly one source.`,
-    );
-  return side;
 }
 
 function joinSide({ node, relation, scope }: PlanStage, on: Expression, context: PlanContext): JoinSide {
@@ -168,16 +146,15 @@ function checkKinds({ kind, source, within, on }: JoinClause, leftSide: JoinSide
 
 /** Determines which columns have the value of the key. If none always has it, a column is appended for it. */
 function joinedKey(
-  [left, right]: readonly [PlanStage, PlanStage],
+  left: Relation,
   [leftOn, rightOn]: readonly [Expression, Expression],
   columns: readonly RelationColumn[],
   kind: JoinKind,
   type: KeyColumn["type"],
 ): KeyColumn {
-  const leftWidth = left.relation.columns.length;
-  const leftText = canonicalExpressionText(leftOn, left.relation);
-  const earlier = left.relation.keys.find((key) => textsOfKey(key).includes(leftText));
-  const rightText = canonicalExpressionText(rightOn, { columns: shiftedColumns(right.relation.columns, leftWidth) });
+  const leftText = canonicalExpressionText(leftOn, left);
+  const earlier = left.keys.find((key) => textsOfKey(key).includes(leftText));
+  const rightText = canonicalExpressionText(rightOn, { columns });
   const all = [...(earlier === undefined ? [leftText] : textsOfKey(earlier)), rightText];
   const columnTexts = new Set(columns.map((_, index) => canonicalColumnText(index)));
   const selectable = kind === "outer" ? [] : all.filter((text) => columnTexts.has(text));
@@ -194,12 +171,6 @@ function joinedKey(
     equalTexts: kind === "outer" ? [] : all,
     expression,
   };
-}
-
-/** Shifts the columns to their indexes after those of the left side. */
-function shiftedColumns(columns: readonly RelationColumn[], by: number): RelationColumn[] {
-  const filler: RelationColumn = { source: "", name: "", type: { kind: "INT" }, isPseudo: true, isKey: false };
-  return [...Array.from({ length: by }, () => filler), ...columns];
 }
 
 function withinOf({ before, after, grace }: WithinClause): NonNullable<JoinNode["within"]> {
