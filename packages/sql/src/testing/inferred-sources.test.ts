@@ -4,9 +4,9 @@ import { type TestContext, test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { formatSqlType } from "../common/values/sql-type.ts";
-import { withRegistrySubjects } from "../engine/catalogue/define-source.ts";
 import { findColumnWarnings } from "../serving/service/schemas/column-warnings.ts";
 import { RemoteRegistry } from "../storage/formats/registry/schema-registry.ts";
+import { RegistrySubject } from "../storage/formats/registry/subject.ts";
 import { executeStatements, openTestService } from "./open-test-service.ts";
 import { avroRecordSchema, queryRowsAsJson, registerTestSerializer } from "./schema-records.ts";
 import type { TestService } from "./test-service.ts";
@@ -196,7 +196,8 @@ test("a stream without a key column has no warning about its key format on a ser
     world: createSimulation({ seed: 1 }).world("sql"),
     logger: silentLogger,
   });
-  const unconnected = { ...source, ...withRegistrySubjects(source, "t", { registry }) };
+  const schemas = new RegistrySubject(registry, "t-key", { name: "AVRO" });
+  const unconnected = { ...source, keyFormat: { ...source.keyFormat, schemas } };
   assert.deepEqual(await findColumnWarnings(unconnected, registry, async () => []), []);
 });
 

@@ -68,10 +68,9 @@ export function defineSource(
     ? written
     : [...columnsWithRole({ columns: written }, "key"), ...written.filter(({ role }) => role !== "key")];
   const properties = isDeclared ? withDeclaredDefaults(given, create, columns, defaults) : given;
-  const { topic, window, envelope } = properties;
+  const { topic, window, envelope, keyFormat = defaults.key ?? "KAFKA", valueFormat = defaults.value } = properties;
   if (topic === undefined)
     throw new StatementError(name, `${name.name} needs a topic: add WITH (KAFKA_TOPIC = '…') after the columns.`);
-  const valueFormat = properties.valueFormat ?? defaults.value;
   if (valueFormat === undefined)
     throw new StatementError(name, `${name.name} needs a format: add VALUE_FORMAT = 'JSON', or another one, to WITH.`);
   const hasKey = columns.some(({ role }) => role === "key");
@@ -84,16 +83,7 @@ export function defineSource(
     isReadOnly,
     columns,
     topic,
-    ...withRegistrySubjects(
-      keyAndValueFormatsOf({
-        ...resolveValueWrapping(columns, defaults, valueFormat, context),
-        ...properties,
-        keyFormat: properties.keyFormat ?? defaults.key ?? "KAFKA",
-        valueFormat,
-      }),
-      topic,
-      defaults,
-    ),
+    ...keyAndValueFormatsOf({ ...properties, topic, keyFormat, valueFormat }, columns, defaults, context),
     ...(envelope === undefined ? {} : { envelope, isOfDatabase: true }),
     ...(window === undefined ? {} : { window }),
     ...timestampColumnOf(properties),
@@ -151,55 +141,32 @@ function watermarkOf(
 }
 
 /** Keys and values whose schemas are in the registry are read and written by them. */
-export function withRegistrySubjects(
-  { keyFormat, valueFormat }: Pick<DataSource, "keyFormat" | "valueFormat">,
-  topic: string,
-  { registry }: DefaultFormats,
-): Pick<DataSource, "keyFormat" | "valueFormat"> {
-  const withSubject = (format: FormatSettings, part: RecordPart): FormatSettings => {
-    const { name } = format;
-    if (registry === undefined || !isRegistryFormat(name)) return format;
-    return { ...format, schemas: new RegistrySubject(registry, `${topic}-${part}`, { ...format, name }) };
-  };
-  return { keyFormat: withSubject(keyFormat, "key"), valueFormat: withSubject(valueFormat, "value") };
-}
-
-/** The default applies to formats that support both wrapped and unwrapped values. */
-export function resolveValueWrapping(
-  columns: readonly Pick<SourceColumn, "role">[],
-  { isWrapped }: DefaultFormats,
-  valueFormat: FormatSettings["name"],
-  context: PlanContext,
-): Pick<SourceProperties, "isWrapped"> {
-  const isSingle = columns.filter(({ role }) => role === "value").length === 1;
-  const hasBoth = versionOf(context).wrappedFormats.includes(valueFormat);
-  return isWrapped === undefined || !isSingle || !hasBoth ? {} : { isWrapped };
-}
-
 export function keyAndValueFormatsOf(
-  properties: SourceProperties & Required<Pick<SourceProperties, "keyFormat" | "valueFormat">>,
+  properties: SourceProperties & Required<Pick<SourceProperties, "topic" | "keyFormat" | "valueFormat">>,
+  columns: readonly SourceColumn[],
+  { registry, isWrapped: isWrappedByDefault }: DefaultFormats,
+  context: PlanContext,
 ): Pick<DataSource, "keyFormat" | "valueFormat"> {
-  const { keyFormat, valueFormat, keyDelimiter, valueDelimiter, isWrapped, keyFieldNames, valueFieldNames } =
-    properties;
-  return {
-    keyFormat: {
-      name: keyFormat,
-      schemaId: properties.keySchemaId,
-      fullName: properties.keyFullName,
-      nullable: properties.keyNullable,
-      ...(keyFieldNames === undefined ? {} : { fieldNames: keyFieldNames }),
-      ...(keyDelimiter === undefined ? {} : { delimiter: keyDelimiter }),
-    },
-    valueFormat: {
-      name: valueFormat,
-      schemaId: properties.valueSchemaId,
-      fullName: properties.valueFullName,
-      nullable: properties.valueNullable,
-      ...(valueFieldNames === undefined ? {} : { fieldNames: valueFieldNames }),
-      ...(valueDelimiter === undefined ? {} : { delimiter: valueDelimiter }),
-      ...(isWrapped === undefined ? {} : { isWrapped }),
-    },
+  const formatOf = (part: RecordPart, isWrapped?: boolean): FormatSettings => {
+    const name = properties[`${part}Format`];
+    const [fieldNames, delimiter] = [properties[`${part}FieldNames`], properties[`${part}Delimiter`]];
+    const format = {
+      name,
+      schemaId: properties[`${part}SchemaId`],
+      fullName: properties[`${part}FullName`],
+      nullable: properties[`${part}Nullable`],
+      ...(fieldNames !== undefined && { fieldNames }),
+      ...(delimiter !== undefined && { delimiter }),
+      ...(isWrapped !== undefined && { isWrapped }),
+    };
+    if (registry === undefined || !isRegistryFormat(name)) return format;
+    return { ...format, schemas: new RegistrySubject(registry, `${properties.topic}-${part}`, { ...format, name }) };
   };
+  // The default applies to a single column in a format that supports both wrapped and unwrapped values.
+  const isSingle = columnsWithRole({ columns }, "value").length === 1;
+  const takesDefault = isSingle && versionOf(context).wrappedFormats.includes(properties.valueFormat);
+  const isWrapped = properties.isWrapped ?? (takesDefault ? isWrappedByDefault : undefined);
+  return { keyFormat: formatOf("key"), valueFormat: formatOf("value", isWrapped) };
 }
 
 export function timestampColumnOf({
@@ -217,7 +184,7 @@ export function checkSourceFormats(source: DataSource, node: SyntaxNode): void {
     const columns = columnsWithRole(source, part);
     if (part === "key" && columns.length === 0 && source.keyFormat.schemaId === undefined) continue;
     try {
-      createRowFormat(part === "key" ? source.keyFormat : source.valueFormat, columns, part);
+      createRowFormat(source[`${part}Format`], columns, part);
     } catch (error) {
       throw Error.isError(error) ? new StatementError(node, error.message) : error;
     }

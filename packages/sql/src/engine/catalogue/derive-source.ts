@@ -35,13 +35,7 @@ import { readSourceProperties, type SourceProperties } from "../../language/sour
 import type { CreateSource } from "../../language/statements/create-source.ts";
 import type { InsertSelect } from "../../language/statements/insert.ts";
 import { requireWritable } from "./change-source.ts";
-import {
-  checkSourceFormats,
-  keyAndValueFormatsOf,
-  resolveValueWrapping,
-  timestampColumnOf,
-  withRegistrySubjects,
-} from "./define-source.ts";
+import { checkSourceFormats, keyAndValueFormatsOf, timestampColumnOf } from "./define-source.ts";
 
 export interface DerivedSource {
   readonly source: DataSource;
@@ -72,17 +66,14 @@ export function deriveSource(
     ...plan.columns.map((column) => ({ ...column, role: "value" as const })),
   ];
   const topic = properties.topic ?? topicPrefix + name.name;
+  const inherited = derivedFormats(properties, plan, [create, query], context, formats);
   const source: DataSource = {
     name: name.name,
     kind,
     isReadOnly: false,
     columns,
     topic,
-    ...withRegistrySubjects(
-      derivedFormats({ ...properties, columns }, plan, [create, query], context, formats),
-      topic,
-      formats,
-    ),
+    ...keyAndValueFormatsOf({ ...properties, ...inherited, topic }, columns, formats, context),
     ...(readsChangeEvents(query, context) ? { isOfDatabase: true } : {}),
     ...(plan.window === undefined ? {} : { window: plan.window }),
     ...timestampColumnOf(properties),
@@ -94,12 +85,12 @@ export function deriveSource(
 
 /** Formats that are not specified are inherited from the first source. */
 function derivedFormats(
-  properties: SourceProperties & Pick<DataSource, "columns">,
+  properties: SourceProperties,
   { keys, columns }: PlannedQuery,
   [{ name }, { from, partitionBy }]: readonly [CreateSource, SelectStatement],
   context: PlanContext,
   defaults: DefaultFormats,
-): Pick<DataSource, "keyFormat" | "valueFormat"> {
+): SourceProperties & Required<Pick<SourceProperties, "keyFormat" | "valueFormat">> {
   const first = context.source(from.name);
   if (properties.isWrapped !== undefined && columns.length > 1)
     throw new StatementError(name, "WRAP_SINGLE_VALUE requires a value with a single column.");
@@ -117,15 +108,13 @@ function derivedFormats(
   const inheritedKey = partitionByNullDropsKeyFormat && partitionBy.length > 0 && keys.length === 0 ? "NONE" : keptKey;
   const { keyFormat = inheritedKey, valueFormat = first.valueFormat.name } = properties;
   const { keyDelimiter = first.keyFormat.delimiter, valueDelimiter = first.valueFormat.delimiter } = properties;
-  return keyAndValueFormatsOf({
-    ...resolveValueWrapping(properties.columns, defaults, valueFormat, context),
-    ...properties,
+  return {
     // A source without a key still keeps the key format, for sources derived from it that have a key.
     keyFormat: keys.length === 0 && !inheritsKeyFormat ? "NONE" : keyFormat,
     valueFormat,
     ...(keyDelimiter === undefined || keyFormat !== "DELIMITED" ? {} : { keyDelimiter }),
     ...(valueDelimiter === undefined || valueFormat !== "DELIMITED" ? {} : { valueDelimiter }),
-  });
+  };
 }
 
 /** Results over a database's table have keys that sinks and users can read without a schema: `Oslo`, `7`, `{"A":1,"B":2}`. */

@@ -29,14 +29,11 @@ export function checkReplacedSource(
   if (old.envelope !== next.envelope)
     throw new StatementError(statement, `The ENVELOPE of ${old.name} cannot be changed.`);
   for (const part of ["key", "value"] as const) {
-    const formats = part === "key" ? [old.keyFormat, next.keyFormat] : [old.valueFormat, next.valueFormat];
+    const format = old[`${part}Format`].name;
     const columns = columnsWithRole(next, part);
     const before = columnsWithRole(old, part);
-    if (before.length > 0 && formats[0]?.name !== formats[1]?.name)
-      throw new StatementError(
-        statement,
-        `The ${part} format of ${old.name} cannot be changed from ${formats[0]?.name}.`,
-      );
+    if (before.length > 0 && format !== next[`${part}Format`].name)
+      throw new StatementError(statement, `The ${part} format of ${old.name} cannot be changed from ${format}.`);
     if (followsDatabase && (part === "value" || hasOtherKeyColumns(old, next))) continue;
     for (const [index, column] of before.entries()) {
       const other = columns[index];

@@ -35,10 +35,8 @@ interface PartOfSource {
 /** Rejects with an Error whose message is shown to the user. Nothing is registered unless both parts are valid. */
 export async function registerSchemas(source: DataSource, registration: SchemaRegistrationOptions): Promise<void> {
   const needed: (readonly [RegistrySubject, SchemaSource])[] = [];
-  for (const [part, { name, ...format }] of [
-    ["key", source.keyFormat],
-    ["value", source.valueFormat],
-  ] as const) {
+  for (const part of ["key", "value"] as const) {
+    const { name, ...format } = source[`${part}Format`];
     const [subject, columns] = [format.schemas, columnsWithRole(source, part)];
     if (subject === undefined || !isRegistryFormat(name) || (part === "key" && columns.length === 0)) continue;
     const schema = await schemaToRegister(
