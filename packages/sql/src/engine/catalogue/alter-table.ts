@@ -12,9 +12,7 @@
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
 import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
-import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { matchingName } from "../../language/postgresql/binding/scope.ts";
-import type { DefaultFormats } from "../../language/settings/settings.ts";
 import {
   columnsWithRole,
   type DataSource,
@@ -29,7 +27,7 @@ import { type CreateSource, hasStoredProperty } from "../../language/statements/
 import type { AlterTable, TableChange } from "../../language/statements/postgresql/alter-table.ts";
 import { withKeyOrder, withPrimaryKey } from "../../language/statements/postgresql/columns.ts";
 import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withSource } from "./catalogue.ts";
-import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
+import type { StatementOutcome, StatementScope } from "./catalogue-statement.ts";
 import { alterSource } from "./change-source.ts";
 import { followsDatabase, withFormerColumns } from "./database-columns.ts";
 import { declarationWarnings } from "./declared-source.ts";
@@ -39,13 +37,8 @@ import { byDefault, sequenceOf } from "./sequences.ts";
 import { refreshTable, withStorageProperties } from "./stored-tables.ts";
 import { isWiderKey } from "./wider-types.ts";
 
-export function alterTable(
-  statement: AlterTable,
-  catalogue: Catalogue,
-  context: PlanContext,
-  options: Pick<ApplyStatementOptions, "formats" | "hasRecords">,
-): StatementOutcome {
-  const { formats } = options;
+export function alterTable(statement: AlterTable, scope: StatementScope): StatementOutcome {
+  const { catalogue } = scope;
   const { name, kind, changes } = statement;
   if (statement.isIfExists && !tryFindSource(name, catalogue))
     return { catalogue, message: `${name.token} does not exist.` };
@@ -54,12 +47,12 @@ export function alterTable(
   if (statement.isRefresh) return refreshTable(old, statement, catalogue);
   if (statement.properties !== undefined) {
     const { properties, ...others } = statement;
-    return alterTable(others, withStorageProperties(old, properties, name, catalogue), context, options);
+    return alterTable(others, { ...scope, catalogue: withStorageProperties(old, properties, name, catalogue) });
   }
   // Prisma drops and adds the same key around each change of its type.
   const others = changes.filter((change) => !isPresentKey(change, old));
   if (others.length > 0 && others.length < changes.length && others.every((each) => keepsKeyNames(each, old)))
-    return alterTable({ ...statement, changes: others }, catalogue, context, options);
+    return alterTable({ ...statement, changes: others }, scope);
   if (changes.length === 0) return { catalogue, message };
   if (old.isReadOnly)
     throw new StatementError(name, `${name.token} is read-only, because ${readOnlyReason(old)}.`, "wrong_object_type");
@@ -72,7 +65,7 @@ export function alterTable(
         "feature_not_supported",
       );
     });
-    return alterSource({ ...statement, type: "alter source", addedColumns }, catalogue, context);
+    return alterSource({ ...statement, type: "alter source", addedColumns }, scope);
   }
   const isFollowing = followsDatabase(old, catalogue);
   const renames = new Map(isFollowing ? changes.flatMap(renameOf) : []);
@@ -85,7 +78,7 @@ export function alterTable(
   if (columns === old.declaration.columns && renames.size === 0) return { catalogue, message };
   const source = withFormerColumns(
     // A constraint could refer to another column afterwards. The next import declares it again.
-    redefineSource(old, { ...old.declaration, columns, uniqueKeys: undefined }, name, context, formats),
+    redefineSource(old, { ...old.declaration, columns, uniqueKeys: undefined }, name, scope),
     old,
     renames,
   );
@@ -94,14 +87,9 @@ export function alterTable(
   const changesRecords = changes.some(changesMeaningOfRecords);
   const { readers, writers } = queriesUsingSource(old, catalogue);
   const hasOnlyViews = writers.length === 0 && readers.every(({ plan }) => "relation" in plan);
-  if (
-    changesRecords &&
-    old.ownsTopic &&
-    hasJsonFields(old) &&
-    hasOnlyViews &&
-    (options.hasRecords || readers.length > 0)
-  ) {
-    const outcome = migrateTable(statement, old, source, catalogue, context);
+  const isUsed = scope.hasRecords || readers.length > 0;
+  if (changesRecords && old.ownsTopic && hasJsonFields(old) && hasOnlyViews && isUsed) {
+    const outcome = migrateTable(statement, old, source, scope);
     if (outcome !== undefined) return outcome;
   }
   if (changesRecords && !(isFollowing && keepsKey(source, old))) requireUnused(old, catalogue, name);
@@ -142,15 +130,14 @@ export function redefineSource(
   old: DataSource,
   declaration: CreateSource,
   node: SyntaxNode,
-  context: PlanContext,
-  { registry }: DefaultFormats,
+  { context, formats: defaults }: StatementScope,
 ): DataSource {
   // The defaults of this session must not change the formats.
   const { name: value, isWrapped } = old.valueFormat;
   const formats = {
     key: old.keyFormat.name,
     value,
-    ...(registry && { registry }),
+    ...(defaults.registry && { registry: defaults.registry }),
     ...(isWrapped !== undefined && { isWrapped }),
   };
   try {

@@ -9,22 +9,17 @@ import type { Identifier } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { resolveType } from "../../common/values/resolve-type.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
-import type { DefaultFormats } from "../../language/settings/settings.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
 import type { AddedLabel, AlterType } from "../../language/statements/custom-types.ts";
 import { redefineSource, requireUnused } from "./alter-table.ts";
 import { type Catalogue, withoutMapEntry } from "./catalogue.ts";
-import type { StatementOutcome } from "./catalogue-statement.ts";
+import type { StatementOutcome, StatementScope } from "./catalogue-statement.ts";
 import { withFormerColumns } from "./database-columns.ts";
 import { readersOfColumn } from "./replacement-checks.ts";
 
-export function alterType(
-  { name, change }: AlterType,
-  catalogue: Catalogue,
-  context: PlanContext,
-  formats: DefaultFormats,
-): StatementOutcome {
+export function alterType({ name, change }: AlterType, scope: StatementScope): StatementOutcome {
+  const { catalogue, context } = scope;
   const old = context.resolveType({ type: "own", name, at: name.at });
   if (old.labels === undefined) throw new StatementError(name, `${name.token} is not an enum.`);
   const [next, labels] = "label" in change ? [name, withLabel(old.labels, change)] : [change, old.labels];
@@ -50,10 +45,8 @@ export function alterType(
     for (const column of declaration.columns.filter(({ dataType }) => usesType(dataType, name)))
       for (const reader of readersOfColumn(source, column.name.name, catalogue)) readers.add(reader);
     const columns = declaration.columns.map((column) => ({ ...column, dataType: renamed(column.dataType) }));
-    sources.set(
-      source.name,
-      withFormerColumns(redefineSource(source, { ...declaration, columns }, name, changed, formats), source),
-    );
+    const redefined = redefineSource(source, { ...declaration, columns }, name, { ...scope, context: changed });
+    sources.set(source.name, withFormerColumns(redefined, source));
   }
   // The state of a view is sorted by the old labels.
   const warning = `These pass the new label on, but need REFRESH MATERIALIZED VIEW to know its order: ${[...readers].join(", ")}.`;

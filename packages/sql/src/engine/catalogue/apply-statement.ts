@@ -40,6 +40,7 @@ import {
   type ApplyStatementOptions,
   type CatalogueStatement,
   type StatementOutcome,
+  type StatementScope,
   withChangedSources,
 } from "./catalogue-statement.ts";
 import { alterSource } from "./change-source.ts";
@@ -53,7 +54,7 @@ import { createView } from "./create-view.ts";
 import { planInsert } from "./derive-source.ts";
 import { createIndex } from "./indexes.ts";
 import { withKeptFields } from "./migrate-table.ts";
-import { createPersistentQuery, withNewQuery } from "./new-query.ts";
+import { withNewQuery } from "./new-query.ts";
 import { createPlainView, dropWithViews, withValidPlainViews } from "./plain-views.ts";
 import { replaceView } from "./replace-view.ts";
 import { requireReadColumns } from "./replacement-checks.ts";
@@ -122,8 +123,9 @@ export function applyStatement(
       `The view ${spelling(statement.name).written} already exists.`,
       "duplicate_table",
     );
+  const scope = { ...options, catalogue, context: contextOfStatement(catalogue, options) };
   // Each further stage compares the outcome with `catalogue`, and updates what depends on the changed tables.
-  let outcome = withKeptScales(applyByType(statement, catalogue, options), catalogue, options);
+  let outcome = withKeptScales(applyByType(statement, scope), scope);
   const context = contextOfStatement(outcome.catalogue, options);
   outcome = withChangedConstraints(outcome, catalogue, statement, context, options.foreignKeys);
   outcome = withKeptFields(outcome, catalogue);
@@ -132,7 +134,7 @@ export function applyStatement(
     timeZone: timeZoneOf(options.properties),
   }));
   outcome = withCounters(outcome, catalogue, statement, options.number);
-  outcome = withTableCopies(outcome, catalogue, statement, options);
+  outcome = withTableCopies(outcome, statement, scope);
   outcome = withEnforcedConstraints(outcome, catalogue, statement, options.number, context);
   requireReadColumns(outcome.catalogue, statement);
   return withValidPlainViews(outcome, catalogue, statement, (each) => contextOfPlainViews(each, options));
@@ -142,16 +144,12 @@ export function applyStatement(
  * Decides which tables and streams in JSON keep the scales of their numbers, so that 1.50 is not printed as 1.5. The
  * statement that creates a table decides for good, so that a table of an earlier release keeps its copy.
  */
-function withKeptScales(
-  outcome: StatementOutcome,
-  before: Catalogue,
-  options: ApplyStatementOptions,
-): StatementOutcome {
-  return withChangedSources(outcome, before, (source, old) => {
+function withKeptScales(outcome: StatementOutcome, scope: StatementScope): StatementOutcome {
+  return withChangedSources(outcome, scope.catalogue, (source, old) => {
     // A connector's table has KEEP_SCALES instead.
     if (source.keepsScales || source.declaration === undefined || source.envelope) return undefined;
     const hasFields = source.valueFormat.name === "JSON" && source.valueFormat.isWrapped !== false;
-    return hasFields && (old ?? versionOf(options)).keepsScales ? { ...source, keepsScales: true } : undefined;
+    return hasFields && (old ?? versionOf(scope)).keepsScales ? { ...source, keepsScales: true } : undefined;
   });
 }
 
@@ -170,40 +168,36 @@ function contextOfStatement(
   };
 }
 
-function applyByType(
-  statement: CatalogueStatement,
-  catalogue: Catalogue,
-  options: ApplyStatementOptions,
-): StatementOutcome {
-  const context = contextOfStatement(catalogue, options);
-  const ofQuery = { ...options, properties: withQueryDefaults(options.properties, options) };
+function applyByType(statement: CatalogueStatement, scope: StatementScope): StatementOutcome {
+  const { catalogue, context } = scope;
+  const ofQuery = { ...scope, properties: withQueryDefaults(scope.properties, scope) };
   switch (statement.type) {
     case "create source":
-      return createSource(statement, catalogue, context, ofQuery);
+      return createSource(statement, ofQuery);
     case "create view":
       return statement.isReplacing && catalogue.sources.has(statement.name.name)
-        ? replaceView(statement, catalogue, options, contextOfStatement)
-        : createView(statement, catalogue, context, options);
+        ? replaceView(statement, catalogue, scope, contextOfStatement)
+        : createView(statement, scope);
     case "create plain view":
-      return createPlainView(statement, catalogue, contextOfPlainViews(catalogue, options), options);
+      return createPlainView(statement, { ...scope, context: contextOfPlainViews(catalogue, scope) });
     case "refresh view":
-      return replaceView(statement, catalogue, options, contextOfStatement);
+      return replaceView(statement, catalogue, scope, contextOfStatement);
     case "alter source":
-      return alterSource(statement, catalogue, context);
+      return alterSource(statement, scope);
     case "alter table":
-      return alterTable(statement, catalogue, context, options);
+      return alterTable(statement, scope);
     case "create index":
       return statement.isUnique && versionOf(context).enforcesConstraints
-        ? createUniqueIndex(statement, catalogue, context, options)
-        : createIndex(statement, catalogue, options);
+        ? createUniqueIndex(statement, catalogue, context, scope)
+        : createIndex(statement, catalogue, scope);
     case "drop index":
       return dropAnyIndex(statement, catalogue);
     case "alter type":
-      return alterType(statement, catalogue, context, options.formats);
+      return alterType(statement, scope);
     case "drop source":
       return dropWithViews(statement, catalogue, context);
     case "insert select":
-      return insertSelect(statement, catalogue, context, ofQuery);
+      return insertSelect(statement, ofQuery);
     case "create type":
       return createType(statement, catalogue, context);
     case "drop type":
@@ -218,25 +212,11 @@ export function idOfInsertIntoQuery(number: number): string {
   return `INSERTQUERY_${number}`;
 }
 
-function insertSelect(
-  statement: InsertSelect,
-  catalogue: Catalogue,
-  context: PlanContext,
-  { number, properties, starts, topicIds }: ApplyStatementOptions,
-): StatementOutcome {
-  const target = findSource(statement.into, catalogue);
-  const plan = planInsert(statement, target, context);
-  const query = createPersistentQuery({
-    id: idOfInsertIntoQuery(number),
-    statement: printStatement(statement),
-    plan,
-    into: target.name,
-    properties,
-    starts,
-    topicIds,
-    version: context.version,
-  });
-  return withNewQuery(catalogue, query);
+function insertSelect(insert: InsertSelect, scope: StatementScope): StatementOutcome {
+  const target = findSource(insert.into, scope.catalogue);
+  const plan = planInsert(insert, target, scope.context);
+  const id = idOfInsertIntoQuery(scope.number);
+  return withNewQuery(scope, { id, statement: printStatement(insert), plan, into: target.name, starts: scope.starts });
 }
 
 function createType(create: CreateType, catalogue: Catalogue, context: PlanContext): StatementOutcome {

@@ -7,6 +7,7 @@
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
 import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";
 import type { CreatePlainView } from "../../language/planning/plain-view.ts";
+import type { PlanContext } from "../../language/planning/plan-context.ts";
 import type { DefaultFormats } from "../../language/settings/settings.ts";
 import type { SqlSemanticsVersion } from "../../language/settings/statement-version.ts";
 import type { DataSource, SourceColumn } from "../../language/sources/source.ts";
@@ -65,6 +66,12 @@ export interface ApplyStatementOptions {
   readonly endOffsets?: readonly number[] | undefined;
   /** The sources before a view is replaced. The view keeps its key from there, if that key is still unique. */
   readonly formerSources?: Catalogue["sources"];
+}
+
+/** The options of a statement, with the catalogue before the statement and the context in which it is planned. */
+export interface StatementScope extends ApplyStatementOptions {
+  readonly catalogue: Catalogue;
+  readonly context: PlanContext;
 }
 
 export interface LoggedForeignKey {

@@ -46,6 +46,10 @@ export function withSource(catalogue: Catalogue, source: DataSource): Catalogue 
   return { ...catalogue, sources: withMapEntry(catalogue.sources, source.name, source) };
 }
 
+export function withQuery(catalogue: Catalogue, query: PersistentQuery): Catalogue {
+  return { ...catalogue, queries: withMapEntry(catalogue.queries, query.id, query) };
+}
+
 export function hasSourceOrPlainView({ sources, plainViews }: Catalogue, name: string): boolean {
   return sources.has(name) || plainViews?.has(name) === true;
 }

@@ -13,16 +13,13 @@ import { dialectOf } from "../../language/settings/statement-version.ts";
 import { type DataSource, readOnlyReason, type SourceColumn } from "../../language/sources/source.ts";
 import type { AlterSource, DropSource } from "../../language/statements/change-source.ts";
 import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withSource } from "./catalogue.ts";
-import type { StatementOutcome } from "./catalogue-statement.ts";
+import type { StatementOutcome, StatementScope } from "./catalogue-statement.ts";
 import { checkSourceFormats } from "./define-source.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
 import { withoutQueries } from "./view-versions.ts";
 
-export function alterSource(
-  { kind, name, addedColumns }: AlterSource,
-  catalogue: Catalogue,
-  context: PlanContext,
-): StatementOutcome {
+export function alterSource({ kind, name, addedColumns }: AlterSource, scope: StatementScope): StatementOutcome {
+  const { catalogue, context } = scope;
   const source = findSource(name, catalogue);
   checkKind(source, kind, name);
   requireWritable(source, name);

@@ -12,30 +12,25 @@ import { StatementError } from "../../common/statement-error.ts";
 import type { SelectStatement } from "../../language/ksqldb/parser/select.ts";
 import { planSelect } from "../../language/ksqldb/plan/plan-select.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
-import { outputTopicPrefixOf } from "../../language/settings/settings.ts";
 import { versionOf } from "../../language/settings/statement-version.ts";
 import { type DataSource, readOnlyReason } from "../../language/sources/source.ts";
 import type { SourceProperties } from "../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
 import { printStatement } from "../../language/statements/print-statement.ts";
-import { type Catalogue, queriesUsingSource, withMapEntry, withSource } from "./catalogue.ts";
-import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
+import { type Catalogue, queriesUsingSource, withSource } from "./catalogue.ts";
+import type { StatementOutcome, StatementScope } from "./catalogue-statement.ts";
 import { followsDatabase, withFormerColumns } from "./database-columns.ts";
 import { declarationWarnings } from "./declared-source.ts";
 import { defineSource } from "./define-source.ts";
 import { deriveSource } from "./derive-source.ts";
-import { createPersistentQuery, sourcesReadByPlan, withNewQuery } from "./new-query.ts";
-import { withExpressionsOfQuery } from "./query-expressions.ts";
+import { sourcesReadByPlan, withNewQuery } from "./new-query.ts";
+import { type CreateAs, withExpressionsOfQuery } from "./query-expressions.ts";
 import { checkReplacedQuery, checkReplacedSource, replacedQueryWarnings } from "./replace.ts";
 import { withKeptRestarts } from "./sequences.ts";
 import { missingGraceWarnings, withWindowRetention } from "./window-results.ts";
 
-export function createSource(
-  create: CreateSource,
-  catalogue: Catalogue,
-  context: PlanContext,
-  options: ApplyStatementOptions,
-): StatementOutcome {
+export function createSource(create: CreateSource, scope: StatementScope): StatementOutcome {
+  const { catalogue, context } = scope;
   const { name, kind, isIfNotExists, isReplacing, query } = create;
   const old = catalogue.sources.get(name.name);
   if (old !== undefined && !isReplacing) {
@@ -49,7 +44,7 @@ export function createSource(
       name,
       `${name.name} cannot be replaced, because ${readOnlyReason(old ?? {})}. DROP it first.`,
     );
-  if (query !== undefined) return createAs({ ...create, query }, catalogue, context, options);
+  if (query !== undefined) return createAs({ ...create, query }, scope);
   const subject = `${kind === "STREAM" ? "Stream" : "Table"}${create.isFromDefinition ? ` ${name.written}` : ""}`;
   // An import repeats the definition of each table, whether or not it has changed.
   const earlier = create.isFromDefinition && old?.declaration;
@@ -59,7 +54,7 @@ export function createSource(
     if (earlier.connector === connector) return { catalogue, message };
     return { catalogue: withSource(catalogue, { ...old, declaration: { ...earlier, connector } }), message };
   }
-  const { source, properties } = defineSource(withKeptRestarts(create, old), context, options.formats);
+  const { source, properties } = defineSource(withKeptRestarts(create, old), context, scope.formats);
   if (source.ownsTopic && [...catalogue.sources.values()].some((each) => each !== old && each.topic === source.topic))
     throw new StatementError(
       name,
@@ -76,10 +71,9 @@ export function createSource(
       followsDatabase: followsDatabase(old, catalogue),
     });
   }
-  const queries =
-    create.isReadOnly && kind === "TABLE" ? withKeeper(create, source, catalogue, context, options) : undefined;
+  const base = create.isReadOnly && kind === "TABLE" ? withKeeper(create, source, scope) : catalogue;
   return {
-    catalogue: withSource({ ...catalogue, ...(queries && { queries }) }, withFormerColumns(source, old)),
+    catalogue: withSource(base, withFormerColumns(source, old)),
     message: `${subject} ${earlier ? "changed" : "created"}`,
     warnings: declarationWarnings(source),
     topic: {
@@ -113,13 +107,7 @@ function withRowsKept(
 }
 
 /** CREATE SOURCE TABLE gets a *keeper*, as in ksqlDB: a query that only stores the table's rows for lookups. */
-function withKeeper(
-  create: CreateSource,
-  source: DataSource,
-  { queries }: Catalogue,
-  context: PlanContext,
-  { number, properties, topicIds }: ApplyStatementOptions,
-): Catalogue["queries"] {
+function withKeeper(create: CreateSource, source: DataSource, scope: StatementScope): Catalogue {
   const { name, at } = create;
   const all: SelectStatement = {
     type: "select",
@@ -131,27 +119,14 @@ function withKeeper(
     orderBy: [],
     at,
   };
-  const id = `CST_${source.name}_${number}`;
-  const planned = planSelect(all, { ...context, source: () => source }, undefined);
-  const query = createPersistentQuery({
-    id,
-    statement: printStatement(create),
-    plan: planned,
-    into: source.name,
-    properties,
-    topicIds,
-    isKeeper: true,
-    version: context.version,
-  });
-  return withMapEntry(queries, id, query);
+  const id = `CST_${source.name}_${scope.number}`;
+  const plan = planSelect(all, { ...scope.context, source: () => source }, undefined);
+  const statement = printStatement(create);
+  return withNewQuery(scope, { id, statement, plan, into: source.name, isKeeper: true }).catalogue;
 }
 
-function createAs(
-  given: CreateSource & { readonly query: SelectStatement },
-  catalogue: Catalogue,
-  context: PlanContext,
-  { number, formats, properties: settings, starts, topicIds }: ApplyStatementOptions,
-): StatementOutcome {
+function createAs(given: CreateAs, scope: StatementScope): StatementOutcome {
+  const { catalogue, context } = scope;
   const { name, kind } = given;
   const old = catalogue.sources.get(name.name);
   const [writer, ...others] = old === undefined ? [] : queriesUsingSource(old, catalogue).writers;
@@ -159,9 +134,8 @@ function createAs(
   const { query: select } = create;
   // A replaced query continues with the state of the old one.
   const { version } = writer ?? context;
-  const defaults = { formats, topicPrefix: outputTopicPrefixOf(settings) };
-  const derived = deriveSource(create, select, { ...context, version }, defaults);
-  const { source, properties, plan: planned, time } = derived;
+  const { starts, topicIds } = writer ?? scope;
+  const { source, properties, plan: planned, time } = deriveSource(create, { ...context, version }, scope);
   if (old !== undefined) {
     if (writer === undefined || others.length > 0 || "relation" in writer.plan)
       throw new StatementError(
@@ -171,15 +145,13 @@ function createAs(
     checkReplacedSource(old, source, name);
     checkReplacedQuery(writer.plan.node, planned.node, name);
   }
-  const id = writer?.id ?? `${kind === "STREAM" ? "CSAS" : "CTAS"}_${name.name}_${number}`;
-  const query = createPersistentQuery({
-    id,
+  const outcome = withNewQuery(scope, {
+    id: writer?.id ?? `${kind === "STREAM" ? "CSAS" : "CTAS"}_${name.name}_${scope.number}`,
     statement: printStatement(create),
     plan: planned,
     into: source.name,
-    properties: settings,
-    starts: writer === undefined ? starts : writer.starts,
-    topicIds: writer === undefined ? topicIds : writer.topicIds,
+    starts,
+    topicIds,
     offsetReset: writer?.offsetReset,
     version,
     ...(writer && { earlierSources: [...(writer.earlierSources ?? []), sourcesReadByPlan(writer.plan)] }),
@@ -187,7 +159,8 @@ function createAs(
   });
   const [first] = sourcesReadByPlan(planned);
   return {
-    ...withNewQuery(withSource(catalogue, source), query),
+    ...outcome,
+    catalogue: withSource(outcome.catalogue, source),
     warnings:
       writer && old && "node" in writer.plan
         ? replacedQueryWarnings(writer.plan.node, planned.node, [old, source])

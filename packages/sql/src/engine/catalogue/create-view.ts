@@ -28,10 +28,10 @@ import { printStatement } from "../../language/statements/print-statement.ts";
 import type { CreateView } from "../../language/statements/views.ts";
 import { buildViewDataflow, storesResult } from "../dataflow/build-dataflow.ts";
 import { hasClock, storeNames } from "../dataflow/nodes.ts";
-import { type Catalogue, withSource } from "./catalogue.ts";
-import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
+import { withSource } from "./catalogue.ts";
+import type { StatementOutcome, StatementScope } from "./catalogue-statement.ts";
 import { checkSourceFormats } from "./define-source.ts";
-import { createPersistentQuery, withNewQuery } from "./new-query.ts";
+import { withNewQuery } from "./new-query.ts";
 import type { PlannedView } from "./persistent-query.ts";
 import { changedDefinitionWarnings, withoutReplacing } from "./view-definition.ts";
 import { sharesTask } from "./view-sharing.ts";
@@ -44,12 +44,8 @@ const viewProperties = ["KAFKA_TOPIC", "PARTITIONS", "REPLICAS", "RETENTION_MS",
 /** Each store has a changelog, and all stores may be in one task. */
 const storesMax = 100;
 
-export function createView(
-  given: CreateView,
-  catalogue: Catalogue,
-  context: PlanContext,
-  options: ApplyStatementOptions,
-): StatementOutcome {
+export function createView(given: CreateView, scope: StatementScope): StatementOutcome {
+  const { catalogue, context } = scope;
   const create = withoutReplacing(given);
   const { name } = create;
   if (catalogue.sources.has(name.name)) {
@@ -68,17 +64,17 @@ export function createView(
       `A view does not support ${other.name.name}. Its topic has JSON, and it takes ${viewProperties.join(", ")}.`,
     );
   const properties = readSourceProperties(create.properties.filter((each) => !isNamed(each, ...ownProperties)));
-  const topic = properties.topic ?? outputTopicPrefixOf(options.properties) + spelling(name).written;
-  const former = options.formerSources?.get(name.name);
+  const topic = properties.topic ?? outputTopicPrefixOf(scope.properties) + spelling(name).written;
+  const former = scope.formerSources?.get(name.name);
   const hasTopicAlready = former?.view !== undefined && former.topic === topic;
   if (!hasTopicAlready && [...catalogue.sources.values()].some((each) => each.topic === topic))
     throw new StatementError(
       name,
       `The topic ${topic} is in use, but a view needs its own. Add WITH (KAFKA_TOPIC = '…').`,
     );
-  const plan = planWithKeyOf(former, create, { ...context, keepsFunctions: options.keepsFunctions });
+  const plan = planWithKeyOf(former, create, { ...context, keepsFunctions: scope.keepsFunctions });
   // The limits count each use of a shared node.
-  const { root } = buildViewDataflow({ ...plan, isOneTask: false, isShared: false }, viewTasksOf(options.properties));
+  const { root } = buildViewDataflow({ ...plan, isOneTask: false, isShared: false }, viewTasksOf(scope.properties));
   if (hasClock(root) && (declaredTasksOf(create) ?? 1) > 1)
     throw new StatementError(
       name,
@@ -93,20 +89,17 @@ export function createView(
   if (properties.retentionMs !== undefined && storesResult(plan))
     throw new StatementError(name, "RETENTION_MS needs a view whose rows never change, such as one with EMIT FINAL.");
   const source = defineView(create, plan, topic);
-  const id = `VIEW_${name.name}_${options.number}`;
-  const query = createPersistentQuery({
-    id,
+  const outcome = withNewQuery(scope, {
+    id: `VIEW_${name.name}_${scope.number}`,
     statement: printStatement(create),
     plan,
     into: source.name,
-    properties: options.properties,
     offsetReset: "earliest",
-    topicIds: options.topicIds,
-    historyStart: options.historyStart,
-    version: context.version,
+    historyStart: scope.historyStart,
   });
   return {
-    ...withNewQuery(withSource(catalogue, source), query),
+    ...outcome,
+    catalogue: withSource(outcome.catalogue, source),
     warnings: versionOf(context).rules.includes("orderJoins") ? crossProductWarnings(plan.relation) : [],
     topic: {
       name: topic,

@@ -12,7 +12,7 @@ import { lossyInsertWarnings } from "../../common/values/insert-losses.ts";
 import { formatSqlType, type SqlType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { wideningConversion } from "../../common/values/widening.ts";
-import { hasStandardExpressions, type SelectStatement } from "../../language/ksqldb/parser/select.ts";
+import { hasStandardExpressions } from "../../language/ksqldb/parser/select.ts";
 import {
   type PlannedQuery,
   planSelect,
@@ -23,7 +23,7 @@ import type { PlanContext } from "../../language/planning/plan-context.ts";
 import type { PlannedExpression } from "../../language/planning/plan-nodes.ts";
 import { planTimestampColumn } from "../../language/planning/row-time.ts";
 import { asAssigned } from "../../language/postgresql/binding/row-expressions.ts";
-import type { DefaultFormats } from "../../language/settings/settings.ts";
+import { type DefaultFormats, outputTopicPrefixOf } from "../../language/settings/settings.ts";
 import { versionOf } from "../../language/settings/statement-version.ts";
 import {
   changeEventsReadOnlyMessage,
@@ -32,27 +32,23 @@ import {
   type SourceColumn,
 } from "../../language/sources/source.ts";
 import { readSourceProperties, type SourceProperties } from "../../language/sources/source-properties.ts";
-import type { CreateSource } from "../../language/statements/create-source.ts";
 import type { InsertSelect } from "../../language/statements/insert.ts";
+import type { ApplyStatementOptions } from "./catalogue-statement.ts";
 import { requireWritable } from "./change-source.ts";
 import { checkSourceFormats, keyAndValueFormatsOf, timestampColumnOf } from "./define-source.ts";
+import type { CreateAs } from "./query-expressions.ts";
 
-export interface DerivedSource {
+interface DerivedSource {
   readonly source: DataSource;
   readonly properties: SourceProperties;
   readonly plan: PlannedQuery;
   readonly time?: PlannedExpression;
 }
 
-export function deriveSource(
-  create: CreateSource,
-  query: SelectStatement,
-  context: PlanContext,
-  { formats, topicPrefix }: { readonly formats: DefaultFormats; readonly topicPrefix: string },
-): DerivedSource {
-  const { name, kind } = create;
+export function deriveSource(create: CreateAs, context: PlanContext, options: ApplyStatementOptions): DerivedSource {
+  const { name, kind, query } = create;
   const plan = planSelect(query, context, name.name);
-  checkKind(create, query, plan);
+  checkKind(create, plan);
   const properties = readSourceProperties(create.properties);
   if (properties.window !== undefined)
     throw new StatementError(
@@ -65,15 +61,15 @@ export function deriveSource(
     ...plan.keys.map((column) => ({ ...column, role: "key" as const })),
     ...plan.columns.map((column) => ({ ...column, role: "value" as const })),
   ];
-  const topic = properties.topic ?? topicPrefix + name.name;
-  const inherited = derivedFormats(properties, plan, [create, query], context, formats);
+  const topic = properties.topic ?? outputTopicPrefixOf(options.properties) + name.name;
+  const inherited = derivedFormats(properties, plan, create, context, options.formats);
   const source: DataSource = {
     name: name.name,
     kind,
     isReadOnly: false,
     columns,
     topic,
-    ...keyAndValueFormatsOf({ ...properties, ...inherited, topic }, columns, formats, context),
+    ...keyAndValueFormatsOf({ ...properties, ...inherited, topic }, columns, options.formats, context),
     ...(readsChangeEvents(query, context) ? { isOfDatabase: true } : {}),
     ...(plan.window === undefined ? {} : { window: plan.window }),
     ...timestampColumnOf(properties),
@@ -87,10 +83,11 @@ export function deriveSource(
 function derivedFormats(
   properties: SourceProperties,
   { keys, columns }: PlannedQuery,
-  [{ name }, { from, partitionBy }]: readonly [CreateSource, SelectStatement],
+  { name, query }: CreateAs,
   context: PlanContext,
   defaults: DefaultFormats,
 ): SourceProperties & Required<Pick<SourceProperties, "keyFormat" | "valueFormat">> {
+  const { from, partitionBy } = query;
   const first = context.source(from.name);
   if (properties.isWrapped !== undefined && columns.length > 1)
     throw new StatementError(name, "WRAP_SINGLE_VALUE requires a value with a single column.");
@@ -122,7 +119,7 @@ function readableKeyFormat(keys: readonly ResultColumn[]): "KAFKA" | "JSON" {
   return keys.length === 1 && keys[0]?.type.kind === "VARCHAR" ? "KAFKA" : "JSON";
 }
 
-function checkKind({ kind, name }: CreateSource, query: SelectStatement, plan: PlannedQuery): void {
+function checkKind({ kind, name, query }: CreateAs, plan: PlannedQuery): void {
   if (query.orderBy.length > 0 || query.limit !== undefined)
     throw new StatementError(query, "ORDER BY and LIMIT are only allowed in pull queries.");
   if (plan.kind === kind) return;

@@ -14,7 +14,6 @@ import type { SyntaxNode } from "../../common/parser/tree.ts";
 import { subexpressionsOf } from "../../common/parser/visit.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { formatPostgresqlType, printPostgresqlType } from "../../common/values/postgresql-types.ts";
-import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { matchingName } from "../../language/postgresql/binding/scope.ts";
 import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
 import { fieldNamesOf } from "../../language/sources/record-fields.ts";
@@ -22,7 +21,7 @@ import { type DataSource, isGeneratedKey, type SourceColumn, type ViewIndex } fr
 import type { AlterTable } from "../../language/statements/postgresql/alter-table.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import { type Catalogue, withSource } from "./catalogue.ts";
-import { type StatementOutcome, withChangedSources } from "./catalogue-statement.ts";
+import { type StatementOutcome, type StatementScope, withChangedSources } from "./catalogue-statement.ts";
 import { type Conversion, conversionOf } from "./column-types.ts";
 import { earlierTypeWarning, readersOfColumn } from "./replacement-checks.ts";
 
@@ -43,8 +42,7 @@ export function migrateTable(
   statement: AlterTable,
   old: DataSource,
   next: DataSource,
-  catalogue: Catalogue,
-  context: PlanContext,
+  { catalogue, context }: StatementScope,
 ): StatementOutcome | undefined {
   const node = statement.name;
   const changed = followColumns(statement, old);

@@ -7,37 +7,36 @@ import type { PlanNode } from "../../language/planning/plan-nodes.ts";
 import { autoOffsetResetSetting } from "../../language/settings/settings.ts";
 import { versionOf } from "../../language/settings/statement-version.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import { type Catalogue, withMapEntry } from "./catalogue.ts";
-import type { StatementOutcome } from "./catalogue-statement.ts";
-import type { PersistentQuery, StartOffsets } from "./persistent-query.ts";
+import { withQuery } from "./catalogue.ts";
+import type { StatementOutcome, StatementScope } from "./catalogue-statement.ts";
+import type { PersistentQuery } from "./persistent-query.ts";
 
-export function createPersistentQuery({
-  starts,
-  offsetReset,
-  ...query
-}: Omit<
+type NewQuery = Omit<
   PersistentQuery,
-  "reads" | "isPaused" | "starts" | "offsetReset" | "waitsForInputs" | "stopsAtSchemaChanges"
+  "reads" | "isPaused" | "offsetReset" | "waitsForInputs" | "stopsAtSchemaChanges"
 > & {
-  readonly starts?: StartOffsets | undefined;
   readonly offsetReset?: PersistentQuery["offsetReset"] | undefined;
-}): PersistentQuery {
+};
+
+export function createPersistentQuery({ offsetReset, ...query }: NewQuery): PersistentQuery {
   const { waitsForInputs, stopsAtSchemaChanges } = versionOf(query);
   return {
     ...query,
     waitsForInputs,
     stopsAtSchemaChanges,
-    ...(starts === undefined ? {} : { starts }),
     offsetReset: offsetReset ?? autoOffsetResetSetting(query.properties),
     reads: sourcesReadByPlan(query.plan).map(({ name }) => name),
     isPaused: false,
   };
 }
 
-/** The outcome of a statement that has created or replaced this query. */
-export function withNewQuery(catalogue: Catalogue, query: PersistentQuery): StatementOutcome {
-  const queries = withMapEntry(catalogue.queries, query.id, query);
-  return { catalogue: { ...catalogue, queries }, message: `Created query with ID ${query.id}`, queryId: query.id };
+/** The outcome of a statement that creates or replaces a query. What `given` leaves out is taken from the statement. */
+export function withNewQuery(
+  { catalogue, context, properties, topicIds }: StatementScope,
+  given: Omit<NewQuery, "properties" | "version"> & Partial<NewQuery>,
+): StatementOutcome {
+  const query = createPersistentQuery({ properties, topicIds, version: context.version, ...given });
+  return { catalogue: withQuery(catalogue, query), message: `Created query with ID ${query.id}`, queryId: query.id };
 }
 
 /** All sources that the nodes read, in the order of the statement. */

@@ -66,7 +66,7 @@ export interface PersistentQuery {
    * The end offsets of each source topic, by partition, when the query was created. The query starts there, even if it
    * starts much later. Undefined if it reads from the beginning.
    */
-  readonly starts?: StartOffsets;
+  readonly starts?: StartOffsets | undefined;
   /** Where the query starts without `starts`. Both stay as they are after CREATE OR REPLACE. */
   readonly offsetReset: "earliest" | "latest";
   /** The ids of the source topics when the query was created, by name. Earlier releases did not store them. */

@@ -27,7 +27,7 @@ import {
   withMapEntry,
   withoutMapEntry,
 } from "./catalogue.ts";
-import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from "./catalogue-statement.ts";
+import type { CatalogueStatement, StatementOutcome, StatementScope } from "./catalogue-statement.ts";
 import { dropSource } from "./change-source.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
 
@@ -51,12 +51,8 @@ function materializedReadersOf(name: string, { queries }: Catalogue): string[] {
   return [...new Set(readers.map(({ into }) => into))];
 }
 
-export function createPlainView(
-  create: CreatePlainView,
-  catalogue: Catalogue,
-  context: PlanContext,
-  options: ApplyStatementOptions,
-): StatementOutcome {
+export function createPlainView(create: CreatePlainView, scope: StatementScope): StatementOutcome {
+  const { catalogue, context, properties } = scope;
   const { name } = create;
   const { plainViews = new Map<string, PlainView>() } = catalogue;
   const old = plainViews.get(name.name);
@@ -64,9 +60,8 @@ export function createPlainView(
     throw new StatementError(name, `${name.written} already exists.`, "duplicate_table");
   const draft: PlainView = { create, reads: new Map(), columns: [], principal: old?.principal };
   const columns = columnsOf(draft, context);
-  const { properties } = options;
   const ofAuthor = { ...context, timeZone: timeZoneOf(properties), hasOwnZone: properties.has("timezone") };
-  const query = versionOf(options).addsLiteralOffsets ? withLiteralOffsets(create, ofAuthor) : create.query;
+  const query = versionOf(scope).addsLiteralOffsets ? withLiteralOffsets(create, ofAuthor) : create.query;
   const view = { ...draft, create: query === create.query ? create : { ...create, query }, columns };
   const textOf = ({ create: { queryText }, columns, reads }: PlainView): string =>
     JSON.stringify([queryText, columns, [...reads.values()].flat().filter((each) => each.name !== each.inView.name)]);

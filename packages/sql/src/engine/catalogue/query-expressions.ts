@@ -15,7 +15,7 @@ import { printStatement } from "../../language/statements/print-statement.ts";
 import { type ParseOptions, parseStatements } from "../../language/statements/read-statements.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
 
-type CreateAs = CreateSource & { readonly query: SelectStatement };
+export type CreateAs = CreateSource & { readonly query: SelectStatement };
 
 /** A driver's session cannot change its dialect. */
 const inKsqldb = "with samsa sql --dialect ksqldb";

@@ -14,7 +14,7 @@ import { viewTasksOf, viewTasksProperty } from "../../language/settings/settings
 import type { DataSource } from "../../language/sources/source.ts";
 import { isNamed } from "../../language/sources/source-properties.ts";
 import type { CreateView, RefreshView } from "../../language/statements/views.ts";
-import { type Catalogue, findSource, withMapEntry, withoutMapEntry } from "./catalogue.ts";
+import { type Catalogue, findSource, withMapEntry, withoutMapEntry, withQuery } from "./catalogue.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
 import { createView } from "./create-view.ts";
 import { canHaveIndex } from "./indexes.ts";
@@ -127,18 +127,15 @@ function addVersion(
     next?: PersistentQuery;
   };
   const newest = superseded ?? current;
-  const created = createView(
-    withKeptProperties(given, current, old),
-    { ...catalogue, sources: withoutMapEntry(catalogue.sources, name) },
-    contextOf(catalogue, options),
-    {
-      ...options,
-      // A program can repeat its statement at each start, which must not change the view.
-      keepsFunctions: options.keepsFunctions || (hasSameQuery(given, newest) && !hasCorrections(newest)),
-      formerSources: catalogue.sources,
-      properties: withMapEntry(options.properties, viewTasksProperty, "1"),
-    },
-  );
+  const created = createView(withKeptProperties(given, current, old), {
+    ...options,
+    catalogue: { ...catalogue, sources: withoutMapEntry(catalogue.sources, name) },
+    context: contextOf(catalogue, options),
+    // A program can repeat its statement at each start, which must not change the view.
+    keepsFunctions: options.keepsFunctions || (hasSameQuery(given, newest) && !hasCorrections(newest)),
+    formerSources: catalogue.sources,
+    properties: withMapEntry(options.properties, viewTasksProperty, "1"),
+  });
   const query = created.catalogue.queries.get(created.queryId ?? "") as PersistentQuery;
   const target = withChangingRows({ ...old, ...created.catalogue.sources.get(name), topic: old.topic });
   requireSameKey(old, target, node);
@@ -150,11 +147,7 @@ function addVersion(
     progressQueryId: (writer ?? current).lineage?.progressQueryId ?? (old.view?.hasEpochs ? current.id : query.id),
   };
   const replacement: ViewReplacement = { stage: writer ? "switching" : "building", target, allowsHistoryLoss };
-  const queries = withoutMapEntry(catalogue.queries, superseded?.id ?? "").set(query.id, {
-    ...query,
-    lineage,
-    replacement,
-  });
+  const queries = withoutMapEntry(catalogue.queries, superseded?.id ?? "");
   const warnings = [...(created.warnings ?? [])];
   for (const index of old.view?.indexes ?? [])
     if (!canHaveIndex(target, index))
@@ -162,7 +155,7 @@ function addVersion(
         `The index ${defaultSpelling(index.name)} is dropped, because the new version ${target.view?.isStored ? "lacks its columns" : "needs STORED = true for it"}.`,
       );
   return {
-    catalogue: { ...catalogue, queries },
+    catalogue: withQuery({ ...catalogue, queries }, { ...query, lineage, replacement }),
     message: `Replaced ${spelledLike(node, name)}. Its query has the ID ${query.id}`,
     queryId: query.id,
     warnings,

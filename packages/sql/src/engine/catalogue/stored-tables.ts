@@ -28,7 +28,12 @@ import type { AlterTable } from "../../language/statements/postgresql/alter-tabl
 import { withKeyOrder } from "../../language/statements/postgresql/columns.ts";
 import { fieldNameOf, hadName } from "../../storage/formats/row-format.ts";
 import { type Catalogue, withMapEntry, withSource } from "./catalogue.ts";
-import type { ApplyStatementOptions, CatalogueStatement, StatementOutcome } from "./catalogue-statement.ts";
+import type {
+  ApplyStatementOptions,
+  CatalogueStatement,
+  StatementOutcome,
+  StatementScope,
+} from "./catalogue-statement.ts";
 import { canHaveIndex } from "./indexes.ts";
 import { allowsHistoryLoss } from "./view-definition.ts";
 import { formerCopyWarnings } from "./view-sharing.ts";
@@ -126,15 +131,8 @@ export function refreshTable(old: DataSource, statement: AlterTable, catalogue: 
 
 export function withTableCopies(
   outcome: StatementOutcome,
-  before: Catalogue,
   statement: CatalogueStatement,
-  {
-    number,
-    endOffsets,
-    historyStart,
-    topicIds,
-    version,
-  }: Pick<ApplyStatementOptions, "number" | "endOffsets" | "historyStart" | "topicIds" | "version">,
+  { catalogue: before, number, endOffsets, historyStart, topicIds, version }: StatementScope,
 ): StatementOutcome {
   let { sources } = outcome.catalogue;
   const warnings: string[] = [];
