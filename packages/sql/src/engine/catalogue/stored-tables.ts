@@ -21,6 +21,7 @@ import {
   type StoredTable,
   scaledColumnsOf,
   type TableCopy,
+  type ViewIndex,
 } from "../../language/sources/source.ts";
 import { isNamed, readSourceProperties, withProperties } from "../../language/sources/source-properties.ts";
 import { type CreateSource, hasStoredProperty } from "../../language/statements/create-source.ts";
@@ -28,11 +29,12 @@ import type { AlterTable } from "../../language/statements/postgresql/alter-tabl
 import { withKeyOrder } from "../../language/statements/postgresql/columns.ts";
 import { fieldNameOf, hadName } from "../../storage/formats/row-format.ts";
 import { type Catalogue, withMapEntry, withSource } from "./catalogue.ts";
-import type {
-  ApplyStatementOptions,
-  CatalogueStatement,
-  StatementOutcome,
-  StatementScope,
+import {
+  type ApplyStatementOptions,
+  type CatalogueStatement,
+  type StatementOutcome,
+  type StatementScope,
+  withChangedSources,
 } from "./catalogue-statement.ts";
 import { canHaveIndex } from "./indexes.ts";
 import { allowsHistoryLoss } from "./view-definition.ts";
@@ -48,15 +50,11 @@ const formersMax = 8;
 
 export function requireStorable(create: CreateSource, options: Pick<ApplyStatementOptions, "version">): void {
   const property = create.properties.find((each) => isNamed(each, ...storageProperties));
-  const own =
-    property ??
-    create.properties.find((each) =>
-      isNamed(each, "OMIT_COLUMNS", "INHERITED_BY", "KEEP_SCALES", "DATABASE_SETTINGS", "COLLATIONS"),
-    );
+  const ofImport = ["OMIT_COLUMNS", "INHERITED_BY", "KEEP_SCALES", "DATABASE_SETTINGS", "COLLATIONS"];
+  const own = property ?? create.properties.find((each) => isNamed(each, ...ofImport));
   if (own && !dialectOf(options).hasStandardDdl)
     throw new StatementError(own, `${own.name.name} needs the dialect postgresql.`);
-  if (property === undefined) return;
-  if (!canBeStored(create))
+  if (property !== undefined && !canBeStored(create))
     throw new StatementError(
       property,
       "Only a table without SOURCE, AS SELECT and WINDOW_TYPE can be stored. A materialized view can store any rows.",
@@ -130,45 +128,30 @@ export function refreshTable(old: DataSource, statement: AlterTable, catalogue: 
 }
 
 export function withTableCopies(
-  outcome: StatementOutcome,
+  given: StatementOutcome,
   statement: CatalogueStatement,
-  { catalogue: before, number, endOffsets, historyStart, topicIds, version }: StatementScope,
+  scope: StatementScope,
 ): StatementOutcome {
-  let { sources } = outcome.catalogue;
-  const warnings: string[] = [];
-  for (const [name, source] of outcome.catalogue.sources) {
-    const old = before.sources.get(name);
-    if (source === old || source.declaration === undefined) continue;
+  const warnings = [...(given.warnings ?? [])];
+  const outcome = withChangedSources(given, scope.catalogue, (source, old) => {
+    if (source.declaration === undefined) return undefined;
     const { isStored, storedSet = defaultTableSet } = readSourceProperties(source.declaration.properties);
     const known = source.stored ?? (old && withRenamedIndexes(old, source));
-    if (!isStored && known === undefined) continue;
-    const indexes = known?.indexes.filter((index) => isStored && canHaveIndex({ ...source, stored: known }, index));
+    if (!isStored && known === undefined) return undefined;
+    const indexes: ViewIndex[] = [];
     for (const index of known?.indexes ?? [])
-      if (!indexes?.includes(index)) warnings.push(`The index ${defaultSpelling(index.name)} is dropped too.`);
-    let stored: TableCopy | undefined;
-    if (isStored) {
-      const set = findTableSet(storedSet, [...before.sources.values()], name, statement) ?? {
-        name: storedSet,
-        id: `TABLES_${storedSet}_${number}`,
-      };
-      const isRefresh = statement.type === "alter table" && statement.isRefresh === true;
-      const startOffsets = historyStart?.offsets[source.topic] ?? [];
-      const origin = { clusterId: historyStart?.clusterId, topicId: topicIds?.get(source.topic) };
-      const keepsUnknownFields = versionOf({ version }).widensCopies && canKeepUnknownFields(source);
-      const given = { set, number, startOffsets, origin, keepsUnknownFields, isRefresh };
-      stored = { ...copyAfter(old, source, given), indexes: indexes ?? [] };
-      if (endOffsets !== undefined && old?.stored !== undefined && stored.formers[0]?.stored.id === old.stored.id)
-        stored = {
-          ...stored,
-          extendedFormers: withMapEntry(old.stored.extendedFormers ?? new Map(), old.stored.id, endOffsets),
-        };
-    }
-    sources = withMapEntry(sources, name, { ...source, stored });
-  }
-  if (sources === outcome.catalogue.sources) return outcome;
-  const catalogue = { ...outcome.catalogue, sources };
-  warnings.push(...formerCopyWarnings(before, catalogue));
-  return { ...outcome, catalogue, warnings: [...(outcome.warnings ?? []), ...warnings] };
+      if (isStored && canHaveIndex({ ...source, stored: known }, index)) indexes.push(index);
+      else warnings.push(`The index ${defaultSpelling(index.name)} is dropped too.`);
+    if (!isStored) return { ...source, stored: undefined };
+    const isRefresh = statement.type === "alter table" && statement.isRefresh === true;
+    const stored = { ...copyAfter(old, source, newCopyOf(source, storedSet, statement, scope), isRefresh), indexes };
+    const former = old?.stored;
+    if (scope.endOffsets !== undefined && former !== undefined && stored.formers[0]?.stored.id === former.id)
+      stored.extendedFormers = withMapEntry(former.extendedFormers ?? new Map(), former.id, scope.endOffsets);
+    return { ...source, stored };
+  });
+  if (outcome === given) return outcome;
+  return { ...outcome, warnings: [...warnings, ...formerCopyWarnings(scope.catalogue, outcome.catalogue)] };
 }
 
 /**
@@ -191,29 +174,26 @@ export function tablesWithNewCopies(before: Catalogue, after: Catalogue): Stored
     .filter(({ name, stored }) => before.sources.get(name)?.stored?.id !== stored.id);
 }
 
-function findTableSet(
-  name: string,
-  sources: readonly DataSource[],
-  joining: string,
-  node: SyntaxNode,
-): TableCopy["set"] | undefined {
-  const members = sources.filter(({ stored }) => stored?.set.name === name);
-  if (members.filter((each) => each.name !== joining).length >= tablesPerSetMax)
+/** Returns the copy that the table gets if it has no earlier one. The copy joins the set with that name. */
+function newCopyOf(table: DataSource, setName: string, node: SyntaxNode, scope: StatementScope): TableCopy {
+  const { catalogue, number, historyStart, topicIds } = scope;
+  const members = [...catalogue.sources.values()].filter(({ stored }) => stored?.set.name === setName);
+  if (members.filter(({ name }) => name !== table.name).length >= tablesPerSetMax)
     throw new StatementError(node, `A set can have at most ${tablesPerSetMax} tables. Name another with STORED_SET.`);
-  return members[0]?.stored?.set;
+  return {
+    id: `TABLE_${table.name}_${number}`,
+    number,
+    set: members[0]?.stored?.set ?? { name: setName, id: `TABLES_${setName}_${number}` },
+    startOffsets: historyStart?.offsets[table.topic] ?? [],
+    origin: { clusterId: historyStart?.clusterId, topicId: topicIds?.get(table.topic) },
+    keepsUnknownFields: versionOf(scope).widensCopies && canKeepUnknownFields(table),
+    indexes: [],
+    formers: [],
+    isConverted: false,
+  };
 }
 
-function copyAfter(
-  old: DataSource | undefined,
-  source: DataSource,
-  {
-    isRefresh,
-    ...given
-  }: Pick<TableCopy, "set" | "number" | "startOffsets" | "origin" | "keepsUnknownFields"> & {
-    readonly isRefresh: boolean;
-  },
-): TableCopy {
-  const copy = { ...given, id: `TABLE_${source.name}_${given.number}`, indexes: [], formers: [] };
+function copyAfter(old: DataSource | undefined, source: DataSource, copy: TableCopy, isRefresh: boolean): TableCopy {
   if (
     old === undefined ||
     !isStoredTable(old) ||
