@@ -6,17 +6,11 @@
  */
 
 import { StatementError } from "../../common/statement-error.ts";
-import { type SqlSemanticsVersion, syntaxOf } from "../../language/settings/statement-version.ts";
-import { parseStatements } from "../../language/statements/read-statements.ts";
 import type { Statement } from "../../language/statements/statement.ts";
 import { idOfInsertIntoQuery } from "./apply-statement.ts";
-import { type Catalogue, withMapEntry } from "./catalogue.ts";
+import { type Catalogue, withQuery } from "./catalogue.ts";
+import { parseStoredStatement, type StoredStatement } from "./persistent-query.ts";
 import { type ViewTransition, versionsOfView } from "./view-versions.ts";
-
-interface LoggedText {
-  readonly text: string;
-  readonly version: SqlSemanticsVersion;
-}
 
 export class UnavailableSources {
   /** The reason, by the name of the stream or table. */
@@ -41,7 +35,7 @@ export class UnavailableSources {
    * Stops the query that the statement would have replaced or dropped. The server that executed a DROP has deleted the
    * query's offsets, so it would write all its rows again.
    */
-  afterFailure(catalogue: Catalogue, logged: LoggedText, number: number, error: Error): Catalogue {
+  afterFailure(catalogue: Catalogue, logged: StoredStatement, number: number, error: Error): Catalogue {
     const statement = statementOf(logged);
     this.#forgetTerminated(statement);
     if (statement?.type === "insert select") {
@@ -68,12 +62,11 @@ export class UnavailableSources {
     const { current } = versionsOfView(view, catalogue);
     if (action !== "switch" || current === undefined || catalogue.queries.has(queryId)) return catalogue;
     const outdatedBecause = `${view} was replaced. ${this.#reasons.get(view) ?? ""}`;
-    const stopped = { ...current, plan: { ...current.plan }, outdatedBecause };
-    return { ...catalogue, queries: withMapEntry(catalogue.queries, current.id, stopped) };
+    return withQuery(catalogue, { ...current, plan: { ...current.plan }, outdatedBecause });
   }
 
   /** Stops a new or replaced query that uses such a source. On other servers it can have another id or columns. */
-  afterSuccess(before: Catalogue, after: Catalogue, logged: LoggedText): Catalogue {
+  afterSuccess(before: Catalogue, after: Catalogue, logged: StoredStatement): Catalogue {
     if (this.#unknownInserts.size > 0) this.#forgetTerminated(statementOf(logged));
     if (this.#reasons.size === 0) return after;
     for (const name of before.sources.keys()) if (!after.sources.has(name)) this.#reasons.delete(name);
@@ -109,9 +102,9 @@ function isSourceChange(
   return sourceChanges.some((type) => type === statement?.type);
 }
 
-function statementOf(logged: LoggedText): Statement | undefined {
+function statementOf(logged: StoredStatement): Statement | undefined {
   try {
-    return parseStatements(logged.text, syntaxOf(logged))[0];
+    return parseStoredStatement(logged);
   } catch {
     return undefined;
   }

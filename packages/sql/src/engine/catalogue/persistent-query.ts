@@ -7,8 +7,10 @@
 import type { PlannedQuery } from "../../language/ksqldb/plan/plan-select.ts";
 import type { PlannedExpression } from "../../language/planning/plan-nodes.ts";
 import type { StandardPlan } from "../../language/postgresql/plan-query.ts";
-import type { SqlSemanticsVersion } from "../../language/settings/statement-version.ts";
+import { type SqlSemanticsVersion, syntaxOf } from "../../language/settings/statement-version.ts";
 import type { DataSource, StatementAuthor } from "../../language/sources/source.ts";
+import { parseStatements } from "../../language/statements/read-statements.ts";
+import type { Statement } from "../../language/statements/statement.ts";
 
 export type StartOffsets = ReadonlyMap<string, readonly number[]>;
 
@@ -21,6 +23,12 @@ export interface PlannedView extends StandardPlan {
 
 export const hasCorrections = (query: PersistentQuery | undefined): boolean =>
   query !== undefined && "relation" in query.plan && query.plan.hasCorrections === true;
+
+/** A statement as a query or the log keeps it. */
+export type StoredStatement = Pick<PersistentQuery, "statement" | "version">;
+
+export const parseStoredStatement = (stored: StoredStatement): Statement | undefined =>
+  parseStatements(stored.statement, syntaxOf(stored))[0];
 
 /** The state of a view's next version. `view-versions.ts` has the transitions. */
 export interface ViewReplacement {

@@ -6,7 +6,7 @@
 import { viewTasksOf } from "../../language/settings/settings.ts";
 import { buildViewDataflow } from "../dataflow/build-dataflow.ts";
 import { fingerprintOf } from "../dataflow/fingerprint.ts";
-import { withMapEntry } from "./catalogue.ts";
+import { withQuery } from "./catalogue.ts";
 import type { StatementOutcome } from "./catalogue-statement.ts";
 import { hasCorrections } from "./persistent-query.ts";
 
@@ -28,6 +28,5 @@ export function checkStoredPlan(outcome: StatementOutcome, fingerprint: string |
   const query = catalogue.queries.get(queryId);
   if (fingerprint === undefined || query === undefined || viewFingerprintOf(outcome) === fingerprint) return outcome;
   const outdatedBecause = `This server has another plan for ${query.into} than the one that wrote its state, so the view is stopped and keeps its rows. Run the release and the user-defined functions that created it, or REFRESH MATERIALIZED VIEW.`;
-  const queries = withMapEntry(catalogue.queries, queryId, { ...query, outdatedBecause });
-  return { ...outcome, catalogue: { ...catalogue, queries } };
+  return { ...outcome, catalogue: withQuery(catalogue, { ...query, outdatedBecause }) };
 }

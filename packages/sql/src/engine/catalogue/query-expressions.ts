@@ -9,11 +9,11 @@ import { SqlError } from "../../common/parser/sql-error.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { hasStandardExpressions, printSelect, type SelectStatement } from "../../language/ksqldb/parser/select.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
-import { syntaxOf, versionOf } from "../../language/settings/statement-version.ts";
+import { versionOf } from "../../language/settings/statement-version.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
 import { printStatement } from "../../language/statements/print-statement.ts";
-import { type ParseOptions, parseStatements } from "../../language/statements/read-statements.ts";
-import type { PersistentQuery } from "./persistent-query.ts";
+import { parseStatements } from "../../language/statements/read-statements.ts";
+import { type PersistentQuery, parseStoredStatement } from "./persistent-query.ts";
 
 export type CreateAs = CreateSource & { readonly query: SelectStatement };
 
@@ -24,14 +24,13 @@ const inKsqldb = "with samsa sql --dialect ksqldb";
 export function asReadFor(query: PersistentQuery, create: CreateAs): CreateAs | undefined {
   if (versionOf(query).hasStandardStreamQueries || !hasStandardExpressions(create.query)) return create;
   try {
-    return parse(printStatement(create), { dialect: "postgresql", hasKsqldbStreamQueries: true });
+    const syntax = { dialect: "postgresql", hasKsqldbStreamQueries: true };
+    return parseStatements(printStatement(create), syntax)[0] as CreateAs;
   } catch (error) {
     if (error instanceof SqlError) return undefined;
     throw error;
   }
 }
-
-const parse = (text: string, options: ParseOptions): CreateAs => parseStatements(text, options)[0] as CreateAs;
 
 /**
  * Returns the statement to execute. Throws StatementError if its query would compute in another way than its dialect
@@ -56,7 +55,7 @@ export function withExpressionsOfQuery(
         ? `CREATE TABLE … AS is not supported. Use CREATE MATERIALIZED VIEW, or run it ${inKsqldb}.`
         : `The query of ${name} has syntax that only ksqlDB has. Write it as in PostgreSQL, or run it ${inKsqldb}.`,
     );
-  const [earlier, { query: stored }] = [asReadFor(writer, create), parse(writer.statement, syntaxOf(writer))];
+  const [earlier, { query: stored }] = [asReadFor(writer, create), parseStoredStatement(writer) as CreateSource];
   if (earlier !== undefined && stored !== undefined && printSelect(earlier.query) === printSelect(stored))
     return earlier;
   return refuse(`${name} has ksqlDB's expressions. Replace it ${inKsqldb}, or DROP it and create it anew.`);

@@ -8,12 +8,11 @@ import { scanTokens } from "../../common/parser/lexer.ts";
 import { SqlError } from "../../common/parser/sql-error.ts";
 import type { WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
-import { dialectOf, syntaxOf } from "../../language/settings/statement-version.ts";
+import { dialectOf } from "../../language/settings/statement-version.ts";
 import { isNamed } from "../../language/sources/source-properties.ts";
-import { parseStatements } from "../../language/statements/read-statements.ts";
 import type { CreateView } from "../../language/statements/views.ts";
 import type { Catalogue } from "./catalogue.ts";
-import type { PersistentQuery } from "./persistent-query.ts";
+import { type PersistentQuery, parseStoredStatement } from "./persistent-query.ts";
 import { versionsOfView } from "./view-versions.ts";
 
 export const historyLossProperty = "ALLOW_HISTORY_LOSS";
@@ -42,7 +41,7 @@ export function withoutReplacing(create: CreateView): CreateView {
 
 /** The query must be that of a view. */
 export function storedDefinitionOf(query: PersistentQuery): CreateView {
-  return parseStatements(query.statement, syntaxOf(query))[0] as CreateView;
+  return parseStoredStatement(query) as CreateView;
 }
 
 /** Spaces, comments and the case of keywords do not count. */

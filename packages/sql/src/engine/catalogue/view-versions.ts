@@ -10,7 +10,7 @@
  */
 
 import type { DataSource } from "../../language/sources/source.ts";
-import type { Catalogue } from "./catalogue.ts";
+import { type Catalogue, withQuery } from "./catalogue.ts";
 import type { StatementOutcome } from "./catalogue-statement.ts";
 import { canHaveIndex, withIndexes } from "./indexes.ts";
 import type { PersistentQuery } from "./persistent-query.ts";
@@ -58,17 +58,14 @@ export function applyTransition({ action, view, queryId, reason }: ViewTransitio
     case "cancel":
       if (replacement.stage === "building") return withoutQueries([next], catalogue);
       if (reason === undefined || replacement.failure !== undefined) return catalogue;
-      return {
-        ...catalogue,
-        queries: queries.set(next.id, { ...next, replacement: { ...replacement, failure: reason } }),
-      };
+      return withQuery(catalogue, { ...next, replacement: { ...replacement, failure: reason } });
     case "switch":
       if (replacement.stage !== "building" || appendOnlyReadersOf(view, catalogue).length > 0) return catalogue;
       queries.set(next.id, { ...next, replacement: { ...replacement, stage: "switching" } });
       return { ...catalogue, queries: queries.set(current.id, { ...current, retirement: "requested" }) };
     case "seal":
       if (current.retirement !== "requested") return catalogue;
-      return { ...catalogue, queries: queries.set(current.id, { ...current, retirement: "sealed" }) };
+      return withQuery(catalogue, { ...current, retirement: "sealed" });
     case "complete":
       queries.delete(current.id);
       queries.set(next.id, { ...next, replacement: undefined });

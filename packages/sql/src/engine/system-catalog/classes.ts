@@ -14,14 +14,12 @@ import { spellingOfColumn } from "../../language/postgresql/binding/sources.ts";
 import { quoteName } from "../../language/postgresql/parser/words.ts";
 import { notNullColumns } from "../../language/postgresql/relations/not-null.ts";
 import { printDocuments } from "../../language/postgresql/text-search/search-index.ts";
-import { syntaxOf } from "../../language/settings/statement-version.ts";
 import type { UniqueConstraint } from "../../language/sources/constraints.ts";
 import { type DataSource, declaredKeyOf, type IndexColumn, isGeneratedKey } from "../../language/sources/source.ts";
-import { parseStatements } from "../../language/statements/read-statements.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import { keyNameOf } from "../catalogue/constraints/define-constraint.ts";
 import { indexNameOf } from "../catalogue/constraints/unique-indexes.ts";
-import type { PersistentQuery } from "../catalogue/persistent-query.ts";
+import { type PersistentQuery, parseStoredStatement } from "../catalogue/persistent-query.ts";
 
 type IndexKind = "primary" | "unique" | "plain";
 
@@ -56,7 +54,7 @@ export interface Attribute {
 /** Returns the text of the query of a materialized or plain view. */
 export function definitionOf({ query, plainView }: Partial<Class> = {}): string | undefined {
   if (plainView !== undefined) return ` ${plainView.create.queryText};`;
-  const [create] = query === undefined ? [] : parseStatements(query.statement, syntaxOf(query));
+  const create = query && parseStoredStatement(query);
   return create?.type === "create view" ? ` ${create.queryText};` : undefined;
 }
 

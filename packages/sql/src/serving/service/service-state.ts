@@ -21,7 +21,7 @@ import type {
 import { refuseIgnoredClauses } from "../../engine/catalogue/ignored-clauses.ts";
 import { requireOneTask } from "../../engine/catalogue/indexes.ts";
 import { UnavailableSources } from "../../engine/catalogue/outdated-sources.ts";
-import { hasCorrections, type PersistentQuery } from "../../engine/catalogue/persistent-query.ts";
+import { hasCorrections, type PersistentQuery, parseStoredStatement } from "../../engine/catalogue/persistent-query.ts";
 import { checkStoredPlan, viewFingerprintOf } from "../../engine/catalogue/plan-fingerprint.ts";
 import { requireQualifiedTables } from "../../engine/catalogue/search-path.ts";
 import { withoutReplacing } from "../../engine/catalogue/view-definition.ts";
@@ -44,11 +44,10 @@ import type { AuthenticatedUser } from "../../engine/users/user.ts";
 import type { FunctionRegistry } from "../../language/expressions/calls/registry.ts";
 import type { PlainView } from "../../language/planning/plain-view.ts";
 import { defaultFormats, isCustomSetting, viewTasksProperty } from "../../language/settings/settings.ts";
-import { dialectOf, syntaxOf, versionOf, versionOfSession } from "../../language/settings/statement-version.ts";
+import { dialectOf, versionOf, versionOfSession } from "../../language/settings/statement-version.ts";
 import { withStoredTimeZone } from "../../language/settings/time-zone.ts";
 import { isStoredTable } from "../../language/sources/source.ts";
 import { printStatement } from "../../language/statements/print-statement.ts";
-import { parseStatements } from "../../language/statements/read-statements.ts";
 import type { SchemaRegistry } from "../../storage/formats/registry/schema-registry.ts";
 import { AcknowledgedCommits } from "../reads/commits/acknowledged-commits.ts";
 import { type LoggedStatement, StatementLog } from "./log/statement-log.ts";
@@ -337,7 +336,7 @@ export class SqlServiceState {
     const outcome = this.#apply(logged, number);
     if (Error.isError(outcome)) {
       this.#options.logger.error(`Statement ${number} cannot be executed here: ${outcome.message}\n${text}`);
-      this.#catalogue = this.#unavailable.afterFailure(this.#catalogue, { text, version }, number, outcome);
+      this.#catalogue = this.#unavailable.afterFailure(this.#catalogue, logged, number, outcome);
       if (this.#isReplayed) this.#follow();
       return outcome;
     }
@@ -345,7 +344,7 @@ export class SqlServiceState {
     for (const name of this.ksqldbSources) if (!changed.sources.has(name)) this.ksqldbSources.delete(name);
     if (!dialectOf({ version }).foldsToLowerCase)
       for (const name of changed.sources.keys()) if (!this.#catalogue.sources.has(name)) this.ksqldbSources.add(name);
-    this.#adopt(this.#unavailable.afterSuccess(this.#catalogue, changed, { text, version }));
+    this.#adopt(this.#unavailable.afterSuccess(this.#catalogue, changed, logged));
     return outcome;
   }
 
@@ -369,7 +368,7 @@ export class SqlServiceState {
 
   /** Applies a logged statement to the catalogue, with the facts about the cluster that were logged with it. */
   #apply(logged: LoggedStatement, number: number): StatementOutcome | Error {
-    const { statement: text, properties, starts, topicIds, overloads = [], connector, schema } = logged;
+    const { properties, starts, topicIds, overloads = [], connector, schema } = logged;
     const options: ApplyStatementOptions = {
       ...this.applyOptions(new Map(Object.entries(properties)), number),
       starts: starts === undefined ? undefined : new Map(Object.entries(starts)),
@@ -385,7 +384,7 @@ export class SqlServiceState {
     };
     try {
       options.functions.requireOverloads(overloads);
-      const [statement] = parseStatements(text, syntaxOf(options));
+      const statement = parseStoredStatement(logged);
       if (statement === undefined || !isCatalogueStatement(statement))
         return new Error("the statement does not change a stream, a table, a type or a query");
       const { result, overloads: called } = options.functions.recordOverloads(() =>

@@ -7,20 +7,15 @@ import { printPostgresqlType } from "../../../common/values/postgresql-types.ts"
 import { resolveType } from "../../../common/values/resolve-type.ts";
 import { isSameType } from "../../../common/values/sql-type.ts";
 import { type Catalogue, queriesUsingSource } from "../../../engine/catalogue/catalogue.ts";
-import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
+import { parseStoredStatement } from "../../../engine/catalogue/persistent-query.ts";
 import { asReadFor } from "../../../engine/catalogue/query-expressions.ts";
 import { withDefaultStorage } from "../../../engine/catalogue/stored-tables.ts";
-import { postgresqlVersion, syntaxOf } from "../../../language/settings/statement-version.ts";
+import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
 import { type DataSource, hasJsonFields } from "../../../language/sources/source.ts";
 import { nameOfProperty, readSourceProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { AlterType, CreateType } from "../../../language/statements/custom-types.ts";
-import { parseStatements } from "../../../language/statements/read-statements.ts";
-import type { Statement } from "../../../language/statements/statement.ts";
 import { isSameSyntax } from "./same-syntax.ts";
-
-const statementOf = (query: PersistentQuery): Statement | undefined =>
-  parseStatements(query.statement, syntaxOf(query))[0];
 
 /** The stored declaration can have these from inference. */
 const inferredProperty = /^(?:(?:KEY|VALUE)_(?:FORMAT|SCHEMA_FULL_NAME|FIELD_NAMES)|ENVELOPE|WRAP_SINGLE_VALUE)$/;
@@ -64,7 +59,7 @@ export function isSourceUnchanged(create: CreateSource, old: DataSource, catalog
   const { query } = create;
   if (query !== undefined)
     return queriesUsingSource(old, catalogue).writers.some((writer) =>
-      isSameSyntax(statementOf(writer), asReadFor(writer, { ...create, query })),
+      isSameSyntax(parseStoredStatement(writer), asReadFor(writer, { ...create, query })),
     );
   if (old.declaration !== undefined)
     return isSameSyntax(
