@@ -40,30 +40,35 @@ export type CatalogueStatement =
   | InsertSelect
   | QueryControlStatement;
 
-export interface ApplyStatementOptions {
+/** What the server that has checked a statement logs with it, and `applyStatement` takes as it was logged. */
+export interface LoggedFacts {
+  /** For a new view, its next version, or the new copy of a table: where the topics began. */
+  readonly historyStart?: HistoryStart | undefined;
+  /** The topic of an altered table has records, which must keep their meaning. */
+  readonly hasRecords?: boolean | undefined;
+  /** For new columns of a table: by field, the value of its existing rows in JSON. A replay always sets this. */
+  readonly missingFields?: Readonly<Record<string, string>> | undefined;
+  /** Only read: all foreign keys of the table, if a statement whose version does not enforce constraints has changed them. */
+  readonly foreignKeys?: readonly LoggedForeignKey[] | undefined;
+  /** If it only adds columns to a stored table: by partition, the offsets before which no record has their fields. */
+  readonly endOffsets?: readonly number[] | undefined;
+}
+
+export interface ApplyStatementOptions extends LoggedFacts {
   readonly functions: FunctionRegistry;
   /** The offset of the statement in the service's log. Query ids end with it. */
   readonly number: number;
   readonly formats: DefaultFormats;
   /** Settings of the session. */
   readonly properties: ReadonlyMap<string, string>;
-  /** These three describe the source topics when the statement was logged; see `PersistentQuery`. */
+  /** These two describe the source topics when the statement was logged; see `PersistentQuery`. */
   readonly starts?: StartOffsets | undefined;
   readonly topicIds?: ReadonlyMap<string, string> | undefined;
-  readonly historyStart?: HistoryStart | undefined;
   readonly version?: SqlSemanticsVersion;
   /** A view keeps the uncorrected results of functions. Computed columns always do, because views read them. */
   readonly keepsFunctions?: boolean | undefined;
-  /** The topic of an altered table has records, which must keep their meaning. */
-  readonly hasRecords?: boolean | undefined;
   /** The statement is from the log, so the server that wrote it has found it valid. */
   readonly isReplayed?: true;
-  /** Set for a statement from the log: by field, the defaults of its new columns in JSON. */
-  readonly missingFields?: Readonly<Record<string, string>> | undefined;
-  /** All foreign keys of the table, if a statement whose version does not enforce constraints has changed them. */
-  readonly foreignKeys?: readonly LoggedForeignKey[] | undefined;
-  /** Set if the statement only adds columns to a stored table: no record before these offsets has their fields. */
-  readonly endOffsets?: readonly number[] | undefined;
   /** The sources before a view is replaced. The view keeps its key from there, if that key is still unique. */
   readonly formerSources?: Catalogue["sources"];
 }

@@ -49,9 +49,7 @@ export async function openSqlService(
     const prefix = sqlQueryPrefix(serviceId);
     const statusTopic = new StatusTopic(kafka, sqlStatusTopic(serviceId), logger);
     const state = new SqlServiceState({
-      kafka,
       registry,
-      logger,
       functions,
       topic: `_samsa-sql-${serviceId}-statements`,
       environment: {

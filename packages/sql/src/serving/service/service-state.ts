@@ -9,7 +9,7 @@
 
 import type { Kafka } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
-import { type Logger, toError } from "@samsa/env";
+import { toError } from "@samsa/env";
 import type { ProblemSource } from "@samsa/health/problems";
 import { applyStatement, isCatalogueStatement } from "../../engine/catalogue/apply-statement.ts";
 import { type Catalogue, emptyCatalogue, findSource } from "../../engine/catalogue/catalogue.ts";
@@ -63,9 +63,7 @@ import { requireAllRecords, requireTableHistory } from "./views/view-history.ts"
 import { authorOfRebuild, type Rebuild, rebuildViews } from "./views/view-rebuilds.ts";
 import { requireAdvancingSources, ViewReplacements, withoutNeedlessReplacement } from "./views/view-replacements.ts";
 
-export interface SqlServiceStateOptions {
-  readonly kafka: Kafka;
-  readonly logger: Logger;
+interface SqlServiceStateOptions {
   readonly functions: FunctionRegistry;
   readonly registry: SchemaRegistry;
   /** The topic of the statement log. */
@@ -112,8 +110,8 @@ export class SqlServiceState {
   #isReplayed = false;
 
   constructor(options: SqlServiceStateOptions) {
-    const { kafka, topic, logger, environment } = options;
-    const { world } = environment;
+    const { topic, environment } = options;
+    const { admin: kafka, world, logger } = environment;
     this.#options = options;
     this.commits = new AcknowledgedCommits(environment.epochs, environment.statusTopic, logger);
     this.#log = new StatementLog({
@@ -141,7 +139,7 @@ export class SqlServiceState {
 
   /** A client with the credentials of the server. */
   get kafka(): Kafka {
-    return this.#options.kafka;
+    return this.#options.environment.admin;
   }
 
   get stateDirectory(): string {
@@ -170,13 +168,13 @@ export class SqlServiceState {
     this.#isReplayed = true;
     this.#follow();
     for (const query of this.#running.values()) query.expectsOffsets = true;
-    const { kafka, logger, environment } = this.#options;
-    const hasEndpoint = environment.viewEndpoint !== undefined;
+    const { admin: kafka, world, logger, statusTopic } = this.#options.environment;
+    const hasEndpoint = this.endpoint !== undefined;
     void balanceViews({ kafka, logger, hasEndpoint, queries: this.#running, signal: this.#closing.signal });
     void rebuildViews({
       state: this,
       refresh: (statement, properties, rebuild) => this.change(statement, properties, undefined, rebuild),
-      clock: environment.world.clock,
+      clock: world.clock,
       logger,
       signal: this.#closing.signal,
     });
@@ -186,7 +184,7 @@ export class SqlServiceState {
     });
     // The first SELECT must know the doubts. Each view reports a failure itself.
     if (this.tables.copies.size > 0 || [...this.#running.values()].some(({ watch }) => watch !== undefined))
-      await new Deadline(environment.world.clock, statusWaitMsMax).wait(environment.statusTopic.load().catch(() => {}));
+      await new Deadline(world.clock, statusWaitMsMax).wait(statusTopic.load().catch(() => {}));
   }
 
   reportProblems(problems: ProblemSource, host: ServiceHost): void {
@@ -236,7 +234,8 @@ export class SqlServiceState {
   ): Promise<ExecutedStatement> {
     requireQualifiedTables(given, ofSession, this.#catalogue);
     const properties = withStoredTimeZone(ofSession);
-    const { kafka, environment, functions, registry } = this.#options;
+    const { environment, functions, registry } = this.#options;
+    const { kafka } = this;
     const client = user?.kafka ?? kafka;
     let before = this.#catalogue;
     let checked: StatementOutcome = { catalogue: this.#catalogue, message: "" };
@@ -335,7 +334,9 @@ export class SqlServiceState {
     const { version, statement: text, author, fingerprint } = logged;
     const outcome = this.#apply(logged, number);
     if (Error.isError(outcome)) {
-      this.#options.logger.error(`Statement ${number} cannot be executed here: ${outcome.message}\n${text}`);
+      this.#options.environment.logger.error(
+        `Statement ${number} cannot be executed here: ${outcome.message}\n${text}`,
+      );
       this.#catalogue = this.#unavailable.afterFailure(this.#catalogue, logged, number, outcome);
       if (this.#isReplayed) this.#follow();
       return outcome;
@@ -462,7 +463,7 @@ export class SqlServiceState {
       const reason = `The query now calls the user-defined ${names}, unlike when it was created. ${advice}`;
       problems.note({ doing: "choosing functions", reason });
     } else
-      this.#options.logger.warn(
+      this.#options.environment.logger.warn(
         `${query.id} calls the user-defined ${names}, but would call the built-in function on a server without it. Create or replace the query again to prevent that.`,
       );
   }

@@ -45,9 +45,7 @@ export async function stateVisibleToUser(
     get catalogue() {
       return visibleCatalogue(state.catalogue, visible, user.principal);
     },
-    get queries() {
-      return state.queries;
-    },
+    queries: state.queries,
     applyOptions(properties) {
       const options = state.applyOptions(properties);
       const { registry } = options.formats;

@@ -7,8 +7,7 @@
 import { KafkaError } from "@samsa/client";
 import { Deadline, type ReplayedRecord, ReplayedTopic } from "@samsa/client/internals";
 import { type Clock, type Logger, messageOf, type Random } from "@samsa/env";
-import type { LoggedForeignKey } from "../../../engine/catalogue/catalogue-statement.ts";
-import type { HistoryStart } from "../../../engine/catalogue/persistent-query.ts";
+import type { LoggedFacts } from "../../../engine/catalogue/catalogue-statement.ts";
 import type { ViewTransition } from "../../../engine/catalogue/view-versions.ts";
 import {
   defaultSqlSemanticsVersion,
@@ -27,7 +26,7 @@ interface Envelope {
   readonly id: string;
 }
 
-export interface StatementToLog {
+export interface StatementToLog extends LoggedFacts {
   readonly version?: SqlSemanticsVersion;
   /** As SQL. */
   readonly statement: string;
@@ -43,16 +42,6 @@ export interface StatementToLog {
   readonly fingerprint?: string | undefined;
   /** For a new view that calls a corrected function. A view without this flag keeps the uncorrected results. */
   readonly hasCorrections?: true;
-  /** For ALTER TABLE: the table's topic had records. */
-  readonly hasRecords?: true;
-  /** For new columns of a table: by field, the value of its existing rows in JSON. */
-  readonly missingFields?: Readonly<Record<string, string>>;
-  /** For new columns of a stored table: by partition, the offsets before which no record has their fields. */
-  readonly endOffsets?: readonly number[] | undefined;
-  /** Only read: the foreign keys of a table, in a statement whose version does not enforce constraints. */
-  readonly foreignKeys?: readonly LoggedForeignKey[];
-  /** For a new view, or its next version. */
-  readonly historyStart?: HistoryStart | undefined;
   /** For a stream or table with the columns of a database's table: its connector. */
   readonly connector?: string | undefined;
   /** For a table in a schema other than `public`. Its name begins with that. */
