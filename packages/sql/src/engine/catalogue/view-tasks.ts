@@ -1,8 +1,9 @@
 /** Reads the property TASKS of a materialized view: 1 makes a consistent view, and more a view in stages. */
+
 import type { WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import type { DataSource } from "../../language/sources/source.ts";
-import { findOnlyProperty, isNamed, wholeNumberOf } from "../../language/sources/source-properties.ts";
+import { findOnlyProperty, wholeNumberOf, withDefaultProperties } from "../../language/sources/source-properties.ts";
 import type { CreateView } from "../../language/statements/views.ts";
 import { type Catalogue, upstreamNamesOf } from "./catalogue.ts";
 
@@ -20,13 +21,9 @@ export function declaredTasksOf({ properties }: CreateView): number | undefined 
 
 /** A new statement is logged with its one task, because a logged one without TASKS runs in stages. */
 export function withDefaultTasks(create: CreateView): CreateView {
-  const {
-    properties,
-    name: { at },
-  } = create;
-  if (properties.some((each) => isNamed(each, "TASKS"))) return create;
+  const { at } = create.name;
   const tasks: WithClauseProperty = { at, name: { name: "TASKS", at }, value: { type: "number", digits: "1", at } };
-  return { ...create, properties: [...properties, tasks] };
+  return { ...create, properties: withDefaultProperties(create.properties, [tasks]) };
 }
 
 /** Returns the sentence with which CREATE and DESCRIBE say whether the view is consistent. */

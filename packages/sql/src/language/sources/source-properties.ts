@@ -100,10 +100,10 @@ const readers: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ["FORMER_NAMES", (property) => ({ formerNames: formerNamesOf(property) })],
   ["MISSING_VALUES", (property) => ({ missingValues: textsOf(property) })],
   ["INHERITED_BY", (property) => ({ inheritedBy: splitNames(textOf(property)) })],
+  // `readWindow` reads these two together, since the type determines whether a size is allowed.
+  ["WINDOW_TYPE", () => ({})],
+  ["WINDOW_SIZE", () => ({})],
 ]);
-
-/** Read together, since the type determines whether a size is allowed. */
-const windowProperties = ["WINDOW_TYPE", "WINDOW_SIZE"] as const;
 
 /** Throws StatementError for unknown or invalid properties. */
 export function readSourceProperties(properties: readonly WithClauseProperty[]): SourceProperties {
@@ -127,14 +127,10 @@ export function readSourceProperties(properties: readonly WithClauseProperty[]):
 function readProperty(name: string, property: WithClauseProperty): Partial<SourceProperties> {
   const reader = readers.get(name);
   if (reader !== undefined) return reader(property);
-  if ((windowProperties as readonly string[]).includes(name)) return {};
-  const nearest = findClosestName(name, [...readers.keys(), ...windowProperties]);
-  throw new StatementError(
-    property,
-    nearest === undefined
-      ? `Unknown property ${name}. Expected one of ${[...readers.keys(), ...windowProperties].join(", ")}.`
-      : `Unknown property ${name}. Did you mean ${nearest}?`,
-  );
+  const nearest = findClosestName(name, readers.keys());
+  const hint =
+    nearest === undefined ? `Expected one of ${[...readers.keys()].join(", ")}.` : `Did you mean ${nearest}?`;
+  throw new StatementError(property, `Unknown property ${name}. ${hint}`);
 }
 
 function refuseBoth(given: ReadonlyMap<string, WithClauseProperty>, one: string, other: string): void {
@@ -144,7 +140,7 @@ function refuseBoth(given: ReadonlyMap<string, WithClauseProperty>, one: string,
 }
 
 function readWindow(given: ReadonlyMap<string, WithClauseProperty>): Partial<SourceProperties> {
-  const [type, size] = windowProperties.map((name) => given.get(name));
+  const [type, size] = [given.get("WINDOW_TYPE"), given.get("WINDOW_SIZE")];
   if (type === undefined) {
     if (size !== undefined) throw new StatementError(size, "WINDOW_SIZE needs a WINDOW_TYPE, such as 'TUMBLING'.");
     return {};
@@ -193,6 +189,16 @@ export function withProperties(
 ): WithClauseProperty[] {
   const byName = new Map([...properties, ...changed].map((each) => [nameOfProperty(each), each]));
   return [...byName.values()];
+}
+
+/** Appends those of the `defaults` whose names the properties lack. FORMAT stands for KEY_FORMAT and VALUE_FORMAT. */
+export function withDefaultProperties(
+  properties: readonly WithClauseProperty[],
+  defaults: readonly WithClauseProperty[],
+): WithClauseProperty[] {
+  const given = new Set(properties.map(nameOfProperty));
+  if (given.has("FORMAT")) given.add("KEY_FORMAT").add("VALUE_FORMAT");
+  return [...properties, ...defaults.filter((each) => !given.has(nameOfProperty(each)))];
 }
 
 function namesOf(property: WithClauseProperty): readonly string[] {

@@ -12,7 +12,11 @@ import { asReadFor } from "../../../engine/catalogue/query-expressions.ts";
 import { withDefaultStorage } from "../../../engine/catalogue/stored-tables.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
 import { type DataSource, hasJsonFields } from "../../../language/sources/source.ts";
-import { nameOfProperty, readSourceProperties } from "../../../language/sources/source-properties.ts";
+import {
+  nameOfProperty,
+  readSourceProperties,
+  withDefaultProperties,
+} from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { AlterType, CreateType } from "../../../language/statements/custom-types.ts";
 import { isSameSyntax } from "./same-syntax.ts";
@@ -44,12 +48,9 @@ export function withEarlierParts(
   for (const { name, isNotNull, default: initial } of added.values())
     if ((isNotNull || initial) && !(ownsTopic && hasJsonFields(table)))
       notices.push(`Existing rows have NULL in ${printAsWritten(name)}.`);
-  const given = new Set(create.properties.map(nameOfProperty));
-  if (given.has("FORMAT")) given.add("KEY_FORMAT").add("VALUE_FORMAT");
-  const inferred = old.properties.filter(
-    (each) => inferredProperty.test(nameOfProperty(each)) && !given.has(nameOfProperty(each)),
-  );
-  return { ...create, columns: [...kept, ...added.values()], properties: [...create.properties, ...inferred], notices };
+  const inferred = old.properties.filter((each) => inferredProperty.test(nameOfProperty(each)));
+  const properties = withDefaultProperties(create.properties, inferred);
+  return { ...create, columns: [...kept, ...added.values()], properties, notices };
 }
 
 export function isSourceUnchanged(create: CreateSource, old: DataSource, catalogue: Catalogue): boolean {

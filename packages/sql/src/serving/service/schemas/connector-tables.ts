@@ -11,7 +11,12 @@ import { StatementError } from "../../../common/statement-error.ts";
 import { type Catalogue, hasSourceOrPlainView } from "../../../engine/catalogue/catalogue.ts";
 import type { ApplyStatementOptions } from "../../../engine/catalogue/catalogue-statement.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
-import { isNamed, readSourceProperties, textProperties } from "../../../language/sources/source-properties.ts";
+import {
+  isNamed,
+  readSourceProperties,
+  textProperties,
+  withDefaultProperties,
+} from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import type { ImportSchema } from "../../../language/statements/postgresql/import-schema.ts";
 import type { Statement } from "../../../language/statements/statement.ts";
@@ -239,9 +244,8 @@ async function withMigrations(
     table === undefined
       ? (old?.declaration?.properties ?? [])
       : textProperties(migrationPropertiesOf(table.columns), at);
-  const lacking = ["FORMER_NAMES", "MISSING_VALUES"].filter((name) => !properties.some((each) => isNamed(each, name)));
-  const added = known.filter((each) => isNamed(each, ...lacking));
-  return { ...create, properties: [...properties, ...added] };
+  const migrations = known.filter((each) => isNamed(each, "FORMER_NAMES", "MISSING_VALUES"));
+  return { ...create, properties: withDefaultProperties(properties, migrations) };
 }
 
 async function findTable(api: ConnectApi, topic: string): Promise<DefinedTable | undefined> {

@@ -23,10 +23,10 @@ import { areUsualSettings } from "../../../language/settings/database-settings.t
 import { isUtc } from "../../../language/settings/time-zone.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import {
-  nameOfProperty,
   readSourceProperties,
   type SourceProperties,
   textProperties,
+  withDefaultProperties,
 } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
 import { printMissingValues } from "../../../storage/formats/change-events/missing-values.ts";
@@ -59,9 +59,7 @@ export function withDefinedColumns(create: CreateSource, table: DefinedTable, ca
     ENVELOPE: "DEBEZIUM",
     ...settingPropertiesOf(table),
   };
-  const given = new Set(create.properties.map(nameOfProperty));
-  if (given.has("FORMAT")) given.add("KEY_FORMAT").add("VALUE_FORMAT");
-  const properties = textProperties(added, at).filter(({ name }) => !given.has(name.name));
+  const properties = withDefaultProperties(create.properties, textProperties(added, at));
   // The deletions in a stream can lack all but their key.
   const withNullability = (column: ColumnDefinition): ColumnDefinition => ({
     ...column,
@@ -70,16 +68,13 @@ export function withDefinedColumns(create: CreateSource, table: DefinedTable, ca
   const uniqueKeys = (create.kind === "TABLE" ? (table.unique ?? []) : [])
     .map((names) => names.map((written) => columns.find(({ name }) => name.written === written)?.name))
     .filter((names) => names.every((name) => name !== undefined));
+  const ofSettings = old ? changedSettingsNotices(old, table, properties, catalogue) : [];
   return {
     ...create,
     ...(uniqueKeys.length > 0 && { uniqueKeys }),
     columns: [...columns.map(withNullability), ...create.columns],
-    properties: [...create.properties, ...properties],
-    notices: [
-      ...(create.notices ?? []),
-      ...notices,
-      ...(old ? changedSettingsNotices(old, table, [...create.properties, ...properties], catalogue) : []),
-    ],
+    properties,
+    notices: [...(create.notices ?? []), ...notices, ...ofSettings],
     createsTopic: !table.getsTopic,
     isFromDefinition: true,
     connector: table.connector,

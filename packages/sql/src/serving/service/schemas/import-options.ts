@@ -14,6 +14,7 @@ import {
   readSourceProperties,
   splitNames,
   textProperties,
+  withDefaultProperties,
   withProperties,
 } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
@@ -51,11 +52,9 @@ export function requireNoRenamedSecret(create: CreateSource, table: DefinedTable
 
 /** A CREATE that takes its columns from a connector keeps these properties, as an import does. */
 export function withKeptProperties(create: CreateSource, old: DataSource | undefined): CreateSource {
-  const names = ["STORED_SET", "OMIT_COLUMNS", "INHERITED_BY", "KEEP_SCALES", "IGNORE_ROW_SECURITY"].filter(
-    (name) => !create.properties.some((each) => isNamed(each, name)),
-  );
+  const names = ["STORED_SET", "OMIT_COLUMNS", "INHERITED_BY", "KEEP_SCALES", "IGNORE_ROW_SECURITY"];
   const kept = old?.envelope && old.declaration?.properties.filter((each) => isNamed(each, ...names));
-  return kept?.length ? { ...create, properties: [...create.properties, ...kept] } : create;
+  return kept?.length ? { ...create, properties: withDefaultProperties(create.properties, kept) } : create;
 }
 
 /** The topics of the descendants whose rows the table gets. */
