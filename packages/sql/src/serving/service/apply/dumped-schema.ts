@@ -18,22 +18,16 @@ export function withMergedAlterations(statements: readonly Statement[]): Stateme
   const positions = new Map<string, number>();
   for (const statement of statements) {
     if (statement.type === "create source") positions.set(statement.name.name, merged.length);
-    const position = statement.type === "alter table" ? positions.get(statement.name.name) : undefined;
-    const changes = statement.type === "alter table" ? (statement.constraints ?? []) : [];
-    const added = changes.flatMap((each) => (each.type === "add" ? each.constraint : []));
-    if (
-      statement.type !== "alter table" ||
-      position === undefined ||
-      !statement.changes.every(completesCreate) ||
-      added.length < changes.length
-    )
-      merged.push(statement);
-    else {
-      const create = merged[position] as CreateSource;
-      const constraints = added.length > 0 ? [...(create.constraints ?? []), ...added] : create.constraints;
-      merged[position] = { ...create, columns: applyChanges(create, statement.changes), constraints };
-      merged.push({ ...statement, changes: [], constraints: undefined });
-    }
+    merged.push(statement);
+    if (statement.type !== "alter table") continue;
+    const position = positions.get(statement.name.name);
+    const { changes, constraints: stated = [] } = statement;
+    const added = stated.flatMap((each) => (each.type === "add" ? each.constraint : []));
+    if (position === undefined || !changes.every(completesCreate) || added.length < stated.length) continue;
+    const create = merged[position] as CreateSource;
+    const constraints = added.length > 0 ? [...(create.constraints ?? []), ...added] : create.constraints;
+    merged[position] = { ...create, columns: applyChanges(create, changes), constraints };
+    merged[merged.length - 1] = { ...statement, changes: [], constraints: undefined };
   }
   return merged;
 }

@@ -16,7 +16,6 @@ import { applyStatement } from "../../../engine/catalogue/apply-statement.ts";
 import { type Catalogue, findSource } from "../../../engine/catalogue/catalogue.ts";
 import type { ApplyStatementOptions, CatalogueStatement } from "../../../engine/catalogue/catalogue-statement.ts";
 import { dropAnyIndex } from "../../../engine/catalogue/constraints/unique-indexes.ts";
-import { plainViewsTextOf } from "../../../engine/catalogue/plain-views.ts";
 import { withDefaultTasks } from "../../../engine/catalogue/view-tasks.ts";
 import { versionsOfView, withCompletedReplacements } from "../../../engine/catalogue/view-versions.ts";
 import { dialectNameOf, dialectSetting } from "../../../language/settings/settings.ts";
@@ -29,18 +28,17 @@ import { type Create, changeOf, type InSession, inDependencyOrder, isCreate, key
 import { createdIndexesOf, haveSameConstraints, withoutForeignKeys } from "./declared-constraints.ts";
 import { typeAlterationOf } from "./declared-migrations.ts";
 import { alterationsOfType, isSourceUnchanged } from "./declared-sources.ts";
-import { hasDefinition, haveSameColumns, narrowedQuery, widenedQuery } from "./declared-views.ts";
-import { isSameSyntax } from "./same-syntax.ts";
 import {
-  blocksSource,
   type DeclaredViews,
+  hasDefinition,
   inlinedQuery,
+  isFinalView,
   keepsFormerCopy,
-  missesAddedColumn,
-  readsFinalTypes,
+  narrowedQuery,
   readsStoppedView,
-  stopsAtMigration,
-} from "./view-order.ts";
+  widenedQuery,
+} from "./declared-views.ts";
+import { isSameSyntax } from "./same-syntax.ts";
 
 export interface Step extends InSession<CatalogueStatement> {
   readonly change: AppliedChange;
@@ -68,10 +66,10 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
   const reachGoals = (plan: Plan, target?: Catalogue): Plan => {
     const outdated = target === undefined ? [] : findOutdatedIndexes(options, target);
     const declared = target && { views, target, isStopped: options.isStopped };
-    const alter =
-      (each: InSession<AlterTable>): Goal =>
-      () =>
-        plan.add({ ...each, change: changeOfTable(each.statement) });
+    const alter = ({ statement, properties }: InSession<AlterTable>): Goal => {
+      const change = { action: "replace", kind: "table", name: defaultSpelling(statement.name.name) } as const;
+      return () => plan.add({ statement, properties, change });
+    };
     // In the target, `*` must lack the dropped columns.
     const isLate = ({ statement }: InSession<Create>): boolean =>
       target === undefined && statement.type.endsWith(" view");
@@ -93,12 +91,10 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
       // Tables can refer to each other, or to their own unique index. Their goals then add the foreign keys.
       ...withType("create source", creates).flatMap(({ statement, properties }) => {
         const first = withoutForeignKeys(statement);
-        return first
-          ? () =>
-              plan.catalogue.sources.has(first.name.name)
-                ? undefined
-                : declare({ statement: first, properties }, plan, declared)
-          : [];
+        if (first === undefined) return [];
+        return () => {
+          if (!plan.catalogue.sources.has(first.name.name)) declare({ statement: first, properties }, plan, declared);
+        };
       }),
     ];
     // A plain view that waits for its inputs can keep them from changing. Its goal creates it again.
@@ -126,12 +122,6 @@ export function planChanges(all: readonly InSession[], options: PlanOptions): St
 
 const dropsColumn = ({ statement }: InSession<AlterTable>): boolean => statement.changes[0]?.type === "drop";
 
-const changeOfTable = ({ name }: AlterTable): AppliedChange => ({
-  action: "replace",
-  kind: "table",
-  name: defaultSpelling(name.name),
-});
-
 /** An import that creates a table again names the indexes that it had. The file's own have precedence. */
 function declaredIndexesOf(all: readonly InSession[], { drop }: PlanOptions): InSession<CreateIndex>[] {
   const indexes = withType("create index", all);
@@ -143,15 +133,9 @@ function declaredIndexesOf(all: readonly InSession[], { drop }: PlanOptions): In
 
 /** The cheaper ones come first. */
 function detoursOf(plan: Plan, declared: DeclaredViews): Goal[] {
-  const { views } = declared;
-  const detour =
-    (view: InSession<CreateView>, queryOf: typeof narrowedQuery): Goal =>
-    () =>
-      addInterimVersion(view, queryOf, plan, declared);
-  return [
-    ...[narrowedQuery, widenedQuery].flatMap((queryOf) => views.map((view) => detour(view, queryOf))),
-    ...views.map((view) => detour(view, () => inlinedQuery(view, plan.catalogue, declared))),
-  ];
+  return [narrowedQuery, widenedQuery, inlinedQuery].flatMap((queryOf) =>
+    declared.views.map((view) => () => addInterimVersion(view, queryOf, plan, declared)),
+  );
 }
 
 /** Removes the first goal that can be reached. Otherwise returns the first refusal. */
@@ -216,7 +200,7 @@ function withoutDeclared(
 function declare({ statement, properties }: InSession<Create>, plan: Plan, declared: DeclaredViews | undefined): void {
   const { catalogue } = plan;
   const old = catalogue.sources.get(statement.name.name);
-  const exists = statement.type === "create type" ? catalogue.types.has(statement.name.name) : old !== undefined;
+  const exists = existsIn(catalogue, statement);
   const change = changeOf(exists ? "replace" : "create", statement);
   if (statement.type === "create type") {
     for (const each of exists ? alterationsOfType(statement, catalogue) : [statement])
@@ -235,29 +219,13 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
     )
       plan.add(step);
   } else if (statement.type === "create plain view") {
-    const { name } = statement.name;
-    const isReplacing = catalogue.plainViews?.has(name) === true;
-    const step = {
-      change: changeOf(isReplacing ? "replace" : "create", statement),
-      properties,
-      statement: { ...statement, isReplacing },
-    };
+    const step = { change, properties, statement: { ...statement, isReplacing: exists } };
     const after = plan.after(step);
-    if (declared && !isFinalPlainView(name, after, declared.target)) throw tooEarlyError(statement);
+    if (declared && !isFinalPlainView(statement.name.name, after, declared.target)) throw tooEarlyError(statement);
     plan.add(step, after);
   } else if (statement.type === "create view") {
     const { name } = statement;
-    const isFinal = (each: Catalogue): boolean =>
-      declared === undefined ||
-      (haveSameColumns(findSource(name, each), findSource(name, declared.target)) &&
-        plainViewsTextOf(versionsOfView(name.name, each).current) ===
-          plainViewsTextOf(versionsOfView(name.name, declared.target).current) &&
-        sortedReadsOf(name.name, each) === sortedReadsOf(name.name, declared.target) &&
-        readsFinalTypes(name.name, each, declared) &&
-        !keepsFormerCopy(name.name, each) &&
-        !missesAddedColumn(name.name, each, declared) &&
-        !blocksSource(name.name, each, declared) &&
-        !stopsAtMigration(name.name, each, declared));
+    const isFinal = (each: Catalogue): boolean => declared === undefined || isFinalView(name, each, declared);
     if (hasDefinition({ statement, properties }, catalogue) && isFinal(catalogue)) return;
     const step = { change, properties, statement: { ...statement, isReplacing: exists, ifNotExists: false } };
     const after = plan.after(step);
@@ -266,9 +234,10 @@ function declare({ statement, properties }: InSession<Create>, plan: Plan, decla
   }
 }
 
-/** The same query reads other tables once its table has other descendants. */
-const sortedReadsOf = (view: string, catalogue: Catalogue): string =>
-  String(versionsOfView(view, catalogue).current?.reads.toSorted());
+function existsIn({ types, plainViews, sources }: Catalogue, { type, name: { name } }: Create): boolean {
+  if (type === "create plain view") return plainViews?.has(name) === true;
+  return (type === "create type" ? types : sources).has(name);
+}
 
 /** Whether it and the plain views below it are as they will be at the end. */
 function isFinalPlainView(name: string, catalogue: Catalogue, target: Catalogue): boolean {
@@ -292,13 +261,7 @@ function addInterimVersion(
 ): void {
   const { name } = create;
   const { current } = versionsOfView(name.name, plan.catalogue);
-  if (current === undefined) return;
-  const queryText = queryOf({
-    create,
-    current,
-    old: findSource(name, plan.catalogue),
-    target: findSource(name, declared.target),
-  });
+  const queryText = current && queryOf({ statement: create, properties, current, catalogue: plan.catalogue }, declared);
   if (queryText === undefined) return;
   const text = printCreateView({ ...create, queryText, isReplacing: true, ifNotExists: false });
   const [parsed] = parseStatements(text, { dialect: dialectNameOf(properties) }) as [CreateView];
