@@ -1,4 +1,5 @@
 /** Read-only statements: SHOW, DESCRIBE and EXPLAIN. */
+
 import type { Dialect } from "../../../common/dialects.ts";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { printPostgresqlType } from "../../../common/values/postgresql-types.ts";
@@ -6,18 +7,25 @@ import type { SqlType } from "../../../common/values/sql-type.ts";
 import { findSource } from "../../../engine/catalogue/catalogue.ts";
 import { type FunctionList, listPostgresqlFunctions } from "../../../language/postgresql/function-list.ts";
 import { normalizeSettingName, sessionDialectOf, sessionSettings } from "../../../language/settings/settings.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
 import type { DescribeFunctionOrConnector, DescribeStatement } from "../../../language/statements/describe.ts";
 import type { ShowStatement } from "../../../language/statements/show.ts";
 import type { ExplainStatement, Statement } from "../../../language/statements/statement.ts";
-import type { KsqlEntityBody, PropertiesEntity, SourceDescriptions, TypesEntity } from "../entities.ts";
+import type {
+  KsqlEntityBody,
+  PropertiesEntity,
+  SourceDescriptions,
+  SourceInfo,
+  SourcesEntity,
+  TypesEntity,
+} from "../entities.ts";
 import { describePlainView, describeSources } from "./describe-sources.ts";
 import { explainStatement } from "./explain.ts";
 import type { IntrospectionContext } from "./introspection-context.ts";
+import { showQueries } from "./query-info.ts";
 import { toSchemaInfo } from "./schema-info.ts";
 import { describeConnector, showConnectorPlugins, showConnectors } from "./show-connectors.ts";
 import { describeFunction, showFunctions } from "./show-functions.ts";
-import { showQueries } from "./show-queries.ts";
-import { showSources, sourcesOfKind } from "./show-sources.ts";
 import { showTopics } from "./show-topics.ts";
 
 export type IntrospectionStatement = ShowStatement | DescribeStatement | DescribeFunctionOrConnector | ExplainStatement;
@@ -53,11 +61,9 @@ async function show(statement: ShowStatement, context: IntrospectionContext): Pr
   const { kafka, state, session } = context;
   switch (statement.what) {
     case "STREAMS":
-      return showSources("STREAM", isExtended, context);
     case "TABLES":
-      return showSources("TABLE", isExtended, context);
     case "VIEWS":
-      return showSources("VIEW", isExtended, context);
+      return showSources(statement.what, isExtended, context);
     case "TOPICS":
       return showTopics(statement, kafka);
     case "QUERIES":
@@ -84,11 +90,8 @@ async function show(statement: ShowStatement, context: IntrospectionContext): Pr
 async function describe(statement: DescribeStatement, context: IntrospectionContext): Promise<SourceDescriptions> {
   const { what } = statement;
   if (typeof what === "string") {
-    const sources = sourcesOfKind(what === "STREAMS" ? "STREAM" : "TABLE", context);
-    return {
-      "@type": "source_descriptions",
-      sourceDescriptions: await describeSources(sources, statement, context),
-    };
+    const sources = listSources(what, context);
+    return { "@type": "source_descriptions", sourceDescriptions: await describeSources(sources, statement, context) };
   }
   const view = context.state.catalogue.plainViews?.get(what.name);
   if (view !== undefined) return { "@type": "sourceDescription", sourceDescription: describePlainView(view) };
@@ -117,8 +120,40 @@ function showTypes(types: ReadonlyMap<string, SqlType>, dialect: Dialect): Types
     dialect.hasPostgresqlTypeNames
       ? [defaultSpelling(name), { type: printPostgresqlType(type), fields: null, memberSchema: null }]
       : [name, toSchemaInfo(type)];
-  return {
-    "@type": "type_list",
-    types: Object.fromEntries(Array.from(types, entryOf)),
-  };
+  return { "@type": "type_list", types: Object.fromEntries(Array.from(types, entryOf)) };
+}
+
+async function showSources(
+  listed: "STREAMS" | "TABLES" | "VIEWS",
+  isExtended: boolean,
+  context: IntrospectionContext,
+): Promise<SourcesEntity | SourceDescriptions> {
+  const sources = listSources(listed, context);
+  if (isExtended) {
+    const sourceDescriptions = await describeSources(sources, { isExtended }, context);
+    return { "@type": "source_descriptions", sourceDescriptions };
+  }
+  if (listed === "STREAMS") return { "@type": "streams", streams: sources.map(sourceInfo) };
+  const tables = sources.map((source) => ({
+    ...sourceInfo(source),
+    isWindowed: source.window !== undefined,
+    ...(source.stored && { stored: { name: defaultSpelling(source.name), set: source.stored.set.name.toLowerCase() } }),
+  }));
+  // A plain view has no topic.
+  const plain = Array.from((listed === "VIEWS" && context.state.catalogue.plainViews?.keys()) || [], (name) => {
+    return { type: "TABLE", name, topic: "", keyFormat: "", valueFormat: "", isWindowed: false } as const;
+  });
+  return { "@type": "tables", tables: [...tables, ...plain] };
+}
+
+/** In alphabetical order. A view is a table too. */
+function listSources(listed: "STREAMS" | "TABLES" | "VIEWS", { state }: IntrospectionContext): DataSource[] {
+  const kind = listed === "STREAMS" ? "STREAM" : "TABLE";
+  return [...state.catalogue.sources.values()]
+    .filter((source) => source.kind === kind && (listed !== "VIEWS" || source.view))
+    .sort((one, other) => (one.name < other.name ? -1 : 1));
+}
+
+function sourceInfo({ kind, name, topic, keyFormat, valueFormat }: DataSource): SourceInfo {
+  return { type: kind, name, topic, keyFormat: keyFormat.name, valueFormat: valueFormat.name };
 }

@@ -3,6 +3,7 @@
  * and that of a ksqlDB query has a `node`. A *keeper* only stores an existing table for reads, so it has no sink.
  */
 
+import { completenessWaitMs } from "@samsa/client/internals";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
@@ -12,7 +13,14 @@ import { printDataflow } from "../../../engine/dataflow/nodes.ts";
 import { buildQueryTopology } from "../../../engine/running/query-graph.ts";
 import { printPlanNodes } from "../../../language/ksqldb/plan/print-nodes.ts";
 import { viewTasksOf } from "../../../language/settings/settings.ts";
-import type { DescribedQuery, QueryDisplayState, QueryError, QueryInfo } from "../entities.ts";
+import type {
+  DescribedQuery,
+  QueriesEntity,
+  QueryDescriptions,
+  QueryDisplayState,
+  QueryError,
+  QueryInfo,
+} from "../entities.ts";
 import { type IntrospectionContext, type QueryStatus, queryStatusOf } from "./introspection-context.ts";
 import { toFieldInfos } from "./schema-info.ts";
 
@@ -85,4 +93,40 @@ function errorsOf({ problems, failure }: QueryStatus): QueryError[] {
   return failure === undefined
     ? ofRows
     : [...ofRows, { timestamp: failure.timeMs, errorMessage: failure.reason, type: "SYSTEM" }];
+}
+
+/** SHOW QUERIES: the persistent queries with their state on this server, and its push queries. */
+export async function showQueries(
+  isExtended: boolean,
+  context: IntrospectionContext,
+): Promise<QueriesEntity | QueryDescriptions> {
+  const { state, transientQueries } = context;
+  const persistent = [...state.catalogue.queries.values()];
+  if (isExtended) {
+    const [queryDescriptions, storedTables] = await Promise.all([
+      Promise.all(
+        persistent.map(async (query) => {
+          const ofView = "relation" in query.plan ? state.queries.get(query.id)?.completeness : undefined;
+          const completeMs = await ofView?.completeMs(completenessWaitMs.list);
+          return { ...describeQuery(query, context), ...(completeMs !== undefined && { completeMs }) };
+        }),
+      ),
+      describeCopies(context),
+    ]);
+    return { "@type": "query_descriptions", queryDescriptions, ...(storedTables.length > 0 && { storedTables }) };
+  }
+  const push = Array.from(transientQueries.push, ([id, queryString]): QueryInfo => {
+    return { id, queryString, sinks: [], sinkKafkaTopics: [], state: "RUNNING", queryType: "PUSH" };
+  });
+  return { "@type": "queries", queries: [...persistent.map((query) => toQueryInfo(query, context)), ...push] };
+}
+
+function describeCopies({ state }: IntrospectionContext): Promise<NonNullable<QueryDescriptions["storedTables"]>> {
+  const copies = [...state.catalogue.sources.values()].flatMap((source) => state.tables?.copyOf(source) ?? []);
+  return Promise.all(
+    copies.map(async ({ query, target, completeness }) => {
+      const completeMs = await completeness.completeMs(completenessWaitMs.list);
+      return { name: target.name, queryId: query.id, ...(completeMs !== undefined && { completeMs }) };
+    }),
+  );
 }

@@ -8,11 +8,6 @@ const hiddenNames = /^(?:__|_samsa-|_confluent|_schemas$|connect-(?:configs|offs
 /** Each group takes a request of its own. */
 const groupsAtOnce = 50;
 
-interface Readers {
-  readonly consumerCount: number;
-  readonly consumerGroupCount: number;
-}
-
 export async function showTopics(
   { isAll, isExtended }: { readonly isAll: boolean; readonly isExtended: boolean },
   kafka: Kafka,
@@ -24,33 +19,25 @@ export async function showTopics(
     replicaInfo: partitions.map(({ replicas }) => replicas.length),
   }));
   if (!isExtended) return { "@type": "kafka_topics", topics };
-  const readers = await readersByTopic(kafka);
-  return {
-    "@type": "kafka_topics_extended",
-    topics: topics.map((topic) => ({ ...topic, ...(readers.get(topic.name) ?? noReaders) })),
-  };
+  const readers = Map.groupBy(await fetchReaders(kafka), ({ topic }) => topic);
+  const extended = topics.map((topic) => {
+    const groupIds = (readers.get(topic.name) ?? []).map(({ groupId }) => groupId);
+    return { ...topic, consumerCount: groupIds.length, consumerGroupCount: new Set(groupIds).size };
+  });
+  return { "@type": "kafka_topics_extended", topics: extended };
 }
 
-const noReaders: Readers = { consumerCount: 0, consumerGroupCount: 0 };
-
-async function readersByTopic(kafka: Kafka): Promise<ReadonlyMap<string, Readers>> {
+/** Returns an entry for each consumer and each topic that is assigned to it. */
+async function fetchReaders(kafka: Kafka): Promise<{ readonly topic: string; readonly groupId: string }[]> {
   const { groups } = kafka.admin();
   const ids = (await groups.list()).map(({ groupId }) => groupId);
   const described: Awaited<ReturnType<typeof groups.describe>> = [];
   for (let from = 0; from < ids.length; from += groupsAtOnce)
     described.push(...(await groups.describe(ids.slice(from, from + groupsAtOnce))));
-  const readers = new Map<string, Readers>();
-  for (const group of described) {
+  return described.flatMap((group) => {
     // The group may have been deleted since it was listed.
-    if (group.error !== undefined) continue;
-    const names = group.members.map(({ partitions }) => new Set(partitions.map(({ topic }) => topic)));
-    for (const name of new Set(names.flatMap((each) => [...each]))) {
-      const { consumerCount, consumerGroupCount } = readers.get(name) ?? noReaders;
-      readers.set(name, {
-        consumerCount: consumerCount + names.filter((each) => each.has(name)).length,
-        consumerGroupCount: consumerGroupCount + 1,
-      });
-    }
-  }
-  return readers;
+    if (group.error !== undefined) return [];
+    const topics = group.members.flatMap(({ partitions }) => [...new Set(partitions.map(({ topic }) => topic))]);
+    return topics.map((topic) => ({ topic, groupId: group.groupId }));
+  });
 }
