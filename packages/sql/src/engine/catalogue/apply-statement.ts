@@ -24,6 +24,7 @@ import { storedTimeZoneOf, timeZoneOf } from "../../language/settings/time-zone.
 import type { CreateType, DropType } from "../../language/statements/custom-types.ts";
 import type { InsertSelect } from "../../language/statements/insert.ts";
 import { printStatement } from "../../language/statements/print-statement.ts";
+import type { QueryControlStatement } from "../../language/statements/running-queries.ts";
 import type { Statement } from "../../language/statements/statement.ts";
 import { withAddedDefaults } from "./added-columns.ts";
 import { alterTable } from "./alter-table.ts";
@@ -32,6 +33,7 @@ import {
   type Catalogue,
   findColumnEnum,
   findImportedTable,
+  findQuery,
   findSource,
   withMapEntry,
   withoutMapEntry,
@@ -48,7 +50,6 @@ import { withChangedConstraints } from "./constraints/change-constraints.ts";
 import { withDomain } from "./constraints/domains.ts";
 import { withEnforcedConstraints } from "./constraints/enforced-constraints.ts";
 import { createUniqueIndex, dropAnyIndex } from "./constraints/unique-indexes.ts";
-import { applyQueryControl } from "./control-query.ts";
 import { createSource } from "./create-source.ts";
 import { createView } from "./create-view.ts";
 import { planInsert } from "./derive-source.ts";
@@ -60,6 +61,7 @@ import { replaceView } from "./replace-view.ts";
 import { requireReadColumns } from "./replacement-checks.ts";
 import { withCounters, withIdentitiesByDefault } from "./sequences.ts";
 import { requireStorable, withDefaultStorage, withTableCopies } from "./stored-tables.ts";
+import { withoutQueries } from "./view-versions.ts";
 
 const types: ReadonlySet<string> = new Set<CatalogueStatement["type"]>([
   "create source",
@@ -257,4 +259,22 @@ function dropType({ name, isIfExists }: DropType, catalogue: Catalogue): Stateme
     catalogue: { ...catalogue, types: withoutMapEntry(catalogue.types, name.name), ...domains },
     message: `Dropped type '${name.name}'`,
   };
+}
+
+const pastTenses = { TERMINATE: "terminated", PAUSE: "paused", RESUME: "resumed" } as const;
+
+function applyQueryControl({ action, query }: QueryControlStatement, catalogue: Catalogue): StatementOutcome {
+  const controlled = query === "ALL" ? [...catalogue.queries.values()] : [findQuery(query, catalogue)];
+  const message = `${query === "ALL" ? "All queries" : "Query"} ${pastTenses[action]}.`;
+  if (action === "TERMINATE") {
+    if (query !== "ALL" && controlled[0]?.replacement?.stage === "switching")
+      throw new StatementError(
+        query,
+        "It is too late to cancel, because the new version is being published. Replace the view again instead.",
+      );
+    return { catalogue: withoutQueries(controlled, catalogue), message };
+  }
+  const queries = new Map(catalogue.queries);
+  for (const each of controlled) queries.set(each.id, { ...each, isPaused: action === "PAUSE" });
+  return { catalogue: { ...catalogue, queries }, message };
 }

@@ -9,7 +9,9 @@
 
 import { spelledLike } from "../../common/parser/names.ts";
 import { StatementError } from "../../common/statement-error.ts";
+import { durationToMs } from "../../common/values/durations.ts";
 import type { SelectStatement } from "../../language/ksqldb/parser/select.ts";
+import { defaultGraceMs } from "../../language/ksqldb/plan/plan-groups.ts";
 import { planSelect } from "../../language/ksqldb/plan/plan-select.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { versionOf } from "../../language/settings/statement-version.ts";
@@ -27,7 +29,6 @@ import { sourcesReadByPlan, withNewQuery } from "./new-query.ts";
 import { type CreateAs, withExpressionsOfQuery } from "./query-expressions.ts";
 import { checkReplacedQuery, checkReplacedSource, replacedQueryWarnings } from "./replace.ts";
 import { withKeptRestarts } from "./sequences.ts";
-import { missingGraceWarnings, withWindowRetention } from "./window-results.ts";
 
 export function createSource(create: CreateSource, scope: StatementScope): StatementOutcome {
   const { catalogue, context } = scope;
@@ -172,4 +173,27 @@ function createAs(given: CreateAs, scope: StatementScope): StatementOutcome {
       ...(first === undefined ? {} : { likeTopic: first.topic }),
     },
   };
+}
+
+/**
+ * Each window is a new key, so compaction alone keeps all of them. Only a stated retention deletes windows: a default
+ * would delete results with old dates at once.
+ */
+function withWindowRetention(
+  properties: SourceProperties,
+  result: DataSource,
+  { window }: SelectStatement,
+): SourceProperties {
+  const retentionMs = properties.retentionMs ?? (window?.retention && durationToMs(window.retention));
+  if (result.kind !== "TABLE" || result.window === undefined || retentionMs === undefined || retentionMs < 0)
+    return properties;
+  return { cleanupPolicy: "compact,delete", ...properties, retentionMs };
+}
+
+function missingGraceWarnings({ window, emit }: SelectStatement): string[] {
+  if (window === undefined || window.grace !== undefined || emit === "FINAL") return [];
+  if (durationToMs(window.type === "SESSION" ? window.gap : window.size) < defaultGraceMs) return [];
+  return [
+    "A window of a day or more has no grace period by default: the first row after its end closes it, and late rows are not counted. State one in the WINDOW clause, such as GRACE PERIOD 1 DAY. Lookups find a closed window only within its RETENTION.",
+  ];
 }

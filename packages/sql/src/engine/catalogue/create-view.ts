@@ -5,7 +5,9 @@
  * also uses this for the next version of an existing view.
  */
 
+import type { CompressionName } from "@samsa/client";
 import { printLiteral, spelledLike } from "../../common/parser/names.ts";
+import type { WithClauseProperty } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { varcharType } from "../../common/values/sql-type.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
@@ -23,7 +25,13 @@ import {
   generatedKeyName,
   type SourceColumn,
 } from "../../language/sources/source.ts";
-import { isNamed, readSourceProperties } from "../../language/sources/source-properties.ts";
+import {
+  findOnlyProperty,
+  isNamed,
+  readSourceProperties,
+  wholeNumberOf,
+  wordOf,
+} from "../../language/sources/source-properties.ts";
 import { printStatement } from "../../language/statements/print-statement.ts";
 import type { CreateView } from "../../language/statements/views.ts";
 import { buildViewDataflow, storesResult } from "../dataflow/build-dataflow.ts";
@@ -36,7 +44,6 @@ import type { PlannedView } from "./persistent-query.ts";
 import { changedDefinitionWarnings, withoutReplacing } from "./view-definition.ts";
 import { sharesTask } from "./view-sharing.ts";
 import { declaredTasksOf } from "./view-tasks.ts";
-import { compactionSettingsOf, declaredCompressionOf } from "./view-topic-properties.ts";
 
 /** Only views have these properties, so `readSourceProperties` does not get them. */
 const ownProperties = ["SHARED", "STORED", "TASKS", "COMPACTION_LAG_MS", "COMPRESSION"];
@@ -224,4 +231,30 @@ function isDeclaredStored({ properties }: CreateView): boolean {
   if (property === undefined) return false;
   if (!/^'?true'?$/i.test(printLiteral(property.value))) throw new StatementError(property, "STORED can only be true.");
   return true;
+}
+
+/** Each segment is a few files. */
+const segmentMsMin = 60_000;
+
+/**
+ * COMPACTION_LAG_MS keeps a view's topic near the size of its rows. It is no default, because a reader that lags by
+ * more gets only the last change of a row, while the cluster's large segments usually keep all changes for days.
+ */
+function compactionSettingsOf(properties: readonly WithClauseProperty[]): Record<string, string> {
+  const property = findOnlyProperty(properties, "COMPACTION_LAG_MS");
+  if (property === undefined) return {};
+  const lagMs = wholeNumberOf(property, 0);
+  // Only closed segments are compacted. Time closes them, because a small size would refuse large rows.
+  return { "min.compaction.lag.ms": String(lagMs), "segment.ms": String(Math.max(lagMs, segmentMsMin)) };
+}
+
+/**
+ * COMPRESSION names the codec of a view's topic. It is no default, because some clients need a plug-in for a codec. The
+ * view's producer compresses, since hosted clusters can refuse a topic's `compression.type`.
+ */
+function declaredCompressionOf(properties: readonly WithClauseProperty[]): CompressionName {
+  const property = findOnlyProperty(properties, "COMPRESSION");
+  if (property === undefined) return "none";
+  // zstd is missing, because a SQL server on Node 20 could neither continue nor read the view.
+  return wordOf(property, "LZ4", "GZIP", "SNAPPY", "NONE").toLowerCase() as CompressionName;
 }

@@ -8,10 +8,9 @@ import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { type Catalogue, tryFindSource } from "../catalogue/catalogue.ts";
 import { searchPathOf } from "../catalogue/search-path.ts";
 import { typeNamed } from "./define-relation.ts";
-import { emptyRelations } from "./empty-relations.ts";
 import { informationSchema } from "./information-schema.ts";
 import { functionNameType, isNameKind, objectNamesOf } from "./object-names.ts";
-import { pgCatalog } from "./pg-catalog.ts";
+import { emptyRelations, pgCatalog } from "./pg-catalog.ts";
 import { type SystemSession, systemFunctions } from "./system-functions.ts";
 import { SystemObjects } from "./system-objects.ts";
 

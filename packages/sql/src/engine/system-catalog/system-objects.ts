@@ -11,7 +11,6 @@ import { quoteName } from "../../language/postgresql/parser/words.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import { type Class, classesOf } from "./classes.ts";
-import { formatBuiltInType } from "./type-names.ts";
 
 const builtInSchemas: ReadonlyMap<string, number> = new Map([
   ["pg_catalog", 11],
@@ -148,6 +147,32 @@ export class SystemObjects {
 export function formatType({ item, name, labels }: SystemType, modifier = -1): string {
   if (item !== undefined) return `${formatType(item, modifier)}[]`;
   return labels ? quoteName(name) : formatBuiltInType(name, modifier);
+}
+
+/** `%` is the place of a modifier, unless that is last. */
+const longNames: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    bool: "boolean",
+    int2: "smallint",
+    int4: "integer",
+    int8: "bigint",
+    float4: "real",
+    float8: "double precision",
+    char: '"char"',
+    bpchar: "character",
+    varchar: "character varying",
+    time: "time% without time zone",
+    timestamp: "timestamp% without time zone",
+    timestamptz: "timestamp% with time zone",
+  }),
+);
+
+/** `name` and `modifier` are as in `pg_type` and `pg_attribute`. So `varchar` and 14 give `character varying(10)`. */
+function formatBuiltInType(name: string, modifier: number): string {
+  const [before, after = ""] = (longNames.get(name) ?? name).split("%");
+  if (modifier < 0) return `${before}${after}`;
+  if (name === "numeric") return `numeric(${(modifier - 4) >> 16},${(modifier - 4) & 0xffff})`;
+  return `${before}(${name.endsWith("char") ? modifier - 4 : modifier & 0xffff})${after}`;
 }
 
 export const indexedColumnsOf = ({ attributes }: Class): string =>

@@ -2,7 +2,7 @@
 
 import { Kafka, type KafkaOptions } from "@samsa/client";
 import { loggerFromOptions, topicSizeLimits } from "@samsa/client/internals";
-import { createRealWorld, scaledBudget } from "@samsa/env";
+import { createRealWorld, type FileLock, type FileSystem, scaledBudget } from "@samsa/env";
 import { sqlQueryPrefix, sqlStatusTopic } from "@samsa/health/problems";
 import { dialectNameUnlessAuto } from "../../common/dialects.ts";
 import { ServiceEpochs } from "../../engine/epochs/service-epochs.ts";
@@ -16,7 +16,6 @@ import { TableWriter } from "../writes/table-writer.ts";
 import type { SqlOptions } from "./options.ts";
 import { SqlServiceState } from "./service-state.ts";
 import { SqlService } from "./sql-service.ts";
-import { type LockedStateDirectory, lockStateDirectory } from "./state-directory.ts";
 import { ExpiringTables } from "./topics/expiring-tables.ts";
 
 /** The options that only a server process passes, and a program with `openSql` does not. */
@@ -103,4 +102,35 @@ export async function openSqlService(
     await kafka.close().catch(() => {});
     throw error;
   }
+}
+
+const serversMax = 1000;
+
+interface LockedStateDirectory {
+  readonly path: string;
+  /** Undefined if the directory is not writable. A server without persistent queries needs no disk. */
+  readonly lock: FileLock | undefined;
+}
+
+/**
+ * Gives each server of a service its own state directory, also if several start in one folder. It locks the directory,
+ * or else the first free one of `server-2`, `server-3` … within it.
+ */
+async function lockStateDirectory(
+  files: FileSystem,
+  directory: string,
+  serviceId: string,
+): Promise<LockedStateDirectory> {
+  for (let number = 1; number <= serversMax; number++) {
+    const path = number === 1 ? directory : `${directory}/server-${number}`;
+    try {
+      await files.makeDirectory(path);
+      const lock = await files.lock(`${path}/${encodeURIComponent(serviceId)}.lock`);
+      if (lock !== undefined) return { path, lock };
+    } catch {
+      // A query that needs the directory reports the cause.
+      return { path, lock: undefined };
+    }
+  }
+  throw new Error(`${serversMax} servers use ${directory}. Give this one another stateDirectory.`);
 }
