@@ -1,6 +1,7 @@
 /**
  * Creates the topic of a new stream, table or query, checks the topics that a query reads, and finds where it starts.
  */
+
 import { type Kafka, KafkaError } from "@samsa/client";
 import { Deadline } from "@samsa/client/internals";
 import { checkTopics } from "@samsa/streams";
@@ -8,6 +9,7 @@ import type { SourceTopic } from "../../../engine/catalogue/catalogue-statement.
 import { sourcesReadByPlan } from "../../../engine/catalogue/new-query.ts";
 import type { PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
 import { buildQueryTopology } from "../../../engine/running/query-graph.ts";
+import { partitionRangesOf } from "../../../engine/topics/topic-records.ts";
 import { isRefusedSetting, tableTopicSettings } from "../../../engine/topics/topic-settings.ts";
 import { autoOffsetResetSetting } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
@@ -98,19 +100,12 @@ export async function fetchQueryStartOffsets(
   { plan, properties }: PersistentQuery,
 ): Promise<Record<string, number[]> | undefined> {
   if (autoOffsetResetSetting(properties) === "earliest" || "relation" in plan) return undefined;
-  const admin = kafka.admin();
-  const topics = sourcesReadByPlan(plan).flatMap(({ kind, topic }) => (kind === "STREAM" ? [topic] : []));
-  const found = await admin.topics.describe([...new Set(topics)]);
-  const partitions = found.flatMap((topic) => {
-    if (topic.error !== undefined) throw topic.error;
-    return topic.partitions.map((_, partition) => ({ topic: topic.name, partition }));
-  });
+  const streams = sourcesReadByPlan(plan).filter(({ kind }) => kind === "STREAM");
+  const ranges = await partitionRangesOf(kafka, new Map(streams.map(({ topic }) => [topic, "latest"])));
   const starts: Record<string, number[]> = {};
-  for (const end of await admin.records.offsets(partitions, "latest", { isolation: "read_committed" })) {
-    if (end.error !== undefined) throw end.error;
-    const offsets = starts[end.topic] ?? [];
-    offsets[end.partition] = end.offset;
-    starts[end.topic] = offsets;
+  for (const { topic, partition, endOffset } of ranges) {
+    starts[topic] ??= [];
+    starts[topic][partition] = endOffset;
   }
   return starts;
 }
