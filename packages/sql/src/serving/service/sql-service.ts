@@ -370,7 +370,7 @@ export class SqlService implements SqlEngine {
     const properties = new Map(session.properties);
     const recordsOf = (topic: string) => fetchNewestRecords(this.#parts.kafka, topic);
     const { sendToConnect, kafka, world } = this.#parts;
-    const listTopics = () => kafka.admin().topics.list();
+    const ofConnectors = { sendToConnect, clock: world.clock, listTopics: () => kafka.admin().topics.list() };
     const sources = new Map(state.catalogue.sources);
     const catalogue = { ...state.catalogue, sources };
     const statements: Statement[] = [];
@@ -384,13 +384,7 @@ export class SqlService implements SqlEngine {
       if (dialectOf(context).hasStandardDdl && statement.type === "drop source")
         for (const { name } of [statement.name, ...(statement.others ?? [])]) sources.delete(name);
       const declared = dialectOf(context).hasStandardDdl
-        ? await declareConnectorTables(statement, {
-            catalogue,
-            applyOptions,
-            sendToConnect,
-            listTopics,
-            clock: world.clock,
-          })
+        ? await declareConnectorTables(statement, { ...ofConnectors, catalogue, applyOptions })
         : [statement];
       for (const each of declared) statements.push(await inferSourceColumns(each, context));
     }

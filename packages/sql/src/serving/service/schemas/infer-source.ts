@@ -156,15 +156,10 @@ async function withInferredParts(
     WRAP_SINGLE_VALUE: isSingle ? "TRUE" : undefined,
   };
   const noted = sampled ? { ...create, notices: [...(create.notices ?? []), ...sampled.notices] } : create;
-  const complete = withAdded(
-    noted,
-    keys,
-    values,
-    properties,
-    dialectOf(context).hasPostgresqlTypeNames ? postgresqlDataType : dataTypeOf,
-  );
+  const declare = dialectOf(context).hasPostgresqlTypeNames ? postgresqlDataType : dataTypeOf;
+  const complete = withAddedProperties(withAddedColumns(noted, keys, values, declare), properties);
   const jsonKey = key?.format === "JSON" ? await types.of("key", { name: "JSON" }) : undefined;
-  return withAdded(complete, [], [], {
+  return withAddedProperties(complete, {
     KEY_FIELD_NAMES: inferFieldNames(complete, "key", jsonKey, context.catalogue),
     VALUE_FIELD_NAMES: inferFieldNames(complete, "value", value, context.catalogue),
   });
@@ -324,12 +319,11 @@ function missingValuesOf({ header }: TopicTypeDetector): string | undefined {
   return printMissingValues(columns);
 }
 
-function withAdded(
+function withAddedColumns(
   create: CreateSource,
   keys: readonly InferredColumn[],
   values: readonly InferredColumn[],
-  added: Readonly<Record<string, string | undefined>>,
-  declare: typeof dataTypeOf = dataTypeOf,
+  declare: typeof dataTypeOf,
 ): CreateSource {
   const { at } = create.name;
   const define = ({ type, ...name }: InferredColumn, role?: ColumnRole): ColumnDefinition => ({
@@ -339,11 +333,12 @@ function withAdded(
     at,
   });
   const role = create.kind === "TABLE" ? "PRIMARY KEY" : "KEY";
-  return {
-    ...create,
-    columns: [...keys.map((key) => define(key, role)), ...create.columns, ...values.map((value) => define(value))],
-    properties: [...create.properties, ...textProperties(added, at)],
-  };
+  const columns = [...keys.map((key) => define(key, role)), ...create.columns, ...values.map((value) => define(value))];
+  return { ...create, columns };
+}
+
+function withAddedProperties(create: CreateSource, added: Record<string, string | undefined>): CreateSource {
+  return { ...create, properties: [...create.properties, ...textProperties(added, create.name.at)] };
 }
 
 function dataTypeOf(type: SqlType, at: TextRange): DataType {
