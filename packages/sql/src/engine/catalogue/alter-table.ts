@@ -10,6 +10,7 @@
  */
 
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
+import { conditionOf } from "../../common/parser/sql-state.ts";
 import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { matchingName } from "../../language/postgresql/binding/scope.ts";
@@ -150,7 +151,7 @@ export function redefineSource(
       "feature_not_supported",
     );
   } catch (error) {
-    throw error instanceof StatementError ? new StatementError(node, error.message) : error;
+    throw error instanceof StatementError ? new StatementError(node, error.message, conditionOf(error)) : error;
   }
 }
 
