@@ -204,3 +204,11 @@ test("a former copy is only reported for the views that the file does not move t
   });
   assert.deepEqual(warnings, ["The former copy of widened stays for unlisted. REFRESH MATERIALIZED VIEW releases it."]);
 });
+
+test("a replacement is checked with the settings of its file", async () => {
+  const file = (columns: string): string => `SET 'samsa.sql.dialect' = 'ksqldb';
+    SET 'ksql.persistence.default.format.value' = 'DELIMITED';
+    CREATE STREAM csv_rows (${columns}) WITH (KAFKA_TOPIC = 'csv-rows', PARTITIONS = 1);`;
+  assert.equal(await apply(file("a INT")), "create stream csv_rows");
+  assert.equal(await apply(file("a INT, b INT")), "replace stream csv_rows");
+});

@@ -200,7 +200,8 @@ async function* runStep({ change, statement, properties }: Step, context: ApplyC
   yield { change };
   if (context.dryRun) return;
   const before = context.state.catalogue;
-  const running = executeStatement(statement, { ...context, session: { ...context.session, properties } });
+  const session = { ...context.session, properties };
+  const running = executeStatement(statement, { ...context, session, writing: { ...context.writing, session } });
   const { warnings } = yield* reportProgress(
     running,
     statement.type === "create view" ? statement.name.name : change.name,
