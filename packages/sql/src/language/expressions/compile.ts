@@ -14,7 +14,6 @@
 
 import type {
   CastExpression,
-  ColumnReference,
   Expression,
   InfixExpression,
   PrefixExpression,
@@ -27,7 +26,6 @@ import { compileCall } from "./calls/compile-call.ts";
 import { compileCase } from "./cases.ts";
 import { withConversion } from "./coerce.ts";
 import { compileArray, compileMap, compileStruct, compileStructFieldAccess, compileSubscript } from "./collections.ts";
-import { referencesColumn } from "./column-references.ts";
 import {
   type ComparisonOperand,
   compileBetween,
@@ -36,40 +34,37 @@ import {
   compileIsDistinct,
 } from "./comparisons.ts";
 import { asPlainOperand, type CompiledExpression, compiledLiteral, readSlot, reportingTextOrder } from "./compiled.ts";
-import type { CompilerContext, ExpressionCompiler, LambdaVariable } from "./compiler.ts";
+import type { CompilerContext, ExpressionCompiler } from "./compiler.ts";
 import { compileLike } from "./like.ts";
 import { compileLiteral, compileNumber } from "./literals.ts";
 import { compileAnd, compileCondition, compileNot, compileOr } from "./logic.ts";
 import { toleratesNullOperands, withNullOperandReporting } from "./null-operands.ts";
-import type { ColumnScope } from "./scope.ts";
+import { type ColumnScope, type LambdaVariable, readColumn, scopeOfLambda } from "./scope.ts";
 
 export function compileExpression(
   expression: Expression,
   scope: ColumnScope,
   context: CompilerContext,
 ): CompiledExpression {
-  return new ScopedCompiler(scope, context, new Map()).compileWhole(expression);
+  return new ScopedCompiler(scope, context).compileWhole(expression);
 }
 
 /** For callers that compile a call's arguments themselves, as plans do for aggregate functions. */
 export function createExpressionCompiler(scope: ColumnScope, context: CompilerContext): ExpressionCompiler {
-  return new ScopedCompiler(scope, context, new Map());
+  return new ScopedCompiler(scope, context);
 }
 
 class ScopedCompiler implements ExpressionCompiler {
   readonly context: CompilerContext;
   readonly #scope: ColumnScope;
-  readonly #variables: ReadonlyMap<string, LambdaVariable>;
 
-  constructor(scope: ColumnScope, context: CompilerContext, variables: ReadonlyMap<string, LambdaVariable>) {
+  constructor(scope: ColumnScope, context: CompilerContext) {
     this.#scope = scope;
     this.context = context;
-    this.#variables = variables;
   }
 
   withVariables(variables: readonly LambdaVariable[]): ExpressionCompiler {
-    const all = new Map([...this.#variables, ...variables.map((variable) => [variable.name, variable] as const)]);
-    return new ScopedCompiler(this.#scope, this.context, all);
+    return new ScopedCompiler(scopeOfLambda(this.#scope, variables), this.context);
   }
 
   compile(expression: Expression): CompiledExpression {
@@ -78,19 +73,16 @@ class ScopedCompiler implements ExpressionCompiler {
 
   /** A column of the dialect `postgresql` keeps its type if it is the whole expression. */
   compileWhole(expression: Expression): CompiledExpression {
-    // An expression that uses a lambda parameter cannot be precomputed in the row.
-    const slot = referencesColumn(expression, this.#variables) ? undefined : this.#scope.known(expression);
-    if (slot === undefined) {
-      const compiled = this.#compileParts(expression);
-      return toleratesNullOperands(expression) ? withNullOperandReporting(compiled) : compiled;
-    }
-    return readSlot(slot);
+    const slot = this.#scope.known(expression);
+    if (slot !== undefined) return readSlot(slot);
+    const compiled = this.#compileParts(expression);
+    return toleratesNullOperands(expression) ? withNullOperandReporting(compiled) : compiled;
   }
 
   #compileParts(node: Expression): CompiledExpression {
     switch (node.type) {
       case "column":
-        return this.#compileColumn(node);
+        return readColumn(node, this.#scope);
       case "prefix":
         return this.#compilePrefix(node);
       case "infix":
@@ -148,12 +140,6 @@ class ScopedCompiler implements ExpressionCompiler {
 
   #operand(node: Expression): ComparisonOperand {
     return { node, value: this.compile(node) };
-  }
-
-  #compileColumn(node: ColumnReference): CompiledExpression {
-    const variable = node.source === undefined ? this.#variables.get(node.name.name) : undefined;
-    if (variable !== undefined) return { type: variable.type, evaluate: () => variable.value };
-    return readSlot(this.#scope.column(node));
   }
 
   #compilePrefix(node: PrefixExpression): CompiledExpression {

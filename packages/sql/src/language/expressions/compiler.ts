@@ -15,6 +15,7 @@ import type { Overload } from "./calls/overload.ts";
 import type { FunctionRegistry } from "./calls/registry.ts";
 import type { CompiledExpression } from "./compiled.ts";
 import type { QueryParameters } from "./parameters.ts";
+import type { LambdaVariable } from "./scope.ts";
 
 export interface CompilerContext {
   readonly functions: FunctionRegistry;
@@ -63,13 +64,6 @@ export interface PlanObserver {
   slot(node: Expression, type: SqlType): void;
   /** For an item of ORDER BY in a query or a window. */
   sort(node: SyntaxNode, type: SqlType): void;
-}
-
-/** A lambda parameter. Its value changes with each call. */
-export interface LambdaVariable {
-  readonly name: string;
-  readonly type: SqlType;
-  value: SqlValue;
 }
 
 export interface ExpressionCompiler {

@@ -28,12 +28,11 @@ import { intType, type SqlType } from "../../../common/values/sql-type.ts";
 import { FunctionRegistry } from "../../expressions/calls/registry.ts";
 import { typeOfIntegerLiteral } from "../../expressions/coerce.ts";
 import { compileMap, compileStruct } from "../../expressions/collections.ts";
-import { referencesColumn } from "../../expressions/column-references.ts";
 import { type CompiledExpression, compiledLiteral, readSlot } from "../../expressions/compiled.ts";
-import type { CompilerContext, ExpressionCompiler, LambdaVariable } from "../../expressions/compiler.ts";
+import type { CompilerContext, ExpressionCompiler } from "../../expressions/compiler.ts";
 import { compileLiteral } from "../../expressions/literals.ts";
 import { compileAnd, compileCondition, compileNot, compileOr } from "../../expressions/logic.ts";
-import type { ColumnScope } from "../../expressions/scope.ts";
+import { type ColumnScope, type LambdaVariable, readColumn, scopeOfLambda } from "../../expressions/scope.ts";
 import { dialectOf } from "../../settings/statement-version.ts";
 import { resultsOfCase, rowItems } from "../parser/nodes.ts";
 import { applyOperator, compileStandardCall } from "./calls.ts";
@@ -62,7 +61,7 @@ export function compileStandardExpression(
 }
 
 export function createStandardCompiler(scope: ColumnScope, context: CompilerContext): ExpressionCompiler {
-  return new StandardCompiler(scope, context, new Map());
+  return new StandardCompiler(scope, context);
 }
 
 /** The value of `INTERVAL '1' HOUR`, `2 * INTERVAL '1 day'` or `'5 minutes'`; undefined for anything but such a constant. */
@@ -86,16 +85,14 @@ export function constantInterval(expression: Expression): IntervalParts | undefi
 class StandardCompiler implements ExpressionCompiler {
   readonly context: CompilerContext;
   readonly #scope: ColumnScope;
-  readonly #variables: ReadonlyMap<string, LambdaVariable>;
   /** The arguments of a call are needed again if none of PostgreSQL's overloads takes them. */
   readonly #compiled = new Map<Expression, CompiledExpression>();
   readonly #scales: ScaleCompiler | undefined;
 
-  constructor(scope: ColumnScope, context: CompilerContext, variables: ReadonlyMap<string, LambdaVariable>) {
+  constructor(scope: ColumnScope, context: CompilerContext) {
     this.#scope = scope;
     this.context = context;
-    this.#variables = variables;
-    if (scope.scaleOf !== undefined && variables.size === 0)
+    if (scope.scaleOf !== undefined)
       this.#scales = new ScaleCompiler(scope, {
         compile: (node) => this.compile(node),
         choose: (node, results) => this.#compileCase(node, () => results),
@@ -104,8 +101,7 @@ class StandardCompiler implements ExpressionCompiler {
   }
 
   withVariables(variables: readonly LambdaVariable[]): ExpressionCompiler {
-    const all = new Map([...this.#variables, ...variables.map((variable) => [variable.name, variable] as const)]);
-    return new StandardCompiler(this.#scope, this.context, all);
+    return new StandardCompiler(scopeOfLambda(this.#scope, variables), this.context);
   }
 
   compile(node: Expression): CompiledExpression {
@@ -116,7 +112,7 @@ class StandardCompiler implements ExpressionCompiler {
       part !== undefined && !this.#compiled.has(part);
       part = firstOperand(part)
     ) {
-      const slot = referencesColumn(part, this.#variables) ? undefined : this.#scope.known(part);
+      const slot = this.#scope.known(part);
       if (slot !== undefined) {
         this.#compiled.set(part, this.#inDialect(readSlot(slot)));
         this.context.observer?.slot(part, slot.type);
@@ -161,12 +157,8 @@ class StandardCompiler implements ExpressionCompiler {
     if (this.#scales !== undefined)
       for (const [operand, printed] of this.#scales.printedOperandsOf(node)) this.#compiled.set(operand, printed);
     switch (node.type) {
-      case "column": {
-        const variable = node.source === undefined ? this.#variables.get(node.name.name) : undefined;
-        return variable === undefined
-          ? readSlot(this.#scope.column(node))
-          : { type: variable.type, evaluate: () => variable.value };
-      }
+      case "column":
+        return readColumn(node, this.#scope);
       case "prefix":
         return this.#compilePrefix(node);
       case "infix":
