@@ -5,19 +5,25 @@
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import type { CompiledExpression } from "./compiled.ts";
 
-export interface CachedOperand {
-  /** Returns the value of the last `take`. */
-  readonly value: CompiledExpression;
-  readonly take: (row: Row) => void;
-}
-
-export function createCachedOperand(value: CompiledExpression): CachedOperand {
-  if (value.isLiteral) return { value, take: () => {} };
-  let current: SqlValue = null;
+/** `use` builds an expression that may refer to the operands any number of times. */
+export function evaluatingOnce(
+  operands: readonly CompiledExpression[],
+  use: (operands: readonly CompiledExpression[]) => CompiledExpression,
+): CompiledExpression {
+  const takes: ((row: Row) => unknown)[] = [];
+  const cached = operands.map((operand): CompiledExpression => {
+    if (operand.isLiteral) return operand;
+    let current: SqlValue = null;
+    takes.push((row) => (current = operand.evaluate(row)));
+    return { type: operand.type, evaluate: () => current };
+  });
+  const result = use(cached);
+  if (result.isLiteral || takes.length === 0) return result;
   return {
-    value: { type: value.type, evaluate: () => current },
-    take: (row) => {
-      current = value.evaluate(row);
+    type: result.type,
+    evaluate: (row) => {
+      for (const take of takes) take(row);
+      return result.evaluate(row);
     },
   };
 }

@@ -1,7 +1,8 @@
 /** Compiles CASE in ksqlDB's dialect. Only the result of the first branch whose condition is true is evaluated. */
 
 import type { CaseExpression } from "../../common/parser/expression-tree.ts";
-import { createCachedOperand } from "./cached-operand.ts";
+import type { Row } from "../../common/values/sql-value.ts";
+import { evaluatingOnce } from "./cached-operand.ts";
 import { coerceToCommonType } from "./coerce.ts";
 import { compileComparison } from "./comparisons.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
@@ -16,20 +17,14 @@ export function compileCase(node: CaseExpression, compiler: ExpressionCompiler):
   const otherwise = node.otherwise ? compiler.compile(node.otherwise) : compiledLiteral(null, null);
   const nodes = [...node.branches.map(({ result }) => result), node.otherwise ?? node];
   const { type, values } = coerceToCommonType(node, "branches", [...results, otherwise], nodes);
-  const cachedSubject = subject && createCachedOperand(subject);
-  const conditions = whens.map((when, index) => {
-    const whenNode = node.branches[index]?.when ?? node;
-    if (cachedSubject === undefined || node.subject === undefined) return compileCondition(whenNode, when, "WHEN");
-    const operand = { node: node.subject, value: cachedSubject.value };
-    return compileComparison(whenNode, "=", operand, { node: whenNode, value: when });
+  return evaluatingOnce(subject ? [subject] : [], ([value]) => {
+    const conditions = whens.map((when, index) => {
+      const whenNode = node.branches[index]?.when ?? node;
+      if (value === undefined || node.subject === undefined) return compileCondition(whenNode, when, "WHEN");
+      return compileComparison(whenNode, "=", { node: node.subject, value }, { node: whenNode, value: when });
+    });
+    // Without a match, -1 selects the result of ELSE.
+    const branchOf = (row: Row): number => conditions.findIndex(({ evaluate }) => evaluate(row) === true);
+    return { type, evaluate: (row) => values.at(branchOf(row))?.evaluate(row) ?? null };
   });
-  return {
-    type,
-    evaluate: (row) => {
-      cachedSubject?.take(row);
-      const found = conditions.findIndex(({ evaluate }) => evaluate(row) === true);
-      // Without a match, -1 selects the result of ELSE.
-      return values.at(found)?.evaluate(row) ?? null;
-    },
-  };
 }

@@ -20,7 +20,7 @@ import type { SqlValue } from "../../common/values/sql-value.ts";
 import { parseTimestamp } from "../../common/values/time-text.ts";
 import { takeValueLosses } from "../../common/values/value-losses.ts";
 import { isNumericType, widerType } from "../../common/values/widening.ts";
-import { createCachedOperand } from "./cached-operand.ts";
+import { evaluatingOnce } from "./cached-operand.ts";
 import { coerceToType, commonTypeOfValues, withConversion } from "./coerce.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 
@@ -141,17 +141,12 @@ export function compileBetween(
   low: CompiledExpression,
   high: CompiledExpression,
 ): CompiledExpression {
-  const subject = createCachedOperand(value);
-  const operand = { node: node.value, value: subject.value };
-  const isAbove = compileComparison(node, ">=", operand, { node: node.low, value: low });
-  const isBelow = compileComparison(node, "<=", operand, { node: node.high, value: high });
-  return {
-    type: booleanType,
-    evaluate: (row) => {
-      subject.take(row);
-      return isAbove.evaluate(row) === true && isBelow.evaluate(row) === true;
-    },
-  };
+  return evaluatingOnce([value], ([subject = value]) => {
+    const operand = { node: node.value, value: subject };
+    const isAbove = compileComparison(node, ">=", operand, { node: node.low, value: low });
+    const isBelow = compileComparison(node, "<=", operand, { node: node.high, value: high });
+    return { type: booleanType, evaluate: (row) => isAbove.evaluate(row) === true && isBelow.evaluate(row) === true };
+  });
 }
 
 export function compileIn(

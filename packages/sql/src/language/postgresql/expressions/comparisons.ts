@@ -10,7 +10,7 @@ import { compareValues, isSameValue } from "../../../common/values/comparing.ts"
 import type { Interval } from "../../../common/values/intervals.ts";
 import { booleanType, type SqlType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
-import { createCachedOperand } from "../../expressions/cached-operand.ts";
+import { evaluatingOnce } from "../../expressions/cached-operand.ts";
 import { plainTests } from "../../expressions/comparisons.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
 import { memoizeLast } from "../../functions/collections/memoize-last.ts";
@@ -136,20 +136,6 @@ export function combine(quantifier: "ANY" | "ALL", conditions: readonly Compiled
     (conditions.length === 1 && conditions[0]) ||
     computed(booleanType, conditions, (row) => quantify(quantifier, conditions, evaluateCondition, row))
   );
-}
-
-/** Evaluates the operand once for each row, however often `use` refers to it. */
-export function evaluatingOnce(operand: Operand, use: (operands: Operand) => CompiledExpression): CompiledExpression {
-  const cached = operand.map(createCachedOperand);
-  const result = use(cached.map(({ value }) => value));
-  if (result.isLiteral) return result;
-  return {
-    type: result.type,
-    evaluate: (row) => {
-      for (const { take } of cached) take(row);
-      return result.evaluate(row);
-    },
-  };
 }
 
 /** The items have one type, as thousands of parameters do, so they share their comparison. */

@@ -4,9 +4,10 @@
  * `lenient` expression gets their values with any NULLs, and a `computed` one evaluates them itself.
  */
 
+import { evaluatingOnce } from "../../../expressions/cached-operand.ts";
 import type { Overload } from "../../../expressions/calls/overload.ts";
 import type { CompiledExpression } from "../../../expressions/compiled.ts";
-import { compare, evaluatingOnce, testOf } from "../comparisons.ts";
+import { compare, testOf } from "../comparisons.ts";
 import { unify } from "../conversions.ts";
 import { computed, lenient } from "../evaluation.ts";
 import { prepared, unlessUserDefined } from "../overloads.ts";
