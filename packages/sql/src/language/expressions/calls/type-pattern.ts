@@ -37,108 +37,51 @@ export interface LambdaPattern {
 /** The type variables of one call. */
 export type TypeBindings = Map<string, SqlType>;
 
-const plainTypes: ReadonlyMap<string, SqlType> = new Map<string, SqlType>([
-  ["BOOLEAN", booleanType],
-  ["INT", intType],
-  ["INTEGER", intType],
-  ["BIGINT", bigintType],
-  ["DOUBLE", doubleType],
-  ["VARCHAR", varcharType],
-  ["STRING", varcharType],
-  ["BYTES", { kind: "BYTES" }],
-  ["DATE", { kind: "DATE" }],
-  ["TIME", { kind: "TIME" }],
-  ["TIMESTAMP", { kind: "TIMESTAMP" }],
-]);
-
-export function parseTypePattern(text: string): TypePattern {
-  const reader = new PatternReader(text);
-  const pattern = reader.read();
-  if (reader.next !== undefined) reader.fail();
-  return pattern;
-}
+/** A pattern can have the kind of such a type, or ksqlDB's name for it. */
+const plainTypes: readonly SqlType[] = [
+  booleanType,
+  intType,
+  bigintType,
+  doubleType,
+  varcharType,
+  ...(["BYTES", "DATE", "TIME", "TIMESTAMP"] as const).map((kind) => ({ kind })),
+];
 
 /** Patterns are written by programmers, so errors have no position. */
-class PatternReader {
-  readonly #text: string;
-  readonly #tokens: readonly string[];
-  #at = 0;
-
-  constructor(text: string) {
-    this.#text = text;
-    this.#tokens = text.match(/=>|[A-Za-z0-9_]+|[^\s]/g) ?? [];
-  }
-
-  get next(): string | undefined {
-    return this.#tokens[this.#at];
-  }
-
-  fail(): never {
-    throw new Error(`'${this.#text}' is not a valid type in a function signature: unexpected ${this.next ?? "end"}.`);
-  }
-
-  read(): TypePattern {
-    const word = this.#advance();
-    const plain = plainTypes.get(word);
+export function parseTypePattern(text: string): TypePattern {
+  const tokens: string[] = text.match(/=>|[A-Za-z0-9_]+|[^\s]/g) ?? [];
+  const fail = (): never => {
+    throw new Error(`'${text}' is not a valid type in a function signature: unexpected ${tokens[0] ?? "end"}.`);
+  };
+  const advance = (): string => tokens.shift() ?? fail();
+  const take = (token: string): boolean => tokens[0] === token && advance() === token;
+  const readList = <Item>(opening: string, closing: string, readItem: () => Item): Item[] => {
+    const items = [take(opening) ? readItem() : fail()];
+    while (take(",")) items.push(readItem());
+    return take(closing) ? items : fail();
+  };
+  const read = (): TypePattern => {
+    const plain = plainTypes.find((type) => take(type.kind) || take(formatSqlType(type)));
     if (plain !== undefined) return { kind: "type", type: plain };
-    if (/^[A-Z]$/.test(word)) return { kind: "any", name: word };
-    switch (word) {
-      case "UNIT":
-        return { kind: "unit" };
-      case "DECIMAL":
-        return this.next === "(" ? this.#readDecimal() : { kind: "any DECIMAL" };
-      case "ARRAY": {
-        const [items = this.fail()] = this.#readList("<", ">", () => this.read());
-        return { kind: "array", items };
-      }
-      case "MAP": {
-        const [keys = this.fail(), values = this.fail()] = this.#readList("<", ">", () => this.read());
-        return { kind: "map", keys, values };
-      }
-      case "STRUCT":
-        return {
-          kind: "struct",
-          fields: this.#readList("<", ">", () => ({ name: this.#advance(), type: this.read() })),
-        };
-      case "(": {
-        this.#at--;
-        const parameters = this.#readList("(", ")", () => this.read());
-        this.#expect("=>");
-        return { kind: "lambda", parameters, result: this.read() };
-      }
-      default:
-        this.#at--;
-        return this.fail();
+    if (/^[A-Z]$/.test(tokens[0] ?? "")) return { kind: "any", name: advance() };
+    if (take("UNIT")) return { kind: "unit" };
+    if (take("DECIMAL")) {
+      if (tokens[0] !== "(") return { kind: "any DECIMAL" };
+      const [precision = fail(), scale = fail()] = readList("(", ")", () => Number(advance()));
+      return { kind: "type", type: { kind: "DECIMAL", precision, scale } };
     }
-  }
-
-  #readDecimal(): TypePattern {
-    const [precision, scale] = this.#readList("(", ")", () => Number(this.#advance()));
-    if (precision === undefined || scale === undefined) this.fail();
-    return { kind: "type", type: { kind: "DECIMAL", precision, scale } };
-  }
-
-  #readList<Item>(opening: string, closing: string, readItem: () => Item): Item[] {
-    this.#expect(opening);
-    const items = [readItem()];
-    while (this.next === ",") {
-      this.#at++;
-      items.push(readItem());
+    if (take("ARRAY")) return { kind: "array", items: readList("<", ">", read)[0] ?? fail() };
+    if (take("MAP")) {
+      const [keys = fail(), values = fail()] = readList("<", ">", read);
+      return { kind: "map", keys, values };
     }
-    this.#expect(closing);
-    return items;
-  }
-
-  #advance(): string {
-    const token = this.next ?? this.fail();
-    this.#at++;
-    return token;
-  }
-
-  #expect(token: string): void {
-    if (this.next !== token) this.fail();
-    this.#at++;
-  }
+    if (take("STRUCT"))
+      return { kind: "struct", fields: readList("<", ">", () => ({ name: advance(), type: read() })) };
+    const parameters = readList("(", ")", read);
+    return take("=>") ? { kind: "lambda", parameters, result: read() } : fail();
+  };
+  const pattern = read();
+  return tokens.length === 0 ? pattern : fail();
 }
 
 /**
