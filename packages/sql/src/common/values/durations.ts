@@ -18,6 +18,15 @@ const unitsMs: Readonly<Record<TimeUnit, number>> = {
   YEAR: 31_556_952_000,
 };
 
+/** The units whose length does not vary, from the longest. */
+const fixedUnits = ["DAY", "HOUR", "MINUTE", "SECOND", "MILLISECOND"] as const;
+
+/** Returns the milliseconds of DAY, DAYS and the like; undefined if the word is no such unit. */
+export function timeUnitMs(word: string): number | undefined {
+  const unit = fixedUnits.find((each) => word === each || word === `${each}S`);
+  return unit && unitsMs[unit];
+}
+
 export function durationToMs(duration: Duration): number {
   const result = Number(duration.count) * unitsMs[duration.unit];
   if (Number.isSafeInteger(result)) return result;
@@ -39,7 +48,6 @@ export function parseDurationMs(text: string, node: SyntaxNode): number {
 
 /** Formats a duration in the largest unit that divides it: `1 HOUR`. */
 export function formatDuration(ms: number): string {
-  const units = ["DAY", "HOUR", "MINUTE", "SECOND"] as const;
-  const unit = units.find((each) => ms > 0 && ms % unitsMs[each] === 0) ?? "MILLISECOND";
+  const unit = fixedUnits.find((each) => ms > 0 && ms % unitsMs[each] === 0) ?? "MILLISECOND";
   return printDuration({ count: String(ms / unitsMs[unit]), unit });
 }

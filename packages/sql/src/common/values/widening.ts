@@ -2,10 +2,11 @@
 import { findCast, findScalarCast, type ValueConversion } from "./casts.ts";
 import type { DecimalSqlType, SqlType, StructField, StructSqlType } from "./sql-type.ts";
 
-const numbers: readonly SqlType["kind"][] = ["INT", "BIGINT", "DECIMAL", "DOUBLE"];
+/** From the narrowest to the widest. */
+export const numericKinds: readonly SqlType["kind"][] = ["INT", "BIGINT", "DECIMAL", "DOUBLE"];
 
 export function isNumericType({ kind }: Pick<SqlType, "kind">): boolean {
-  return numbers.includes(kind);
+  return numericKinds.includes(kind);
 }
 
 /** The DECIMAL type that holds all values of an integer type. */
@@ -61,7 +62,7 @@ export function wideningConversion(from: SqlType, to: SqlType): ValueConversion 
 
 function isWider(from: SqlType, to: SqlType): boolean {
   if (!isNumericType(from) || !isNumericType(to)) return from.kind === to.kind;
-  if (to.kind !== "DECIMAL") return numbers.indexOf(from.kind) <= numbers.indexOf(to.kind);
+  if (to.kind !== "DECIMAL") return numericKinds.indexOf(from.kind) <= numericKinds.indexOf(to.kind);
   const decimal = asDecimalType(from);
   return (
     decimal !== undefined && decimal.scale <= to.scale && decimal.precision - decimal.scale <= to.precision - to.scale

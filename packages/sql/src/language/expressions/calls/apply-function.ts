@@ -2,24 +2,21 @@
  * Applies a function to its arguments, for each row. Functions with one or two arguments have their own path without an
  * array: 15 ns a call instead of 150.
  */
+
 import { checkValueSize } from "../../../common/values/limits.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
+import type { CallTypes, ScalarFunction } from "../../functions/sql-function.ts";
 import type { CompiledExpression } from "../compiled.ts";
 
-type Evaluate = CompiledExpression["evaluate"];
-
-export interface ScalarFunctionInvocation {
-  readonly call: (...values: SqlValue[]) => SqlValue;
-  /** If false, a NULL argument makes the result NULL without a call. */
-  readonly takesNull: boolean;
-  /** Called with the error if the function throws; the result is NULL then. Errors in arguments are not caught. */
-  readonly fail: (error: unknown) => void;
-}
-
+/** `fail` gets the error if the function throws; the result is NULL then. Errors in arguments are not caught. */
 export function applyFunction(
-  { call, takesNull, fail }: ScalarFunctionInvocation,
+  definition: ScalarFunction,
+  types: CallTypes,
   operands: readonly CompiledExpression[],
-): Evaluate {
+  fail: (error: unknown) => void,
+): CompiledExpression["evaluate"] {
+  const { takesNull } = definition;
+  const call = definition.create(types) as (...values: SqlValue[]) => SqlValue;
   const evaluators = operands.map(({ evaluate }) => evaluate);
   const [first, second] = evaluators;
   if (first !== undefined && evaluators.length === 1)

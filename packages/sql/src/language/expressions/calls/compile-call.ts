@@ -10,6 +10,7 @@ import { argumentsOf } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { findCast } from "../../../common/values/casts.ts";
 import { toDecimalReportingRounding } from "../../../common/values/decimals.ts";
+import { timeUnitMs } from "../../../common/values/durations.ts";
 import { intType, isSameType, type SqlType, varcharType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { reportValueLoss } from "../../../common/values/value-losses.ts";
@@ -20,7 +21,7 @@ import { type CompiledExpression, compiledLiteral, nullOperandError } from "../c
 import type { ExpressionCompiler } from "../compiler.ts";
 import { nullOperandWarning, withNullOperandReporting } from "../null-operands.ts";
 import { applyFunction } from "./apply-function.ts";
-import { type CallArgument, type SignatureMatch, timeUnitMs } from "./signatures.ts";
+import type { CallArgument, SignatureMatch } from "./signatures.ts";
 import { type LambdaPattern, resolveTypePattern } from "./type-pattern.ts";
 
 export interface ResolvedCall {
@@ -162,15 +163,11 @@ export function compileCall(call: FunctionCall, compiler: ExpressionCompiler): C
         : "returns several rows, so it is only allowed in SELECT, and not inside another expression";
     throw new StatementError(call, `${definition.name} ${reason}.`);
   }
-  const applied = {
-    call: definition.create(types) as (...values: SqlValue[]) => SqlValue,
-    takesNull: definition.takesNull,
-    fail: (error: unknown) => {
-      // The name of a TypeError shows that the function is faulty, not its arguments.
-      const reason = Error.isError(error) && error.name === "TypeError" ? String(error) : messageOf(error);
-      reportValueLoss(error === nullOperandError ? nullOperandWarning : `${definition.name} failed: ${reason}`);
-    },
-  };
-  const compiled = { type: types.result, evaluate: applyFunction(applied, values) };
+  const evaluate = applyFunction(definition, types, values, (error) => {
+    // The name of a TypeError shows that the function is faulty, not its arguments.
+    const reason = Error.isError(error) && error.name === "TypeError" ? String(error) : messageOf(error);
+    reportValueLoss(error === nullOperandError ? nullOperandWarning : `${definition.name} failed: ${reason}`);
+  });
+  const compiled = { type: types.result, evaluate };
   return definition.takesNull ? withNullOperandReporting(compiled) : compiled;
 }

@@ -32,7 +32,7 @@ export function createFunctionRegistry(
 }
 
 export class FunctionRegistry {
-  readonly #signatures = new Map<string, FunctionSignature[]>();
+  readonly #signatures: ReadonlyMap<string, FunctionSignature[]>;
   /** The user-defined overloads of built-in functions, each with its name and its parameters. */
   readonly #overloads = new Map<FunctionSignature, string>();
   readonly #userDefinedNames: ReadonlySet<string>;
@@ -42,14 +42,10 @@ export class FunctionRegistry {
   constructor(builtIn: readonly SqlFunction[], userDefined: readonly SqlFunction[] = []) {
     this.#userDefinedNames = new Set(userDefined.map(({ name }) => name.toUpperCase()));
     const builtInNames = new Set(builtIn.map(({ name }) => name));
-    for (const definition of [...builtIn, ...userDefined]) {
-      const signature = parseFunctionSignature(definition);
-      if (userDefined.includes(definition) && builtInNames.has(signature.definition.name))
-        this.#overloads.set(signature, formatSignature({ ...signature, result: undefined }));
-      const others = this.#signatures.get(signature.definition.name);
-      if (others === undefined) this.#signatures.set(signature.definition.name, [signature]);
-      else others.push(signature);
-    }
+    const [own, ofUsers] = [builtIn.map(parseFunctionSignature), userDefined.map(parseFunctionSignature)];
+    this.#signatures = Map.groupBy([...own, ...ofUsers], ({ definition }) => definition.name);
+    for (const signature of ofUsers.filter(({ definition }) => builtInNames.has(definition.name)))
+      this.#overloads.set(signature, formatSignature({ ...signature, result: undefined }));
   }
 
   /** In alphabetical order. */

@@ -7,21 +7,13 @@
 
 import type { LambdaExpression } from "../../../common/parser/expression-tree.ts";
 import { isMoment, isSameType, type SqlType } from "../../../common/values/sql-type.ts";
-import { asDecimalType, isNumericType, wideningConversion } from "../../../common/values/widening.ts";
+import { asDecimalType, isNumericType, numericKinds, wideningConversion } from "../../../common/values/widening.ts";
 import type { SqlFunction } from "../../functions/sql-function.ts";
 import { commonSupertype } from "../coerce.ts";
 import type { CompiledExpression } from "../compiled.ts";
 import { formatTypePattern, parseTypePattern, type TypeBindings, type TypePattern } from "./type-pattern.ts";
 
 export type CallArgument = CompiledExpression | LambdaExpression;
-
-const unitMs: ReadonlyMap<string, number> = new Map([
-  ["MILLISECOND", 1],
-  ["SECOND", 1_000],
-  ["MINUTE", 60_000],
-  ["HOUR", 3_600_000],
-  ["DAY", 86_400_000],
-]);
 
 export interface FunctionSignature {
   readonly definition: SqlFunction;
@@ -90,11 +82,6 @@ function parametersFor({ parameters, repeated }: FunctionSignature, count: numbe
   return [...parameters.slice(0, repeated), ...Array<TypePattern>(more).fill(again), ...parameters.slice(repeated)];
 }
 
-/** Returns the milliseconds of DAY, DAYS and the like; undefined if the word is not a unit of time. */
-export function timeUnitMs(word: string): number | undefined {
-  return unitMs.get(word) ?? (word.endsWith("S") ? unitMs.get(word.slice(0, -1)) : undefined);
-}
-
 function costOf(parameter: TypePattern, argument: CallArgument, bindings: TypeBindings): number | undefined {
   if (argument.type === "lambda") {
     return parameter.kind === "lambda" && parameter.parameters.length === argument.parameters.length ? 0 : undefined;
@@ -139,12 +126,10 @@ function costOfType(parameter: TypePattern, type: SqlType, bindings: TypeBinding
   }
 }
 
-const numbers: readonly SqlType["kind"][] = ["INT", "BIGINT", "DECIMAL", "DOUBLE"];
-
 function costOfWidening(from: SqlType, to: SqlType): number | undefined {
   if (isSameType(from, to)) return 0;
   if (from.kind === "VARCHAR" && isMoment(to)) return costs.textToTime;
   if (wideningConversion(from, to) === undefined) return undefined;
-  const steps = isNumericType(from) ? numbers.indexOf(to.kind) - numbers.indexOf(from.kind) : 0;
+  const steps = isNumericType(from) ? numericKinds.indexOf(to.kind) - numericKinds.indexOf(from.kind) : 0;
   return Math.max(steps, 1) * costs.widening;
 }

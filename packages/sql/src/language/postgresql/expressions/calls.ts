@@ -12,7 +12,6 @@ import type { Expression, FunctionCall } from "../../../common/parser/expression
 import { formatDidYouMeanHint } from "../../../common/parser/nearest-name.ts";
 import { conditionError, conditionOf } from "../../../common/parser/sql-state.ts";
 import { argumentsOf } from "../../../common/parser/visit.ts";
-import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { applyFunction } from "../../expressions/calls/apply-function.ts";
 import { resolveCall } from "../../expressions/calls/compile-call.ts";
 import type { Overload } from "../../expressions/calls/overload.ts";
@@ -23,7 +22,7 @@ import { operatorCall, parameterIndexOf } from "../parser/nodes.ts";
 import { callOnCitext } from "./citext.ts";
 import { collated } from "./collation.ts";
 import { cast } from "./conversions.ts";
-import { withExactPowers } from "./exact-powers.ts";
+import { applyWithExactPowers } from "./exact-powers.ts";
 import { arrayFunctions } from "./functions/arrays.ts";
 import { bitOperators } from "./functions/bits.ts";
 import { conditionalFunctions } from "./functions/conditionals.ts";
@@ -37,7 +36,7 @@ import { setFunctions } from "./functions/sets.ts";
 import { textFunctions } from "./functions/text.ts";
 import { textSearchFunctions } from "./functions/text-search.ts";
 import { timeFunctions } from "./functions/time.ts";
-import { applyOverloads, argumentsMax } from "./overloads.ts";
+import { argumentsMax } from "./overloads.ts";
 import { asSentText } from "./template-values.ts";
 import { typeName } from "./types.ts";
 import { compileVolatile, isVolatile } from "./volatile.ts";
@@ -84,16 +83,6 @@ export function withImplicitClock(
   return { ...call, arguments: [operatorCall("CURRENT_DATE", [], at), ...given] };
 }
 
-function tryApply(
-  name: string,
-  values: readonly CompiledExpression[],
-  context: CompilerContext,
-  overloads: readonly Overload[],
-): CompiledExpression | undefined {
-  const plain = applyOverloads(overloads, values, context);
-  return plain && withExactPowers(plain, { name, overloads, values }, context);
-}
-
 export function applyOperator(
   name: string,
   values: readonly CompiledExpression[],
@@ -104,8 +93,8 @@ export function applyOperator(
   const operands = real ? values.map((value) => (value.sentText === undefined ? value : cast(value, real))) : values;
   const hasSentTexts = values.some(({ sentText }) => sentText !== undefined);
   const result =
-    tryApply(name, operands, context, overloads) ??
-    (hasSentTexts ? tryApply(name, values.map(asSentText), context, overloads) : undefined);
+    applyWithExactPowers(name, operands, context, overloads) ??
+    (hasSentTexts ? applyWithExactPowers(name, values.map(asSentText), context, overloads) : undefined);
   if (result !== undefined) return result;
   const ofTexts = callOnCitext(name, values);
   if (ofTexts !== undefined) return applyOperator(ofTexts.name, ofTexts.values, context);
@@ -141,7 +130,7 @@ export function compileStandardCall(written: FunctionCall, compiler: ExpressionC
     return collated(compiler.compile(nodes[0] as Expression), nodes[1].value, context);
   if (functions.find(name).length > 0) {
     const earlier = overloads?.filter(({ yieldsToUsers }) => !yieldsToUsers) ?? [];
-    const standard = earlier.length > 0 ? tryApply(name, compileArguments(), context, earlier) : undefined;
+    const standard = earlier.length > 0 ? applyWithExactPowers(name, compileArguments(), context, earlier) : undefined;
     return standard ?? compileRegistered(call, compiler);
   }
   if (overloads?.some((each) => dialectOf(context).hasExtendedFunctions || !each.yieldsToUsers))
@@ -164,16 +153,11 @@ function compileRegistered(call: FunctionCall, compiler: ExpressionCompiler): Co
     throw conditionError("grouping_error", `The aggregate function ${definition.name} is not allowed here.`);
   if (definition.kind !== "scalar")
     throw conditionError("feature_not_supported", `${definition.name} returns several rows. Use UNNEST in FROM.`);
-  const fail = (cause: unknown): never => {
-    throw conditionError(conditionOf(cause) ?? "data_exception", `${definition.name} failed: ${messageOf(cause)}`, {
-      cause,
-    });
-  };
-  const implementation = definition.create(types) as (...values: SqlValue[]) => SqlValue;
-  return {
-    type: types.result,
-    evaluate: applyFunction({ call: implementation, takesNull: definition.takesNull, fail }, values),
-  };
+  const evaluate = applyFunction(definition, types, values, (cause) => {
+    const message = `${definition.name} failed: ${messageOf(cause)}`;
+    throw conditionError(conditionOf(cause) ?? "data_exception", message, { cause });
+  });
+  return { type: types.result, evaluate };
 }
 
 /** The registry's functions know only ksqlDB's types. */

@@ -23,23 +23,19 @@ const powerDigitsMax = 2000;
 /** A greater double has no fraction to lose, and a smaller one more digits than a numeric. */
 const isModerate = (value: number): boolean => Math.abs(value) > 1e-15 && Math.abs(value) < 1e15;
 
-interface AppliedCall {
-  readonly name: string;
-  readonly overloads: readonly Overload[];
-  readonly values: readonly CompiledExpression[];
-}
-
-/** `plain` is the call in doubles. It remains for the rows without an exact value. */
-export function withExactPowers(
-  plain: CompiledExpression,
-  call: AppliedCall,
+/** Like `applyOverloads`. The call in doubles remains for the rows without an exact value. */
+export function applyWithExactPowers(
+  name: string,
+  values: readonly CompiledExpression[],
   context: CompilerContext,
-): CompiledExpression {
-  if (plain.type?.kind !== "DOUBLE" || !dialectOf(context).hasExactTypes || context.keepsFunctions) return plain;
-  const exact = compileExact(call, context);
+  overloads: readonly Overload[],
+): CompiledExpression | undefined {
+  const plain = applyOverloads(overloads, values, context);
+  if (plain?.type?.kind !== "DOUBLE" || !dialectOf(context).hasExactTypes || context.keepsFunctions) return plain;
+  const exact = compileExact(name, values, context, overloads);
   if (exact?.type?.kind !== "DECIMAL") return plain;
   // A root alone is as near as before, so it does not count as a corrected function.
-  if (call.name === "SQRT") return { ...plain, exact };
+  if (name === "SQRT") return { ...plain, exact };
   const { scale } = exact.type;
   const result = computed(plain.type, [plain, exact], (row) => {
     const digits = exact.evaluate(row) as bigint | null;
@@ -50,8 +46,10 @@ export function withExactPowers(
 }
 
 function compileExact(
-  { name, overloads, values }: AppliedCall,
+  name: string,
+  values: readonly CompiledExpression[],
   context: CompilerContext,
+  overloads: readonly Overload[],
 ): CompiledExpression | undefined {
   const operands = values.map((value) => value.exact ?? value);
   const kinds = operands.map(({ type }) => type?.kind);
