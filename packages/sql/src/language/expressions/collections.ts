@@ -11,11 +11,11 @@ import { findClosestName } from "../../common/parser/nearest-name.ts";
 import type { Identifier } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { createSqlMap, findEqualMapKey } from "../../common/values/maps.ts";
-import { bigintType, formatSqlType, type SqlType, type StructField } from "../../common/values/sql-type.ts";
+import { bigintType, type SqlType, type StructField } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { reportValueLoss } from "../../common/values/value-losses.ts";
-import { coerceToCommonType, coerceToType } from "./coerce.ts";
-import { type CompiledExpression, composeExpression } from "./compiled.ts";
+import { coerceToCommonType, coerceToType, withConversion } from "./coerce.ts";
+import { type CompiledExpression, composeExpression, formatTypeOf } from "./compiled.ts";
 import type { ExpressionCompiler } from "./compiler.ts";
 
 export function compileArray(node: ArrayConstructor, compiler: ExpressionCompiler): CompiledExpression {
@@ -59,23 +59,13 @@ export function compileStruct(node: StructConstructor, compiler: ExpressionCompi
 }
 
 export function compileStructFieldAccess(node: StructFieldAccess, struct: CompiledExpression): CompiledExpression {
-  const { type, evaluate } = struct;
-  if (type?.kind !== "STRUCT") {
-    throw new StatementError(
-      node,
-      `-> accesses a field of a STRUCT, but this is ${type === null ? "NULL" : formatSqlType(type)}.`,
-    );
-  }
+  const { type } = struct;
+  if (type?.kind !== "STRUCT")
+    throw new StatementError(node, `-> accesses a field of a STRUCT, but this is ${formatTypeOf(struct)}.`);
   const index = type.fields.findIndex(({ name }) => name === node.name.name);
   const field = type.fields[index];
   if (field === undefined) throw unknownFieldError(node.name, type.fields);
-  return {
-    type: field.type,
-    evaluate: (row) => {
-      const value = evaluate(row);
-      return value === null ? null : ((value as Row)[index] ?? null);
-    },
-  };
+  return withConversion(struct, field.type, (value) => (value as Row)[index] ?? null);
 }
 
 function unknownFieldError(field: Identifier, fields: readonly StructField[]): StatementError {
@@ -92,8 +82,7 @@ export function compileSubscript(
 ): CompiledExpression {
   if (of.type?.kind === "ARRAY") return compileItem(of, of.type.items, coerceToType(index, bigintType, node.index));
   if (of.type?.kind === "MAP") return compileEntry(of, of.type.values, coerceToType(index, of.type.keys, node.index));
-  const found = of.type === null ? "NULL" : formatSqlType(of.type);
-  throw new StatementError(node, `[…] accesses an item of an ARRAY or a MAP, but this is ${found}.`);
+  throw new StatementError(node, `[…] accesses an item of an ARRAY or a MAP, but this is ${formatTypeOf(of)}.`);
 }
 
 /** Indexes start at 1; negative ones count from the end. */

@@ -33,7 +33,14 @@ import {
   compileIn,
   compileIsDistinct,
 } from "./comparisons.ts";
-import { asPlainOperand, type CompiledExpression, compiledLiteral, readSlot, reportingTextOrder } from "./compiled.ts";
+import {
+  asPlainOperand,
+  type CompiledExpression,
+  compiledLiteral,
+  formatTypeOf,
+  readSlot,
+  reportingTextOrder,
+} from "./compiled.ts";
 import type { CompilerContext, ExpressionCompiler } from "./compiler.ts";
 import { compileLike } from "./like.ts";
 import { compileLiteral, compileNumber } from "./literals.ts";
@@ -172,8 +179,10 @@ class ScopedCompiler implements ExpressionCompiler {
 
   #text(node: Expression, value: CompiledExpression): CompiledExpression {
     if (value.type?.kind === "VARCHAR") return value;
-    const found = value.type === null ? "NULL" : formatSqlType(value.type);
-    throw new StatementError(node, `|| concatenates texts, but this is ${found}. Use CAST(… AS VARCHAR).`);
+    throw new StatementError(
+      node,
+      `|| concatenates texts, but this is ${formatTypeOf(value)}. Use CAST(… AS VARCHAR).`,
+    );
   }
 
   #compileCast(node: CastExpression): CompiledExpression {

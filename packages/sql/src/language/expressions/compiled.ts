@@ -6,7 +6,7 @@
 
 import { hasOtherOrderThanText, plainConversion, plainType } from "../../common/values/plain-types.ts";
 import { formatPostgresqlType, hasExactType } from "../../common/values/postgresql-types.ts";
-import type { SqlType } from "../../common/values/sql-type.ts";
+import { formatSqlType, type SqlType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { reportValueLoss } from "../../common/values/value-losses.ts";
 
@@ -29,21 +29,16 @@ export interface CompiledExpression {
 
 /**
  * Thrown by arithmetic with NULL. As in ksqlDB, the whole expression becomes NULL, not only the operation: IFNULL(a +
- * 1, 0) is NULL if `a` is. It is common, so it has no stack, and only null-operands.ts reports it.
+ * 1, 0) is NULL if `a` is. It is common, so it is created once, and only null-operands.ts reports it.
  */
-export const nullOperandError: Error = withoutStack("An operand is NULL.");
-
-function withoutStack(message: string): Error {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = 0;
-  const error = new Error(message);
-  Error.stackTraceLimit = stackTraceLimit;
-  return error;
-}
+export const nullOperandError: Error = new Error("An operand is NULL.");
 
 export function compiledLiteral(type: SqlType | null, value: SqlValue): CompiledExpression {
   return { type, evaluate: () => value, isLiteral: true };
 }
+
+/** The name of an expression's type in the messages of ksqlDB's dialect. */
+export const formatTypeOf = ({ type }: CompiledExpression): string => (type === null ? "NULL" : formatSqlType(type));
 
 /** A literal if all its parts are. */
 export function composeExpression(

@@ -10,6 +10,7 @@ import { withZone } from "../../common/values/postgresql-types.ts";
 import { type SqlType, varcharType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { scaleOfText, withoutTrailingZeros } from "../../common/values/trailing-zeros.ts";
+import { memoizeLast } from "../functions/collections/memoize-last.ts";
 import { type CompiledExpression, compiledLiteral } from "./compiled.ts";
 
 export class QueryParameters {
@@ -49,13 +50,8 @@ export class QueryParameters {
   compile(index: number): CompiledExpression {
     const type = this.#types[index];
     if (type?.kind === "DECIMAL") {
-      let [given, digits]: [SqlValue, SqlValue] = [null, null];
-      const evaluate = (): SqlValue => {
-        const value = this.#values[index] ?? null;
-        if (value !== given) [given, digits] = [value, withoutTrailingZeros(value, type)];
-        return digits;
-      };
-      return { type, evaluate };
+      const digitsOf = memoizeLast((value: SqlValue) => withoutTrailingZeros(value, type));
+      return { type, evaluate: () => digitsOf(this.#values[index] ?? null) };
     }
     if (type !== undefined) return { type, evaluate: () => this.#values[index] ?? null };
     this.#types[index] = undefined;

@@ -7,10 +7,10 @@ import { distinctErrorText } from "../../../common/parser/distinct.ts";
 import type { FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { formatDidYouMeanHint } from "../../../common/parser/nearest-name.ts";
 import { StatementError } from "../../../common/statement-error.ts";
-import { formatSqlType } from "../../../common/values/sql-type.ts";
 import { builtInFunctions } from "../../functions/built-in.ts";
 import type { SqlFunction } from "../../functions/sql-function.ts";
 import { withResultTypeCheck } from "../../functions/user-results.ts";
+import { formatTypeOf } from "../compiled.ts";
 import {
   type CallArgument,
   type FunctionSignature,
@@ -117,5 +117,5 @@ export class FunctionRegistry {
 
 function argumentText(argument: CallArgument): string {
   if (argument.type === "lambda") return `a lambda with ${argument.parameters.length} parameters`;
-  return argument.type === null ? "NULL" : formatSqlType(argument.type);
+  return formatTypeOf(argument);
 }

@@ -24,12 +24,8 @@ export function constantOf(value: CompiledExpression | undefined): SqlValue | un
 
 /** `evaluate` reads the parts itself. A constant that fails does so for each row, since no row may take its branch. */
 export function computed(type: SqlType, parts: readonly CompiledExpression[], evaluate: Evaluate): CompiledExpression {
-  if (!parts.every((part) => part.isLiteral)) return { type, evaluate };
-  try {
-    return compiledLiteral(type, evaluate([]));
-  } catch {
-    return { type, evaluate };
-  }
+  const constant = parts.every((part) => part.isLiteral) ? tryEvaluate(evaluate, []) : undefined;
+  return constant === undefined ? { type, evaluate } : compiledLiteral(type, constant);
 }
 
 /** The result is NULL if one of the values is. */

@@ -3,15 +3,16 @@
  * text, which takes the type of its place. A template's number or boolean has that text as its `sentText`, and uses it
  * wherever its own type would fail or differ. Elsewhere it keeps its type, so `qty * ${1.5}` needs no cast.
  */
+
 import { type SqlType, varcharType } from "../../../common/values/sql-type.ts";
+import { isNumericType } from "../../../common/values/widening.ts";
 import { type CompiledExpression, compiledLiteral } from "../../expressions/compiled.ts";
 
 /** Values of one family mean the same in each of its types. A `real` has none, because it rounds 0.1 to another number. */
 function familyOf(type: SqlType | null): "number" | "boolean" | undefined {
   if (type?.kind === "ARRAY") return familyOf(type.items);
   if (type?.kind === "BOOLEAN") return "boolean";
-  const isNumber = ["INT", "BIGINT", "DECIMAL", "DOUBLE"].includes(type?.kind ?? "") && type?.variant !== "float4";
-  return isNumber ? "number" : undefined;
+  return type !== null && isNumericType(type) && type.variant !== "float4" ? "number" : undefined;
 }
 
 /** Returns a template's value as a text. Any other one stays. */
