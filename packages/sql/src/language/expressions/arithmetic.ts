@@ -68,21 +68,13 @@ export function compileArithmetic(
   }
   const [leftDecimal, rightDecimal] = [asDecimalType(leftType), asDecimalType(rightType)];
   if (leftDecimal === undefined || rightDecimal === undefined) {
-    return binaryOperation(
-      doubleType,
-      coerceToType(left, doubleType, node),
-      coerceToType(right, doubleType, node),
-      doubleOperators[operator],
-    );
+    const [one, other] = [coerceToType(left, doubleType, node), coerceToType(right, doubleType, node)];
+    return binaryOperation(doubleType, one, other, doubleOperators[operator]);
   }
   if (leftType.kind === "DECIMAL" || rightType.kind === "DECIMAL") {
     const { type, calculate } = decimalOperation(node, operator, leftDecimal, rightDecimal);
-    return binaryOperation(
-      type,
-      coerceToType(left, leftDecimal, node),
-      coerceToType(right, rightDecimal, node),
-      calculate,
-    );
+    const [one, other] = [coerceToType(left, leftDecimal, node), coerceToType(right, rightDecimal, node)];
+    return binaryOperation(type, one, other, refusingZeroDivisor(operator, calculate));
   }
   return leftType.kind === "INT" && rightType.kind === "INT"
     ? binaryOperation(intType, left, right, refusingZeroDivisor(operator, intOperators[operator]))
@@ -140,15 +132,11 @@ function decimalOperation(
       const scale = Math.max(6, left.scale + right.precision + 1);
       const type = checkedDecimalType(node, left.precision - left.scale + right.scale + scale, scale);
       const factor = powerOfTen(scale + right.scale - left.scale);
-      return {
-        type,
-        calculate: refusingZeroDivisor(operator, (one, other) => divideRounded(one * factor, other, "half up")),
-      };
+      return { type, calculate: (one, other) => divideRounded(one * factor, other, "half up") };
     }
     case "%": {
       const type = checkedDecimalType(node, Math.min(...wholes) + widerScale, widerScale);
-      const remainder = align((one, other) => one % other);
-      return { type, calculate: refusingZeroDivisor(operator, remainder) };
+      return { type, calculate: align((one, other) => one % other) };
     }
   }
 }

@@ -48,7 +48,9 @@ export function compileComparison(
   one: ComparisonOperand,
   other: ComparisonOperand,
 ): CompiledExpression {
-  const { left, right, type } = inComparedType(node, one, other);
+  const compared = inComparedType(node, one, other);
+  if (compared === undefined) throw new StatementError(node, "A comparison with NULL is never true. Use IS NULL.");
+  const { left, right, type } = compared;
   const test = testOf(node, operator, type);
   return {
     type: booleanType,
@@ -77,26 +79,21 @@ export function compileIsDistinct(
   one: ComparisonOperand,
   other: ComparisonOperand,
 ): CompiledExpression {
-  const { left, right } = inComparedType(node, one, other, "NULL too");
+  const { left, right } = inComparedType(node, one, other) ?? { left: one.value, right: other.value };
   return { type: booleanType, evaluate: (row) => !isSameValue(left.evaluate(row), right.evaluate(row)) };
 }
 
-/** Converts both sides to one type. */
+/** Converts both sides to one type. Returns undefined if a side is a bare NULL. */
 function inComparedType(
   node: SyntaxNode,
   left: ComparisonOperand,
   right: ComparisonOperand,
-  allowed?: "NULL too",
-): { readonly left: CompiledExpression; readonly right: CompiledExpression; readonly type: SqlType } {
+): { readonly left: CompiledExpression; readonly right: CompiledExpression; readonly type: SqlType } | undefined {
   const type = comparedType(left, right);
   if (type !== undefined) return { left: convertOperand(left, type), right: convertOperand(right, type), type };
-  const known = left.value.type ?? right.value.type;
-  if (left.value.type !== null && right.value.type !== null) {
-    const types = `${formatSqlType(left.value.type)} and ${formatSqlType(right.value.type)}`;
-    throw new StatementError(node, `${types} cannot be compared. Try CAST.`);
-  }
-  if (allowed === undefined) throw new StatementError(node, "A comparison with NULL is never true. Use IS NULL.");
-  return { left: left.value, right: right.value, type: known ?? booleanType };
+  const [one, other] = [left.value.type, right.value.type];
+  if (one === null || other === null) return undefined;
+  throw new StatementError(node, `${formatSqlType(one)} and ${formatSqlType(other)} cannot be compared. Try CAST.`);
 }
 
 function convertOperand({ node, value }: ComparisonOperand, type: SqlType): CompiledExpression {
@@ -110,8 +107,7 @@ function comparedType(left: ComparisonOperand, right: ComparisonOperand): SqlTyp
   if (one === null || other === null) return undefined;
   if (isMoment(one) && other.kind === "VARCHAR") return one;
   if (isMoment(other) && one.kind === "VARCHAR") return other;
-  if (isSystemTime(left.node) && isTextLiteral(right)) return bigintType;
-  if (isSystemTime(right.node) && isTextLiteral(left)) return bigintType;
+  if (isTimeAndText(left.node, right.node) || isTimeAndText(right.node, left.node)) return bigintType;
   const days = [one.kind, other.kind].sort();
   return days[0] === "DATE" && days[1] === "TIMESTAMP" ? timestampType : widerType(one, other);
 }
@@ -119,12 +115,8 @@ function comparedType(left: ComparisonOperand, right: ComparisonOperand): SqlTyp
 /** These BIGINT columns can also be compared with texts like `'2021-03-17T08:00'`. */
 const systemTimes: ReadonlySet<string> = new Set(["ROWTIME", "WINDOWSTART", "WINDOWEND"]);
 
-function isSystemTime(node: Expression): boolean {
-  return node.type === "column" && systemTimes.has(node.name.name);
-}
-
-function isTextLiteral({ node }: ComparisonOperand): boolean {
-  return node.type === "text";
+function isTimeAndText(time: Expression, text: Expression): boolean {
+  return time.type === "column" && systemTimes.has(time.name.name) && text.type === "text";
 }
 
 function msOfTimestampLiteral(node: SyntaxNode, { evaluate }: CompiledExpression): CompiledExpression {
