@@ -53,6 +53,14 @@ function isExact(left: BigintValue, right: BigintValue, result: number): boolean
   return typeof left === "number" && typeof right === "number" && Number.isSafeInteger(result);
 }
 
+/** Returns `sum + value * times` without an overflow. `times` is a whole number. */
+export function addTimes(sum: BigintValue, value: BigintValue, times: number): BigintValue {
+  const product = Number(value) * times;
+  if (typeof sum === "number" && Number.isSafeInteger(product) && Number.isSafeInteger(sum + product))
+    return sum + product;
+  return normalizeInteger(BigInt(sum) + BigInt(value) * BigInt(times));
+}
+
 /** The lowest 32 bits, like Java's cast from `long` to `int`. */
 export function wrapToInt32(value: BigintValue): number {
   return typeof value === "number" ? value | 0 : Number(BigInt.asIntN(32, value));

@@ -36,6 +36,12 @@ export function compareValues(one: SqlValue, other: SqlValue): number {
   return (one as number) < (other as number) ? -1 : 1;
 }
 
+/** The greater value for the sign 1, and the smaller for -1. NULL is ignored, and `one` wins a tie. */
+export function extremeOf(one: SqlValue, other: SqlValue, sign: 1 | -1): SqlValue {
+  if (one === null || other === null) return one ?? other;
+  return compareValues(other, one) * sign > 0 ? other : one;
+}
+
 /** The first item, field or entry that differs decides. */
 function compareLists(one: Row, other: Row): number {
   for (const [index, item] of one.entries()) {

@@ -1,8 +1,9 @@
 /** Functions of numbers: signs, rounding, powers, trigonometry, distances. */
+
 import type { World } from "@samsa/env";
 import { type BigintValue, bigintOperators, toIntReportingOverflow } from "../../common/values/bigints.ts";
 import { castDoubleToInteger } from "../../common/values/casts.ts";
-import { compareValues } from "../../common/values/comparing.ts";
+import { extremeOf } from "../../common/values/comparing.ts";
 import { decimalOfDouble, doubleOfDecimal, type RoundingMode, rescaleDecimal } from "../../common/values/decimals.ts";
 import { type DecimalSqlType, doubleType, type SqlType } from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
@@ -14,7 +15,8 @@ export function numberFunctions({ random }: Pick<World, "random">): readonly Sql
     ...absolutes,
     ...signs,
     ...roundings,
-    ...extremes,
+    extreme("GREATEST", 1, "The greatest of the arguments, ignoring NULL."),
+    extreme("LEAST", -1, "The smallest of the arguments, ignoring NULL."),
     scalar("LOG", ["DOUBLE", "DOUBLE"], "DOUBLE", logarithm, { description: logText }),
     scalar("PI", [], "DOUBLE", () => Math.PI, { description: "The number π, about 3.14159." }),
     scalar("RANDOM", [], "DOUBLE", () => random.integer(2 ** 48) / 2 ** 48, {
@@ -143,22 +145,9 @@ function roundDouble(value: number, places: number, rounding: RoundingMode): num
   return doubleOfDecimal(roundDecimal({ kind: "DECIMAL", precision: 1, scale }, rounding)(digits, places), scale);
 }
 
-const extremes: readonly SqlFunction[] = [
-  scalar("GREATEST", ["T..."], "T", (...values: SqlValue[]) => extreme(values, 1), {
-    description: "The greatest of the arguments, ignoring NULL.",
-    takesNull: true,
-  }),
-  scalar("LEAST", ["T..."], "T", (...values: SqlValue[]) => extreme(values, -1), {
-    description: "The smallest of the arguments, ignoring NULL.",
-    takesNull: true,
-  }),
-];
-
-function extreme(values: readonly SqlValue[], direction: 1 | -1): SqlValue {
-  return values.reduce((found, value) => {
-    if (found === null || value === null) return found ?? value;
-    return compareValues(value, found) * direction > 0 ? value : found;
-  }, null);
+function extreme(name: string, sign: 1 | -1, description: string): SqlFunction {
+  const evaluate = (...values: SqlValue[]) => values.reduce((found, value) => extremeOf(found, value, sign), null);
+  return scalar(name, ["T..."], "T", evaluate, { description, takesNull: true });
 }
 
 const earthRadius: ReadonlyMap<string, number> = new Map([

@@ -1,5 +1,5 @@
 /** MIN, MAX, TOPK and TOPKDISTINCT. They cannot subtract a row, so they are refused over tables. */
-import { compareValues } from "../../../common/values/comparing.ts";
+import { compareValues, extremeOf } from "../../../common/values/comparing.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { type AggregateFunction, aggregate, typedAggregate } from "../sql-function.ts";
@@ -8,10 +8,7 @@ import { requireCountArgument } from "./constants.ts";
 const orderedTypes = ["INT", "BIGINT", "DOUBLE", "DECIMAL", "VARCHAR", "BYTES", "DATE", "TIME", "TIMESTAMP"];
 
 function extreme(name: string, sign: 1 | -1, description: string): readonly AggregateFunction[] {
-  const better = (one: SqlValue, other: SqlValue) => {
-    if (one === null || other === null) return one ?? other;
-    return compareValues(other, one) * sign > 0 ? other : one;
-  };
+  const better = (one: SqlValue, other: SqlValue) => extremeOf(one, other, sign);
   return orderedTypes.map((type) =>
     aggregate(
       name,

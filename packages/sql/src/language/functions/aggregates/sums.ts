@@ -3,42 +3,34 @@
  * result. An integer result then overflows as in ksqlDB, and a DECIMAL is NULL. Both are reported.
  */
 
-import { formatDecimal, normalizeInteger, powerOfTen } from "@samsa/values";
-import { type BigintValue, wrapToInt32, wrapToInt64 } from "../../../common/values/bigints.ts";
+import { formatDecimal, powerOfTen } from "@samsa/values";
+import { addTimes, type BigintValue, wrapToInt32, wrapToInt64 } from "../../../common/values/bigints.ts";
 import { doubleOfDecimal } from "../../../common/values/decimals.ts";
-import { type DecimalSqlType, formatSqlType, type SqlType } from "../../../common/values/sql-type.ts";
+import { type DecimalSqlType, formatSqlType, intType, type SqlType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { reportValueLoss } from "../../../common/values/value-losses.ts";
 import { type AggregateFunction, type Aggregator, aggregate, typedAggregate } from "../sql-function.ts";
 
-/** Addition and subtraction of one type. */
+/** The sum of one type. `change` adds a value, or subtracts it for the sign -1, and ignores NULL. */
 interface Arithmetic {
   readonly zero: SqlValue;
-  plus(one: never, other: never): SqlValue;
-  minus(one: never, other: never): SqlValue;
-}
-
-function integerSum(one: BigintValue, other: BigintValue): BigintValue {
-  const sum = typeof one === "number" && typeof other === "number" ? one + other : Number.NaN;
-  return Number.isSafeInteger(sum) ? sum : normalizeInteger(BigInt(one) + BigInt(other));
+  change(sum: SqlValue, value: SqlValue, sign: 1 | -1): SqlValue;
 }
 
 const ofIntegers: Arithmetic = {
   zero: 0,
-  plus: integerSum,
-  minus: (one: BigintValue, other: BigintValue) => integerSum(one, -other),
+  change: (sum: BigintValue, value: BigintValue | null, sign) => (value === null ? sum : addTimes(sum, value, sign)),
 };
 const ofDecimals: Arithmetic = {
   zero: 0n,
-  plus: (one: bigint, other: bigint) => one + other,
-  minus: (one: bigint, other: bigint) => one - other,
+  change: (sum: bigint, value: bigint | null, sign) => (value === null ? sum : sum + (sign > 0 ? value : -value)),
 };
 const ofDoubles: Arithmetic = {
   zero: 0,
-  plus: (one: number, other: number) => one + other,
-  minus(one: number, other: number) {
-    reportInexactSubtraction(one, other);
-    return one - other;
+  change(sum: number, value: number | null, sign) {
+    if (value === null) return sum;
+    if (sign < 0) reportInexactSubtraction(sum, value);
+    return sum + sign * value;
   },
 };
 
@@ -86,46 +78,33 @@ function decimalResult(type: DecimalSqlType): (sum: SqlValue) => SqlValue {
 
 const numberTypes = ["INT", "BIGINT", "DOUBLE", "DECIMAL"];
 
-/** NULL is ignored, and the sum of no values is 0. */
-const sums: readonly AggregateFunction[] = numberTypes.map((type) =>
-  typedAggregate(
-    "SUM",
-    [type],
-    ([own = { kind: "INT" }]) => own,
-    ({ result }) => {
-      const { zero, plus, minus } = arithmeticOf(result);
-      return {
-        initial: () => zero,
-        add: (sum, value: SqlValue) => (value === null ? sum : plus(sum as never, value as never)),
-        subtract: (sum, value: SqlValue) => (value === null ? sum : minus(sum as never, value as never)),
-        merge: (one, other) => plus(one as never, other as never),
-        ...resultOf(result),
-      };
-    },
-    { description: "The sum of the values." },
-  ),
-);
+/** The sum of no values is 0. With `takesLists`, each row has an array, all of whose items are added. */
+function summing(type: SqlType, takesLists: boolean): Aggregator<SqlValue, [SqlValue]> {
+  const { zero, change } = arithmeticOf(type);
+  const changeByList: Arithmetic["change"] = (sum, list, sign) =>
+    ((list ?? []) as Row).reduce((total, item) => change(total, item, sign), sum);
+  const changeByRow = takesLists ? changeByList : change;
+  return {
+    initial: () => zero,
+    add: (sum, value) => changeByRow(sum, value, 1),
+    subtract: (sum, value) => changeByRow(sum, value, -1),
+    merge: (one, other) => change(one, other, 1),
+    ...resultOf(type),
+  };
+}
 
-const sumsOfLists: readonly AggregateFunction[] = numberTypes.map((type) =>
-  typedAggregate(
-    "SUM_LIST",
-    [`ARRAY<${type}>`],
-    ([list]) => (list?.kind === "ARRAY" ? list.items : { kind: "INT" }),
-    ({ result }) => {
-      const { zero, plus, minus } = arithmeticOf(result);
-      const all = (sum: SqlValue, list: Row | null, change: Arithmetic["plus"]) =>
-        (list ?? []).reduce((total, item) => (item === null ? total : change(total as never, item as never)), sum);
-      return {
-        initial: () => zero,
-        add: (sum, list: Row | null) => all(sum, list, plus),
-        subtract: (sum, list: Row | null) => all(sum, list, minus),
-        merge: (one, other) => plus(one as never, other as never),
-        ...resultOf(result),
-      };
-    },
-    { description: "The sum of all items of the arrays." },
-  ),
-);
+const sums: readonly AggregateFunction[] = numberTypes.flatMap((type) => [
+  typedAggregate("SUM", [type], typeOfSum, ({ result }) => summing(result, false), {
+    description: "The sum of the values.",
+  }),
+  typedAggregate("SUM_LIST", [`ARRAY<${type}>`], typeOfSum, ({ result }) => summing(result, true), {
+    description: "The sum of all items of the arrays.",
+  }),
+]);
+
+function typeOfSum([own = intType]: readonly SqlType[]): SqlType {
+  return own.kind === "ARRAY" ? own.items : own;
+}
 
 /** The sum, and the number of values in it. */
 type Average = readonly [sum: SqlValue, count: number];
@@ -136,14 +115,16 @@ const averages: readonly AggregateFunction[] = numberTypes.map((type) =>
     [type],
     "DOUBLE",
     ({ arguments: [own] }) => {
-      const { zero, plus, minus } = arithmeticOf(own);
+      const { zero, change } = arithmeticOf(own);
+      const changing =
+        (sign: 1 | -1) =>
+        (average: Average, value: SqlValue): Average =>
+          value === null ? average : [change(average[0], value, sign), average[1] + sign];
       return {
         initial: (): Average => [zero, 0],
-        add: (average, value: SqlValue): Average =>
-          value === null ? average : [plus(average[0] as never, value as never), average[1] + 1],
-        subtract: (average, value: SqlValue): Average =>
-          value === null ? average : [minus(average[0] as never, value as never), average[1] - 1],
-        merge: (one, other): Average => [plus(one[0] as never, other[0] as never), one[1] + other[1]],
+        add: changing(1),
+        subtract: changing(-1),
+        merge: (one, other): Average => [change(one[0], other[0], 1), one[1] + other[1]],
         result: ([sum, count]) => (count === 0 ? 0 : doubleOf(sum, own) / count),
       };
     },
@@ -155,30 +136,20 @@ function doubleOf(value: SqlValue, type: SqlType | undefined): number {
   return type?.kind === "DECIMAL" ? doubleOfDecimal(value as bigint, type.scale) : Number(value as BigintValue);
 }
 
-const countText = "The number of rows; with an argument, the number of rows where it is not NULL.";
+/** Without an argument, `value` is undefined, so each row counts. */
+const counting: Aggregator<number, [SqlValue]> = {
+  initial: () => 0,
+  add: (count, value) => (value === null ? count : count + 1),
+  subtract: (count, value) => (value === null ? count : count - 1),
+  merge: (one, other) => one + other,
+  result: (count) => count,
+};
 
 export const sumFunctions: readonly AggregateFunction[] = [
-  aggregate(
-    "COUNT",
-    [],
-    "BIGINT",
-    {
-      initial: () => 0,
-      add: (count: number) => count + 1,
-      subtract: (count: number) => count - 1,
-      merge: (one, other) => one + other,
-      result: (count) => count,
-    },
-    { description: countText },
-  ),
-  aggregate("COUNT", ["T"], "BIGINT", {
-    initial: () => 0,
-    add: (count: number, value: SqlValue) => (value === null ? count : count + 1),
-    subtract: (count: number, value: SqlValue) => (value === null ? count : count - 1),
-    merge: (one, other) => one + other,
-    result: (count) => count,
+  aggregate("COUNT", [], "BIGINT", counting, {
+    description: "The number of rows; with an argument, the number of rows where it is not NULL.",
   }),
+  aggregate("COUNT", ["T"], "BIGINT", counting),
   ...sums,
-  ...sumsOfLists,
   ...averages,
 ];

@@ -2,8 +2,7 @@
  * The *folds* of PostgreSQL's aggregate functions. A fold keeps a running state for a group, and adds each value with a
  * weight, which is negative for a removed row. Sums are exact, so their order and removals leave no rounding error.
  */
-import { normalizeInteger } from "@samsa/values";
-import type { BigintValue } from "../../../common/values/bigints.ts";
+import { addTimes, type BigintValue } from "../../../common/values/bigints.ts";
 import { identityConversion, type ValueConversion } from "../../../common/values/casts.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { binaryPlaces, powerOfQuotient, toFixedPoint } from "../../functions/aggregates/moments.ts";
@@ -27,13 +26,6 @@ export function integerSumFold(result: (sum: bigint, count: bigint) => SqlValue)
     merge: (one, other) => [one[0] + other[0], addTimes(one[1], other[1], 1)],
     result: ([count, sum]) => (count === 0 ? null : result(BigInt(sum), BigInt(count))),
   };
-}
-
-function addTimes(sum: BigintValue, value: BigintValue, times: number): BigintValue {
-  const product = Number(value) * times;
-  if (typeof sum === "number" && Number.isSafeInteger(product) && Number.isSafeInteger(sum + product))
-    return sum + product;
-  return normalizeInteger(BigInt(sum) + BigInt(value) * BigInt(times));
 }
 
 /** `sum` has `places` binary places, and `squares` twice as many. NaN counts as both infinities. */
