@@ -30,7 +30,6 @@ import { maskFunctions } from "./text/text-mask.ts";
 import { textOrBytesFunctions } from "./text/text-or-bytes.ts";
 import { urlFunctions } from "./text/url.ts";
 import { timeFunctions } from "./time/time.ts";
-import { timeUnitFunctions } from "./time/time-units.ts";
 
 export function builtInFunctions(world: Pick<World, "clock" | "random">, nowMs?: () => number): readonly SqlFunction[] {
   return [
@@ -47,7 +46,6 @@ export function builtInFunctions(world: Pick<World, "clock" | "random">, nowMs?:
     bytesFunctions,
     urlFunctions,
     timeFunctions,
-    timeUnitFunctions,
     nondeterministicFunctions(world, nowMs),
     sumFunctions,
     statisticFunctions,
