@@ -5,78 +5,58 @@ import type { BigintValue } from "../../../common/values/bigints.ts";
 import { compareValues, isSameValue } from "../../../common/values/comparing.ts";
 import { arrayItemsMax } from "../../../common/values/limits.ts";
 import type { ArraySqlType, SqlType } from "../../../common/values/sql-type.ts";
-import type { SqlValue } from "../../../common/values/sql-value.ts";
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { formatSqlValue } from "../../../common/values/value-text.ts";
 import { type SqlFunction, scalar, typedScalar } from "../sql-function.ts";
-
-type Items = readonly SqlValue[];
 
 const takesNull = true;
 
 export const arrayFunctions: readonly SqlFunction[] = [
-  scalar("ARRAY_LENGTH", ["ARRAY<T>"], "INT", (items: Items) => items.length, {
+  scalar("ARRAY_LENGTH", ["ARRAY<T>"], "INT", (items: Row) => items.length, {
     description: "The number of items.",
   }),
   scalar(
     "ARRAY_CONTAINS",
     ["ARRAY<T>", "T"],
     "BOOLEAN",
-    (items: Items | null, searched: SqlValue) => items?.some((item) => isSameValue(item, searched)) ?? false,
+    (items: Row | null, searched: SqlValue) => items?.some((item) => isSameValue(item, searched)) ?? false,
     { description: "Whether the array contains the value.", takesNull },
   ),
   scalar(
     "ARRAY_CONCAT",
     ["ARRAY<T>", "ARRAY<T>"],
     "ARRAY<T>",
-    (one: Items | null, other: Items | null) => (one === null || other === null ? (one ?? other) : [...one, ...other]),
+    (one: Row | null, other: Row | null) => (one === null || other === null ? (one ?? other) : [...one, ...other]),
     { description: "Concatenates two arrays.", takesNull },
   ),
-  scalar("ARRAY_DISTINCT", ["ARRAY<T>"], "ARRAY<T>", (items: Items) => distinct(items), {
+  scalar("ARRAY_DISTINCT", ["ARRAY<T>"], "ARRAY<T>", distinct, {
     description: "The distinct items, in the order of their first occurrence.",
   }),
-  scalar(
-    "ARRAY_EXCEPT",
-    ["ARRAY<T>", "ARRAY<T>"],
-    "ARRAY<T>",
-    (items: Items, others: Items) => {
-      const has = membership(others);
-      return distinct(items).filter((item) => !has(item));
-    },
-    { description: "The distinct items of the first array that are not in the second." },
+  ofSets("ARRAY_EXCEPT", "The distinct items of the first array that are not in the second.", (items, others) => {
+    const has = membership(others);
+    return distinct(items).filter((item) => !has(item));
+  }),
+  ofSets("ARRAY_INTERSECT", "The distinct items that are in both arrays.", (items, others) =>
+    distinct(items).filter(membership(others)),
   ),
-  scalar(
-    "ARRAY_INTERSECT",
-    ["ARRAY<T>", "ARRAY<T>"],
-    "ARRAY<T>",
-    (items: Items, others: Items) => distinct(items).filter(membership(others)),
-    { description: "The distinct items that are in both arrays." },
-  ),
-  scalar(
-    "ARRAY_UNION",
-    ["ARRAY<T>", "ARRAY<T>"],
-    "ARRAY<T>",
-    (one: Items, other: Items) => distinct([...one, ...other]),
-    {
-      description: "The distinct items of both arrays.",
-    },
-  ),
+  ofSets("ARRAY_UNION", "The distinct items of both arrays.", (items, others) => distinct([...items, ...others])),
   scalar(
     "ARRAY_REMOVE",
     ["ARRAY<T>", "T"],
     "ARRAY<T>",
-    (items: Items | null, removed: SqlValue) => items?.filter((item) => !isSameValue(item, removed)) ?? null,
+    (items: Row | null, removed: SqlValue) => items?.filter((item) => !isSameValue(item, removed)) ?? null,
     { description: "The array without the items that are equal to the second argument.", takesNull },
   ),
-  scalar("ARRAY_MAX", ["ARRAY<T>"], "T", (items: Items) => sorted(items).findLast((item) => item !== null) ?? null, {
+  scalar("ARRAY_MAX", ["ARRAY<T>"], "T", (items: Row) => sorted(items).findLast((item) => item !== null) ?? null, {
     description: "The greatest item, ignoring NULL.",
   }),
-  scalar("ARRAY_MIN", ["ARRAY<T>"], "T", (items: Items) => sorted(items)[0] ?? null, {
+  scalar("ARRAY_MIN", ["ARRAY<T>"], "T", (items: Row) => sorted(items)[0] ?? null, {
     description: "The smallest item, ignoring NULL.",
   }),
-  scalar("ARRAY_SORT", ["ARRAY<T>"], "ARRAY<T>", (items: Items) => sorted(items), {
+  scalar("ARRAY_SORT", ["ARRAY<T>"], "ARRAY<T>", (items: Row) => sorted(items), {
     description: "The items in ascending order, or with 'DESC' in descending order. NULL comes last.",
   }),
-  scalar("ARRAY_SORT", ["ARRAY<T>", "VARCHAR"], "ARRAY<T>", (items: Items, direction: string) =>
+  scalar("ARRAY_SORT", ["ARRAY<T>", "VARCHAR"], "ARRAY<T>", (items: Row, direction: string) =>
     sorted(items, directionOf(direction)),
   ),
   arrayJoin(["ARRAY<T>"]),
@@ -85,7 +65,7 @@ export const arrayFunctions: readonly SqlFunction[] = [
     "SLICE",
     ["ARRAY<T>", "INT", "INT"],
     "ARRAY<T>",
-    (items: Items | null, from: number | null, to: number | null) =>
+    (items: Row | null, from: number | null, to: number | null) =>
       items?.slice(Math.max((from ?? 1) - 1, 0), Math.max(to ?? items.length, 0)) ?? null,
     { description: "The items between two positions, both inclusive. Positions start at 1.", takesNull },
   ),
@@ -113,8 +93,12 @@ export const arrayFunctions: readonly SqlFunction[] = [
   ),
 ];
 
+function ofSets(name: string, description: string, combine: (items: Row, others: Row) => Row): SqlFunction {
+  return scalar(name, ["ARRAY<T>", "ARRAY<T>"], "ARRAY<T>", combine, { description });
+}
+
 /** Uses a Set for primitive values, and a linear search for all others. */
-function membership(items: Items): (value: SqlValue) => boolean {
+function membership(items: Row): (value: SqlValue) => boolean {
   const plain = new Set(items);
   const nested = items.filter(isNested);
   return (value) => (isNested(value) ? nested.some((item) => isSameValue(item, value)) : plain.has(value));
@@ -124,12 +108,12 @@ function isNested(value: SqlValue): boolean {
   return typeof value === "object" && value !== null;
 }
 
-function distinct(items: Items): Items {
+function distinct(items: Row): Row {
   if (!items.some(isNested)) return [...new Set(items)];
   return items.filter((item, index) => items.findIndex((other) => isSameValue(item, other)) === index);
 }
 
-function sorted(items: Items, direction: 1 | -1 = 1): Items {
+function sorted(items: Row, direction: 1 | -1 = 1): Row {
   const present = items.filter((item) => item !== null).sort((one, other) => compareValues(one, other) * direction);
   return [...present, ...items.filter((item) => item === null)];
 }
@@ -148,14 +132,14 @@ function arrayJoin(parameters: readonly string[]): SqlFunction {
     "VARCHAR",
     ({ arguments: [type] }) => {
       const itemType: SqlType = (type as ArraySqlType).items;
-      return (items: Items | null, delimiter: string | null = ",") =>
+      return (items: Row | null, delimiter: string | null = ",") =>
         items?.map((item) => formatSqlValue(item, itemType)).join(delimiter ?? "") ?? null;
     },
     { description: "Joins all items to one text, separated by a comma or the second argument.", takesNull },
   );
 }
 
-function series(from: BigintValue, to: BigintValue, step: number): Items {
+function series(from: BigintValue, to: BigintValue, step: number): Row {
   if (step === 0) throw new Error("The step of a series must not be 0.");
   if (step > 0 ? from > to : from < to) return [];
   const length = (BigInt(to) - BigInt(from)) / BigInt(step) + 1n;

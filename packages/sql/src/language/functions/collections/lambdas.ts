@@ -1,9 +1,8 @@
 /** Functions that take a lambda, and call it for each item of an array or each entry of a map. */
 import { createSqlMap } from "../../../common/values/maps.ts";
-import type { SqlValue } from "../../../common/values/sql-value.ts";
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
 
-type Items = readonly SqlValue[];
 type Entries = ReadonlyMap<SqlValue, SqlValue>;
 type ItemLambda = (item: SqlValue) => SqlValue;
 type EntryLambda = (key: SqlValue, value: SqlValue) => SqlValue;
@@ -18,7 +17,7 @@ export const lambdaFunctions: readonly SqlFunction[] = [
     "FILTER",
     ["ARRAY<T>", "(T) => BOOLEAN"],
     "ARRAY<T>",
-    (items: Items, keeps: ItemLambda) => items.filter((item) => keeps(item) === true),
+    (items: Row, keeps: ItemLambda) => items.filter((item) => keeps(item) === true),
     { description: filterText },
   ),
   scalar(
@@ -32,7 +31,7 @@ export const lambdaFunctions: readonly SqlFunction[] = [
     "TRANSFORM",
     ["ARRAY<T>", "(T) => R"],
     "ARRAY<R>",
-    (items: Items, change: ItemLambda) => items.map((item) => change(item)),
+    (items: Row, change: ItemLambda) => items.map((item) => change(item)),
     { description: transformText },
   ),
   scalar(
@@ -56,7 +55,7 @@ export const lambdaFunctions: readonly SqlFunction[] = [
     "REDUCE",
     ["ARRAY<T>", "S", "(S, T) => S"],
     "S",
-    (items: Items | null, initial: SqlValue, add: (state: SqlValue, item: SqlValue) => SqlValue) =>
+    (items: Row | null, initial: SqlValue, add: (state: SqlValue, item: SqlValue) => SqlValue) =>
       initial === null ? null : (items ?? []).reduce<SqlValue>((state, item) => add(state, item), initial),
     { description: reduceText, takesNull: true },
   ),

@@ -2,11 +2,10 @@
 
 import { compareValues } from "../../../common/values/comparing.ts";
 import { createSqlMap, findEqualMapKey } from "../../../common/values/maps.ts";
-import type { SqlValue } from "../../../common/values/sql-value.ts";
+import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { reportValueLoss } from "../../../common/values/value-losses.ts";
 import { type SqlFunction, scalar } from "../sql-function.ts";
 
-type Items = readonly SqlValue[];
 type Entries = ReadonlyMap<SqlValue, SqlValue>;
 
 export const mapFunctions: readonly SqlFunction[] = [
@@ -14,7 +13,7 @@ export const mapFunctions: readonly SqlFunction[] = [
     "AS_MAP",
     ["ARRAY<K>", "ARRAY<V>"],
     "MAP<K, V>",
-    (keys: Items, values: Items) => {
+    (keys: Row, values: Row) => {
       if (keys.length !== values.length)
         reportValueLoss(`AS_MAP has ${keys.length} keys and ${values.length} values, so the last ones are dropped.`);
       return createSqlMap(keys.slice(0, values.length).map((key, index) => [key, values[index] ?? null]));

@@ -9,19 +9,14 @@ export const tableFunctions: readonly SqlFunction[] = [
   tableFunction("EXPLODE", ["ARRAY<T>"], "T", () => (list: Row | null) => list ?? [], {
     description: "Returns a row for each item of the array.",
   }),
-  tableFunction(
-    "CUBE_EXPLODE",
-    ["ARRAY<T>"],
-    "ARRAY<T>",
-    () => (list: Row | null) => (list === null ? [] : cube(list)),
-    {
-      description: "Returns a row for each way to replace some items of the array by NULL.",
-    },
-  ),
+  tableFunction("CUBE_EXPLODE", ["ARRAY<T>"], "ARRAY<T>", () => cube, {
+    description: "Returns a row for each way to replace some items of the array by NULL.",
+  }),
 ];
 
 /** All combinations of the items and NULL. An item that is NULL has only one variant. */
-function cube(list: Row): Row[] {
+function cube(list: Row | null): Row[] {
+  if (list === null) return [];
   if (list.length > cubedColumnsMax) {
     throw new Error(`CUBE_EXPLODE supports arrays of up to ${cubedColumnsMax} items, but this one has ${list.length}.`);
   }

@@ -10,21 +10,20 @@ import {
   trimIfValidJson,
 } from "../../../common/values/json-parts.ts";
 import { valueToJson } from "../../../common/values/json-text.ts";
-import type { SqlType } from "../../../common/values/sql-type.ts";
+import { varcharType } from "../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { memoizeLast } from "../collections/memoize-last.ts";
-import { type SqlFunction, scalar, typedScalar } from "../sql-function.ts";
-import { parseJsonPath } from "./json-path.ts";
+import { type CallTypes, type SqlFunction, scalar, typedScalar } from "../sql-function.ts";
 
 export const jsonFunctions: readonly SqlFunction[] = [
   typedScalar("EXTRACTJSONFIELD", ["VARCHAR", "VARCHAR"], "VARCHAR", extractField, {
     description: "The value at a path such as $.log.cloud or $.tags[0]. NULL if it does not exist.",
   }),
-  scalar("IS_JSON_STRING", ["VARCHAR"], "BOOLEAN", (text: string | null) => text !== null && isJson(text), {
+  scalar("IS_JSON_STRING", ["VARCHAR"], "BOOLEAN", isJson, {
     description: "Whether the text is valid JSON.",
     takesNull: true,
   }),
-  typedScalar("JSON_ARRAY_CONTAINS", ["VARCHAR", "T"], "BOOLEAN", ({ arguments: [, type] }) => contains(type), {
+  typedScalar("JSON_ARRAY_CONTAINS", ["VARCHAR", "T"], "BOOLEAN", contains, {
     description: "Whether the JSON array contains the value.",
     takesNull: true,
   }),
@@ -43,7 +42,7 @@ export const jsonFunctions: readonly SqlFunction[] = [
   scalar("JSON_RECORDS", ["VARCHAR"], "MAP<VARCHAR, VARCHAR>", records, {
     description: "The fields of the JSON object by name. NULL if the text is not an object.",
   }),
-  typedScalar("TO_JSON_STRING", ["T"], "VARCHAR", ({ arguments: [type] }) => toJson(type), {
+  typedScalar("TO_JSON_STRING", ["T"], "VARCHAR", toJson, {
     description: "The value as JSON.",
     takesNull: true,
   }),
@@ -53,8 +52,26 @@ export const jsonFunctions: readonly SqlFunction[] = [
 const parseArray = (text: string) => splitJsonArray(trimIfValidJson(text) ?? "");
 const parseObject = (text: string) => splitJsonObject(trimIfValidJson(text) ?? "");
 
-function isJson(text: string): boolean {
-  return trimIfValidJson(text) !== undefined;
+function isJson(text: string | null): boolean {
+  return text !== null && trimIfValidJson(text) !== undefined;
+}
+
+const pathStep = /\.(?<name>[^.[\]]+)|\[(?:(?<index>-?\d+)|'(?<single>[^']*)'|"(?<double>[^"]*)")\]/gy;
+
+/**
+ * Splits a path such as `$.log.cloud`, `$['log']["cloud"]` or `$.tags[0]`. Each step is the name of a field in an
+ * object, and the index of an item in an array: `.0` and `[0]` are the same. Wildcards are not supported.
+ */
+function parseJsonPath(path: string): readonly string[] {
+  const steps: string[] = [];
+  let accepted = "$";
+  for (const { 0: step, groups = {} } of path.slice(1).matchAll(pathStep)) {
+    if (step === ".*") break;
+    steps.push(groups.index ?? groups.name ?? groups.single ?? groups.double ?? "");
+    accepted += step;
+  }
+  if (accepted === path) return steps;
+  throw new Error(`'${path}' is not a valid path. Expected for example $.field, $['field'] or $.list[0].`);
 }
 
 function extractField(): (text: string, path: string) => string | null {
@@ -70,12 +87,12 @@ function extractField(): (text: string, path: string) => string | null {
   };
 }
 
-function contains(type: SqlType | undefined): (text: string | null, value: SqlValue) => boolean {
+function contains({ arguments: [, type = varcharType] }: CallTypes): (text: string | null, value: SqlValue) => boolean {
   return (text, value) => {
-    const searched = type === undefined ? "null" : valueToJson(value, type);
+    const searched = valueToJson(value, type);
     const found = text === null ? undefined : parseArray(text);
     // Several numbers round to one DOUBLE.
-    return found?.some((item) => isSameJson(item, searched) || (type?.kind === "DOUBLE" && +item === value)) ?? false;
+    return found?.some((item) => isSameJson(item, searched) || (type.kind === "DOUBLE" && +item === value)) ?? false;
   };
 }
 
@@ -117,6 +134,6 @@ function records(text: string): ReadonlyMap<string, string> | null {
   return fields === undefined ? null : new Map([...fields].map(([name, json]) => [name, jsonToUnquotedText(json)]));
 }
 
-function toJson(type: SqlType | undefined): (value: SqlValue) => string {
-  return (value) => (type === undefined ? "null" : valueToJson(value, type));
+function toJson({ arguments: [type = varcharType] }: CallTypes): (value: SqlValue) => string {
+  return (value) => valueToJson(value, type);
 }

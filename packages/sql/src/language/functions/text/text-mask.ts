@@ -21,31 +21,22 @@ export const maskFunctions: readonly SqlFunction[] = [
     (text: string | null, ...masks: Masks) => (text === null ? null : mask(text, masks)),
     { description: `Masks all characters. ${masksText}`, takesNull: true },
   ),
-  ...partly("MASK_LEFT", "Masks this number of characters at the beginning.", (text, count, masks) => {
-    return mask(text.slice(0, count), masks) + text.slice(count);
-  }),
-  ...partly("MASK_RIGHT", "Masks this number of characters at the end.", (text, count, masks) => {
-    const kept = Math.max(text.length - count, 0);
-    return text.slice(0, kept) + mask(text.slice(kept), masks);
-  }),
-  ...partly("MASK_KEEP_LEFT", "Masks all characters except this number at the beginning.", (text, count, masks) => {
-    return text.slice(0, count) + mask(text.slice(count), masks);
-  }),
-  ...partly("MASK_KEEP_RIGHT", "Masks all characters except this number at the end.", (text, count, masks) => {
-    const hidden = Math.max(text.length - count, 0);
-    return mask(text.slice(0, hidden), masks) + text.slice(hidden);
-  }),
+  ...partly("MASK_LEFT", "left", "left", "Masks this number of characters at the beginning."),
+  ...partly("MASK_RIGHT", "right", "right", "Masks this number of characters at the end."),
+  ...partly("MASK_KEEP_LEFT", "left", "right", "Masks all characters except this number at the beginning."),
+  ...partly("MASK_KEEP_RIGHT", "right", "left", "Masks all characters except this number at the end."),
 ];
 
-function partly(
-  name: string,
-  description: string,
-  evaluate: (text: string, count: number, masks: Masks) => string,
-): readonly SqlFunction[] {
+type Side = "left" | "right";
+
+/** The function cuts its text after a number of characters from the `counted` side, and masks one of the two parts. */
+function partly(name: string, counted: Side, masked: Side, description: string): readonly SqlFunction[] {
   const checked = (text: string | null, count: number | null, ...masks: Masks) => {
     if (text === null || count === null) return null;
     if (count < 0) throw new Error(`${name} does not accept the negative number ${count}.`);
-    return evaluate(text, count, masks.length === 0 ? defaultMasks : masks);
+    const cut = counted === "left" ? count : Math.max(text.length - count, 0);
+    const [left, right, used] = [text.slice(0, cut), text.slice(cut), masks.length === 0 ? defaultMasks : masks];
+    return masked === "left" ? mask(left, used) + right : left + mask(right, used);
   };
   const masks = ["VARCHAR", "VARCHAR", "VARCHAR", "VARCHAR"];
   return [
