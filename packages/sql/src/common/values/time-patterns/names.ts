@@ -13,17 +13,13 @@ export interface CalendarFieldNames {
   readonly narrow: readonly string[];
 }
 
-const shortened = (long: readonly string[]) => long.map((name) => name.slice(0, 3));
-const initials = (long: readonly string[]) => long.map((name) => name.slice(0, 1));
+function namesOf(long: readonly string[], short = long.map((name) => name.slice(0, 3))): CalendarFieldNames {
+  return { first: 1, long, short, narrow: long.map((name) => name.slice(0, 1)) };
+}
 
-const monthNames: CalendarFieldNames = { first: 1, long: months, short: shortened(months), narrow: initials(months) };
-const dayNames: CalendarFieldNames = { first: 1, long: days, short: shortened(days), narrow: initials(days) };
-const quarterNames: CalendarFieldNames = {
-  first: 1,
-  long: quarters,
-  short: ["Q1", "Q2", "Q3", "Q4"],
-  narrow: ["1", "2", "3", "4"],
-};
+const monthNames = namesOf(months);
+const dayNames = namesOf(days);
+const quarterNames = namesOf(quarters, ["Q1", "Q2", "Q3", "Q4"]);
 
 /** By pattern letter. */
 export const calendarNamesByLetter: ReadonlyMap<string, CalendarFieldNames> = new Map([

@@ -38,20 +38,18 @@ export function parseTimePattern(pattern: string): readonly TimePatternPart[] {
   const open: TimePatternPart[][] = [[]];
   const add = (part: TimePatternPart) => open.at(-1)?.push(part);
   for (const [text] of pattern.matchAll(token)) {
-    if (text === "[") open.push([]);
-    else if (text === "]") {
-      const parts = open.pop() ?? [];
-      if (open.length === 0) throw new Error(`The pattern '${pattern}' has a ] without a [.`);
+    if (text === "[") {
+      // An unclosed [ extends to the end.
+      const parts: TimePatternPart[] = [];
       add({ kind: "optional", parts });
+      open.push(parts);
+    } else if (text === "]") {
+      open.pop();
+      if (open.length === 0) throw new Error(`The pattern '${pattern}' has a ] without a [.`);
     } else if (/^[A-Za-z]/.test(text)) add(fieldOf(text));
     else if (/^['{}#]$/.test(text))
       throw new Error(`The pattern '${pattern}' contains ${text}, which is reserved or an unclosed quote.`);
     else add({ kind: "literal", text: text === "''" ? "'" : text.replace(/^'|'$/g, "").replaceAll("''", "'") });
-  }
-  // An unclosed [ extends to the end.
-  while (open.length > 1) {
-    const parts = open.pop() ?? [];
-    add({ kind: "optional", parts });
   }
   return open[0] ?? [];
 }

@@ -49,7 +49,7 @@ export function resolveEpochDay(fields: Fields): number {
     reportValueLoss(`The month has no day ${fields.get("d")}, so the date is ${first.withDayOfMonth(day)}.`);
   const date = dayOfYear === undefined ? first.withDayOfMonth(day) : LocalDate.ofYearDay(year, dayOfYear);
   checkDateFields(fields, dayOfYear === undefined ? "yGL" : "yGLMd", date);
-  const weekday = (date.dayOfWeek().value() % 7) + 1;
+  const weekday = dateFieldValue("E", date);
   if ((fields.get("E") ?? weekday) !== weekday)
     throw new Error(`The day of the week in the text does not match the date ${date}.`);
   return date.toEpochDay();

@@ -46,38 +46,25 @@ function dateText(letter: string, count: number, date: LocalDate): string {
   return value < 0 ? `-${padded(-value, count)}` : padded(value, count);
 }
 
-export function dateFieldValue(letter: string, date: LocalDate): number {
-  switch (letter) {
-    case "G":
-      return date.year() > 0 ? 1 : 0;
-    case "y":
-      return date.year() > 0 ? date.year() : 1 - date.year();
-    case "u":
-      return date.year();
-    case "M":
-    case "L":
-      return date.monthValue();
-    case "Q":
-    case "q":
-      return Math.ceil(date.monthValue() / 3);
-    case "D":
-      return date.dayOfYear();
-    case "d":
-      return date.dayOfMonth();
-    case "F":
-      return ((date.dayOfMonth() - 1) % 7) + 1;
-    case "g":
-      return date.toEpochDay() + 40_587;
-    case "W":
-      return Math.ceil((date.dayOfMonth() + 7 - weekday(date)) / 7);
-    case "w":
-      return Math.ceil(lastOfWeek(date).dayOfYear() / 7);
-    case "Y":
-      return lastOfWeek(date).year();
-    default:
-      return weekday(date);
-  }
-}
+const dateFields: Readonly<Record<string, (date: LocalDate) => number>> = {
+  G: (date) => (date.year() > 0 ? 1 : 0),
+  y: (date) => (date.year() > 0 ? date.year() : 1 - date.year()),
+  u: (date) => date.year(),
+  M: (date) => date.monthValue(),
+  L: (date) => date.monthValue(),
+  Q: (date) => Math.ceil(date.monthValue() / 3),
+  q: (date) => Math.ceil(date.monthValue() / 3),
+  D: (date) => date.dayOfYear(),
+  d: (date) => date.dayOfMonth(),
+  F: (date) => ((date.dayOfMonth() - 1) % 7) + 1,
+  g: (date) => date.toEpochDay() + 40_587,
+  W: (date) => Math.ceil((date.dayOfMonth() + 7 - weekday(date)) / 7),
+  w: (date) => Math.ceil(lastOfWeek(date).dayOfYear() / 7),
+  Y: (date) => lastOfWeek(date).year(),
+};
+
+/** The letters that the table lacks stand for the day of the week. */
+export const dateFieldValue = (letter: string, date: LocalDate): number => (dateFields[letter] ?? weekday)(date);
 
 /** Weeks follow US rules: they start on Sunday, which is 1, and the first week contains the first of January. */
 function weekday(date: LocalDate): number {
@@ -96,34 +83,27 @@ function yearText(year: number, count: number): string {
   return sign + padded(size, count);
 }
 
+const hourOf = (ms: number): number => Math.floor(ms / 3_600_000);
+
+const clockNumbers: Readonly<Record<string, (ms: number) => number>> = {
+  H: hourOf,
+  k: (ms) => (hourOf(ms) === 0 ? 24 : hourOf(ms)),
+  K: (ms) => hourOf(ms) % 12,
+  h: (ms) => (hourOf(ms) % 12 === 0 ? 12 : hourOf(ms) % 12),
+  m: (ms) => Math.floor(ms / 60_000) % 60,
+  s: (ms) => Math.floor(ms / 1000) % 60,
+  A: (ms) => ms,
+  n: (ms) => (ms % 1000) * 1_000_000,
+  N: (ms) => ms * 1_000_000,
+};
+
 function timeText(letter: string, count: number, ms: number): string {
-  const hour = Math.floor(ms / 3_600_000);
-  switch (letter) {
-    case "a":
-      return hour < 12 ? "AM" : "PM";
-    case "B":
-      return dayPeriodName(ms, count === 5);
-    case "H":
-      return padded(hour, count);
-    case "k":
-      return padded(hour === 0 ? 24 : hour, count);
-    case "K":
-      return padded(hour % 12, count);
-    case "h":
-      return padded(hour % 12 === 0 ? 12 : hour % 12, count);
-    case "m":
-      return padded(Math.floor(ms / 60_000) % 60, count);
-    case "s":
-      return padded(Math.floor(ms / 1000) % 60, count);
-    case "S":
-      return padded(ms % 1000, 3)
-        .padEnd(count, "0")
-        .slice(0, count);
-    case "A":
-      return padded(ms, count);
-    default:
-      return padded((letter === "n" ? ms % 1000 : ms) * 1_000_000, count);
-  }
+  const numberOf = clockNumbers[letter];
+  if (numberOf !== undefined) return padded(numberOf(ms), count);
+  if (letter === "a") return hourOf(ms) < 12 ? "AM" : "PM";
+  if (letter === "B") return dayPeriodName(ms, count === 5);
+  const fraction = padded(ms % 1000, 3);
+  return fraction.padEnd(count, "0").slice(0, count);
 }
 
 function zoneText(letter: string, count: number, { id, offsetSeconds }: MomentZone): string {
