@@ -5,7 +5,7 @@
  * `variant` and `isExact` mark PostgreSQL's refinements of a type, such as `uuid` for VARCHAR.
  */
 
-import { type Decimal, normalizeInteger } from "@samsa/values";
+import { type Decimal, normalizeInteger, rescaleDecimalExactly } from "@samsa/values";
 import { conditionError } from "../parser/sql-state.ts";
 import { type BigintValue, toBigintReportingOverflow, toIntReportingOverflow } from "./bigints.ts";
 import { decimalOfDouble, doubleOfDecimal, parseDecimal, rescaleDecimal, toDecimalType } from "./decimals.ts";
@@ -65,12 +65,8 @@ function castOfStruct(
   const convert: ValueConversion = (value) =>
     casts.map(({ index, cast }) => orNull(cast, (value as Row)[index] ?? null));
   const isInOrder = casts.length === from.fields.length && casts.every(({ index }, position) => index === position);
-  return isInOrder
-    ? unlessUnchanged(
-        casts.map(({ cast }) => cast),
-        convert,
-      )
-    : convert;
+  const parts = casts.map(({ cast }) => cast);
+  return isInOrder ? unlessUnchanged(parts, convert) : convert;
 }
 
 function unlessUnchanged(parts: readonly ValueConversion[], convert: ValueConversion): ValueConversion {
@@ -88,7 +84,7 @@ export function findScalarCast(from: SqlType, to: SqlType): ValueConversion | un
     if (from.kind === "VARCHAR") return identityConversion;
     return from.kind === "BYTES" ? undefined : (value) => formatSqlValue(value, from);
   }
-  if (from.kind === "VARCHAR") return castOfText(to);
+  if (from.kind === "VARCHAR") return castOfText(to) as ValueConversion | undefined;
   if (from.isExact && !to.isExact && from.kind === to.kind && to.kind.startsWith("TIME"))
     return (ms) => Math.floor(requireFinite(ms as number));
   if (from.kind === to.kind && from.kind !== "DECIMAL") return identityConversion;
@@ -100,27 +96,18 @@ export function findScalarCast(from: SqlType, to: SqlType): ValueConversion | un
   return castOfNumber(from, to);
 }
 
-function castOfText(to: SqlType): ValueConversion | undefined {
-  switch (to.kind) {
-    case "BOOLEAN":
-      return (value) => booleanOfText(value as string);
-    case "DATE":
-      return (value) => parseDate(value as string);
-    case "TIME":
-      return (value) => parseTime(value as string);
-    case "TIMESTAMP":
-      return (value) => parseTimestamp(value as string);
-    case "INT":
-      return (value) => wholeNumber(value as string, 32) as number;
-    case "BIGINT":
-      return (value) => wholeNumber(value as string, 64);
-    case "DOUBLE":
-      return (value) => doubleOfText(value as string);
-    case "DECIMAL":
-      return (value) => toDecimalType(decimalOfText(value as string), to);
-    default:
-      return undefined;
-  }
+const textParsers: Partial<Record<SqlType["kind"], (text: string) => SqlValue>> = {
+  BOOLEAN: booleanOfText,
+  DATE: parseDate,
+  TIME: parseTime,
+  TIMESTAMP: parseTimestamp,
+  INT: (text) => wholeNumber(text, 32),
+  BIGINT: (text) => wholeNumber(text, 64),
+  DOUBLE: doubleOfText,
+};
+
+function castOfText(to: SqlType): ((text: string) => SqlValue) | undefined {
+  return to.kind === "DECIMAL" ? (text) => toDecimalType(decimalOfText(text), to) : textParsers[to.kind];
 }
 
 /** Any text but `true` is false, as in ksqlDB. */
@@ -137,10 +124,8 @@ export function decimalOfText(text: string): Decimal {
 }
 
 function wholeNumber(text: string, bits: 32 | 64): BigintValue {
-  const { digits, scale } = decimalOfText(text);
-  const whole = rescaleDecimal(digits, scale, 0, "down");
-  if (rescaleDecimal(whole, 0, scale) !== digits)
-    throw conditionError("invalid_text_representation", `'${text}' is not a whole number.`);
+  const whole = rescaleDecimalExactly(decimalOfText(text), 0);
+  if (whole === undefined) throw conditionError("invalid_text_representation", `'${text}' is not a whole number.`);
   if (BigInt.asIntN(bits, whole) !== whole)
     throw conditionError("numeric_value_out_of_range", `'${text}' does not fit into ${bits} bits.`);
   return normalizeInteger(whole);
@@ -158,7 +143,11 @@ function castOfNumber(from: SqlType, to: SqlType): ValueConversion | undefined {
   switch (from.kind) {
     case "INT":
     case "BIGINT":
-      return castOfWhole(from.kind, to);
+      if (to.kind === "INT") return (value) => toIntReportingOverflow(value as BigintValue);
+      if (to.kind === "BIGINT") return identityConversion;
+      if (to.kind === "DOUBLE") return from.kind === "INT" ? identityConversion : Number;
+      if (to.kind !== "DECIMAL") return undefined;
+      return (value) => toDecimalType({ digits: BigInt(value as BigintValue), scale: 0 }, to);
     case "DOUBLE":
       if (to.kind === "INT") return (value) => castDoubleToInteger(value as number, 32) as number;
       if (to.kind === "BIGINT") return (value) => castDoubleToInteger(value as number, 64);
@@ -174,21 +163,6 @@ function castOfNumber(from: SqlType, to: SqlType): ValueConversion | undefined {
       const isWider = to.scale === scale && to.precision >= from.precision;
       return isWider ? identityConversion : (value) => toDecimalType({ digits: value as bigint, scale }, to);
     }
-    default:
-      return undefined;
-  }
-}
-
-function castOfWhole(from: "INT" | "BIGINT", to: SqlType): ValueConversion | undefined {
-  switch (to.kind) {
-    case "INT":
-      return (value) => toIntReportingOverflow(value as BigintValue);
-    case "BIGINT":
-      return identityConversion;
-    case "DOUBLE":
-      return from === "INT" ? identityConversion : Number;
-    case "DECIMAL":
-      return (value) => toDecimalType({ digits: BigInt(value as BigintValue), scale: 0 }, to);
     default:
       return undefined;
   }

@@ -45,11 +45,12 @@ function castOfScalar(from: SqlType, to: SqlType): ValueConversion | undefined {
     return from.objectName.oidOf as ValueConversion | undefined;
   const convert = castOfPlain(from, to);
   if (convert === undefined) return undefined;
+  const [fromZone, toZone] = [from.zone, to.zone];
   const steps = [
-    leavingZone(from, to),
+    fromZone && isLocal(to) ? (ms: number) => localTimeOf(ms, fromZone) : undefined,
     leavingVariant(from, to),
     convert,
-    enteringZone(from, to),
+    toZone && isLocal(from) ? (ms: number) => instantOf(ms, toZone) : undefined,
     enteringVariant(from, to),
   ] as (ValueConversion | undefined)[];
   const [first = identityConversion, ...others] = steps.flatMap((step) =>
@@ -59,14 +60,6 @@ function castOfScalar(from: SqlType, to: SqlType): ValueConversion | undefined {
 }
 
 type Step = (value: never) => SqlValue;
-
-function leavingZone({ zone }: SqlType, to: SqlType): Step | undefined {
-  return zone && isLocal(to) ? (ms: number) => localTimeOf(ms, zone) : undefined;
-}
-
-function enteringZone(from: SqlType, { zone }: SqlType): Step | undefined {
-  return zone && isLocal(from) ? (ms: number) => instantOf(ms, zone) : undefined;
-}
 
 function leavingVariant(from: SqlType, to: SqlType): Step | undefined {
   if (from.variant === to.variant) return undefined;
