@@ -4,7 +4,7 @@
  */
 
 import { isJsonType } from "./postgresql-types.ts";
-import type { SqlType } from "./sql-type.ts";
+import type { ArraySqlType, MapSqlType, SqlType, StructSqlType } from "./sql-type.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
 import { formatSqlValue } from "./value-text.ts";
 
@@ -28,22 +28,26 @@ export function valueToJson(value: SqlValue, type: SqlType): string {
       // JSON has no Infinity and no NaN, so they are strings.
       return Number.isFinite(value) ? formatSqlValue(value, type) : JSON.stringify(String(value));
     case "ARRAY":
-      return `[${(value as Row).map((item) => valueToJson(item, type.items)).join(",")}]`;
-    case "MAP": {
-      const entries = Array.from(value as ReadonlyMap<SqlValue, SqlValue>, ([key, item]) => {
-        return `${JSON.stringify(formatMapKey(key, type.keys))}:${valueToJson(item, type.values)}`;
-      });
-      return `{${entries.join(",")}}`;
-    }
-    case "STRUCT": {
-      const fields = type.fields.map(({ name, type: fieldType }, index) => {
-        return `${JSON.stringify(name)}:${valueToJson((value as Row)[index] ?? null, fieldType)}`;
-      });
-      return `{${fields.join(",")}}`;
-    }
+    case "MAP":
+    case "STRUCT":
+      return collectionToJson(value, type, valueToJson);
     default:
       return JSON.stringify(formatSqlValue(value, type));
   }
+}
+
+/** Writes the brackets and the names. `toJson` writes each member, by the rules of its dialect. */
+export function collectionToJson(
+  value: SqlValue,
+  type: ArraySqlType | MapSqlType | StructSqlType,
+  toJson: typeof valueToJson,
+): string {
+  if (type.kind === "ARRAY") return `[${(value as Row).map((item) => toJson(item, type.items)).join(",")}]`;
+  const member = (name: string, item: SqlValue, of: SqlType): string => `${JSON.stringify(name)}:${toJson(item, of)}`;
+  if (type.kind === "STRUCT")
+    return `{${type.fields.map((field, at) => member(field.name, (value as Row)[at] ?? null, field.type)).join(",")}}`;
+  const entries = [...(value as ReadonlyMap<SqlValue, SqlValue>)];
+  return `{${entries.map(([key, item]) => member(formatMapKey(key, type.keys), item, type.values)).join(",")}}`;
 }
 
 /** The name of an entry in an object. A nested key is JSON if its text could be that of another one. */

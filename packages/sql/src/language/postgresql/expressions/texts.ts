@@ -6,8 +6,7 @@
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { infinityText, isInfinite } from "../../../common/values/infinite-times.ts";
 import { intervalText } from "../../../common/values/intervals.ts";
-import { formatMapKey } from "../../../common/values/json-text.ts";
-import { objectText } from "../../../common/values/jsonb.ts";
+import { collectionToJson } from "../../../common/values/json-text.ts";
 import { checkValueSize } from "../../../common/values/limits.ts";
 import { clockText } from "../../../common/values/microseconds.ts";
 import { openScale } from "../../../common/values/postgresql-types.ts";
@@ -82,18 +81,8 @@ export function itemsOfText(text: string): (string | null)[] {
 export function jsonOf(value: SqlValue, type: SqlType): string {
   if (value === null || type.kind === "BOOLEAN" || type.kind === "INT" || typeName(type) === "json")
     return String(value);
-  if (type.kind === "ARRAY") return `[${(value as Row).map((item) => jsonOf(item, type.items)).join(",")}]`;
-  if (type.kind === "MAP")
-    return objectText(
-      Array.from(value as ReadonlyMap<SqlValue, SqlValue>, ([key, item]) => [
-        formatMapKey(key, type.keys),
-        jsonOf(item, type.values),
-      ]),
-    );
-  if (type.kind === "STRUCT" && !isInterval(type))
-    return objectText(
-      type.fields.map((field, index) => [field.name, jsonOf((value as Row)[index] ?? null, field.type)]),
-    );
+  if (type.kind === "ARRAY" || type.kind === "MAP" || (type.kind === "STRUCT" && !isInterval(type)))
+    return collectionToJson(value, type, jsonOf);
   const text = textOf(value, type);
   if (type.kind === "TIMESTAMP") return `"${text.replace(" ", "T").replace(/[+-]\d\d$/, "$&:00")}"`;
   return type.kind !== "VARCHAR" && Number.isFinite(Number(text)) ? text : JSON.stringify(text);
