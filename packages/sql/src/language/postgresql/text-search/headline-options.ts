@@ -1,21 +1,10 @@
 /** Reads the options of `ts_headline`, such as `MaxWords=20, StartSel="<em class=""hit"">"`. */
 import { conditionError } from "../../../common/parser/sql-state.ts";
 
-export interface HeadlineOptions {
-  readonly MaxWords: number;
-  readonly MinWords: number;
-  /** In bytes. A headline avoids such words at its ends. */
-  readonly ShortWord: number;
-  readonly MaxFragments: number;
-  readonly HighlightAll: boolean;
-  readonly StartSel: string;
-  readonly StopSel: string;
-  readonly FragmentDelimiter: string;
-}
-
-const defaults: HeadlineOptions = {
+const defaults = {
   MaxWords: 35,
   MinWords: 15,
+  /** In bytes. A headline avoids such words at its ends. */
   ShortWord: 3,
   MaxFragments: 0,
   HighlightAll: false,
@@ -23,6 +12,9 @@ const defaults: HeadlineOptions = {
   StopSel: "</b>",
   FragmentDelimiter: " ... ",
 };
+
+export type HeadlineOptions = Readonly<typeof defaults>;
+
 const names = Object.keys(defaults) as (keyof HeadlineOptions)[];
 /** PostgreSQL's limit for the texts that a headline repeats. */
 const valueBytesMax = 32_767;

@@ -31,6 +31,12 @@ export function divisor<Value extends BigintValue>(value: Value): Value {
 
 type Operation<Value> = (one: Value, other: Value) => Value;
 
+const plus: Operation<number> = (one, other) => one + other;
+const minus: Operation<number> = (one, other) => one - other;
+const times: Operation<number> = (one, other) => one * other;
+const quotient: Operation<number> = (one, other) => one / divisor(other);
+const remainder: Operation<number> = (one, other) => one % divisor(other);
+
 /** `exact` is for the results that a number cannot hold. */
 function onIntegers(names: string, fast: Operation<number>, exact: Operation<bigint>): Overload[] {
   return [
@@ -160,11 +166,11 @@ export const numberFunctions: readonly Overload[] = [
     ),
   ),
   ...onlyPostgresql([
-    ...narrowed("+", 2, (one, other) => one + other),
-    ...narrowed("-", 2, (one, other) => one - other),
-    ...narrowed("*", 2, (one, other) => one * other),
-    ...narrowed("/", 2, (one, other) => one / divisor(other)),
-    ...narrowed("%,mod", 2, (one, other) => one % divisor(other)),
+    ...narrowed("+", 2, plus),
+    ...narrowed("-", 2, minus),
+    ...narrowed("*", 2, times),
+    ...narrowed("/", 2, quotient),
+    ...narrowed("%,mod", 2, remainder),
     ...narrowed("-", 1, (one) => -one),
     ...narrowed("abs", 1, Math.abs),
     prepared("/", "numeric numeric", (left, right) => {
@@ -172,26 +178,10 @@ export const numberFunctions: readonly Overload[] = [
       return strict(division.type, [left, right], (one: bigint, other: bigint) => division.divide(one, divisor(other)));
     }),
   ]),
-  ...onAligned(
-    "+",
-    (one, other) => one + other,
-    (one, other) => one + other,
-  ),
-  ...onAligned(
-    "-",
-    (one, other) => one - other,
-    (one, other) => one - other,
-  ),
-  ...onAligned(
-    "%,mod",
-    (one, other) => one % divisor(other),
-    (one, other) => one % divisor(other),
-  ),
-  ...onIntegers(
-    "*",
-    (one, other) => one * other,
-    (one, other) => one * other,
-  ),
+  ...onAligned("+", plus, (one, other) => one + other),
+  ...onAligned("-", minus, (one, other) => one - other),
+  ...onAligned("%,mod", remainder, (one, other) => one % divisor(other)),
+  ...onIntegers("*", times, (one, other) => one * other),
   ...onIntegers(
     "/",
     (one, other) => (one - (one % divisor(other))) / other,
@@ -209,10 +199,10 @@ export const numberFunctions: readonly Overload[] = [
     divide(left, right, Math.max(openScale, digitsOf(left).scale, digitsOf(right).scale), "half up"),
   ),
   prepared("div", "numeric numeric", (left, right) => divide(left, right, 0, "down")),
-  onDoubles("+", 2, (one, other) => one + other),
-  onDoubles("-", 2, (one, other) => one - other),
-  onDoubles("*", 2, (one, other) => one * other),
-  onDoubles("/", 2, (one, other) => one / divisor(other)),
+  onDoubles("+", 2, plus),
+  onDoubles("-", 2, minus),
+  onDoubles("*", 2, times),
+  onDoubles("/", 2, quotient),
   onDoubles("power,pow,^", 2, Math.pow),
   onDoubles("log", 2, (base, value) =>
     base > 0 ? Number((Math.log(value) / Math.log(base)).toPrecision(15)) : Number.NaN,

@@ -35,10 +35,8 @@ import { types } from "../types.ts";
 
 type Conversion = (text: string, configuration: SearchConfiguration) => string;
 
-const defaultOf = (database: DatabaseSettings): Argument => ({
-  ...compiledLiteral(types.text, searchConfigurationOf(database)),
-  type: types.text,
-});
+const textArgument = (text: string): Argument => ({ ...compiledLiteral(types.text, text), type: types.text });
+const defaultOf = (database: DatabaseSettings): Argument => textArgument(searchConfigurationOf(database));
 const toVector: Conversion = (text, lexemesOf) => printVector(vectorOfLexemes(lexemesOf(text)));
 const toQuery: Conversion = (text, lexemesOf) => printSearchQuery(parseSearchQuery(text, lexemesOf));
 const toWebQuery: Conversion = (text, lexemesOf) => printSearchQuery(parseWebSearch(text, lexemesOf));
@@ -112,22 +110,22 @@ function ranking(name: string, rank: Rank): Overload[] {
   ]);
 }
 
-function headline(
-  database: DatabaseSettings,
-  configuration: CompiledExpression,
-  document: CompiledExpression,
-  search: CompiledExpression,
-  options: CompiledExpression = compiledLiteral(types.text, ""),
-): CompiledExpression {
-  const dictionaryOf = prepareOnce(configuration, (name) => findDictionary(name, database));
-  const queryOf = prepareOnce(search, parseSearchQuery);
-  const optionsOf = prepareOnce(options, parseHeadlineOptions);
-  return strict(
-    types.text,
-    [configuration, document, search, options],
-    (name: string, text: string, query: string, given: string) =>
+function headlines(database: DatabaseSettings): Overload[] {
+  const compile: Overload["compile"] = (configuration, document, search, options = textArgument("")) => {
+    const dictionaryOf = prepareOnce(configuration, (name) => findDictionary(name, database));
+    const queryOf = prepareOnce(search, parseSearchQuery);
+    const optionsOf = prepareOnce(options, parseHeadlineOptions);
+    const values = [configuration, document, search, options];
+    return strict(types.text, values, (name: string, text: string, query: string, given: string) =>
       headlineOf(text, queryOf(query), dictionaryOf(name), optionsOf(given)),
-  );
+    );
+  };
+  const compileByDefault: Overload["compile"] = (...values) => compile(defaultOf(database), ...values);
+  return [
+    prepared("ts_headline", 'text text "tsquery" text?', compile),
+    prepared("ts_headline", 'text "tsquery" text?', compileByDefault),
+    prepared("ts_headline", "text text", compileByDefault),
+  ];
 }
 
 /** An empty operand is left out. */
@@ -137,6 +135,8 @@ function joined(operator: "&" | "<", one: string, other: string, distance: numbe
   const [left, right] = [parseSearchQuery(one), parseSearchQuery(other)];
   return printSearchQuery(left && right ? { operator, left, right, distance } : (left ?? right));
 }
+
+const phrase = (one: string, other: string, distance = 1): string => joined("<", one, other, distance);
 
 function nodesOf(query: SearchQuery | undefined): number {
   if (query === undefined) return 0;
@@ -178,26 +178,16 @@ export const textSearchFunctions: readonly Overload[] = byDatabaseSettings((data
     }),
     simple("||", '"tsquery" "tsquery"', 0, (...texts: (string | undefined)[]) => texts.filter(Boolean).join(" | ")),
     simple("&&", '"tsquery" "tsquery"', 0, (one: string, other: string) => joined("&", one, other, 0)),
-    simple("<->", '"tsquery" "tsquery"', 0, (one: string, other: string) => joined("<", one, other, 1)),
+    simple("<->", '"tsquery" "tsquery"', 0, phrase),
     simple("!!", '"tsquery"', 0, (text: string) => {
       const operand = parseSearchQuery(text);
       return printSearchQuery(operand && { operator: "!", operand });
     }),
     simple("length", '"tsvector"', "integer", (vector: string) => readVector(vector).size),
     ...unlessUserDefined([
-      prepared("ts_headline", 'text text "tsquery" text?', (...values) =>
-        headline(database, ...(values as [Argument, Argument, Argument])),
-      ),
-      prepared("ts_headline", 'text "tsquery" text?', (...values) =>
-        headline(database, defaultOf(database), ...(values as [Argument, Argument])),
-      ),
-      prepared("ts_headline", "text text", (document, search) =>
-        headline(database, defaultOf(database), document, search),
-      ),
-      simple("tsquery_phrase", '"tsquery" "tsquery"', 0, (one: string, other: string) => joined("<", one, other, 1)),
-      simple("tsquery_phrase", '"tsquery" "tsquery" integer', 0, (one: string, other: string, distance: number) =>
-        joined("<", one, other, distance),
-      ),
+      ...headlines(database),
+      simple("tsquery_phrase", '"tsquery" "tsquery"', 0, phrase),
+      simple("tsquery_phrase", '"tsquery" "tsquery" integer', 0, phrase),
       simple("numnode", '"tsquery"', "integer", (text: string) => nodesOf(parseSearchQuery(text))),
       simple("strip", '"tsvector"', 0, (vector: string) => withoutPositions(lexemesIn(vector))),
       simple("tsvector_to_array", '"tsvector"', "text[]", lexemesIn),
