@@ -11,6 +11,7 @@
  * contain other rows too.
  */
 
+import type { JoinSide } from "../../../language/postgresql/relations/join-facts.ts";
 import type { Relation } from "../../../language/postgresql/relations/relation.ts";
 import type { Column, Comparison } from "../../../language/postgresql/relations/scalar.ts";
 import type { AccessPath } from "./access-path.ts";
@@ -26,7 +27,13 @@ export interface RangeFeed extends Pick<AccessPath, "order" | "orderedBy"> {
   readonly rowKey: readonly number[];
 }
 
-export interface LookupFeed {
+/** The inputs of a join with their feeds. `own` is the relation of the outer input, and `other` that of the inner one. */
+export interface FedJoin extends JoinSide {
+  readonly outer: Feed;
+  readonly inner: Feed;
+}
+
+export interface LookupFeed extends FedJoin {
   readonly type: "lookup";
   /** The outer input. */
   readonly relation: Relation;
@@ -34,8 +41,6 @@ export interface LookupFeed {
   readonly equalities: readonly Comparison<Column>[];
   /** Set if the inner input searches for the values of these outer columns. The values end each key. */
   readonly searchedBy?: readonly Column[] | undefined;
-  readonly outer: Feed;
-  readonly inner: Feed;
   /** The inner input has the needed order, so it gets all keys at once. */
   readonly isInnerOrdered: boolean;
   /** Set if the outer input is unfiltered. If it has many rows, one scan of the inner input costs less than lookups. */
@@ -55,6 +60,8 @@ export interface LimitFeed {
 export interface SequenceFeed {
   readonly type: "sequence";
   readonly feeds: readonly Feed[];
+  /** Set if the feeds read the inner and then the outer input of a join that passes no keys. */
+  readonly join?: FedJoin;
 }
 
 export function allFeeds(feed: Feed): Feed[] {

@@ -38,7 +38,7 @@ import {
   tableRows,
   usedKeysOf,
 } from "./access-path.ts";
-import { type Feed, stopsForEachKey } from "./feeds.ts";
+import { type Feed, type LookupFeed, stopsForEachKey } from "./feeds.ts";
 
 export interface FedRelation extends Pick<Choice, "feed" | "order"> {
   /** A copy in which no node is the input of two others. */
@@ -290,18 +290,23 @@ class FeedPlanner {
     return this.choose(left, noNeeds).cost <= tableRows && this.choose(right, noNeeds).cost >= tableRows;
   }
 
-  #readBoth({ own, other, comparisons }: JoinSide, needs: AccessNeeds): Choice {
-    const [outer, inner] = [this.choose(own, needs), this.choose(other, noNeeds)];
+  #readBoth(side: JoinSide, needs: AccessNeeds): Choice {
+    const [outer, inner] = [this.choose(side.own, needs), this.choose(side.other, noNeeds)];
     return {
       ...outer,
-      feed: { type: "sequence", feeds: [inner.feed, outer.feed] },
+      feed: {
+        type: "sequence",
+        feeds: [inner.feed, outer.feed],
+        join: { ...side, outer: outer.feed, inner: inner.feed },
+      },
       cost: outer.cost + inner.cost,
-      rows: Math.min(tableRows, outer.rows * (comparisons.some(isEquality) ? 1 : inner.rows)),
+      rows: Math.min(tableRows, outer.rows * (side.comparisons.some(isEquality) ? 1 : inner.rows)),
     };
   }
 
   /** Returns undefined unless a search index finds the matches of each outer row. */
-  #search(node: Join, { own, other, comparisons }: JoinSide, needs: AccessNeeds): Choice | undefined {
+  #search(node: Join, side: JoinSide, needs: AccessNeeds): Choice | undefined {
+    const { own, other, comparisons } = side;
     const conditions = node.conditions.filter(({ search }) => search !== undefined);
     const inputs = distinctColumns(...conditions.map((each) => each.inputs));
     const searchedBy = inputs.filter((column) => own.columns.includes(column));
@@ -316,38 +321,25 @@ class FeedPlanner {
     // A few documents are tested against many queries directly.
     if (!outer.isNarrow && this.choose(other, noNeeds).cost <= searchedRows) return undefined;
     const mayScan = !outer.isNarrow && equalities.length > 0;
-    const feeds = { outer: outer.feed, inner: inner.feed };
-    return {
-      ...outer,
-      feed: { type: "lookup", relation: own, equalities, searchedBy, ...feeds, isInnerOrdered: false, mayScan },
-      cost: costOfLookups(outer, inner),
-      rows: Math.min(tableRows, outer.rows * inner.rows),
-    };
+    return withLookups(side, outer, inner, { equalities, searchedBy, isInnerOrdered: false, mayScan });
   }
 
   /** For a join whose only link is an OR with an equality in each branch. */
-  #lookUpByAny(
-    { own, other, comparisons }: JoinSide,
-    conditions: readonly Scalar[],
-    needs: AccessNeeds,
-  ): Choice | undefined {
+  #lookUpByAny(side: JoinSide, conditions: readonly Scalar[], needs: AccessNeeds): Choice | undefined {
+    const { own, other, comparisons } = side;
     const equalities = conditions.map((each) => keysOfBranches(each, own)).find((each) => each !== undefined);
     if (equalities === undefined || comparisons.length > 0) return undefined;
     const outer = this.choose(own, needs);
     const keys = equalities.map(({ right }) => right);
     const inner = this.#byAnyKey(other, keys);
     if (inner === undefined || !outer.isNarrow) return undefined;
-    const feeds = { outer: outer.feed, inner: inner.feed };
-    return {
-      ...outer,
-      feed: { type: "lookup", relation: own, equalities, ...feeds, isInnerOrdered: false, mayScan: false },
-      cost: outer.cost + Math.min(tableRows, outer.rows * inner.cost),
-      rows: Math.min(tableRows, outer.rows * inner.rows),
-    };
+    const choice = withLookups(side, outer, inner, { equalities, isInnerOrdered: false, mayScan: false });
+    return { ...choice, cost: outer.cost + Math.min(tableRows, outer.rows * inner.cost) };
   }
 
   /** `dropsRows`: an outer row without a match is not needed. */
-  #lookUp({ own, other, comparisons }: JoinSide, needs: AccessNeeds, dropsRows: boolean): Choice | undefined {
+  #lookUp(side: JoinSide, needs: AccessNeeds, dropsRows: boolean): Choice | undefined {
+    const { own, other, comparisons } = side;
     const equalities = comparisons.filter(isEquality);
     const keys = equalities.map(({ right }) => right);
     const outer = this.choose(own, needs);
@@ -357,22 +349,23 @@ class FeedPlanner {
     const inner = this.choose(other, mayOrderInner ? { ...needs, keys } : { keys });
     if (inner.usedKeys.length === 0) return undefined;
     const isInnerOrdered = mayOrderInner === true && inner.order !== "none";
-    const feeds = { outer: outer.feed, inner: inner.feed };
-    return {
-      feed: { type: "lookup", relation: own, equalities, ...feeds, isInnerOrdered, mayScan: !outer.isNarrow },
-      usedKeys: outer.usedKeys,
-      order: isInnerOrdered ? inner.order : outer.order,
-      cost: costOfLookups(outer, inner),
-      rows: Math.min(tableRows, outer.rows * inner.rows),
-      isNarrow: outer.isNarrow,
-    };
+    return withLookups(side, outer, inner, { equalities, isInnerOrdered, mayScan: !outer.isNarrow });
   }
 }
 
-/** No row is read twice, so many lookups approach a scan. */
-function costOfLookups(outer: Choice, inner: Choice): number {
-  const lookups = outer.rows * inner.cost;
-  return outer.cost + Math.max(inner.cost, (lookups * tableRows) / (lookups + tableRows));
+type Lookups = Pick<LookupFeed, "equalities" | "searchedBy" | "isInnerOrdered" | "mayScan">;
+
+/** The choice for a join whose outer input passes its keys to the inner input. */
+function withLookups(side: JoinSide, outer: Choice, inner: Choice, lookups: Lookups): Choice {
+  const allLookups = outer.rows * inner.cost;
+  return {
+    ...outer,
+    feed: { type: "lookup", relation: side.own, ...side, outer: outer.feed, inner: inner.feed, ...lookups },
+    order: lookups.isInnerOrdered ? inner.order : outer.order,
+    // No row is read twice, so many lookups approach a scan.
+    cost: outer.cost + Math.max(inner.cost, (allLookups * tableRows) / (allLookups + tableRows)),
+    rows: Math.min(tableRows, outer.rows * inner.rows),
+  };
 }
 
 /** An outer row with NULL in one key can still match by another key, so the keys do not have the operator `=`. */

@@ -16,7 +16,6 @@
  * can read less than the feeds say, because they also pass a join's inequalities to the index of the inner input.
  */
 
-import { isSameList } from "../../../engine/dataflow/flow.ts";
 import { followsClock } from "../../../language/postgresql/relations/facts.ts";
 import { type JoinSide, sidesOf } from "../../../language/postgresql/relations/join-facts.ts";
 import type {
@@ -28,10 +27,9 @@ import type {
   Union,
 } from "../../../language/postgresql/relations/relation.ts";
 import { type Column, isEquality, type Scalar } from "../../../language/postgresql/relations/scalar.ts";
-import { inputsOf } from "../../../language/postgresql/relations/traverse.ts";
 import { ascending } from "../../../storage/stores/sort-keys.ts";
 import { usedKeysOf } from "../access/access-path.ts";
-import { type Feed, type LookupFeed, rangeFeedsOf } from "../access/feeds.ts";
+import type { FedJoin, Feed, LookupFeed } from "../access/feeds.ts";
 import { type IndexesOf, isRowByRow, withoutDistinct } from "../access/plan-feeds.ts";
 import { searchesForKeys } from "../search/plan-search.ts";
 import type { PlannedReads } from "../select/plan-reads.ts";
@@ -77,14 +75,6 @@ interface Demand {
   readonly limit?: "first rows" | "any rows" | undefined;
   /** The query has no sort after this relation, so the user sees the order in which its rows are produced. */
   readonly showsOrder?: boolean | undefined;
-}
-
-/**
- * The inputs of a join with their feeds. `own` is the relation of the outer input, and `other` that of the inner one.
- */
-interface FedJoin extends JoinSide {
-  readonly outer: Feed;
-  readonly inner: Feed;
 }
 
 /** Ends the compilation from any depth. `chooseAnew` catches it, so it never reaches a user. */
@@ -255,10 +245,9 @@ class CursorPlanner {
     const isMark = node.kind === "mark";
     const wanted = isMark ? { count: 1, order: [], shared: [] } : this.#wanted.get(node);
     if (wanted === undefined || (isMark && given.own === node.right)) return undefined;
-    const opposite = sidesOf(node).find(({ own }) => own === given.other) as JoinSide;
     const maySwap =
       !isMark && feed.type === "sequence" && given.outer.type === "range" && usedKeysOf(given.outer.paths).length === 0;
-    for (const fed of maySwap ? [given, { ...opposite, outer: given.inner, inner: given.outer }] : [given]) {
+    for (const fed of maySwap ? [given, swapped(node, given)] : [given]) {
       // A limit above the join relies on the order of the rows, which this plan keeps only for a single outer row.
       if (!isMark && limit !== undefined && fed.own.keys[0].length > 0) continue;
       const own = { ...fed, other: withoutDistinct(node, fed.other) };
@@ -271,7 +260,9 @@ class CursorPlanner {
   #join(node: Join, feed: Feed, demand: Demand): CursorPlan {
     if (node.kind === "full") refuse("a full join");
     if (feed.type === "lookup" && feed.searchedBy) return this.#searchJoin(node, feed, feed.searchedBy, demand);
-    const given = feed.type === "lookup" ? lookupOf(node, feed) : this.#sequenceOf(node, feed, demand);
+    // Keys that come from the branches of an OR are not among the join's comparisons.
+    if (feed.type === "lookup" && feed.equalities.length > feed.comparisons.length) refuse(byAnyKey);
+    const given = feed.type === "lookup" ? feed : this.#sequenceOf(node, feed, demand);
     const isInnerOrdered = feed.type === "lookup" && feed.isInnerOrdered;
     const [fed, first] = (isInnerOrdered ? undefined : this.#firstMatchesOf(node, feed, given, demand)) ?? [given];
     const { own, other, comparisons } = fed;
@@ -299,7 +290,7 @@ class CursorPlanner {
    * Plans a join whose outer rows supply the queries for a search index. `searchedBy` are the columns of the queries.
    */
   #searchJoin(node: Join, feed: LookupFeed, searchedBy: readonly Column[], demand: Demand): CursorPlan {
-    const { own, other, comparisons } = lookupOf(node, feed);
+    const { own, other, comparisons } = feed;
     // If the subquery of EXISTS is the outer input, several of its rows can find the same row. `markPlan` keeps one.
     const isReversed = node.kind === "mark" && own === node.right;
     const needed = isReversed ? [...demand.columns, ...other.keys[0]] : demand.columns;
@@ -317,19 +308,14 @@ class CursorPlanner {
    * swaps its inputs if an inequality can then narrow the read of the inner input.
    */
   #sequenceOf(node: Join, feed: Feed, { limit }: Demand): FedJoin {
-    const [inner, outer, third] = feed.type === "sequence" ? feed.feeds : [];
-    if (inner === undefined || outer === undefined || third !== undefined) return refuse(otherFeed);
-    const [left, right] = sidesOf(node);
-    const [side, opposite] =
-      feedsPartOf(outer, node.right) || feedsPartOf(inner, node.left) ? [right, left] : [left, right];
-    if (side === right && node.kind !== "inner") refuse(otherFeed);
-    const [given, swapped] = [
-      { ...side, outer, inner },
-      { ...opposite, outer: inner, inner: outer },
-    ];
+    if (feed.type !== "sequence" || feed.join === undefined) return refuse(otherFeed);
+    const [given, opposite] = [feed.join, swapped(node, feed.join)];
     const maySwap =
-      node.kind === "inner" && limit === undefined && readsAll(outer) && this.#boundedPathOf(swapped) !== undefined;
-    return maySwap && (!readsAll(inner) || this.#boundedPathOf(given) === undefined) ? swapped : given;
+      node.kind === "inner" &&
+      limit === undefined &&
+      readsAll(given.outer) &&
+      this.#boundedPathOf(opposite) !== undefined;
+    return maySwap && (!readsAll(given.inner) || this.#boundedPathOf(given) === undefined) ? opposite : given;
   }
 
   #boundedPathOf({ other, inner, comparisons }: FedJoin): BoundedPath | undefined {
@@ -337,12 +323,9 @@ class CursorPlanner {
   }
 }
 
-/** Finds the outer and inner input of a join whose feed passes keys. Keys that come from an OR need operators. */
-function lookupOf(node: Join, { relation, equalities, outer, inner }: LookupFeed): FedJoin {
-  const side = sidesOf(node).find(({ own }) => own === relation) ?? refuse(otherFeed);
-  const keys = side.comparisons.filter(isEquality).map(({ right }) => right);
-  const lookedUp = equalities.map(({ right }) => right);
-  return isSameList(keys, lookedUp) ? { ...side, outer, inner } : refuse(byAnyKey);
+/** Makes the inner input of a join its outer input. */
+function swapped(node: Join, { other, outer, inner }: FedJoin): FedJoin {
+  return { ...(sidesOf(node).find(({ own }) => own === other) as JoinSide), outer: inner, inner: outer };
 }
 
 /**
@@ -361,13 +344,6 @@ function concatenated(inputs: readonly CursorPlan[], layout: readonly Column[]):
 function hasBandOfOneColumn(comparisons: JoinSide["comparisons"]): boolean {
   const ends = new Set(comparisons.filter((each) => !isEquality(each)).map(({ right }) => right));
   return new Set([...ends].map((column) => column.definition?.shift?.column ?? column)).size < ends.size;
-}
-
-/** Whether the feed reads a table of this relation. */
-function feedsPartOf(feed: Feed, node: Relation): boolean {
-  const [first] = rangeFeedsOf(feed);
-  const contains = (own: Relation): boolean => own === first?.relation || inputsOf(own).some(contains);
-  return contains(node);
 }
 
 function readsAll(feed: Feed): boolean {
