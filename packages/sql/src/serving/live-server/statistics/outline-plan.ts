@@ -22,11 +22,9 @@ const joinNames = { inner: "JOIN", left: "LEFT JOIN", full: "FULL JOIN", mark: "
 
 export function outlinePlan(select: PlannedStandardSelect, indexesOf: IndexesOf): PlanStep[] {
   const reads = planReads(select, indexesOf);
-  const executor = chooseExecutor(reads, indexesOf);
+  const executor = chooseExecutor(reads);
   const access = new Map<Relation, string>();
-  for (const feed of reads.flows.keys())
-    if (feed.type === "range")
-      access.set(feed.relation.type === "filter" ? feed.relation.input : feed.relation, printAccess(feed, executor));
+  for (const feed of reads.flows.keys()) if (feed.type === "range") access.set(feed.scan, printAccess(feed, executor));
   const names = new ColumnNames(reads.relation, select.sources.length > 1);
   const steps: PlanStep[] = [];
   const add = (text: string, depth: number, isFullScan = false): number => {

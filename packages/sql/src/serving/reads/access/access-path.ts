@@ -27,6 +27,13 @@ import { ascending, type SortIndex } from "../../../storage/stores/sort-keys.ts"
 import { type JoinSearch, type PlannedSearch, planSearch } from "../search/plan-search.ts";
 import { matchOrder, type OrderNeeds, type PathOrder } from "./path-order.ts";
 
+/** A scan with the conditions of the filter above it, and the indexes of its store. */
+export interface IndexedScan {
+  readonly scan: Scan;
+  readonly conditions: readonly Scalar[];
+  readonly indexes: readonly ViewIndex[];
+}
+
 /** What the nodes above a scan can make use of. */
 export interface AccessNeeds extends OrderNeeds {
   /** A join has values for these columns, and needs no other rows. */
@@ -94,21 +101,12 @@ const limitShare = 1 / 200;
 export const searchedRows = 100;
 
 /** Returns one path, or one path for each branch of an OR. These paths can have rows in common. */
-export function chooseAccessPaths(
-  scan: Scan,
-  conditions: readonly Scalar[],
-  indexes: readonly ViewIndex[],
-  given: AccessNeeds,
-): readonly AccessPath[] {
-  const ordered = indexes.filter(({ search }) => !search);
-  const paths = chooseOrderedPaths(scan, conditions, ordered, given);
+export function chooseAccessPaths(table: IndexedScan, given: AccessNeeds): readonly AccessPath[] {
+  const ordered = { ...table, indexes: table.indexes.filter(({ search }) => !search) };
+  const paths = chooseOrderedPaths(ordered, given);
   if (paths.every(({ rows }) => rows <= 1)) return paths;
-  const search = planSearch(conditions, {
-    scan,
-    indexes,
-    join: hasRowKey(scan) ? given.joinSearch : undefined,
-    pathOf: (branch) => pathOfBranch(scan, branch, conditions, ordered),
-  });
+  const join = hasRowKey(table.scan) ? given.joinSearch : undefined;
+  const search = planSearch(table, join, (branch) => pathOfBranch(ordered, branch));
   if (search === undefined) return paths;
   // Of two joins that are equally good otherwise, the one with the search wins.
   const share = search.usedKeys.length > 0 ? 0.75 : 1;
@@ -116,12 +114,7 @@ export function chooseAccessPaths(
 }
 
 /** The best path that the branch of an OR narrows, together with the scan's other conditions. */
-function pathOfBranch(
-  scan: Scan,
-  branch: Bounds,
-  conditions: readonly Scalar[],
-  indexes: readonly ViewIndex[],
-): AccessPath | undefined {
+function pathOfBranch({ scan, conditions, indexes }: IndexedScan, branch: Bounds): AccessPath | undefined {
   if (branch.kinds.size === 0) return undefined;
   const all = [branch, ...conditions.flatMap(({ bounds }) => bounds ?? [])];
   const paths = [undefined, ...indexes].map((index) => pathOf(scan, all, index, { keys: [] }));
@@ -139,19 +132,15 @@ export function usedKeysOf(paths: readonly AccessPath[]): number[] {
 export const readsLess = (path: AccessPath, other: AccessPath): boolean =>
   path.score > other.score + scores.order || !isSubset(path.bounded, other.bounded);
 
-function chooseOrderedPaths(
-  scan: Scan,
-  conditions: readonly Scalar[],
-  indexes: readonly ViewIndex[],
-  given: AccessNeeds,
-): Paths {
+function chooseOrderedPaths(table: IndexedScan, given: AccessNeeds): Paths {
+  const { scan, conditions } = table;
   const all = conditions.flatMap(({ bounds }) => (bounds === undefined ? [] : given.wide ? asRange(bounds) : bounds));
   if (all.includes(noRows)) return [{ ...pathOf(scan, [], undefined, given), bounds: noRows, rows: 0 }];
   const { kinds } = allBounds(all);
   const needs = { ...given, order: given.order?.filter(({ column }) => kinds.get(column) !== "value") };
-  const best = bestOf(candidatesOf(scan, all, indexes, needs)) as Paths;
+  const best = bestOf(candidatesOf(table, all, needs)) as Paths;
   const mayRace = needs.isLimited && !needs.isPerKey && hasRowKey(scan) && !best.some(takesKeys);
-  const paths = (mayRace && withFilterPaths(best, scan, all, indexes, { ...needs, keys: [] })) || best;
+  const paths = (mayRace && withFilterPaths(best, table, all, { ...needs, keys: [] })) || best;
   return paths.map((path) => withoutNulls(path, conditions));
 }
 
@@ -174,7 +163,7 @@ export const hasRowKey = ({ source }: Scan): boolean => source.kind === "TABLE";
 const takesKeys = ({ columns }: AccessPath): boolean => columns.some(({ key }) => key >= 0);
 
 /** The key, each index, and for each OR the best paths of its branches. */
-function candidatesOf(scan: Scan, all: readonly Bounds[], indexes: readonly ViewIndex[], needs: AccessNeeds): Paths[] {
+function candidatesOf({ scan, indexes }: IndexedScan, all: readonly Bounds[], needs: AccessNeeds): Paths[] {
   const singles = (bounds: readonly Bounds[], own: AccessNeeds): Paths[] =>
     [undefined, ...indexes].map((index) => [pathOf(scan, bounds, index, own)]);
   const disjunctions = hasRowKey(scan) ? all.filter(({ branches }) => branches !== undefined) : [];
@@ -197,24 +186,23 @@ function bestOf(candidates: readonly Paths[]): Paths | undefined {
 /** Returns undefined unless the order and a condition need different indexes. Only the rows can tell which is better. */
 function withFilterPaths(
   best: Paths,
-  scan: Scan,
+  table: IndexedScan,
   all: readonly Bounds[],
-  indexes: readonly ViewIndex[],
   needs: AccessNeeds,
 ): Paths | undefined {
   const isOrdered = (paths: Paths): boolean => paths.every(({ order }) => order !== "none");
   const isProbablyNarrow = !isOrdered(best);
   if (best.every(({ score }) => score >= scores.wholeKey)) return undefined;
-  const singles = (): Paths[] => candidatesOf(scan, all, indexes, needs).filter(({ length }) => length === 1);
+  const singles = (): Paths[] => candidatesOf(table, all, needs).filter(({ length }) => length === 1);
   const [ordered, second] = (isProbablyNarrow ? bestOf(singles().filter(isOrdered)) : best) ?? [];
   if (ordered === undefined || second !== undefined || !ordered.isOrderUsed) return undefined;
   const isNarrower = ({ bounded }: AccessPath): boolean => bounded.some((column) => !ordered.bounded.includes(column));
-  const unordered = candidatesOf(scan, all, indexes, { keys: [], wide: needs.wide });
+  const unordered = candidatesOf(table, all, { keys: [], wide: needs.wide });
   const paths = bestOf(unordered.filter((each) => each.every(isNarrower)));
   if (paths === undefined) return undefined;
   const ties = ordered.columns.map(({ column, isDescending, areNullsFirst, collation }) => ({
     collation,
-    index: scan.columns.indexOf(column),
+    index: table.scan.columns.indexOf(column),
     isDescending: isDescending !== ordered.isBackward,
     areNullsFirst: areNullsFirst !== ordered.isBackward,
   }));

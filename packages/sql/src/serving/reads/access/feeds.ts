@@ -14,11 +14,11 @@
 import type { JoinSide } from "../../../language/postgresql/relations/join-facts.ts";
 import type { Relation } from "../../../language/postgresql/relations/relation.ts";
 import type { Column, Comparison } from "../../../language/postgresql/relations/scalar.ts";
-import type { AccessPath } from "./access-path.ts";
+import type { AccessPath, IndexedScan } from "./access-path.ts";
 
 export type Feed = RangeFeed | LookupFeed | LimitFeed | SequenceFeed;
 
-export interface RangeFeed extends Pick<AccessPath, "order" | "orderedBy"> {
+export interface RangeFeed extends IndexedScan, Pick<AccessPath, "order" | "orderedBy"> {
   readonly type: "range";
   /** A scan, or the filter above one. */
   readonly relation: Relation;

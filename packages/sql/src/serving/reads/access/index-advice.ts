@@ -31,10 +31,8 @@ type Candidate = readonly [DataSource, readonly IndexColumn[]];
 export function printHints(plan: PlannedStandardSelect): string[] {
   const indexes = adviseIndexes(plan, declaredIndexes);
   if (indexes.length > 0) return indexes.map((statement) => `Hint: It would read fewer rows after ${statement}`);
-  const { flows, isBuffered } = planReads(plan, declaredIndexes);
-  const names = [...flows].flatMap(([feed, { firstNode }]) =>
-    feed.type === "range" && firstNode.type === "scan" && feed.paths.some(isWhole) ? [firstNode.source.name] : [],
-  );
+  const { feed, isBuffered } = planReads(plan, declaredIndexes);
+  const names = rangeFeedsOf(feed).flatMap(({ scan, paths }) => (paths.some(isWhole) ? [scan.source.name] : []));
   if (!isBuffered || names.length === 0) return [];
   const whole = [...new Set(names)].map(defaultSpelling).join(", ");
   return [`Hint: It reads all rows of ${whole}. If it is frequent, keep its result in a materialized view.`];

@@ -178,12 +178,12 @@ class FeedPlanner {
   #scan(relation: Relation, scan: Scan, conditions: readonly Scalar[], needs: AccessNeeds): Choice {
     const indexes = this.#indexesOf(scan.source);
     if (indexes === undefined) return { ...inSequence([]), cost: tableRows, rows: tableRows, isNarrow: false };
-    const paths = chooseAccessPaths(scan, conditions, indexes, { ...needs, wide: this.#wide });
+    const paths = chooseAccessPaths({ scan, conditions, indexes }, { ...needs, wide: this.#wide });
     const { order, orderedBy } = commonOrderOf(paths, needs);
     const rows = Math.min(tableRows, sumOf(paths.map((path) => path.rows)));
     const rowKey = scan.keys[0].map((column) => scan.columns.indexOf(column));
     return {
-      feed: { type: "range", relation, paths, order, orderedBy, rowKey },
+      feed: { type: "range", relation, scan, conditions, indexes, paths, order, orderedBy, rowKey },
       usedKeys: usedKeysOf(paths),
       order,
       cost: paths.every((path) => this.#isTried(path)) ? rows * triedCostFactor : rows,

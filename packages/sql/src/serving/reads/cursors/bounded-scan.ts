@@ -21,13 +21,12 @@ import {
   type Scalar,
 } from "../../../language/postgresql/relations/scalar.ts";
 import { type KeyRange, mergeRanges, subtractRanges } from "../../../storage/stores/key-ranges.ts";
-import { type AccessPath, chooseAccessPaths, usedKeysOf } from "../access/access-path.ts";
+import { type AccessNeeds, type AccessPath, chooseAccessPaths, usedKeysOf } from "../access/access-path.ts";
 import type { Feed, RangeFeed } from "../access/feeds.ts";
 import { addRange, rangesOf } from "../access/path-ranges.ts";
-import type { IndexesOf } from "../access/plan-feeds.ts";
 import { searchesForKeys } from "../search/plan-search.ts";
 import { type ReadRanges, withSearch } from "../search/searched-ranges.ts";
-import { rangeReaderOf } from "../select/range-reader.ts";
+import { rangeReaderOf, requestOf } from "../select/range-reader.ts";
 import { type Batches, type Cursor, type CursorPlan, idOf } from "./cursor.ts";
 import type { CursorRun } from "./cursor-run.ts";
 import { positionsIn, withPauses } from "./scan-cursor.ts";
@@ -48,28 +47,31 @@ const readRangesMax = 1000;
 const noRanges: readonly KeyRange[] = [];
 
 /** Returns undefined unless an inequality makes the read narrower than the path that the feed already has. */
-export function chooseBoundedPath(
-  feed: Feed,
-  comparisons: readonly Comparison<Column>[],
-  indexesOf: IndexesOf,
-): BoundedPath | undefined {
+export function chooseBoundedPath(feed: Feed, comparisons: readonly Comparison<Column>[]): BoundedPath | undefined {
   if (feed.type !== "range" || feed.paths.length > 1 || searchesForKeys(feed.paths)) return undefined;
-  const { relation } = feed;
-  const [scan, conditions] = relation.type === "filter" ? [relation.input, relation.conditions] : [relation, []];
+  const { bounded, isExtra } = feed.paths[0] as AccessPath;
+  const found = choosePathWithin(feed, comparisons, {});
+  return found && isSubset(bounded, found.path.bounded) ? { ...found, path: { ...found.path, isExtra } } : undefined;
+}
+
+/** Chooses the scan's path again, with the join's inequalities. Returns undefined unless they narrow a single path. */
+export function choosePathWithin(
+  feed: RangeFeed,
+  comparisons: readonly Comparison<Column>[],
+  needs: Omit<AccessNeeds, "keys">,
+): BoundedPath | undefined {
   const usable = comparisons.filter((each) => !isEquality(each) && isIndexable(each.right.type));
-  if (scan.type !== "scan" || usable.length === 0) return undefined;
+  if (usable.length === 0) return undefined;
   const keys = comparisons.filter(isEquality).map(({ right }) => right);
-  const ranges = usable.map(rangeCondition);
-  const [path, second] = chooseAccessPaths(scan, [...conditions, ...ranges], indexesOf(scan.source) ?? [], { keys });
+  const conditions = [...feed.conditions, ...usable.map(rangeCondition)];
+  const [path, second] = chooseAccessPaths({ ...feed, conditions }, { ...needs, keys });
   if (path === undefined || second !== undefined) return undefined;
   const inequalities = usable.filter(({ right }) => path.bounded.includes(right));
-  const { isExtra } = feed.paths[0] as AccessPath;
-  const isNarrower = inequalities.length > 0 && isSubset((feed.paths[0] as AccessPath).bounded, path.bounded);
-  return isNarrower ? { feed, path: { ...path, isExtra }, inequalities, equalityCount: keys.length } : undefined;
+  return inequalities.length > 0 ? { feed, path, inequalities, equalityCount: keys.length } : undefined;
 }
 
 /** A placeholder that tells the choice of an index that the column has a range. The bound comes from each outer row. */
-export function rangeCondition(inequality: Comparison<Column>): Scalar {
+function rangeCondition(inequality: Comparison<Column>): Scalar {
   const bounds: Bounds = { kinds: new Map([[inequality.right, "range"]]), alternatives: () => [[]] };
   return { ...columnComparison(inequality), bounds };
 }
@@ -129,13 +131,7 @@ class BoundedScan implements Cursor {
       this.#read.set(id, before.length === 0 ? ranges : mergeRanges([...before, ...ranges]));
       for (let at = 0; at < ranges.length; at++) unread.push(ranges[at] as KeyRange);
     }
-    const request = {
-      index: path.index?.id,
-      ranges: mergeRanges(unread),
-      isBackward: false,
-      count: undefined,
-      isExtra: path.isExtra,
-    };
+    const request = { ...requestOf(path, mergeRanges(unread), undefined), isBackward: false };
     if (unread.length > 0) yield* withPauses(this.#readRanges(request), this.#run);
   }
 

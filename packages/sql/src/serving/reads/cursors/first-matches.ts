@@ -12,7 +12,6 @@
 import type { Row } from "../../../common/values/sql-value.ts";
 import { entryBytes } from "../../../common/values/value-bytes.ts";
 import { concatRows, type Evaluate } from "../../../engine/dataflow/operators/operator.ts";
-import { isIndexable } from "../../../language/postgresql/binding/condition-bounds.ts";
 import { allBounds } from "../../../language/postgresql/relations/bounds.ts";
 import type { JoinSide } from "../../../language/postgresql/relations/join-facts.ts";
 import type { Join, Relation, Scan, SortColumn } from "../../../language/postgresql/relations/relation.ts";
@@ -24,12 +23,11 @@ import {
   isSubset,
   type Scalar,
 } from "../../../language/postgresql/relations/scalar.ts";
-import { type AccessPath, chooseAccessPaths, hasRowKey } from "../access/access-path.ts";
+import { type AccessPath, hasRowKey } from "../access/access-path.ts";
 import type { Feed, RangeFeed } from "../access/feeds.ts";
-import type { IndexesOf } from "../access/plan-feeds.ts";
 import { inOrder, RangeReader } from "../select/range-reader.ts";
 import { isWait, type Wait } from "../select/waits.ts";
-import { type BoundedPath, boundedScanPlan, boundOf, chooseBoundedPath, rangeCondition } from "./bounded-scan.ts";
+import { type BoundedPath, boundedScanPlan, boundOf, chooseBoundedPath, choosePathWithin } from "./bounded-scan.ts";
 import { type Batches, type Cursor, type CursorPlan, holdsAll, idOf } from "./cursor.ts";
 import { type CursorRun, type Expression, expressionOf } from "./cursor-run.ts";
 import { positionsIn, withPauses } from "./scan-cursor.ts";
@@ -82,37 +80,29 @@ export function chooseFirstMatches(
   feed: Feed,
   joinConditions: readonly Scalar[],
   { count, order: given, shared, shown }: WantedMatches,
-  indexesOf: IndexesOf,
 ): FirstMatches | undefined {
-  const usable = comparisons.filter((each) => !isEquality(each) && isIndexable(each.right.type));
-  if (feed.type !== "range" || usable.length === 0) return undefined;
+  if (feed.type !== "range" || comparisons.every(isEquality)) return undefined;
   // The columns that have the same value in all matches of one outer row.
   const fixed = [...own.columns];
   for (let node = other; node !== feed.relation; node = node.input) {
     if (node.type !== "extend") return undefined;
     if (node.definition.inputs.length === 0) fixed.push(node.column);
   }
-  const { relation } = feed;
-  const [scan, filters] = relation.type === "filter" ? [relation.input, relation.conditions] : [relation, []];
-  if (scan.type !== "scan" || !hasRowKey(scan) || !isSubset(shared, fixed)) return undefined;
-  const conditions = [...filters, ...comparisons.map(columnComparison), ...joinConditions];
+  const { scan } = feed;
+  if (!hasRowKey(scan) || !isSubset(shared, fixed)) return undefined;
+  const conditions = [...feed.conditions, ...comparisons.map(columnComparison), ...joinConditions];
   const otherKeys = conditions.flatMap(({ inputs }) => inputs.filter((column) => !scan.columns.includes(column)));
   const order = shown && isSubset(shown, fixed) ? [] : given.filter(({ column }) => !fixed.includes(column));
   if (!isSubset(otherKeys, own.columns) || order.some(({ column }) => !scan.columns.includes(column))) return undefined;
   const equalities = comparisons.filter(isEquality);
   // With a single outer row no reads can overlap, so their work needs no limit.
   const isOneRow = own.keys[0].length === 0;
-  const keys = equalities.map(({ right }) => right);
-  const needs = { keys, order, isLimited: true, isPerKey: !isOneRow || keys.length > 0 };
-  const all = [...filters, ...usable.map(rangeCondition)];
-  const [path, second] = chooseAccessPaths(scan, all, indexesOf(scan.source) ?? [], needs);
-  const inequalities = usable.filter(({ right }) => path?.bounded.includes(right));
-  if (path === undefined || second !== undefined || path.order === "none" || inequalities.length === 0)
-    return undefined;
-  if (path.search && !isOneRow) return undefined;
-  const whole = isOneRow
-    ? { feed, path, inequalities, equalityCount: equalities.length }
-    : chooseBoundedPath(feed, comparisons, indexesOf);
+  const isPerKey = !isOneRow || equalities.length > 0;
+  const short = choosePathWithin(feed, comparisons, { order, isLimited: true, isPerKey });
+  if (short === undefined) return undefined;
+  const { path, inequalities } = short;
+  if (path.order === "none" || (path.search && !isOneRow)) return undefined;
+  const whole = isOneRow ? short : chooseBoundedPath(feed, comparisons);
   if (whole === undefined) return undefined;
   const paths = [
     { ...path, isExtra: path.isExtra || !isOneRow || feed.paths.every((each) => each.isExtra && !each.filter) },
@@ -137,12 +127,11 @@ export function firstMatchesPlan(scan: Scan, matches: FirstMatches, needed: read
   const decoded = [...needed, ...scan.keys[0]];
   const whole = boundedScanPlan(scan, matches, decoded);
   const conditions = first.conditions.map((each) => expressionOf(each, [...first.keyLayout, ...scan.columns]));
-  const plan = { ...first, scan, columns: positionsIn(scan, decoded), tests: conditions, whole };
+  const plan = { ...first, columns: positionsIn(scan, decoded), tests: conditions, whole };
   return { ...whole, open: (run) => new FirstMatchesScan(plan, run) };
 }
 
 type MatchesPlan = FirstMatches["first"] & {
-  readonly scan: Scan;
   readonly columns: readonly number[];
   readonly tests: readonly Expression[];
   readonly whole: CursorPlan;
@@ -167,8 +156,8 @@ class FirstMatchesScan implements Cursor {
   prefetch(): undefined {}
 
   *read(keys: readonly Row[]): Batches {
-    const { scan, feed, count, workMax, whole } = this.#plan;
-    const readWork = this.#run.storeOf(scan.source).prefetch ? shortReadWork.remoteRead : shortReadWork.localRead;
+    const { feed, count, workMax, whole } = this.#plan;
+    const readWork = this.#run.storeOf(feed.scan.source).prefetch ? shortReadWork.remoteRead : shortReadWork.localRead;
     let done = 0;
     this.#work += keys.length * readWork;
     if (this.#whole === undefined && keys[0]?.length !== 0 && this.#work + keys.length * count <= workMax)
@@ -181,11 +170,11 @@ class FirstMatchesScan implements Cursor {
 
   /** Runs the short read for one join key. Returns false if the limit on work has interrupted the read. */
   *#readFirst(key: Row): Generator<Row[] | Wait, boolean, undefined> {
-    const { scan, feed, count, inequalities, keyLayout, columns, workMax } = this.#plan;
+    const { feed, count, inequalities, keyLayout, columns, workMax } = this.#plan;
     const [run, path] = [this.#run, feed.paths[0] as AccessPath];
     const range = inequalities.map((each) => boundOf(each, key[keyLayout.indexOf(each.left)]));
     const paths = [{ ...path, bounds: allBounds([path.bounds, { kinds: new Map(), alternatives: () => [range] }]) }];
-    const reader = new RangeReader({ ...feed, paths }, run.storeOf(scan.source), columns, run.memory);
+    const reader = new RangeReader({ ...feed, paths }, run.storeOf(feed.scan.source), columns, run.memory);
     let found = 0;
     for (const item of withPauses(reader.read([key], count), run)) {
       if (item === inOrder && found >= count) break;

@@ -30,7 +30,7 @@ import { type Column, isEquality, type Scalar } from "../../../language/postgres
 import { ascending } from "../../../storage/stores/sort-keys.ts";
 import { usedKeysOf } from "../access/access-path.ts";
 import type { FedJoin, Feed, LookupFeed } from "../access/feeds.ts";
-import { type IndexesOf, isRowByRow, withoutDistinct } from "../access/plan-feeds.ts";
+import { isRowByRow, withoutDistinct } from "../access/plan-feeds.ts";
 import { searchesForKeys } from "../search/plan-search.ts";
 import type { PlannedReads } from "../select/plan-reads.ts";
 import { aggregatePlan } from "./aggregate-cursor.ts";
@@ -82,19 +82,18 @@ class NeedsOperators extends Error {}
 
 const known = new WeakMap<PlannedReads, Executor>();
 
-/** The choice is cached for `reads`, so `indexesOf` must be the function that `reads` was planned with. */
-export function chooseExecutor(reads: PlannedReads, indexesOf: IndexesOf): Executor {
-  if (!known.has(reads)) known.set(reads, chooseAnew(reads, indexesOf));
+export function chooseExecutor(reads: PlannedReads): Executor {
+  if (!known.has(reads)) known.set(reads, chooseAnew(reads));
   return known.get(reads) as Executor;
 }
 
-function chooseAnew(reads: PlannedReads, indexesOf: IndexesOf): Executor {
+function chooseAnew(reads: PlannedReads): Executor {
   const { relation, feed, columns, order } = reads;
   try {
     if (reads.wholeScans.length > 0) refuse("a source without a store");
     if (reads.flows.size === 0) refuse("no source");
     if (reads.isRandom) refuse("a volatile function");
-    const planner = new CursorPlanner(indexesOf);
+    const planner = new CursorPlanner();
     const limit = reads.isStreamed && reads.isLimited ? "any rows" : undefined;
     const root = projectPlan(planner.plan(relation, feed, { columns, limit, showsOrder: order.length === 0 }), columns);
     return { type: "cursors", root, bounded: planner.bounded };
@@ -115,11 +114,6 @@ class CursorPlanner {
   readonly bounded: Map<Feed, BoundedPath | FirstMatches> = new Map();
   /** For each join directly below a LIMIT, `min` or `max`: the few matches of each outer row that its parent needs. */
   readonly #wanted = new Map<Join, WantedMatches>();
-  readonly #indexesOf: IndexesOf;
-
-  constructor(indexesOf: IndexesOf) {
-    this.#indexesOf = indexesOf;
-  }
 
   /** The returned layout may contain columns that were not demanded. Their values may be missing. */
   plan(node: Relation, feed: Feed, given: Demand): CursorPlan {
@@ -251,7 +245,7 @@ class CursorPlanner {
       // A limit above the join relies on the order of the rows, which this plan keeps only for a single outer row.
       if (!isMark && limit !== undefined && fed.own.keys[0].length > 0) continue;
       const own = { ...fed, other: withoutDistinct(node, fed.other) };
-      const found = chooseFirstMatches(own, fed.inner, node.conditions, wanted, this.#indexesOf);
+      const found = chooseFirstMatches(own, fed.inner, node.conditions, wanted);
       if (found !== undefined) return [own, found];
     }
     return undefined;
@@ -271,7 +265,7 @@ class CursorPlanner {
     if (demand.limit !== undefined && isReversed !== isInnerOrdered) refuse(otherFeed);
     if (hasBandOfOneColumn(comparisons.map((each) => ({ ...each, right: isReversed ? each.left : each.right }))))
       refuse("a join on a range around its inner rows");
-    const bounded = isReversed ? undefined : (first ?? this.#boundedPathOf(fed));
+    const bounded = isReversed ? undefined : (first ?? boundedPathOf(fed));
     if (bounded !== undefined) this.bounded.set(fed.inner, bounded);
     const compared = comparisons.flatMap(({ left, right }) => [left, right]);
     const { columns } = withInputs({ columns: [...demand.columns, ...compared] }, node.conditions);
@@ -311,16 +305,13 @@ class CursorPlanner {
     if (feed.type !== "sequence" || feed.join === undefined) return refuse(otherFeed);
     const [given, opposite] = [feed.join, swapped(node, feed.join)];
     const maySwap =
-      node.kind === "inner" &&
-      limit === undefined &&
-      readsAll(given.outer) &&
-      this.#boundedPathOf(opposite) !== undefined;
-    return maySwap && (!readsAll(given.inner) || this.#boundedPathOf(given) === undefined) ? opposite : given;
+      node.kind === "inner" && limit === undefined && readsAll(given.outer) && boundedPathOf(opposite) !== undefined;
+    return maySwap && (!readsAll(given.inner) || boundedPathOf(given) === undefined) ? opposite : given;
   }
+}
 
-  #boundedPathOf({ other, inner, comparisons }: FedJoin): BoundedPath | undefined {
-    return isRowByRow(other) ? chooseBoundedPath(inner, comparisons, this.#indexesOf) : undefined;
-  }
+function boundedPathOf({ other, inner, comparisons }: FedJoin): BoundedPath | undefined {
+  return isRowByRow(other) ? chooseBoundedPath(inner, comparisons) : undefined;
 }
 
 /** Makes the inner input of a join its outer input. */

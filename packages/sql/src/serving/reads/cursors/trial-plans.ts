@@ -59,7 +59,7 @@ function planTrials(
     if (fresh.length === 0 && others.length === 0) break;
     for (const column of others) leading.add(column);
     for (const column of fresh) wide.add(column);
-    const executor = chooseExecutor(reads, indexesOf);
+    const executor = chooseExecutor(reads);
     if (executor.type === "cursors") trials.push({ reads, root: executor.root });
   }
   return trials;
@@ -85,9 +85,6 @@ function probedColumnsOf({ feed }: PlannedReads): Column[] {
 
 /** The columns of the filters that the plan applies to a scan of a whole table. */
 function scannedColumnsOf({ feed }: PlannedReads): Column[] {
-  return rangeFeedsOf(feed).flatMap((each) =>
-    each.relation.type === "filter" && each.paths.every(({ bounded }) => bounded.length === 0)
-      ? each.relation.conditions.flatMap(({ inputs }) => inputs)
-      : [],
-  );
+  const whole = rangeFeedsOf(feed).filter(({ paths }) => paths.every(({ bounded }) => bounded.length === 0));
+  return whole.flatMap(({ conditions }) => conditions).flatMap(({ inputs }) => inputs);
 }

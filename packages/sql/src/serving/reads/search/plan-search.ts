@@ -9,13 +9,12 @@ import type { Row } from "../../../common/values/sql-value.ts";
 import { indexPrefix } from "../../../engine/views/task/result-indexes.ts";
 import { rowLayoutOf } from "../../../language/planning/read-source.ts";
 import type { Bounds } from "../../../language/postgresql/relations/bounds.ts";
-import type { Scan } from "../../../language/postgresql/relations/relation.ts";
 import type { Column, Scalar } from "../../../language/postgresql/relations/scalar.ts";
 import type { Search, SearchCondition } from "../../../language/postgresql/relations/search.ts";
 import { documentPrefix, failureTerm } from "../../../language/postgresql/text-search/search-index.ts";
 import { anyRow, combine, noRow, type TermCondition } from "../../../language/postgresql/text-search/terms.ts";
 import type { SearchDocument, ViewIndex } from "../../../language/sources/source.ts";
-import type { AccessPath } from "../access/access-path.ts";
+import type { AccessPath, IndexedScan } from "../access/access-path.ts";
 import { postingsOfPath } from "./path-postings.ts";
 import type { Postings } from "./posting-lists.ts";
 
@@ -36,17 +35,11 @@ export interface JoinSearch {
   readonly keyLayout: readonly (Column | undefined)[];
 }
 
-interface SearchedScan {
-  readonly scan: Scan;
-  readonly indexes: readonly ViewIndex[];
-  readonly join: JoinSearch | undefined;
-  /** Returns undefined unless the bounds narrow a path. */
-  readonly pathOf: (bounds: Bounds) => AccessPath | undefined;
-}
-
+/** `pathOf` returns undefined unless the bounds narrow a path. */
 export function planSearch(
-  conditions: readonly Scalar[],
-  { scan, indexes, join, pathOf }: SearchedScan,
+  { scan, conditions, indexes }: IndexedScan,
+  join: JoinSearch | undefined,
+  pathOf: (bounds: Bounds) => AccessPath | undefined,
 ): PlannedSearch | undefined {
   const parts = [...conditions, ...(join?.conditions ?? [])].flatMap(({ search }) => search ?? []);
   if (parts.length === 0 || !indexes.some(({ search }) => search)) return undefined;

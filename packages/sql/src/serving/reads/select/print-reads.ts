@@ -11,7 +11,7 @@ import type { PlannedStandardSelect } from "./plan-select.ts";
 
 export function printReads(plan: PlannedStandardSelect): string {
   const reads = planReads(plan, declaredIndexes);
-  const executor = chooseExecutor(reads, declaredIndexes);
+  const executor = chooseExecutor(reads);
   const notes = new Map<DataflowNode, string>();
   for (const [feed, { firstNode }] of reads.flows) {
     if (feed.type !== "range") continue;

@@ -49,7 +49,7 @@ function runPlan(plan: PlannedStandardSelect, read: ScanReader, context: LocalQu
   const storeOf = (source: DataSource): StoreReader => read.storeOf?.(source) as StoreReader;
   const indexesOf: IndexesOf = (source) => read.storeOf?.(source)?.indexes;
   const reads = planReads(plan, indexesOf);
-  const executor = chooseExecutor(reads, indexesOf);
+  const executor = chooseExecutor(reads);
   if (executor.type === "operators") return runOperators();
   return runCursors({ plan, reads, root: executor.root, storeOf, indexesOf, runOperators }, context);
 }

@@ -274,7 +274,7 @@ function* refill(cursor: Cursor): Generator<Wait, boolean, undefined> {
   }
 }
 
-function requestOf(
+export function requestOf(
   { index, isBackward, isExtra }: AccessPath,
   ranges: readonly KeyRange[],
   count: number | undefined,
