@@ -11,21 +11,20 @@
 
 import { conditionOf } from "../../../common/parser/sql-state.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
-import { type IndexesOf, isRowByRow } from "../access/plan-feeds.ts";
+import { isRowByRow } from "../access/plan-feeds.ts";
 import type { LocalQueryContext } from "../select/local-circuit.ts";
 import type { RowBatches } from "../select/needed-errors.ts";
-import type { PlannedReads } from "../select/plan-reads.ts";
+import { endOf, type PlannedReads } from "../select/plan-reads.ts";
 import type { PlannedStandardSelect } from "../select/plan-select.ts";
 import { inOrder } from "../select/range-reader.ts";
 import { isWait, type Wait } from "../select/waits.ts";
 import { type Batches, batchLength, noKeys } from "./cursor.ts";
 import { CursorRun } from "./cursor-run.ts";
-import { type CursorReads, trialLimits, trialsOf } from "./trial-plans.ts";
+import { type CursorReads, type TriedQuery, trialLimits, trialsOf } from "./trial-plans.ts";
 
-export interface CursorQuery extends CursorReads {
-  readonly plan: PlannedStandardSelect;
+export interface CursorQuery extends TriedQuery {
+  readonly context: LocalQueryContext;
   readonly storeOf: CursorRun["storeOf"];
-  readonly indexesOf: IndexesOf;
   /** Runs the query on operators instead. They store their rows as bytes, so they need less memory. */
   readonly runOperators: () => RowBatches;
 }
@@ -40,11 +39,12 @@ type Results = Generator<Row[] | Wait, void, undefined>;
 const heldBytesMax = { join: 16 * 2 ** 20, scan: 512 * 1024 };
 
 /** Yields the query's result. No batch is empty. */
-export async function* runCursors(query: CursorQuery, context: LocalQueryContext): RowBatches {
+export async function* runCursors(query: CursorQuery): RowBatches {
+  const { context } = query;
   const run = new CursorRun(query.storeOf, context);
   const results = resultsOf(query.plan, query, run);
   try {
-    const held = await unlessOutOfMemory(holdBack(results, query, run, context));
+    const held = await unlessOutOfMemory(holdBack(results, query, run));
     if (context.signal.aborted) return;
     if (held !== undefined) {
       run.pausesAtRows = Number.POSITIVE_INFINITY;
@@ -80,12 +80,7 @@ function unlessOutOfMemory<Result>(work: Promise<Result>): Promise<Result | unde
  * Returns the first batches of `results`, from which the caller then pulls the rest. If a trial finishes first, returns
  * the trial's whole result and closes `results`. Returns undefined if operators must run the query.
  */
-async function holdBack(
-  results: Results,
-  query: CursorQuery,
-  run: CursorRun,
-  context: LocalQueryContext,
-): Promise<Row[][] | undefined> {
+async function holdBack(results: Results, query: CursorQuery, run: CursorRun): Promise<Row[][] | undefined> {
   const { isStreamed, isBuffered, relation } = query.reads;
   const isJoin = isBuffered && !isRowByRow(relation);
   const held: Row[][] = [];
@@ -98,8 +93,8 @@ async function holdBack(
       held.push(step.value);
       bytes += run.keep(step.value);
     }
-    if (context.signal.aborted) break;
-    const tried = run.rowsRead < run.pausesAtRows ? undefined : await runTrials(query, run, context);
+    if (query.context.signal.aborted) break;
+    const tried = run.rowsRead < run.pausesAtRows ? undefined : await runTrials(query, run);
     if (tried !== undefined) {
       results.return();
       run.errors.take();
@@ -113,27 +108,22 @@ async function holdBack(
 }
 
 /** Returns the result of the first trial that finishes within its share of rows. Also schedules the next trials. */
-async function runTrials(
-  query: CursorQuery,
-  first: CursorRun,
-  context: LocalQueryContext,
-): Promise<Row[][] | undefined> {
-  const trials = trialsOf(query.plan, query.reads, query.indexesOf);
+async function runTrials(query: CursorQuery, first: CursorRun): Promise<Row[][] | undefined> {
+  const trials = trialsOf(query);
   const rowsMax = first.pausesAtRows / trials.length;
   const next = trials.length === 0 ? undefined : trialLimits.rows.find((rows) => rows > first.rowsRead);
   first.pausesAtRows = next ?? Number.POSITIVE_INFINITY;
   for (const trial of trials) {
-    const results = await unlessOutOfMemory(runTrial(query, trial, rowsMax, context));
+    const results = await unlessOutOfMemory(runTrial(query, trial, rowsMax));
     if (results !== undefined) return results;
   }
   return undefined;
 }
 
 async function runTrial(
-  { plan, storeOf }: CursorQuery,
+  { plan, storeOf, context }: CursorQuery,
   trial: CursorReads,
   rowsMax: number,
-  context: LocalQueryContext,
 ): Promise<Row[][] | undefined> {
   const run = new CursorRun(storeOf, context);
   const results: Row[][] = [];
@@ -157,8 +147,8 @@ async function runTrial(
 
 /** Opens the cursors, and applies the sort, OFFSET and LIMIT to their rows. No batch is empty. */
 function* resultsOf(plan: PlannedStandardSelect, { reads, root }: CursorReads, run: CursorRun): Results {
-  const { offset, limit = Number.POSITIVE_INFINITY, fields } = plan;
-  const end = offset + limit;
+  const { offset, fields } = plan;
+  const end = endOf(plan);
   const batches = root.open(run).read(noKeys, reads.isStreamed && Number.isFinite(end) ? end : undefined);
   const hasOtherColumns = root.layout.length > fields.length;
   let position = 0;

@@ -21,39 +21,37 @@ export interface CursorReads {
   readonly root: CursorPlan;
 }
 
+/** A SELECT with its first plan. */
+export interface TriedQuery extends CursorReads {
+  readonly plan: PlannedStandardSelect;
+  readonly indexesOf: IndexesOf;
+}
+
 /** Trials start when the first plan has read each number in `rows`. Together they may read the same number of rows. */
 export const trialLimits = { rows: [1000, 16_000], plansMax: 3 };
 
 const known = new WeakMap<PlannedReads, readonly CursorReads[]>();
 
-export function trialsOf(
-  plan: PlannedStandardSelect,
-  reads: PlannedReads,
-  indexesOf: IndexesOf,
-): readonly CursorReads[] {
+export function trialsOf(query: TriedQuery): readonly CursorReads[] {
+  const { plan, reads } = query;
   const { offset, limit = Number.POSITIVE_INFINITY, order } = plan;
   // All pages of a result must break ties in the same way. A streamed plan, which needs no sort, breaks ties by the
   // order of its index, so a paged query must not switch from or to a streamed plan.
   const isPaged = offset > 0 || (Number.isFinite(limit) && (limit > 1 || order.length > 0));
   if (isPaged && reads.isStreamed) return [];
-  const trials = known.get(reads) ?? planTrials(plan, reads, offset + limit, indexesOf);
+  const trials = known.get(reads) ?? planTrials(query);
   known.set(reads, trials);
   return isPaged ? trials.filter((each) => !each.reads.isStreamed) : trials;
 }
 
-function planTrials(
-  plan: PlannedStandardSelect,
-  first: PlannedReads,
-  count: number,
-  indexesOf: IndexesOf,
-): CursorReads[] {
+function planTrials({ plan, reads: first, indexesOf }: TriedQuery): CursorReads[] {
   // Each trial would repeat the lookup in the search index.
   if (pathsOf(first.feed).some(({ search }) => search)) return [];
   const trials: CursorReads[] = [];
   const wide = new Set(guessedColumnsOf(first));
   const leading = new Set(leadingColumnsOf(first));
   for (let attempt = 0; attempt < trialLimits.plansMax; attempt++) {
-    const reads = chooseReads(plan, count, indexesOf, new Set(wide));
+    const reads = chooseReads(plan, indexesOf, new Set(wide));
     const fresh = guessedColumnsOf(reads).filter((column) => !wide.has(column));
     const others = leadingColumnsOf(reads).filter((column) => !leading.has(column));
     if (fresh.length === 0 && others.length === 0) break;

@@ -55,7 +55,7 @@ export class FeedRunner {
       const observe = feed.type === "lookup" ? this.#keyObserver(feed, flow) : this.#counter(feed.relation);
       for (const node of flow.branches) observers.set(node, [...(observers.get(node) ?? []), observe]);
     }
-    this.local = new LocalCircuit(reads.root, reads.isAppendOnly, context, {
+    this.local = new LocalCircuit(reads.root, reads.relation.isAppendOnly, context, {
       observers,
       startsSmall: reads.startsSmall,
     });

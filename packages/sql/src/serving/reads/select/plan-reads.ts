@@ -35,7 +35,6 @@ export interface PlannedReads {
   readonly flows: ReadonlyMap<Feed, FeedFlow>;
   /** The scans of each source that has no feed. */
   readonly wholeScans: readonly (readonly [ScanNode, ...ScanNode[]])[];
-  readonly isAppendOnly: boolean;
   /** Whether each result is final and in its place when it arrives. */
   readonly isStreamed: boolean;
   readonly isLimited: boolean;
@@ -63,8 +62,11 @@ interface KnownReads {
 
 const lastReads = new WeakMap<PlannedStandardSelect, KnownReads>();
 
+/** The number of rows after which the query ends, including the rows that OFFSET skips. */
+export const endOf = (plan: PlannedStandardSelect): number => (plan.limit ?? Number.POSITIVE_INFINITY) + plan.offset;
+
 export function planReads(plan: PlannedStandardSelect, indexesOf: IndexesOf): PlannedReads {
-  const count = (plan.limit ?? Number.POSITIVE_INFINITY) + plan.offset;
+  const count = endOf(plan);
   const last = lastReads.get(plan);
   if (
     last !== undefined &&
@@ -72,7 +74,7 @@ export function planReads(plan: PlannedStandardSelect, indexesOf: IndexesOf): Pl
     plan.sources.every((source, at) => haveSameIds(indexesOf(source), last.indexes[at]))
   )
     return last.reads;
-  const reads = chooseReads(plan, count, indexesOf);
+  const reads = chooseReads(plan, indexesOf);
   lastReads.set(plan, { reads, indexes: plan.sources.map((source) => indexesOf(source)), count });
   return reads;
 }
@@ -81,14 +83,14 @@ function haveSameIds(one: ReturnType<IndexesOf>, other: ReturnType<IndexesOf>): 
   return one?.length === other?.length && (one ?? []).every(({ id }, at) => id === other?.[at]?.id);
 }
 
-/** `count` includes the rows that OFFSET skips. `wide` is as in `AccessNeeds`. */
+/** `wide` is as in `AccessNeeds`. */
 export function chooseReads(
   plan: PlannedStandardSelect,
-  count: number,
   indexesOf: IndexesOf,
   wide?: ReadonlySet<Column>,
 ): PlannedReads {
   const { order } = plan;
+  const count = endOf(plan);
   const relation = joinSingleValues(plan.relation);
   const isLimited = Number.isFinite(count);
   // A top-N can retract a row, and `random()` above it would not return its value again.
@@ -108,12 +110,8 @@ export function chooseReads(
   const [first, number] = firstRows(relation, [], order, isLimited ? count : undefined);
   // With an offset, all pages must break ties in the same way.
   const sortedBy = plan.offset === 0 ? order : [{ column: number, ...ascending }];
-  return buildReads(
-    plan,
-    planFeeds(rewrite(first), { keys: [], wide }, indexesOf),
-    { isStreamed: false, isRandom },
-    sortedBy,
-  );
+  const fedFirst = planFeeds(rewrite(first), { keys: [], wide }, indexesOf);
+  return buildReads(plan, fedFirst, { isStreamed: false, isRandom }, sortedBy);
 }
 
 function buildReads(
@@ -153,7 +151,6 @@ function buildReads(
     wholeScans,
     isStreamed,
     order: order.map((each, at) => ({ ...each, index: plan.fields.length + at })),
-    isAppendOnly: relation.isAppendOnly,
     isBuffered: isBuffered(relation),
     startsSmall: plan.order.length > 0 && whole.length === 0 && !isRandom,
   };

@@ -51,7 +51,7 @@ function runPlan(plan: PlannedStandardSelect, read: ScanReader, context: LocalQu
   const reads = planReads(plan, indexesOf);
   const executor = chooseExecutor(reads);
   if (executor.type === "operators") return runOperators();
-  return runCursors({ plan, reads, root: executor.root, storeOf, indexesOf, runOperators }, context);
+  return runCursors({ plan, reads, root: executor.root, storeOf, indexesOf, runOperators, context });
 }
 
 async function* runOnOperators(plan: PlannedStandardSelect, read: ScanReader, context: LocalQueryContext): RowBatches {
