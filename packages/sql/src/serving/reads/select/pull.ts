@@ -62,45 +62,40 @@ async function* runOnOperators(plan: PlannedStandardSelect, read: ScanReader, co
   const runner = new FeedRunner(reads, storeOf, context);
   const { slice } = runner.local;
   const count = reads.isStreamed && plan.limit !== undefined ? limit + offset : undefined;
-  const scans = reads.wholeScans.length === 0 ? undefined : scanWhole(reads, runner, read);
   let position = 0;
-  try {
-    for (let isLast = false; !isLast;) {
-      const scanned = scans && (await scans.next()).value;
+  for await (const results of readSources(reads, runner, read, count)) {
+    if (context.signal.aborted) return;
+    for (const changes of results) {
+      if (isWait(changes)) await changes;
       if (context.signal.aborted) return;
-      isLast = scanned === undefined;
-      for (const changes of scanned ?? readFeeds(reads, runner, count)) {
-        if (isWait(changes)) await changes;
-        if (context.signal.aborted) return;
-        if (isWait(changes)) continue;
-        const rows: Row[] = [];
-        for (const { row, weight } of changes)
-          for (let copy = 0; copy < weight; copy++) {
-            if (++position > offset) rows.push(row.length === fields.length ? row : row.slice(0, fields.length));
-            if (position === offset + limit) return yield rows;
-            if (position % batchLengthMax > 0) continue;
-            if (rows.length > 0) yield rows.splice(0);
-            if (slice.isOver) await slice.pause();
-            if (context.signal.aborted) return;
-          }
-        if (rows.length > 0) yield rows;
-      }
+      if (isWait(changes)) continue;
+      const rows: Row[] = [];
+      for (const { row, weight } of changes)
+        for (let copy = 0; copy < weight; copy++) {
+          if (++position > offset) rows.push(row.length === fields.length ? row : row.slice(0, fields.length));
+          if (position === offset + limit) return yield rows;
+          if (position % batchLengthMax > 0) continue;
+          if (rows.length > 0) yield rows.splice(0);
+          if (slice.isOver) await slice.pause();
+          if (context.signal.aborted) return;
+        }
+      if (rows.length > 0) yield rows;
     }
-  } finally {
-    if (scans !== undefined) await scans.return();
   }
 }
 
 type Results = Generator<readonly Change[] | Wait, void, undefined>;
 
-/** Yields the work for each batch of the sources that have no feed. */
-async function* scanWhole(
+/** Yields the work for each batch of the sources that have no feed, and then the work of all feeds. */
+async function* readSources(
   reads: PlannedReads,
   runner: FeedRunner,
   read: ScanReader,
+  count: number | undefined,
 ): AsyncGenerator<Results, void, undefined> {
   for (const scans of reads.wholeScans)
     for await (const rows of read(scans)) yield withEarlyResults(runner.emit(scans, rows), reads, runner);
+  yield readFeeds(reads, runner, count);
 }
 
 function* readFeeds(reads: PlannedReads, runner: FeedRunner, count: number | undefined): Results {
