@@ -18,7 +18,7 @@ import { compareSortValues, keyOfColumns } from "../../../storage/stores/sort-ke
 import { requireRoom } from "../query-memory.ts";
 import { inOrder } from "../select/range-reader.ts";
 import { isWait, type Waits } from "../select/waits.ts";
-import { type Batches, batchLength, type Cursor, type CursorPlan } from "./cursor.ts";
+import { type Batches, batchLength, type CursorPlan, wrapped } from "./cursor.ts";
 import { type CursorRun, type Expression, expressionOf } from "./cursor-run.ts";
 import { DistinctRows } from "./distinct-rows.ts";
 
@@ -65,25 +65,20 @@ export function aggregatePlan(
     calls: calls.map((call) => ({ ...call, value: expressionOf(call.value, input.layout), sign: signOf(call) })),
     ...options,
   };
-  return {
-    layout: [...groupBy, ...calls.map(({ column }) => column)],
-    usedKeys: input.usedKeys,
-    open: (run) => new AggregateCursor(plan, input.open(run), run),
-  };
+  return wrapped(input, [...groupBy, ...calls.map(({ column }) => column)], (run) => {
+    const aggregation = new Aggregation(plan, run);
+    return (batches) => aggregation.group(batches);
+  });
 }
 
 /** Returns 1 for `min` and -1 for `max` of a column whose values can be compared without sort keys, and otherwise 0. */
 function signOf({ firstBy, value }: AggregateCall): number {
-  return firstBy === undefined || firstBy.collation || firstBy.column !== value.column
-    ? 0
-    : firstBy.isDescending
-      ? -1
-      : 1;
+  if (firstBy === undefined || firstBy.collation || firstBy.column !== value.column) return 0;
+  return firstBy.isDescending ? -1 : 1;
 }
 
-class AggregateCursor implements Cursor {
+class Aggregation {
   readonly #plan: GroupsPlan;
-  readonly #input: Cursor;
   readonly #run: CursorRun;
   readonly #values: readonly Evaluate[];
   #groups: DistinctRows<Group>;
@@ -96,20 +91,15 @@ class AggregateCursor implements Cursor {
   /** The memory that the largest list of the current batch will need to build its result. */
   #workBytes = 0;
 
-  constructor(plan: GroupsPlan, input: Cursor, run: CursorRun) {
+  constructor(plan: GroupsPlan, run: CursorRun) {
     this.#plan = plan;
-    this.#input = input;
     this.#run = run;
     this.#values = plan.calls.map(({ value }) => value(run));
     this.#groups = new DistinctRows(plan.groupKeys, run.seed);
   }
 
-  prefetch(keys: readonly Row[], count: number): Promise<void> | undefined {
-    return this.#input.prefetch(keys, count);
-  }
-
-  *read(keys: readonly Row[], count: number | undefined): Batches {
-    for (const item of this.#input.read(keys, count))
+  *group(batches: Batches): Batches {
+    for (const item of batches)
       if (isWait(item)) yield item;
       else if (item !== inOrder) this.#addAll(item);
       else {

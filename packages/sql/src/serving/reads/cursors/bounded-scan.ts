@@ -109,8 +109,6 @@ class BoundedScan implements Cursor {
     this.#run = run;
   }
 
-  prefetch(): undefined {}
-
   *read(keys: readonly Row[]): Batches {
     const { path } = this.#bounded;
     const alternatives = path.bounds.alternatives();

@@ -35,7 +35,7 @@ export interface Cursor {
    */
   read(keys: readonly Row[], count: number | undefined): Batches;
   /** Announces one `read` for each key, so that a store on another server can send their rows in one response. */
-  prefetch(keys: readonly Row[], count: number): Promise<void> | undefined;
+  prefetch?(keys: readonly Row[], count: number): Promise<void> | undefined;
 }
 
 /** The compiled form of a cursor. A plan has no state, so all runs of a prepared query share it. */
@@ -45,6 +45,25 @@ export interface CursorPlan {
   /** The positions within a join key whose values narrow the read. If there are none, the cursor is read only once. */
   readonly usedKeys: readonly number[];
   readonly open: (run: CursorRun) => Cursor;
+}
+
+/** Returns a plan that passes join keys to its input unchanged, and transforms the batches that come back. */
+export function wrapped(
+  input: CursorPlan,
+  layout: readonly Column[],
+  wrapperOf: (run: CursorRun) => (batches: Batches, keys: readonly Row[]) => Batches,
+): CursorPlan {
+  return {
+    layout,
+    usedKeys: input.usedKeys,
+    open(run) {
+      const [cursor, wrap] = [input.open(run), wrapperOf(run)];
+      return {
+        read: (keys, count) => wrap(cursor.read(keys, count), keys),
+        prefetch: (keys, count) => cursor.prefetch?.(keys, count),
+      };
+    },
+  };
 }
 
 /** The argument of `read` that asks for all rows. */

@@ -153,8 +153,6 @@ class FirstMatchesScan implements Cursor {
     this.#tests = plan.tests.map((each) => each(run));
   }
 
-  prefetch(): undefined {}
-
   *read(keys: readonly Row[]): Batches {
     const { feed, count, workMax, whole } = this.#plan;
     const readWork = this.#run.storeOf(feed.scan.source).prefetch ? shortReadWork.remoteRead : shortReadWork.localRead;

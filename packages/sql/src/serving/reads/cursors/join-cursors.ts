@@ -17,7 +17,7 @@ import { lookedUpRowsMax } from "../select/feed-runner.ts";
 import { inOrder } from "../select/range-reader.ts";
 import { isWait, type Waits } from "../select/waits.ts";
 import type { BoundedPath } from "./bounded-scan.ts";
-import { allKeys, type Batches, type Cursor, type CursorPlan, hasNullIn, noKeys } from "./cursor.ts";
+import { allKeys, type Batches, type Cursor, type CursorPlan, hasNullIn, noKeys, wrapped } from "./cursor.ts";
 import type { CursorRun } from "./cursor-run.ts";
 import { DistinctRows } from "./distinct-rows.ts";
 import { JoinTable, type JoinTablePlan, planJoinTable } from "./join-table.ts";
@@ -64,27 +64,27 @@ function planLookups(inputs: JoinInputs, table: JoinTablePlan): LookupPlan {
 export function lookupJoinPlan(node: Join, inputs: JoinInputs): CursorPlan {
   const { outer, inner, comparisons } = inputs;
   const plan = planLookups(inputs, planJoinTable(node, comparisons, outer.layout, inner.layout, inputs.needed));
-  return { layout: plan.table.layout, usedKeys: outer.usedKeys, open: (run) => new LookupJoin(plan, run) };
+  return wrapped(outer, plan.table.layout, (run) => {
+    const join = new LookupJoin(plan, run);
+    return (batches, keys) => join.joinAll(batches, keys);
+  });
 }
 
 /** Keeps the outer rows in the hash table, and drops those without a match. The result has the inner input's order. */
 export function reversedJoinPlan(node: Join, inputs: JoinInputs): CursorPlan {
   const { outer, inner, comparisons } = inputs;
-  const plan = planLookups(
-    inputs,
-    planJoinTable(node, comparisons.map(mirrored), inner.layout, outer.layout, inputs.needed),
-  );
+  const table = planJoinTable(node, comparisons.map(mirrored), inner.layout, outer.layout, inputs.needed);
+  const plan = planLookups(inputs, table);
   return {
-    layout: plan.table.layout,
+    layout: table.layout,
     usedKeys: [],
-    open: (run) => ({ read: (_, count) => readReversed(plan, run, count), prefetch: () => undefined }),
+    open: (run) => ({ read: (_, count) => readReversed(plan, run, count) }),
   };
 }
 
-class LookupJoin implements Cursor {
+class LookupJoin {
   readonly #plan: LookupPlan;
   readonly #run: CursorRun;
-  readonly #outer: Cursor;
   readonly #inner: Cursor;
   readonly #table: JoinTable;
   /** The keys that were looked up. */
@@ -95,21 +95,17 @@ class LookupJoin implements Cursor {
   constructor(plan: LookupPlan, run: CursorRun) {
     this.#plan = plan;
     this.#run = run;
-    this.#outer = plan.outer.open(run);
     this.#inner = plan.inner.open(run);
     this.#table = new JoinTable(plan.table, run);
     this.#known = new DistinctRows(plan.usedColumns.key, run.seed);
   }
 
-  prefetch(keys: readonly Row[], count: number): Promise<void> | undefined {
-    return this.#outer.prefetch(keys, count);
-  }
-
-  *read(keys: readonly Row[], count: number | undefined): Batches {
+  /** `outer` has the rows that the outer input returns for `keys`. */
+  *joinAll(outer: Batches, keys: readonly Row[]): Batches {
     const mayScan = this.#plan.mayScan || keys === allKeys;
     let [waiting, bytes] = [[] as Row[][], 0];
     let waitingCount = 0;
-    for (const item of this.#outer.read(keys, count)) {
+    for (const item of outer) {
       if (isWait(item)) yield item;
       else if (item !== inOrder && this.#state === "all rows") yield* this.#table.probe(item);
       else {

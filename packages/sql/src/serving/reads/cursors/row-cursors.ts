@@ -10,30 +10,20 @@ import type { Expand, Extend } from "../../../language/postgresql/relations/rela
 import type { Column, Scalar } from "../../../language/postgresql/relations/scalar.ts";
 import type { LimitFeed } from "../access/feeds.ts";
 import { inOrder, prefetchedEntries } from "../select/range-reader.ts";
-import { allKeys, type Batches, batchLength, type Cursor, type CursorPlan, holdsAll, noKeys } from "./cursor.ts";
+import {
+  allKeys,
+  type Batches,
+  batchLength,
+  type Cursor,
+  type CursorPlan,
+  holdsAll,
+  noKeys,
+  wrapped,
+} from "./cursor.ts";
 import { type CursorRun, expressionOf } from "./cursor-run.ts";
 import { DistinctRows } from "./distinct-rows.ts";
 
 const oneColumn: Row = [null];
-
-/** Returns a plan that passes join keys to its input unchanged, and transforms the batches that come back. */
-function wrapped(
-  input: CursorPlan,
-  layout: readonly Column[],
-  wrapperOf: (run: CursorRun) => (batches: Batches) => Batches,
-): CursorPlan {
-  return {
-    layout,
-    usedKeys: input.usedKeys,
-    open(run) {
-      const [cursor, wrap] = [input.open(run), wrapperOf(run)];
-      return {
-        read: (keys, count) => wrap(cursor.read(keys, count)),
-        prefetch: (keys, count) => cursor.prefetch(keys, count),
-      };
-    },
-  };
-}
 
 function* mapped(batches: Batches, map: (rows: Row[]) => Row[]): Batches {
   for (const item of batches) yield Array.isArray(item) ? map(item) : item;
@@ -128,7 +118,7 @@ export function concatPlan(inputs: readonly CursorPlan[], layout: readonly Colum
     usedKeys: inputs[0]?.usedKeys ?? [],
     open(run) {
       const cursors = inputs.map((input) => input.open(run));
-      return { read: (keys, count) => inTurn(cursors, keys, count), prefetch: () => undefined };
+      return { read: (keys, count) => inTurn(cursors, keys, count) };
     },
   };
 }
@@ -146,7 +136,7 @@ export function limitPlan(input: CursorPlan, feed: LimitFeed): CursorPlan {
     ...input,
     open(run) {
       const cursor = input.open(run);
-      return { read: (keys) => firstRows(cursor, feed, keys), prefetch: () => undefined };
+      return { read: (keys) => firstRows(cursor, feed, keys) };
     },
   };
 }
@@ -157,7 +147,7 @@ function* firstRows(input: Cursor, { count, isPerKey }: LimitFeed, given: readon
   const keysPerPrefetch = Math.ceil(prefetchedEntries / (count + 1));
   for (const [at, key] of keys.entries()) {
     const isDue = keys.length > 1 && at % keysPerPrefetch === 0;
-    const prefetching = isDue ? input.prefetch(keys.slice(at, at + keysPerPrefetch), count) : undefined;
+    const prefetching = isDue ? input.prefetch?.(keys.slice(at, at + keysPerPrefetch), count) : undefined;
     if (prefetching !== undefined) yield prefetching;
     let found = 0;
     for (const item of input.read([key], count)) {

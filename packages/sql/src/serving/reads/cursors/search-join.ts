@@ -12,7 +12,7 @@ import type { Join } from "../../../language/postgresql/relations/relation.ts";
 import { type Column, columnComparison, isEquality } from "../../../language/postgresql/relations/scalar.ts";
 import { lookedUpRowsMax } from "../select/feed-runner.ts";
 import { isWait, type Waits } from "../select/waits.ts";
-import { allKeys, type Batches, type Cursor, type CursorPlan, hasNullIn, holdsAll } from "./cursor.ts";
+import { allKeys, type Batches, type CursorPlan, hasNullIn, holdsAll, wrapped } from "./cursor.ts";
 import { type CursorRun, type Expression, expressionOf } from "./cursor-run.ts";
 import type { JoinInputs } from "./join-cursors.ts";
 import { JoinTable, type JoinTablePlan, planJoinTable } from "./join-table.ts";
@@ -22,7 +22,7 @@ interface SearchInputs extends Omit<JoinInputs, "bounded"> {
   readonly searchedBy: readonly Column[];
 }
 
-interface SearchPlan extends Pick<JoinInputs, "outer" | "inner" | "mayScan"> {
+interface SearchPlan extends SearchInputs {
   /** The hash join that takes over if the inner input is scanned after all. Both ways produce the layout of `table`. */
   readonly table: JoinTablePlan;
   /** The positions in an outer row from which a key takes its values. */
@@ -34,25 +34,25 @@ interface SearchPlan extends Pick<JoinInputs, "outer" | "inner" | "mayScan"> {
 
 /** The result has the order of the outer input. */
 export function searchJoinPlan(node: Join, inputs: SearchInputs): CursorPlan {
-  const { outer, inner, comparisons, needed, searchedBy, mayScan } = inputs;
+  const { outer, inner, comparisons, needed, searchedBy } = inputs;
   const table = planJoinTable(node, comparisons, outer.layout, inner.layout, needed);
   const layout = [...outer.layout, ...inner.layout, ...(node.mark ? [node.mark] : [])];
   const plan: SearchPlan = {
-    outer,
-    inner,
-    mayScan,
+    ...inputs,
     table,
     keyColumns: [...comparisons.filter(isEquality).map(({ left }) => left), ...searchedBy].map(indexIn(outer)),
     conditions: [...comparisons.map(columnComparison), ...node.conditions].map((each) => expressionOf(each, layout)),
     picked: table.layout.map(indexIn({ layout })),
   };
-  return { layout: table.layout, usedKeys: outer.usedKeys, open: (run) => new SearchJoin(plan, run) };
+  return wrapped(outer, table.layout, (run) => {
+    const join = new SearchJoin(plan, run);
+    return (batches) => join.joinAll(batches);
+  });
 }
 
-class SearchJoin implements Cursor {
+class SearchJoin {
   readonly #plan: SearchPlan;
   readonly #run: CursorRun;
-  readonly #outer: Cursor;
   readonly #conditions: readonly Evaluate[];
   #outerRows = 0;
   /** All inner rows. Set once the outer input has so many rows that a hash join on the equalities costs less. */
@@ -61,16 +61,11 @@ class SearchJoin implements Cursor {
   constructor(plan: SearchPlan, run: CursorRun) {
     this.#plan = plan;
     this.#run = run;
-    this.#outer = plan.outer.open(run);
     this.#conditions = plan.conditions.map((each) => each(run));
   }
 
-  prefetch(keys: readonly Row[], count: number): Promise<void> | undefined {
-    return this.#outer.prefetch(keys, count);
-  }
-
-  *read(keys: readonly Row[], count: number | undefined): Batches {
-    for (const item of this.#outer.read(keys, count)) {
+  *joinAll(outer: Batches): Batches {
+    for (const item of outer) {
       if (!Array.isArray(item)) {
         yield item;
         continue;

@@ -56,7 +56,7 @@ export function topPlan(input: CursorPlan, { partitionBy, order, limit, number }
     usedKeys: input.usedKeys,
     open(run) {
       const cursor = input.open(run);
-      return { read: (keys) => numbered(cursor.read(keys, undefined), plan, run), prefetch: () => undefined };
+      return { read: (keys) => numbered(cursor.read(keys, undefined), plan, run) };
     },
   };
 }
