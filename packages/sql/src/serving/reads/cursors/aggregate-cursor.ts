@@ -197,16 +197,14 @@ class Aggregation {
       if (rows.push(row) < batchLength) continue;
       yield rows;
       rows = [];
-      const wait = run.pause(batchLength);
-      if (wait !== undefined) yield wait;
+      yield* run.pause(batchLength);
     }
     run.memory.add(-bytes);
     yield rows;
   }
 
   *#sorted(values: CountedValues | undefined): Waits<[SqlValue, number][]> {
-    const wait = this.#run.pause();
-    if (wait !== undefined) yield wait;
+    yield* this.#run.pause();
     return (yield* this.#run.sortByKey([...(values ?? [])], ([key]) => key)).map(([, counted]) => counted);
   }
 

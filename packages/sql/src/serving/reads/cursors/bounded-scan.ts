@@ -120,8 +120,7 @@ class BoundedScan implements Cursor {
       else
         for (let at = 0; at < own.length; at++) {
           this.#addRanges(wanted, alternatives, own[at] as Row);
-          const wait = this.#run.pause();
-          if (wait !== undefined) yield wait;
+          yield* this.#run.pause();
         }
       const ranges = before.length === 0 ? mergeRanges(wanted) : subtractRanges(mergeRanges(wanted), before);
       if (ranges.length === 0) continue;

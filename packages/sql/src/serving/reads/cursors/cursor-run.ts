@@ -51,13 +51,13 @@ export class CursorRun {
   }
 
   /**
-   * Returns a promise that the cursor must yield if other work should run first. `steps` is the work since the last
-   * call, apart from reading rows, and is charged to the cost of a live query.
+   * Returns what the cursor must yield: one promise if other work should run first, and otherwise nothing. `steps` is
+   * the work since the last call, apart from reading rows, and is charged to the cost of a live query.
    */
-  pause(steps = 0): Wait | undefined {
+  pause(steps = 0): readonly Wait[] {
     if (steps > 0) this.#context.onWork?.(steps);
-    if (this.#slice.isOver) return this.#slice.pause();
-    return this.rowsRead < this.pausesAtRows ? undefined : Promise.resolve();
+    if (this.#slice.isOver) return [this.#slice.pause()];
+    return this.rowsRead < this.pausesAtRows ? [] : [Promise.resolve()];
   }
 
   /** Charges rows that a cursor holds to the memory account, and returns their bytes. Throws above the limit. */
@@ -106,8 +106,7 @@ export class CursorRun {
       this.memory.add((step.done ? 0 : bytes) - counted);
       if (step.done) return step.value.map(({ item }) => item);
       counted = bytes;
-      const wait = this.pause(1);
-      if (wait !== undefined) yield wait;
+      yield* this.pause(1);
     }
   }
 

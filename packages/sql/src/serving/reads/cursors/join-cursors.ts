@@ -138,8 +138,7 @@ class LookupJoin {
     }
     for (const rows of batches) {
       yield* this.#table.probe(rows);
-      const wait = this.#run.pause();
-      if (wait !== undefined) yield wait;
+      yield* this.#run.pause();
     }
   }
 

@@ -154,8 +154,7 @@ export class JoinTable {
         if (++this.#pairs % batchLength > 0) continue;
         yield results;
         results = [];
-        const wait = this.#run.pause(batchLength);
-        if (wait !== undefined) yield wait;
+        yield* this.#run.pause(batchLength);
       }
       if (kind === "mark") results.push(this.#resultOf(row, hasMatch ? marks.matched : marks.unmatched));
       else if (kind === "left" && !hasMatch) results.push(this.#resultOf(row, padding));
@@ -177,8 +176,7 @@ export class JoinTable {
       const list = this.#lists[position] as Row[];
       if (list.length > batchLength || !sortIfMonotonic(list, index))
         this.#lists[position] = yield* this.#run.sort(list, [{ ...ascending, index }]);
-      const wait = this.#run.pause();
-      if (wait !== undefined) yield wait;
+      yield* this.#run.pause();
     }
     this.#unsorted.clear();
   }

@@ -104,8 +104,7 @@ function* expanded(batches: Batches, tuplesOf: Evaluate, run: CursorRun): Batche
       for (const tuple of (tuplesOf(row, 1) ?? []) as readonly Row[]) {
         if (rows.push(concatRows(row, tuple)) < batchLength) continue;
         yield rows.splice(0);
-        const wait = run.pause(batchLength);
-        if (wait !== undefined) yield wait;
+        yield* run.pause(batchLength);
       }
     yield rows;
   }

@@ -66,8 +66,7 @@ export async function* runCursors(query: CursorQuery): RowBatches {
 function* concatenated(held: Row[][], rest: Results, run: CursorRun): Results {
   for (let rows = held.shift(); rows !== undefined; rows = held.shift()) {
     yield rows;
-    const wait = held.length > 0 ? run.pause() : undefined;
-    if (wait !== undefined) yield wait;
+    if (held.length > 0) yield* run.pause();
   }
   yield* rest;
 }
@@ -174,8 +173,7 @@ function* collected(batches: Batches, { order }: PlannedReads, end: number, run:
     }
   if (order.length > 0) all = yield* run.sort(all, order);
   for (let at = 0; at < all.length; at += 2 * batchLength) {
-    const wait = at === 0 ? undefined : run.pause();
-    if (wait !== undefined) yield wait;
+    if (at > 0) yield* run.pause();
     yield all.slice(at, at + 2 * batchLength);
   }
 }

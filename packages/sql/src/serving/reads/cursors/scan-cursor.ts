@@ -37,12 +37,10 @@ export const positionsIn = (scan: Scan, columns: readonly Column[]): number[] =>
  * Counts the rows read, and offers a pause after each batch. It also offers one first, because a range can be empty.
  */
 export function* withPauses(batches: Batches, run: CursorRun): Batches {
-  const before = run.pause();
-  if (before !== undefined) yield before;
+  yield* run.pause();
   for (const item of batches) {
     if (Array.isArray(item)) run.rowsRead += item.length;
     yield item;
-    const wait = run.pause();
-    if (wait !== undefined) yield wait;
+    yield* run.pause();
   }
 }

@@ -73,8 +73,7 @@ function* numbered(batches: Batches, plan: TopPlan, run: CursorRun): Batches {
       if (results.push(concatRows(partition.rows[at] as Row, [at + 1])) < batchLength) continue;
       yield results;
       results = [];
-      const wait = run.pause(batchLength);
-      if (wait !== undefined) yield wait;
+      yield* run.pause(batchLength);
     }
     partition.rows = [];
     run.memory.add(-partition.bytes);
