@@ -11,6 +11,7 @@ import { type PlanContext, planExpression } from "../../../language/planning/pla
 import { relationOfSource } from "../../../language/planning/read-source.ts";
 import { findColumnIndex, type Relation } from "../../../language/planning/relation.ts";
 import { scopeOfRelation } from "../../../language/planning/stage.ts";
+import { operandsOf } from "../../../language/postgresql/parser/nodes.ts";
 
 export interface LookupKey {
   /** The values of the key columns. */
@@ -21,27 +22,25 @@ export interface LookupKey {
   readonly isAmbiguous?: true;
 }
 
+/** The keys of the rows that a query needs; undefined for all rows. */
+export type NeededKeys = readonly LookupKey[] | undefined;
+
 /** If WHERE names more keys, all rows are read. */
 const namedKeysMax = 1000;
 
 /** Returns undefined if WHERE does not restrict the keys. */
-export function lookupKeysOf(
-  { from, joins, where }: SelectStatement,
-  context: PlanContext,
-): readonly LookupKey[] | undefined {
+export function lookupKeysOf({ from, joins, where }: SelectStatement, context: PlanContext): NeededKeys {
   if (joins.length > 0 || where === undefined) return undefined;
   const relation = relationOfSource(context.source(from.name), (from.alias ?? from.name).name);
-  const conditions = conditionsOf(where);
+  const conditions = operandsOf(where, "AND");
   const keys = [...relation.columns.keys()].filter((index) => relation.columns[index]?.isKey);
   return combineLookupKeys(
-    keys.map((index) => conditions.flatMap((condition) => namedValues(condition, index, relation, context) ?? [])[0]),
+    keys.map((index) => conditions.map((condition) => namedValues(condition, index, relation, context)).find(Boolean)),
   );
 }
 
 /** Returns all combinations of the values of the key columns; undefined if a column can have any value. */
-export function combineLookupKeys(
-  columns: readonly (readonly LookupKey[] | undefined)[],
-): readonly LookupKey[] | undefined {
+export function combineLookupKeys(columns: readonly NeededKeys[]): NeededKeys {
   let keys: readonly LookupKey[] = [{ values: [], condition: "" }];
   for (const values of columns) {
     if (values === undefined || values.length * keys.length > namedKeysMax) return undefined;
@@ -82,22 +81,11 @@ function joined(one: LookupKey, other: LookupKey): LookupKey {
   return { ...one, ...other, values: [...one.values, ...other.values], condition: conditions.join(" AND ") };
 }
 
-/** The operands of AND: all of them must be true. */
-function conditionsOf(where: Expression): Expression[] {
-  if (where.type !== "infix" || where.operator !== "AND") return [where];
-  return [...conditionsOf(where.left), ...conditionsOf(where.right)];
-}
-
 /**
- * Returns the values that the condition allows, in an array. The list is empty if no value matches, as for `a = 5.5`
+ * Returns the values that the condition allows. The list is empty if no value matches, as for `a = 5.5`
  * with an integer column. Returns undefined if the condition does not restrict the column.
  */
-function namedValues(
-  condition: Expression,
-  column: number,
-  relation: Relation,
-  context: PlanContext,
-): [LookupKey[]] | undefined {
+function namedValues(condition: Expression, column: number, relation: Relation, context: PlanContext): NeededKeys {
   const isColumn = (node: Expression): boolean => node.type === "column" && findColumnIndex(relation, node) === column;
   const listed = (): readonly Expression[] => {
     if (condition.type === "in") return isColumn(condition.value) ? condition.list : [];
@@ -118,7 +106,7 @@ function namedValues(
     // A number matches several texts: 5 equals '5' and '05'.
     if (convert === undefined || (type.kind === "VARCHAR" && from.kind !== "VARCHAR")) return undefined;
     const written = `${printIdentifier({ name })} = ${printExpression(literal)}`;
-    const ambiguous: [LookupKey[]] = [[{ values: [null], condition: written, isAmbiguous: true }]];
+    const ambiguous: LookupKey[] = [{ values: [null], condition: written, isAmbiguous: true }];
     // Several exact numbers round to one DOUBLE, and CAST does not know 'yes'.
     if (from.kind === "DOUBLE" && (type.kind === "BIGINT" || type.kind === "DECIMAL")) return ambiguous;
     if (from.kind === "VARCHAR" && type.kind === "BOOLEAN") return ambiguous;
@@ -136,7 +124,7 @@ function namedValues(
     if (type.kind === "DOUBLE" && value === 0) return ambiguous;
     found.set(value, { values: [value], condition: written });
   }
-  return [[...found.values()]];
+  return [...found.values()];
 }
 
 function isLiteral(node: Expression): boolean {

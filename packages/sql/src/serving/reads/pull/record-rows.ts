@@ -30,7 +30,7 @@ import type { DataSource } from "../../../language/sources/source.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import { flatMapInBatches, type RowBatches } from "./execute-node.ts";
 import type { HashRange } from "./hash-range.ts";
-import type { LookupKey } from "./key-lookup.ts";
+import type { NeededKeys } from "./key-lookup.ts";
 import { LatestByKey, type PackedRecord, packedBytes, packRecord, unpackRecord } from "./latest-records.ts";
 
 type Batches = AsyncIterable<readonly StoredRecord[]> | Iterable<readonly StoredRecord[]>;
@@ -39,7 +39,7 @@ export interface RecordRowsOptions {
   readonly log: ProcessingLog;
   readonly memory: MemoryAccount;
   /** The keys that the query needs; undefined for all. A table's other rows need no memory. */
-  readonly keys?: readonly LookupKey[] | undefined;
+  readonly keys?: NeededKeys;
   /** Only the rows of these keys are returned. */
   readonly share?: HashRange;
   /** Called before the rows are returned, if a row has taken an unchanged large value from its previous version. */
@@ -180,7 +180,7 @@ export async function collectLatestRecords(
 const latin1 = (bytes: string | Uint8Array): string => toBufferView(bytes as Uint8Array).toString("latin1");
 
 /** A key that cannot be read passes, because the reader of its row reports the reason. */
-function keyFilterOf(source: DataSource, keys: readonly LookupKey[] | undefined): (key: SerializedKey) => boolean {
+function keyFilterOf(source: DataSource, keys: NeededKeys): (key: SerializedKey) => boolean {
   if (keys === undefined || keys.some(({ isAmbiguous }) => isAmbiguous)) return () => true;
   const read = createKeyReader(sourceKeyFormatAndColumns(source));
   const byFirstValue = Map.groupBy(keys, ({ values }) => values[0]);

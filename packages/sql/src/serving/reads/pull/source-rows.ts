@@ -20,7 +20,7 @@ import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import type { RowBatches } from "./execute-node.ts";
 import { createRemoteKeyLookup, type QueryForwarder, recordPositionColumns } from "./forward-query.ts";
-import type { LookupKey } from "./key-lookup.ts";
+import type { NeededKeys } from "./key-lookup.ts";
 import { decodeRecordsToRows } from "./record-rows.ts";
 import {
   hasSmallTopic,
@@ -52,15 +52,10 @@ export interface SourceRowsOptions extends TopicRowsOptions {
   readonly isForwarded: boolean;
 }
 
-/** The keys that the query needs; undefined for all. */
-type NeededKeys = readonly LookupKey[] | undefined;
-
-export function readSourceRows(
-  node: ReadNode,
-  { keys, needsPosition }: { readonly keys: NeededKeys; readonly needsPosition: boolean },
-  options: SourceRowsOptions,
-): RowBatches {
-  return needsPosition ? topicRows(node, options, keys) : sourceRows(node, options, keys);
+export interface SourceNeeds {
+  readonly keys: NeededKeys;
+  /** Only the topic has the partition and offset of a row. */
+  readonly needsPosition: boolean;
 }
 
 /** Only the topic has the partition and offset of a row. */
@@ -70,38 +65,28 @@ export function selectsRecordPosition(select: SelectStatement): boolean {
   );
 }
 
-async function* sourceRows(node: ReadNode, options: SourceRowsOptions, keys: NeededKeys): RowBatches {
+export async function* readSourceRows(node: ReadNode, needs: SourceNeeds, options: SourceRowsOptions): RowBatches {
+  const { keys, needsPosition } = needs;
+  if (needsPosition) return yield* topicRows(node, options, keys);
   const { kafka, queries, signal, isForwarded } = options;
   const { clock } = kafka.cluster.world;
   const endMs = clock.monotonicMs() + (isForwarded ? 0 : restoreWaitMsMax);
-  for (let tries = 0; !signal.aborted; tries++) {
-    const unavailable = yield* yieldIfAvailable(storedRows(node, options, keys));
-    if (unavailable === undefined) return;
-    const restoring = unavailable instanceof TableRestoring ? unavailable : restoreErrorOf(node.source, queries);
-    // Without a restore the query has failed, or the server that has the task cannot be reached.
-    if (restoring === undefined || (tries === 0 && !isForwarded && (await hasSmallTopic(kafka, node.source)))) {
-      yield* topicRows(node, options, keys);
+  for (let tries = 0, hasBegun = false; !signal.aborted; tries++) {
+    try {
+      for await (const rows of storedRows(node, options, keys)) {
+        hasBegun = true;
+        yield rows;
+      }
       return;
+    } catch (error) {
+      if (hasBegun || !KafkaError.is(error) || !error.retriable) throw error;
+      const restoring = error instanceof TableRestoring ? error : restoreErrorOf(node.source, queries);
+      // Without a restore the query has failed, or the server that has the task cannot be reached.
+      if (restoring === undefined || (tries === 0 && !isForwarded && (await hasSmallTopic(kafka, node.source))))
+        return yield* topicRows(node, options, keys);
+      if (clock.monotonicMs() >= endMs) throw restoring;
     }
-    if (clock.monotonicMs() >= endMs) throw restoring;
     await sleep(clock, restorePollIntervalMs, { signal });
-  }
-}
-
-/** Returns the reason if no store has the rows now. */
-async function* yieldIfAvailable(
-  stored: RowBatches,
-): AsyncGenerator<readonly Row[], KafkaError | undefined, undefined> {
-  let hasBegun = false;
-  try {
-    for await (const rows of stored) {
-      hasBegun = true;
-      yield rows;
-    }
-    return undefined;
-  } catch (error) {
-    if (hasBegun || !KafkaError.is(error) || !error.retriable) throw error;
-    return error;
   }
 }
 

@@ -15,12 +15,12 @@ import { relationOfSource } from "../../../language/planning/read-source.ts";
 import { type DataSource, isLogOfRows } from "../../../language/sources/source.ts";
 import { awaitCommits } from "../commits/await-commits.ts";
 import { recordPositionColumns } from "../pull/forward-query.ts";
-import { combineLookupKeys, type LookupKey, tableScanRefusal } from "../pull/key-lookup.ts";
+import { combineLookupKeys, type NeededKeys, tableScanRefusal } from "../pull/key-lookup.ts";
 import { readSourceRows } from "../pull/source-rows.ts";
 import { withEventLoopYields } from "../pull/time-slices.ts";
 import { type EpochReadOptions, type OwnStore, pinCommonEpoch } from "../views/common-epoch.ts";
 import { awaitStoredColumns, needsExtendedRead, TableColumns } from "../views/table-columns.ts";
-import { type ViewNeeds, ViewRead } from "../views/view-read.ts";
+import { type NeedsOfViews, type ViewNeeds, ViewRead } from "../views/view-read.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
 import type { ScanReader } from "./pull.ts";
 import { withCurrentVersions } from "./replaced-views.ts";
@@ -88,8 +88,6 @@ function openViews(all: NeedsOfViews, options: EpochReadOptions): Map<DataSource
   return views;
 }
 
-type NeedsOfViews = readonly (readonly [DataSource, ViewNeeds])[];
-
 const knownNeeds = new WeakMap<PlannedStandardSelect, NeedsOfViews>();
 
 function needsOfViews(plan: PlannedStandardSelect): NeedsOfViews {
@@ -148,7 +146,7 @@ export function requireKeyLookups(plan: PlannedStandardSelect): void {
       throw new StatementError(plan, tableScanRefusal(source.name));
 }
 
-function lookupKeysOf({ source, restrictionOf }: ScanNode): readonly LookupKey[] | undefined {
+function lookupKeysOf({ source, restrictionOf }: ScanNode): NeededKeys {
   const keys = [...relationOfSource(source, source.name).columns.entries()].filter(([, { isKey }]) => isKey);
   return combineLookupKeys(
     keys.map(([index, { name, type }]) =>

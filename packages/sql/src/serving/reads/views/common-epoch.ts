@@ -16,7 +16,7 @@ import type { DataSource } from "../../../language/sources/source.ts";
 import type { StoreReader } from "../access/store-reader.ts";
 import type { AcknowledgedCommits } from "../commits/acknowledged-commits.ts";
 import type { RowBatches } from "../pull/execute-node.ts";
-import type { LookupKey } from "../pull/key-lookup.ts";
+import type { NeededKeys } from "../pull/key-lookup.ts";
 import { restorePollIntervalMs, restoreWaitMsMax } from "../pull/restoring-table.ts";
 import type { SourceRowsOptions } from "../pull/source-rows.ts";
 import { explainWait, queryTimeoutError } from "./fresh-reads.ts";
@@ -27,11 +27,7 @@ import type { ViewNeeds, ViewRead } from "./view-read.ts";
 export interface EpochReadOptions extends SourceRowsOptions {
   /** Returns the rows of a stream or table if the session has its own way to them. */
   readonly readOwnRows?:
-    | ((
-        source: DataSource,
-        keys: readonly LookupKey[] | undefined,
-        options: EpochReadOptions,
-      ) => RowBatches | undefined)
+    | ((source: DataSource, keys: NeededKeys, options: EpochReadOptions) => RowBatches | undefined)
     | undefined;
   /** Set if the session needs the current rows of some stored tables, and not those of an epoch. */
   readonly ownTables?: OwnTables | undefined;
@@ -67,11 +63,7 @@ export interface OwnTables {
     options: EpochReadOptions,
   ): Promise<TopicEnds | undefined>;
   /** Returns undefined if the rows come from `readOwnRows` or from the topic. */
-  open(
-    source: DataSource,
-    keys: readonly LookupKey[] | undefined,
-    options: EpochReadOptions,
-  ): Promise<OwnStore | undefined>;
+  open(source: DataSource, keys: NeededKeys, options: EpochReadOptions): Promise<OwnStore | undefined>;
 }
 
 export interface OwnStore extends StoreReader {
@@ -118,17 +110,14 @@ function pinNewest(
   );
   const newest = areHere ? options.epochs.commonSteps(views) : undefined;
   if (!newest || !reads.every((read, index) => read.pin(newest[index]) && read.store))
-    return awaitCommonEpoch(reads, views, options);
+    return awaitCommonEpoch(reads, options);
   options.onPinned?.(newest, views);
   return undefined;
 }
 
-async function awaitCommonEpoch(
-  reads: readonly ViewRead[],
-  views: readonly TrackedView[],
-  options: EpochReadOptions,
-): Promise<void> {
+async function awaitCommonEpoch(reads: readonly ViewRead[], options: EpochReadOptions): Promise<void> {
   const { epochs, isForwarded } = options;
+  const views = reads.map(({ view }) => view);
   const choose = await chooserOf(views, await learnLastSteps(views, options), options);
   const fitting = (): Steps | undefined => {
     const steps = choose();

@@ -14,7 +14,6 @@ import { foregroundSliceMs, messageOf, TimeSlice } from "@samsa/env";
 import { toBufferView } from "@samsa/values";
 import { printIdentifier } from "../../../common/parser/names.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
-import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
 import type { KeyChanges } from "../../../engine/views/task/changed-keys.ts";
 import { indexPrefix, rowsPrefix } from "../../../engine/views/task/result-indexes.ts";
@@ -27,7 +26,7 @@ import { mergeRanges, rangeBeyond } from "../../../storage/stores/key-ranges.ts"
 import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
 import { forwardedBody, isRowLine, type QueryForwarder } from "../pull/forward-query.ts";
 import { restoreErrorOfQuery } from "../pull/restoring-table.ts";
-import type { SourceRowsOptions } from "../pull/source-rows.ts";
+import type { EpochReadOptions } from "./common-epoch.ts";
 import { decodePublishedSteps, encodePublishedSteps, type PublishedSteps } from "./published-steps.ts";
 
 /** Unlike a local read, a remote read ends after `count` entries. */
@@ -190,14 +189,7 @@ export function isRangeRequest(properties: ReadonlyMap<string, string>): boolean
 /** The other end of `RemoteView`. The caller has checked the permission to read the sources. */
 export async function* serveRanges(
   sources: readonly DataSource[],
-  {
-    properties,
-    queries,
-    epochs,
-    memory,
-    kafka,
-    signal,
-  }: SourceRowsOptions & { readonly properties: ReadonlyMap<string, string>; readonly epochs: ServiceEpochs },
+  { properties, queries, epochs, memory, kafka, signal }: EpochReadOptions,
 ): AsyncGenerator<{ readonly columns: Row }> {
   const request = decodeRequest(properties.get(requestProperty) ?? "");
   const { clock } = kafka.cluster.world;

@@ -36,7 +36,7 @@ import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
 import { type EpochReadOptions, firstReadTimeoutMs, waitDeadlineOf } from "./common-epoch.ts";
 import { queryTimeoutError } from "./fresh-reads.ts";
 import { tableDecoder } from "./row-decoders.ts";
-import type { ViewNeeds } from "./view-read.ts";
+import type { NeedsOfViews } from "./view-read.ts";
 
 type RowOf = (entry: StoreEntry) => Row;
 
@@ -196,11 +196,8 @@ export function pendingColumnsOf(
 }
 
 /** Whether all sources are tables that SQL writes, and one is read with an added column that its copy lacks. */
-export function needsExtendedRead(
-  all: readonly (readonly [DataSource, ViewNeeds])[],
-  { epochs }: EpochReadOptions,
-): boolean {
-  const isLacking = ([source, { table }]: readonly [DataSource, ViewNeeds]): boolean => {
+export function needsExtendedRead(all: NeedsOfViews, { epochs }: EpochReadOptions): boolean {
+  const isLacking = ([source, { table }]: NeedsOfViews[number]): boolean => {
     const copy = source.stored?.extendedFormers && epochs.viewOf(source)?.running.target;
     return copy !== undefined && extensionOffsetsOf(source, copy) !== undefined && table?.readerOf(copy) === undefined;
   };
@@ -208,10 +205,7 @@ export function needsExtendedRead(
 }
 
 /** Returns a promise if a table has a column only in a copy that is still being built, or still being filled. */
-export function awaitStoredColumns(
-  all: readonly (readonly [DataSource, ViewNeeds])[],
-  options: EpochReadOptions,
-): Promise<void> | undefined {
+export function awaitStoredColumns(all: NeedsOfViews, options: EpochReadOptions): Promise<void> | undefined {
   const { epochs } = options;
   const findLacking = (): DataSource | undefined =>
     all.find(([source, { table }]) => {

@@ -16,22 +16,21 @@ import type { ResultSnapshot } from "../../../engine/views/task/result-snapshot.
 import { type DataSource, isLogOfRows, kindInWords } from "../../../language/sources/source.ts";
 import type { StoreReader } from "../access/store-reader.ts";
 import { flatMapInBatches, type RowBatches } from "../pull/execute-node.ts";
-import type { LookupKey } from "../pull/key-lookup.ts";
 import { LatestByKey, type PackedRecord, packedBytes, unpackRecord } from "../pull/latest-records.ts";
 import { collectLatestRecords, decodeRecordsToRows } from "../pull/record-rows.ts";
 import { hasSmallTopic, restoreErrorOfQuery, TableRestoring } from "../pull/restoring-table.ts";
+import type { SourceNeeds } from "../pull/source-rows.ts";
 import type { EpochReadOptions } from "./common-epoch.ts";
 import { RemoteView } from "./remote-view.ts";
 import { wholeDecoder } from "./row-decoders.ts";
 import { type CopyReader, hasColumnsAt, type TableColumns } from "./table-columns.ts";
 
-export interface ViewNeeds {
-  /** Undefined for all rows. */
-  readonly keys: readonly LookupKey[] | undefined;
-  /** Only the topic has the partition and offset of a row. */
-  readonly needsPosition: boolean;
+export interface ViewNeeds extends SourceNeeds {
   readonly table?: TableColumns | undefined;
 }
+
+/** The views and stored tables that a SELECT reads, and what the SELECT needs of each. */
+export type NeedsOfViews = readonly (readonly [DataSource, ViewNeeds])[];
 
 const noKey = Buffer.alloc(0);
 const compactedReason = "The copy cannot be reached and the topic is compacted, so the rows are from a later epoch.";
