@@ -14,8 +14,9 @@ import type { Search, SearchCondition } from "../../../language/postgresql/relat
 import { documentPrefix, failureTerm } from "../../../language/postgresql/text-search/search-index.ts";
 import { anyRow, combine, noRow, type TermCondition } from "../../../language/postgresql/text-search/terms.ts";
 import type { SearchDocument, ViewIndex } from "../../../language/sources/source.ts";
+import { orderedKeyOfColumns } from "../../../storage/stores/sort-keys.ts";
 import type { AccessPath, IndexedScan } from "../access/access-path.ts";
-import { postingsOfPath } from "./path-postings.ts";
+import { prefixOf, rangesOf } from "../access/path-ranges.ts";
 import type { Postings } from "./posting-lists.ts";
 
 export interface PlannedSearch {
@@ -34,6 +35,9 @@ export interface JoinSearch {
   /** The outer column of each value in a key. The values of equalities come first, and are undefined here. */
   readonly keyLayout: readonly (Column | undefined)[];
 }
+
+/** Each batch of an OR reads all its lists. */
+const listsMax = 16;
 
 /** `pathOf` returns undefined unless the bounds narrow a path. */
 export function planSearch(
@@ -117,6 +121,34 @@ function searchIn(
   };
   const isLiteral = usedKeys.length === 0 && [query, ...search.constants].every((value) => value.isLiteral);
   return isLiteral && postings([]) === anyRow ? undefined : { indexes: [index], branches: [], usedKeys, postings };
+}
+
+/**
+ * Turns the ranges of a path into posting lists, which are sorted lists of row keys. For `body @@ 'refund' OR customer
+ * = 7`, the path's rows can then be merged with the rows of the search. `layout` has the columns of the rows.
+ */
+function postingsOfPath(path: AccessPath, layout: readonly Column[]): Postings {
+  const { index, bounds } = path;
+  const alternatives = bounds.alternatives();
+  const ranges = rangesOf(path, alternatives, [[]]);
+  if (index === undefined) return { type: "key ranges", ranges };
+  // The entries with a single value in each column of the index are sorted by the rows' keys, like a term's entries.
+  const prefixes = alternatives.map((each) => prefixOf(path, each, [], index.columns.length));
+  if (prefixes.length > listsMax || prefixes.some(({ length }) => length < index.columns.length))
+    return { type: "index ranges", index: index.id, ranges, prefixOf: entryPrefixOf(path, layout) };
+  return combine(
+    "or",
+    prefixes.map(({ prefix }): Postings => ({ type: "term", term: prefix, index: index.id })),
+  );
+}
+
+/** The returned function gives the key of a row's entry in the path's index, without the row's key at its end. */
+export function entryPrefixOf({ index, columns }: AccessPath, layout: readonly Column[]): (row: Row) => string {
+  const order = columns
+    .slice(0, index?.columns.length)
+    .map((each) => ({ ...each, index: layout.indexOf(each.column) }));
+  const prefix = indexPrefix(index?.id as number);
+  return (row) => prefix + orderedKeyOfColumns(row, order);
 }
 
 /** Whether these paths search with queries that come from a join. */

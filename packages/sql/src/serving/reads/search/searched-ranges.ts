@@ -27,7 +27,7 @@ import type { AccessPath } from "../access/access-path.ts";
 import type { StoreReader } from "../access/store-reader.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import { isWait, type Wait, type WaitingBatches, withWaits } from "../select/waits.ts";
-import { entryPrefixOf } from "./path-postings.ts";
+import { entryPrefixOf } from "./plan-search.ts";
 import { type FoundKeys, PostingLists, type Postings, rangeOfKey, requestFor } from "./posting-lists.ts";
 
 export type ReadRanges = (request: RangeRequest) => WaitingBatches;
