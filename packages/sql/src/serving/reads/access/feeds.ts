@@ -35,7 +35,7 @@ export interface FedJoin extends JoinSide {
 
 export interface LookupFeed extends FedJoin {
   readonly type: "lookup";
-  /** The outer input. */
+  /** The outer input, `own`, whose rows supply the keys. */
   readonly relation: Relation;
   /** The left operands of these comparisons are the keys. */
   readonly equalities: readonly Comparison<Column>[];

@@ -47,7 +47,10 @@ export interface CursorPlan {
   readonly open: (run: CursorRun) => Cursor;
 }
 
-/** Returns a plan that passes join keys to its input unchanged, and transforms the batches that come back. */
+/**
+ * Returns a plan that passes join keys to its input unchanged, and transforms the batches that come back. `wrapperOf`
+ * is called once for each opened cursor, so its result can keep state between reads.
+ */
 export function wrapped(
   input: CursorPlan,
   layout: readonly Column[],

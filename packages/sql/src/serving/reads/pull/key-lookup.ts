@@ -82,8 +82,8 @@ function joined(one: LookupKey, other: LookupKey): LookupKey {
 }
 
 /**
- * Returns the values that the condition allows. The list is empty if no value matches, as for `a = 5.5`
- * with an integer column. Returns undefined if the condition does not restrict the column.
+ * Returns the values that the condition allows. The list is empty if no value matches, as for `a = 5.5` with an integer
+ * column. Returns undefined if the condition does not restrict the column.
  */
 function namedValues(condition: Expression, column: number, relation: Relation, context: PlanContext): NeededKeys {
   const isColumn = (node: Expression): boolean => node.type === "column" && findColumnIndex(relation, node) === column;

@@ -124,8 +124,9 @@ function searchIn(
 }
 
 /**
- * Turns the ranges of a path into posting lists, which are sorted lists of row keys. For `body @@ 'refund' OR customer
- * = 7`, the path's rows can then be merged with the rows of the search. `layout` has the columns of the rows.
+ * Turns the ranges of a path into posting lists, which are sorted lists of row keys. For a condition such as
+ * `body @@ 'refund' OR customer = 7`, the path's rows can then be merged with the rows of the search. `layout` has the
+ * columns of the rows.
  */
 function postingsOfPath(path: AccessPath, layout: readonly Column[]): Postings {
   const { index, bounds } = path;
