@@ -278,6 +278,21 @@ test("a restart, a rebuild and a table that lists its columns read the records o
   await eventuallyEquals(() => countSnapshotRows("orders"), 5);
 });
 
+test("a file that lists a table's columns gets a new one only after the migration, with its default", async () => {
+  await migrate("CREATE TABLE lamps (id int PRIMARY KEY, color text); INSERT INTO lamps VALUES (1, 'red')");
+  await deploy("");
+  const listing = (columns: string): string =>
+    `CREATE TABLE own_lamps (id int PRIMARY KEY, ${columns}) WITH (KAFKA_TOPIC = 'shop.public.lamps');`;
+  await assertAsInDatabase("SELECT color FROM lamps");
+  await deploy(listing("color text"));
+  await assert.rejects(deploy(listing("color text, state text")), /has no column state .* Migrate the database first/);
+  await migrate("ALTER TABLE lamps ADD state text DEFAULT 'off'");
+  await deploy(listing("color text, state text"));
+  assert.deepEqual(await select("SELECT state FROM own_lamps;"), ["off"]);
+  await deploy(`${listing("shade text, state text")} ALTER TABLE own_lamps RENAME color TO shade;`);
+  await execute("DROP TABLE own_lamps;");
+});
+
 test("a view stops at a value that does not fit a renamed column", async () => {
   await migrate("CREATE TABLE stock (id int PRIMARY KEY, n int); INSERT INTO stock VALUES (1, 1)");
   await deploy("");

@@ -11,6 +11,7 @@ import { Deadline } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import { SqlError } from "../../../common/parser/sql-error.ts";
 import { StatementError } from "../../../common/statement-error.ts";
+import { withSource } from "../../../engine/catalogue/catalogue.ts";
 import { formerCopyWarnings } from "../../../engine/catalogue/view-sharing.ts";
 import { waitTimeoutOf } from "../../../language/settings/settings.ts";
 import { type CreateConnector, configOf, resolveConnectorName } from "../../../language/statements/connectors.ts";
@@ -153,22 +154,22 @@ async function complete(
   if (statement.type !== "create source") return [statement];
   const old = catalogue.sources.get(statement.name.name);
   if (old === undefined) return infer({ statement, properties });
+  const stated = withType("alter table", all).flatMap(({ statement: { name, changes } }) =>
+    name.name === old.name ? changes : [],
+  );
+  const { alterations, renamed } = openMigrationsOf(statement, stated, old);
   const create = { ...statement, isReplacing: true, isIfNotExists: false };
   const listTopics = () => kafka.admin().topics.list();
   const found =
     statement.isReplacing && !listsValues(statement)
       ? await infer({ statement: create, properties })
       : await declareConnectorTables(create, {
-          catalogue,
+          catalogue: alterations.length > 0 ? withSource(catalogue, renamed) : catalogue,
           applyOptions: state.applyOptions(properties),
           clock: world.clock,
           listTopics,
           sendToConnect: old.declaration && sendToConnect,
         });
-  const stated = withType("alter table", all).flatMap(({ statement: { name, changes } }) =>
-    name.name === old.name ? changes : [],
-  );
-  const { alterations, renamed } = openMigrationsOf(statement, stated, old);
   const dropped = stated.flatMap((change) => (change.type === "drop" ? change.name.name : []));
   return [
     ...found.map((each) => (each.type === "create source" ? withEarlierParts(each, renamed, dropped) : each)),

@@ -18,6 +18,7 @@ import {
   withDefaultProperties,
 } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
+import type { AlterTable } from "../../../language/statements/postgresql/alter-table.ts";
 import type { ImportSchema } from "../../../language/statements/postgresql/import-schema.ts";
 import type { Statement } from "../../../language/statements/statement.ts";
 import type { FormatName } from "../../../storage/formats/row-format.ts";
@@ -32,6 +33,7 @@ import {
   otherRelationText,
 } from "./import-notices.ts";
 import { requireNoRenamedSecret, requireOmittedColumns, tableNameOf, withKeptProperties } from "./import-options.ts";
+import { checkAddedColumns, checkListedColumns } from "./listed-columns.ts";
 import { lacksRowSecurityDecision, requireRowSecurityTables, rowSecurityText } from "./row-security.ts";
 import {
   failureOf,
@@ -75,6 +77,7 @@ export async function declareConnectorTables(
 ): Promise<Statement[]> {
   try {
     if (statement.type === "import schema") return await importSchema(statement, context);
+    if (statement.type === "alter table") await checkAlteration(statement, context);
     return [statement.type === "create source" ? await completeCreate(statement, context) : statement];
   } catch (error) {
     throw error instanceof StatementError ? error : new StatementError(statement, messageOf(error));
@@ -240,12 +243,21 @@ async function withMigrations(
   if (!topic?.includes(".")) return create;
   const api = sendToConnect && new ConnectApi(create, sendToConnect);
   const table = api && (await findTable(api, topic).catch(() => undefined));
+  if (table !== undefined) checkListedColumns(create, table, old);
   const known =
     table === undefined
       ? (old?.declaration?.properties ?? [])
       : textProperties(migrationPropertiesOf(table.columns), at);
   const migrations = known.filter((each) => isNamed(each, "FORMER_NAMES", "MISSING_VALUES"));
   return { ...create, properties: withDefaultProperties(properties, migrations) };
+}
+
+async function checkAlteration(alter: AlterTable, { catalogue, sendToConnect }: ConnectorTablesContext): Promise<void> {
+  const old = catalogue.sources.get(alter.name.name);
+  const added = alter.changes.flatMap((change) => (change.type === "add" ? change.column : []));
+  if (old?.kind !== "TABLE" || old.envelope === undefined || added.length === 0 || sendToConnect === undefined) return;
+  const table = await findTable(new ConnectApi(alter, sendToConnect), old.topic).catch(() => undefined);
+  if (table !== undefined) checkAddedColumns(added, table, old);
 }
 
 async function findTable(api: ConnectApi, topic: string): Promise<DefinedTable | undefined> {

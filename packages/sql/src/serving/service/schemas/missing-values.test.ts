@@ -36,7 +36,29 @@ test("a listed column that cannot hold its missing value is refused", async () =
   );
 });
 
-test("a column that was listed before its migration is reported until it is declared again", async () => {
+test("a table cannot list a column before its database has it", async () => {
+  const { run, alter } = openUsers();
+  const own = (columns: string): string => `CREATE OR REPLACE TABLE own (id int PRIMARY KEY, ${columns}) ${overTopic}`;
+  const refusal = /public.users has no column paid .* Migrate the database first/;
+  await assert.rejects(run(own("note text, paid boolean")), refusal);
+  await run(own("note text"));
+  await assert.rejects(run(own("note text, paid boolean")), refusal);
+  await assert.rejects(run("ALTER TABLE own ADD paid boolean"), refusal);
+  await assert.rejects(run("ALTER TABLE own ADD fee numeric"), /have a default in fee. Import the table again/);
+  alter("public.users", { columns: [id, fee, note, { name: "paid", type: "boolean", sqlType: "boolean" }] });
+  await run("ALTER TABLE own ADD paid boolean");
+  await run("DROP TABLE own");
+  alter("public.users", { columns: [id, fee, note] });
+  await run(own("note text"));
+  await run(`CREATE STREAM history (id int KEY, paid boolean) ${overTopic}`);
+  await run(`CREATE TABLE events (id int PRIMARY KEY, after jsonb, op text)
+    WITH (KAFKA_TOPIC = 'shop.public.users', FORMAT = 'JSON')`);
+  // A file can still list a column that the database has dropped.
+  alter("public.users", { columns: [id, fee] });
+  await run(own("note text, fee numeric"));
+});
+
+test("a column that was listed without its connector's default is reported until it is declared again", async () => {
   const { service, run, alter } = openUsers();
   const table = `TABLE own (id int PRIMARY KEY, note text) ${overTopic}`;
   const topic = "shop.public.users";
@@ -53,7 +75,7 @@ test("a column that was listed before its migration is reported until it is decl
     new SourceChangeDecoder({ source }, ({ reason }) => void reasons.push(reason)).changeOf(record, undefined);
     return reasons.join();
   };
-  alter("public.users", { columns: [id] });
+  alter("public.users", { columns: [id, { name: "note", type: "string", sqlType: "text" }] });
   await run(`CREATE ${table}`);
   assert.match(readReasons(), /NOTE is NULL instead of its default.*CREATE OR REPLACE/);
   alter("public.users", { columns: [id, note] });
