@@ -30,8 +30,8 @@ export class CursorRun {
   readonly seed: number;
   rowsRead = 0;
   /**
-   * Once `rowsRead` reaches this number, `pause` always returns a promise. The code that drives the run then regains
-   * control, and can try another plan, even if the query has produced no row yet.
+   * Once `rowsRead` reaches this number, a cursor yields a promise at each `pause`. The code that drives the run then
+   * regains control, and can try another plan, even if the query has produced no row yet.
    */
   pausesAtRows: number = Number.POSITIVE_INFINITY;
   readonly #context: LocalQueryContext;
