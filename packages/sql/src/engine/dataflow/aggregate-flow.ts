@@ -18,7 +18,7 @@ import { scalarSignature, timeSignature } from "./fingerprint.ts";
 import { type Demand, evaluator, type Flow, type FlowContext, indexIn, namesOf, timeIndex } from "./flow.ts";
 import { AggregateOperator } from "./operators/aggregate.ts";
 import { combineOperator } from "./operators/combine.ts";
-import { type SessionsOptions, sessionsOperator } from "./operators/sessions.ts";
+import { SessionsOperator, type SessionsOptions } from "./operators/sessions.ts";
 import { smallAggregate } from "./operators/small-state.ts";
 import { findPanes, withWindowsOfPanes } from "./panes.ts";
 
@@ -90,7 +90,7 @@ function sessionsFlow(node: Aggregate & RelationFacts, demand: Demand, context: 
     text: `AGGREGATE ${namesOf(results)} BY ${[...partitionBy.map(labelOf), "SESSION"].join(", ")}`,
     state: { kind: "sessions", keeps: `one row of each session${lagMs === undefined ? "" : " until it closes"}` },
     signature: lagMs,
-    create: (own) => sessionsOperator(options, own),
+    create: (own) => new SessionsOperator(options, own),
   });
 }
 

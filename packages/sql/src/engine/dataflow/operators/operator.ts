@@ -21,8 +21,9 @@ export type Evaluate = (row: Row, weight: number) => SqlValue;
 export type Work = Generator<void, void, undefined>;
 
 /**
- * Yields after each item. Operators that a SELECT creates must not have a generator function of their own: V8 gives
- * each one a hidden class, which keeps all rows of the SELECT until the next full collection.
+ * Yields after each item. The operators of a SELECT that runs once must not have a generator function of their own: V8
+ * gives each such function a hidden class, which keeps all rows of the SELECT until the next full collection. The
+ * operators that only views, temporary views and push queries create may have one, because they live long anyway.
  */
 export function* forEachIncrementally<Item>(items: readonly Item[], work: (item: Item) => void): Work {
   for (let at = 0; at < items.length; at++) yield work(items[at] as Item);
