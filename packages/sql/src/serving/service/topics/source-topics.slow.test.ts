@@ -3,7 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@samsa/env";
 import { fromBeginningSession, startTestNodeFixture, waitUntil } from "../../../../tools/node-fixture.ts";
+import { openTestService, runStatements } from "../../../testing/open-test-service.ts";
 import { openSqlService } from "../open-service.ts";
+import { fetchQueryStartOffsets } from "./source-topics.ts";
 
 const { brokers, kafka, directory } = await startTestNodeFixture();
 
@@ -131,5 +133,20 @@ test("a new query warns if its topic would delete the results of a row that is a
     const results = await service.execute(text, structuredClone(fromBeginningSession));
     const warnings = results.flatMap((result) => result.warnings.map(({ message }) => message));
     assert.match(warnings.join(), warns ? /has rows from 30 d ago.*retention\.ms=-1$/ : /^$/, text);
+  }
+});
+
+test("a query gets its start offsets also for a topic that is named like a member of every object", async () => {
+  for (const topic of ["constructor", "__proto__"]) {
+    await kafka.admin().topics.create([{ name: topic, partitions: 2 }]);
+    await kafka.producer().send(topic, { value: "{}", partition: 1 });
+    const service = openTestService();
+    runStatements(
+      service,
+      `CREATE STREAM s (n INT) WITH (KAFKA_TOPIC='${topic}', FORMAT='JSON'); CREATE STREAM copy AS SELECT * FROM s;`,
+    );
+    const [query = assert.fail()] = service.catalogue.queries.values();
+    const starts = await fetchQueryStartOffsets(kafka, { ...query, properties: new Map() });
+    assert.equal(JSON.stringify(starts), `{"${topic}":[0,1]}`);
   }
 });

@@ -102,12 +102,14 @@ export async function fetchQueryStartOffsets(
   if (autoOffsetResetSetting(properties) === "earliest" || "relation" in plan) return undefined;
   const streams = sourcesReadByPlan(plan).filter(({ kind }) => kind === "STREAM");
   const ranges = await partitionRangesOf(kafka, new Map(streams.map(({ topic }) => [topic, "latest"])));
-  const starts: Record<string, number[]> = {};
+  // A topic can have a name such as `constructor`, which a plain object already has.
+  const starts = new Map<string, number[]>();
   for (const { topic, partition, endOffset } of ranges) {
-    starts[topic] ??= [];
-    starts[topic][partition] = endOffset;
+    const offsets = starts.get(topic) ?? [];
+    offsets[partition] = endOffset;
+    starts.set(topic, offsets);
   }
-  return starts;
+  return Object.fromEntries(starts);
 }
 
 /** Omits a topic that is so new that the broker does not know it yet. */
