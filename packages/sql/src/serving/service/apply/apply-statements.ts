@@ -164,6 +164,7 @@ async function complete(
     statement.isReplacing && !listsValues(statement)
       ? await infer({ statement: create, properties })
       : await declareConnectorTables(create, {
+          // A column that the file renames is not new, so the database need not have its new name yet.
           catalogue: alterations.length > 0 ? withSource(catalogue, renamed) : catalogue,
           applyOptions: state.applyOptions(properties),
           clock: world.clock,
