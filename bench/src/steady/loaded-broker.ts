@@ -31,17 +31,21 @@ export async function buildClients(): Promise<void> {
   await run("go", args, { cwd: join(root, "tests/interop/clients/go") });
 }
 
+const fullSpeedPartitions = Array.from({ length: 100 }, (_, partition) => partition);
+
 export class LoadedBroker implements AsyncDisposable {
   readonly broker: Broker;
   readonly tlsFlags: Readonly<Record<string, string>>;
   readonly metricsUrl: string;
+  readonly #cores: number;
   /** Of the same cluster, each a node of its own. */
   readonly #others: Broker[] = [];
   readonly #topics: string[] = [];
   #createdTopics = 0;
 
-  private constructor(broker: Broker, tlsFlags: Record<string, string>, metricsUrl: string) {
+  private constructor(broker: Broker, cores: number, tlsFlags: Record<string, string>, metricsUrl: string) {
     this.broker = broker;
+    this.#cores = cores;
     this.tlsFlags = tlsFlags;
     this.metricsUrl = metricsUrl;
   }
@@ -76,10 +80,11 @@ export class LoadedBroker implements AsyncDisposable {
     };
     const setup = { ...(await setUpNode({ formatBy: "samsa", properties })), bootstrap: String(addresses[0]) };
     const broker = new Broker(kind, setup, { entry });
-    const cores = (kind === "samsa" && settings["samsa.cores"]) || "1";
-    await waitForBrokers(broker, cores === "auto" ? availableParallelism() : Number(cores));
+    const setting = (kind === "samsa" && settings["samsa.cores"]) || "1";
+    const cores = setting === "auto" ? availableParallelism() : Number(setting);
+    await waitForBrokers(broker, cores);
     const tlsFlags = { bootstrap: String(addresses[1]), authority: certificate.authority };
-    return new LoadedBroker(broker, tlsFlags, `http://127.0.0.1:${consolePort}/metrics`);
+    return new LoadedBroker(broker, cores, tlsFlags, `http://127.0.0.1:${consolePort}/metrics`);
   }
 
   /** Adds a broker of the same kind to the cluster. */
@@ -138,8 +143,12 @@ export class LoadedBroker implements AsyncDisposable {
     durationMs: number,
     ballast: PageCacheBallast,
   ): Promise<{ rate: number; cpu: number }[]> {
-    const topic = await this.createTopic(100);
-    const leaders = await this.leadersOf(topic);
+    const topic = await this.createTopic(fullSpeedPartitions.length);
+    // The floor is a single broker, and serves no request for metadata.
+    const isSingle = this.#cores === 1 && this.#others.length === 0;
+    const leaders = isSingle
+      ? new Map([[this.broker.setup.bootstrap, fullSpeedPartitions]])
+      : await this.leadersOf(topic);
     for (const [address, partitions] of leaders) await fillLedPartitions(address, topic, partitions);
     const cpuSeconds = () => this.#brokers.reduce((sum, broker) => sum + broker.cpuSeconds(), 0);
     ballast.fill();
