@@ -386,7 +386,10 @@ test("verify finds rounded values, a missing column and rows that are missing am
       ]),
   );
   await inPostgres("bank", "INSERT INTO rates VALUES (9)");
-  assert.match(String(await verify(["bank", "public.rates"], 1)), /failed: lossy has failed: .*rates_id_check/);
+  assert.match(
+    String(await verify(["bank", "public.rates"], 1)),
+    /lossy failed: The copy of public.rates waits.*rates_id_check/,
+  );
   await samsa(["connect", "remove", "bank", "lossy"]);
 });
 
@@ -525,8 +528,9 @@ for (const dialect of ["postgres", "mysql"] as const)
     );
     await untilEqual();
 
+    // Iceberg refuses a commit if the table has changed meanwhile, and the writer must then try again.
     for (const [, client] of clients)
-      for (const [id, column] of columns.entries()) await client.damage(typed, column, id, 100);
+      for (const [id, column] of columns.entries()) await eventually(() => client.damage(typed, column, id, 100));
     const all = columns.map((_, id) => `changed ${id}`).join(", ");
     const planted = clients.map(([copy]) => `${schema}.${typed} ${copy} different: ${all}`);
     assert.deepEqual(await compare(), planted);
