@@ -132,10 +132,19 @@ function untilCopiesAreEqual(databases = ["copy"]): Promise<void> {
     assert.deepEqual(textsOf(await sinks.documentsInSearch("orders")), orders);
     assert.deepEqual(textsOf(await collection("copy", "orders").find().toArray()), orders);
     const sql = all('samsa.kafka."shop.public.orders"');
-    assert.deepEqual((await readers.query({ engine: "duckdb", catalog: node.catalog, sql })).map(String), orders);
+    assert.deepEqual((await inDuckdb(sql)).map(String), orders);
     assert.deepEqual(await inPostgres("copy", all("crm.people")), await inMysql(all("crm.people")));
     assert.deepEqual(await mongo.bytesOf("copy", "carts"), await mongo.bytesOf("web", "carts"));
   });
+}
+
+/** Iceberg refuses a commit if the table has changed meanwhile, and the writer must then try again. */
+function inDuckdb(sql: string, retries = 3): ReturnType<typeof readers.query> {
+  return readers
+    .query({ engine: "duckdb", catalog: node.catalog, sql })
+    .catch((error: Error) =>
+      retries > 0 && error.message.includes("Conflict_409") ? inDuckdb(sql, retries - 1) : Promise.reject(error),
+    );
 }
 
 async function assertVerified(): Promise<void> {
@@ -267,11 +276,7 @@ test("verify names exactly the rows that were changed by hand while writes conti
   await collection("copy", "orders").deleteOne({ _id: 2 });
   await collection("copy", "orders").insertOne({ _id: 903 });
   for (const sql of ["UPDATE $ SET n = -1 WHERE id = 1", "DELETE FROM $ WHERE id = 2"])
-    await readers.query({
-      engine: "duckdb",
-      catalog: node.catalog,
-      sql: sql.replace("$", 'samsa.kafka."shop.public.orders"'),
-    });
+    await inDuckdb(sql.replace("$", 'samsa.kafka."shop.public.orders"'));
   await whileWriting(
     () => inPostgres("shop", "UPDATE orders SET n = n + 1 WHERE id > 2"),
     async () => {
@@ -475,11 +480,7 @@ for (const dialect of ["postgres", "mysql"] as const)
         (table) => `${schema}.${table}`,
       ),
       [`${name}-redis`]: redisClient(redis),
-      tables: sqlClient(
-        "duckdb",
-        (sql) => readers.query({ engine: "duckdb", catalog: node.catalog, sql }),
-        (table) => `samsa.kafka."${name}.${schema}.${table}"`,
-      ),
+      tables: sqlClient("duckdb", inDuckdb, (table) => `samsa.kafka."${name}.${schema}.${table}"`),
     });
     const compare = async (): Promise<string[]> => {
       const lines: string[] = [];
@@ -528,9 +529,8 @@ for (const dialect of ["postgres", "mysql"] as const)
     );
     await untilEqual();
 
-    // Iceberg refuses a commit if the table has changed meanwhile, and the writer must then try again.
     for (const [, client] of clients)
-      for (const [id, column] of columns.entries()) await eventually(() => client.damage(typed, column, id, 100));
+      for (const [id, column] of columns.entries()) await client.damage(typed, column, id, 100);
     const all = columns.map((_, id) => `changed ${id}`).join(", ");
     const planted = clients.map(([copy]) => `${schema}.${typed} ${copy} different: ${all}`);
     assert.deepEqual(await compare(), planted);
