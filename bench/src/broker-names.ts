@@ -4,12 +4,13 @@ import type { BrokerKind } from "@samsa/interop-tests/targets";
 import { buildCommit } from "./against/earlier-build.ts";
 import { apacheKafka } from "./report.ts";
 
-export const brokerNames = ["samsa", "kafka", "floor", "0.12", "0.11", "0.10", "0.9", "0.8", "0.7"] as const;
+export const brokerNames = ["samsa", "kafka", "floor", "0.13", "0.12", "0.11", "0.10", "0.9", "0.8", "0.7"] as const;
 export type BrokerName = (typeof brokerNames)[number];
 /** The floor only serves the sweep. */
 export const wholeBrokerNames: readonly BrokerName[] = brokerNames.filter((name) => name !== "floor");
 
 export const releaseCommits: Partial<Record<BrokerName, string>> = {
+  "0.13": "b48505653",
   "0.12": "0ed46882a",
   "0.11": "3733b0976",
   "0.10": "6e750f644",
@@ -23,6 +24,7 @@ export const colours: Record<BrokerName, string> = {
   samsa: "#1a7f37",
   kafka: "#8250df",
   floor: "#24292f",
+  "0.13": "#9a6700",
   "0.12": "#cf222e",
   "0.11": "#1b7c83",
   "0.10": "#bf3989",

@@ -1,2 +1,2 @@
 /** The version of Samsa. `npm run generate` copies it from the root's package.json. */
-export const samsaVersion: string = "0.13.0";
+export const samsaVersion: string = "0.14.0";
