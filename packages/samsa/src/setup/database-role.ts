@@ -1,7 +1,7 @@
 /** The role with which Samsa reads an application's PostgreSQL database, and the statements that create it. */
 import assert from "node:assert";
 import { pbkdf2Sync, randomBytes } from "node:crypto";
-import { outboxStatements } from "@samsa/client/internals";
+import { outboxGrants, outboxStatements } from "@samsa/client/internals";
 import { StartError } from "@samsa/commands/calling";
 import { deriveScramKeys, scramHashes } from "@samsa/metadata";
 
@@ -14,7 +14,10 @@ export interface ApplicationDatabase {
 }
 
 const iterations = 4096;
+/** Lower ids belong to the system's catalogs, one of which has the passwords. */
+const firstUserId = 16_384;
 const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 const roleOf = (application: string): string => `samsa_${application}`;
 
 /** Throws `StartError`. Its message does not have the URL, which can have a password. */
@@ -43,13 +46,47 @@ export function databaseStatements(
   return `-- The server needs wal_level = logical: ALTER SYSTEM SET wal_level = logical, and a restart.
 DO $$ BEGIN CREATE ROLE ${role}; EXCEPTION WHEN duplicate_object THEN NULL; END $$;
 ALTER ROLE ${role} LOGIN REPLICATION PASSWORD '${scramVerifierOf(password)}';
--- As a member of their owner, the role publishes new tables itself, and delivers the outbox.
-GRANT ${quoted(owner)} TO ${role};
 GRANT CREATE ON DATABASE ${quoted(name)} TO ${quoted(owner)};
 SET ROLE ${quoted(owner)};
-${outboxStatements.join("\n")}
+${[...outboxStatements, ...outboxGrants(roleOf(application))].join("\n")}
 RESET ROLE;
+${tableAccessStatement(owner, roleOf(application))}
 `;
+}
+
+/**
+ * Only the owner of a table can publish it, so the role becomes a member of the owner. A member can do all that the owner
+ * can, even without SET ROLE: it can add a trigger, which the owner's next write runs. So the role only gets SELECT if
+ * the owner has any right beyond its own objects.
+ */
+function tableAccessStatement(owner: string, role: string): string {
+  return `DO $samsa$
+DECLARE
+  owner_id oid := ${literal(quoted(owner))}::regrole;
+  role_id oid := ${literal(quoted(role))}::regrole;
+  owned record;
+BEGIN
+  IF NOT EXISTS (SELECT FROM pg_roles WHERE oid = owner_id AND (rolsuper OR rolcreaterole OR rolcreatedb OR rolbypassrls))
+     AND NOT EXISTS (SELECT FROM pg_auth_members WHERE member = owner_id) THEN
+    -- As a member of their owner, the role publishes new tables itself.
+    EXECUTE format('GRANT %s TO %s %s', owner_id::regrole, role_id::regrole,
+      CASE WHEN current_setting('server_version_num')::int >= 160000 THEN 'WITH SET FALSE' END);
+    RETURN;
+  END IF;
+  -- A member would get the owner's other rights too, so the role only reads the tables.
+  IF EXISTS (SELECT FROM pg_auth_members WHERE roleid = owner_id AND member = role_id) THEN
+    EXECUTE format('REVOKE %s FROM %s', owner_id::regrole, role_id::regrole);
+  END IF;
+  IF pg_has_role(role_id, owner_id, 'MEMBER') THEN
+    RAISE '% is still a member of %. Revoke that membership, and run this file again.', role_id::regrole, owner_id::regrole;
+  END IF;
+  FOR owned IN SELECT oid::regclass AS name, relnamespace::regnamespace AS schema FROM pg_class
+                WHERE relowner = owner_id AND relkind IN ('r', 'p') AND relpersistence = 'p' AND oid >= ${firstUserId} LOOP
+    EXECUTE format('GRANT USAGE ON SCHEMA %s TO %3$s; GRANT SELECT ON %2$s TO %3$s', owned.schema, owned.name, role_id::regrole);
+  END LOOP;
+  RAISE NOTICE '% has rights beyond its tables, so % only reads these. A deploy prints the statements that publish a table.',
+    owner_id::regrole, role_id::regrole;
+END $samsa$;`;
 }
 
 /** The form in which PostgreSQL stores a password. So neither the terminal nor the database's log gets the password. */

@@ -71,7 +71,10 @@ export const packageSuites: readonly Suite[] = [
   ),
   ...covering(
     ["packages/commands/src/deploy", "packages/samsa/src/setup", "packages/client/src/application", "deploy"],
-    [{ name: "deploy-application", needs: ["postgres-server"], brokers: both, short: { only: /^(?!a later)/ } }],
+    [
+      { name: "deploy-application", needs: ["postgres-server"], brokers: both, short: { only: /^(?!a later)/ } },
+      { name: "database-role", needs: ["postgres-server"], core: true },
+    ],
   ),
   ...covering(
     ["deploy"],
