@@ -246,6 +246,10 @@ export class FollowedSource {
     return this.reader.source?.reportsFaults ? this.#progressOf(topic)?.descendants : undefined;
   }
 
+  hasRowSecurity(topic: string): boolean {
+    return this.reader.topics.get(topic)?.hasRowSecurity === true;
+  }
+
   #reportOf(topic: string, partitions: number): SourceBoundary {
     const [connector, progress, fault] = [this.connector, this.#progressOf(topic), this.faultOf(topic)];
     const completeMs = (progress?.ends && fault === undefined ? this.reader.source : progress)?.completeMs ?? 0;

@@ -130,6 +130,11 @@ export class SourceBoundaries {
       .find((topics) => topics !== undefined);
   }
 
+  /** Whether the topic's table has row-level security. Call it after `latest` or `fresh`. */
+  hasRowSecurity(topic: string): boolean {
+    return this.#writersOf([topic]).some((source) => source.hasRowSecurity(topic));
+  }
+
   /** The key of the topic's table, if that has had another one. Call it after `latest` or `fresh`. */
   newKeyOf(topic: string): readonly KeyColumn[] | undefined {
     return this.#writersOf([topic])

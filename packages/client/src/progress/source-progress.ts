@@ -51,6 +51,8 @@ export interface TopicProgress {
   readonly newKey?: readonly KeyColumn[];
   /** For a table that has or recently had children by INHERITS: the topics of its descendants. */
   readonly descendants?: readonly string[];
+  /** The table's policies do not apply to its topic. No boundary with later changes comes without this flag. */
+  readonly hasRowSecurity?: true;
 }
 
 export interface SourceProgress {
@@ -113,7 +115,7 @@ export function parseSourceProgressTopic(name: string): SourceProgressName | und
 
 /** Returns undefined for a tombstone, and for any other format. */
 export function parseTopicProgress(value: Buffer | null): TopicProgress | undefined {
-  const { topicId, written, ends, completeMs, fault, partial, droppedColumns, newKey, descendants } =
+  const { topicId, written, ends, completeMs, fault, partial, droppedColumns, newKey, descendants, hasRowSecurity } =
     parseFields(value);
   if (typeof topicId !== "string" || !isOffsets(written) || (ends !== null && !isOffsets(ends))) return undefined;
   return {
@@ -126,6 +128,7 @@ export function parseTopicProgress(value: Buffer | null): TopicProgress | undefi
     ...(isNames(droppedColumns) && { droppedColumns }),
     ...(isKey(newKey) && { newKey }),
     ...(isNames(descendants) && { descendants }),
+    ...(hasRowSecurity === true && { hasRowSecurity }),
   };
 }
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { startViewPipeline } from "./view-pipeline.ts";
 
-const schema = `CREATE SCHEMA auth; CREATE SCHEMA billing; CREATE SCHEMA drizzle;
+const schema = `CREATE ROLE reader LOGIN REPLICATION SUPERUSER; CREATE SCHEMA auth; CREATE SCHEMA billing; CREATE SCHEMA drizzle;
   CREATE TYPE status AS ENUM ('draft', 'open', 'closed'); CREATE TYPE billing.status AS ENUM ('paid', 'open');
   CREATE TABLE _prisma_migrations (id varchar(36) PRIMARY KEY);
   CREATE TABLE drizzle.__drizzle_migrations (id serial PRIMARY KEY, hash text NOT NULL);
@@ -29,6 +29,7 @@ const { database, servers, retry, select } = await startViewPipeline(stack, {
   nodes: 1,
   sqlServers: 1,
   schema,
+  role: "reader",
   importing,
   views: { total: "SELECT sum(cents) FROM payments" },
 });
@@ -170,6 +171,23 @@ test("the reads of a table and its views fail from its first child, unless the i
   await assertSame("SELECT * FROM fees", "SELECT * FROM ONLY fees");
 });
 
+test("reads and views fail from a migration that enables row-level security until an import accepts that", async () => {
+  await servers.execute(`${dialect} CREATE MATERIALIZED VIEW days AS SELECT day, count(*) FROM events GROUP BY day;
+    CREATE MATERIALIZED VIEW last_day AS SELECT max(day) FROM days;
+    CREATE STREAM event_changes WITH (KAFKA_TOPIC = 'bank.public.events');`);
+  await assertSame("SELECT * FROM last_day", "SELECT max(day) FROM events");
+  await database.unsafe("ALTER TABLE events ENABLE ROW LEVEL SECURITY; INSERT INTO events VALUES (2, 20)");
+  for (const table of ["events", "days", "last_day", "event_changes"])
+    await assert.rejects(read(`SELECT * FROM ${table}`), /has row-level security.* To accept that/);
+  await assertSame("SELECT id FROM users");
+  await servers.execute(importing.replace("'users'", "'users, events'"));
+  await assertSame("SELECT * FROM events");
+  await assertSame("SELECT * FROM last_day", "SELECT max(day) FROM events");
+  await assert.rejects(read("SELECT * FROM event_changes"), /Otherwise DROP STREAM event_changes/);
+  await database.unsafe("ALTER TABLE events DISABLE ROW LEVEL SECURITY");
+  assert.match(await read("SELECT day FROM event_changes"), /20/);
+});
+
 test("a view or a write is refused if search_path gives one of its tables another schema", async () => {
   const inAuth = (statement: string) => servers.execute(`${dialect} SET search_path = auth, public; ${statement};`);
   await inAuth("CREATE TABLE ids (id int PRIMARY KEY)");
@@ -178,4 +196,18 @@ test("a view or a write is refused if search_path gives one of its tables anothe
   await inAuth(
     "CREATE VIEW v AS WITH users AS (SELECT id FROM public.users) SELECT * FROM users JOIN events USING (id)",
   );
+});
+
+test("the reads of a table and its views fail while SELECT is revoked from the source's role", async () => {
+  await database.unsafe(`GRANT USAGE ON SCHEMA auth, billing TO reader; ALTER ROLE reader NOSUPERUSER BYPASSRLS;
+    GRANT SELECT ON ALL TABLES IN SCHEMA public, auth, billing TO reader; INSERT INTO events VALUES (3, 30)`);
+  await assertSame("SELECT * FROM last_day", "SELECT max(day) FROM events");
+  for (const revoked of ["", "GRANT SELECT (id) ON events TO reader;"]) {
+    await database.unsafe(`REVOKE SELECT ON events FROM reader; ${revoked} UPDATE events SET day = day + 100`);
+    for (const table of ["events", "last_day"])
+      await assert.rejects(read(`SELECT * FROM ${table}`), /reader may not read public.events: GRANT SELECT/);
+    await assertSame("SELECT id FROM users");
+    await database.unsafe("GRANT SELECT ON events TO reader");
+    await assertSame("SELECT * FROM last_day", "SELECT max(day) FROM events");
+  }
 });

@@ -20,6 +20,8 @@ interface PipelineOptions {
   readonly nodeOptions?: readonly string[];
   /** It must give each table a row. */
   readonly schema: string;
+  /** That of the source, which `schema` creates. By default it is the superuser. */
+  readonly role?: string;
   /** The statements that declare the tables. By default each gets a CREATE TABLE for its topic. */
   readonly importing?: string;
   /** Queries by the name of their view. */
@@ -60,7 +62,7 @@ export async function startViewPipeline(stack: AsyncDisposableStack, options: Pi
   stack.defer(async () => void (await worker.daemon.end("SIGKILL")));
   await worker.call("PUT", "/connectors/bank/config", {
     "connector.class": "postgresql",
-    url: postgres.url("postgres"),
+    url: postgres.url("postgres").replace("postgres@", `${options.role ?? "postgres"}@`),
   });
   const env = { NODE_OPTIONS: nodeOptions.join(" ") };
   const servers = closed(

@@ -14,6 +14,8 @@ export interface SourceTables {
   readonly newKeys?: ReadonlyMap<string, readonly KeyColumn[]>;
   /** The topics of the tables that inherit from a table. */
   readonly descendants?: ReadonlyMap<string, readonly string[]>;
+  /** By the topic of each table that is read, whether it has row-level security. */
+  readonly rowSecurity?: ReadonlyMap<string, boolean>;
 }
 
 /** `request`: a reader waits for the result. */

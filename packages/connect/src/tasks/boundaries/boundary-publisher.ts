@@ -38,6 +38,7 @@ import {
   unknownTopic,
   withList,
   withPartialBoundary,
+  withRowSecurity,
 } from "./topic-progress.ts";
 import { TopicRoutes } from "./topic-routes.ts";
 
@@ -337,6 +338,7 @@ export class BoundaryPublisher {
       let next = withPartialBoundary(afterBoundary(progress, isCovered, before.completeMs, fault), outdated);
       next = withList(next, "droppedColumns", tables?.droppedColumns?.get(topic));
       next = withList(next, "newKey", tables?.newKeys?.get(topic));
+      next = withRowSecurity(next, tables?.rowSecurity?.get(topic));
       topics.set(topic, withList(next, "descendants", tables?.descendants?.get(topic)));
     }
     const reached = [before, ...this.#probes.takeReached(boundary.position)];

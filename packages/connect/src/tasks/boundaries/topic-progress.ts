@@ -90,6 +90,13 @@ export function withList(
   return names === undefined ? rest : { ...rest, [list]: names };
 }
 
+/** A table that is no longer read keeps its flag, because its topic keeps the rows. */
+export function withRowSecurity(progress: TopicProgress, isEnabled: boolean | undefined): TopicProgress {
+  if (isEnabled === undefined || isEnabled === (progress.hasRowSecurity ?? false)) return progress;
+  const { hasRowSecurity: _, ...rest } = progress;
+  return isEnabled ? { ...rest, hasRowSecurity: true } : rest;
+}
+
 /** Whether the topic was created again, or is shorter than what the connector has written. */
 export function hasLostRecords(
   { topicId, written }: TopicProgress,

@@ -1,15 +1,18 @@
 /**
- * Detects two changes of a database's table since its import:
+ * Detects three changes of a database's table since its import:
  *
  * - The table has got another primary key than its declaration here has. Its new records would then merge rows, or
  *   match no row.
  * - The set of tables which inherit from the table has changed, as when a job creates a child table each month. A query
  *   of the parent would miss the new child's rows.
+ * - The table has got row-level security. Its readers here would get the rows that the policies hide.
  *
  * `boundaries` has what the connectors currently report about their tables.
  */
 import type { KeyColumn, SourceBoundaries } from "@samsa/client/internals";
+import { memoize } from "../../common/memoize.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
+import { acceptsRowSecurity, rowSecurityText } from "../../language/sources/row-security.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { isExactNumber } from "../catalogue/wider-types.ts";
 import { haveSameNames } from "../records/row-reader.ts";
@@ -49,4 +52,13 @@ export function changedDescendantsReasonOf(source: DataSource, boundaries: Sourc
   const changed = added ?? imported.find((each) => !current.includes(each));
   if (changed === undefined) return undefined;
   return `The table of ${changed} ${added ? "now" : "no longer"} inherits from ${statementNameOf(source)} in the database. Import the tables again.`;
+}
+
+const isAccepted = memoize((source: DataSource) => acceptsRowSecurity(source.declaration?.properties ?? [], source));
+
+/** Returns the reason and its remedy as whole sentences. `source` must be the current declaration, which has the decision. */
+export function rowSecurityReasonOf(source: DataSource, boundaries: SourceBoundaries): string | undefined {
+  if (!boundaries.hasRowSecurity(source.topic) || isAccepted(source)) return undefined;
+  const name = statementNameOf(source);
+  return `${rowSecurityText(name)} To accept that, import it again with OPTIONS (ignore_row_security '…') and its name in the database, or add IGNORE_ROW_SECURITY = true to its CREATE OR REPLACE. Otherwise DROP ${source.kind} ${name}.`;
 }

@@ -12,7 +12,7 @@ import { isAmong } from "../epochs/read-columns.ts";
 import type { ServiceEpochs } from "../epochs/service-epochs.ts";
 import { badColumnsReadBy, findMigratedColumn } from "../views/table/migrated-columns.ts";
 import { lacksAddedColumn } from "../views/task/barriers.ts";
-import { changedDescendantsReasonOf, changedKeyReasonOf } from "./changed-table.ts";
+import { changedDescendantsReasonOf, changedKeyReasonOf, rowSecurityReasonOf } from "./changed-table.ts";
 import type { WatchOptions } from "./input-watch.ts";
 import { PendingSnapshots } from "./pending-snapshots.ts";
 import {
@@ -134,7 +134,15 @@ export class SourceWatch {
     const reason = this.#running.watch?.migrations.isStopped ? undefined : this.#columnReason;
     if (reason !== undefined) problems.push(...problemIfAny("view-stopped", "", [reason]));
     if (!this.#stopsAtKeys) problems.push(...problemIfAny("source-differs", "", [this.#keyReason]));
-    return [...problems, ...problemIfAny("source-differs", "", [this.#descendantsReason])];
+    return [...problems, ...problemIfAny("source-differs", "", [this.#descendantsReason, this.#rowSecurityReason])];
+  }
+
+  get #rowSecurityReason(): string | undefined {
+    for (const source of this.#sources) {
+      const reason = rowSecurityReasonOf(this.#epochs.sources.get(source.name) ?? source, this.#boundaries);
+      if (reason !== undefined) return reason;
+    }
+    return undefined;
   }
 
   get #descendantsReason(): string | undefined {

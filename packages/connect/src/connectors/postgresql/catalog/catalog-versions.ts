@@ -5,11 +5,14 @@ const ids = "ANY(string_to_array($1, ',')::oid[])";
 /** Lower ids belong to the system. */
 const firstUserId = 16_384;
 
-/** It changes when one of these tables or partitions is dropped, renamed, detached, unlogged or unpublished. */
+/**
+ * It changes when one of these tables or partitions is dropped, renamed, detached, unlogged or unpublished, or gets
+ * row-level security or other privileges.
+ */
 export async function readTableIdentities(database: Queries, relationIds: readonly number[]): Promise<string> {
   const [row] = await database.query<{ readonly version: string }>(
     `SELECT concat_ws(' ',
-       (SELECT sum(hashtext(concat_ws(' ', c.oid, relname, nspname, relpersistence, relispartition)))
+       (SELECT sum(hashtext(concat_ws(' ', c.oid, relname, nspname, relpersistence, relispartition, relrowsecurity, relacl)))
           FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = ${ids}),
        (SELECT sum(oid::int8) FROM pg_publication_rel WHERE prrelid = ${ids})) AS version`,
     [relationIds.join()],

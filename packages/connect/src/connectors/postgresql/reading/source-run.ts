@@ -330,7 +330,10 @@ export class PostgresSourceRun {
       ),
     );
     const { droppedColumns, newKeys } = definitions;
-    const found = { topics, faults, droppedColumns, newKeys, descendants };
+    const rowSecurity = new Map(
+      survey.readable.map((table) => [this.#topicOf(formatTableName(table)), table.hasRowSecurity]),
+    );
+    const found = { topics, faults, droppedColumns, newKeys, descendants, rowSecurity };
     const textOf = (tables: SourceTables): string =>
       JSON.stringify([
         tables.topics,
@@ -338,6 +341,7 @@ export class PostgresSourceRun {
         [...(tables.droppedColumns ?? [])],
         [...(tables.newKeys ?? [])],
         [...(tables.descendants ?? [])],
+        [...(tables.rowSecurity ?? [])],
       ]);
     if (textOf(found) !== textOf(this.#tables)) this.#tables = found;
   }

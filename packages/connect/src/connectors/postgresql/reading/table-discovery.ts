@@ -449,12 +449,15 @@ export class TableDiscovery {
         hasLostRows ? { reason: "rows were removed without changes" } : undefined,
         request && { reason: "it was requested" },
       ]);
+      const revoked = published !== undefined && this.#hasLostPrivilege(table) ? denied : undefined;
       const unread = [
         unpublishable && `Changes are not read: ${unpublishable}`,
+        revoked && cause === undefined && !loading.has(table) ? `Rows are not read: ${revoked}` : undefined,
         ...partitionWarnings(table, published),
       ];
       const [gap] = [...unpublishedOperationWarnings(publisher), ...partitionWarnings(table, undefined)];
       if (unpublishable !== undefined) faults.set(name, unreadFault(unpublishable));
+      else if (revoked !== undefined) faults.set(name, unreadFault(revoked));
       else if (gap !== undefined) faults.set(name, { kind: "differs", reason: gap });
       current.push(
         ...problemIfAny("source-not-read", name, unread),
@@ -544,6 +547,16 @@ export class TableDiscovery {
     const gone = loading.unfinished.filter((name) => !marks.has(name));
     for (const name of gone) loading.forget(name);
     if (gone.length > 0) yield position();
+  }
+
+  /**
+   * PostgreSQL keeps sending the changes of a table after a REVOKE. A source without snapshots has never needed SELECT,
+   * and a new column that has no grant yet is in no copy.
+   */
+  #hasLostPrivilege(table: DiscoveredTable): boolean {
+    if (table.isReadable || !this.#takesSnapshots) return false;
+    const isCopied = (column: string): boolean => this.#options.definitions.hadColumn(formatTableName(table), column);
+    return !table.hasSchemaUsage || (table.deniedColumns ?? []).some(({ name, isKey }) => isKey || isCopied(name));
   }
 
   #expectMigrationRow(table: DiscoveredTable, state: RowsState): void {

@@ -13,7 +13,11 @@ import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { TrackedQuery } from "../../../engine/epochs/tracked-query.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
 import type { RunningQuery } from "../../../engine/running/running-query.ts";
-import { changedDescendantsReasonOf, changedKeyReasonOf } from "../../../engine/status/changed-table.ts";
+import {
+  changedDescendantsReasonOf,
+  changedKeyReasonOf,
+  rowSecurityReasonOf,
+} from "../../../engine/status/changed-table.ts";
 import { failedRowsReasonOf } from "../../../engine/status/remedies.ts";
 import { failuresAt } from "../../../engine/views/task/barriers.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
@@ -80,11 +84,33 @@ export function findWrongResult(sources: readonly DataSource[], state: State): W
   const terminated = findTerminatedView(sources, behind, state);
   if (terminated !== undefined)
     return { code: "view-stopped", details: [terminatedReason], query: { id: "", into: terminated }, condition };
+  const exposed = findExposedTable(inputNamesOf(sources, state, behind), state);
+  if (exposed !== undefined) return exposed;
   for (const source of sources) {
     // The copy of a stored table has these problems itself.
     const reason = source.stored || source.view ? undefined : differenceOf(source, state.epochs);
     if (reason !== undefined)
       return { code: "source-differs", details: [reason], query: { id: "", into: source.name }, condition };
+  }
+  return undefined;
+}
+
+/** The names of the sources, and of all that they are computed from. */
+export function inputNamesOf(
+  sources: readonly DataSource[],
+  state: State,
+  behind: readonly RunningQuery[] = queriesBehind(sources, state),
+): string[] {
+  return [...sources.map(({ name }) => name), ...behind.flatMap(({ query }) => query.reads)];
+}
+
+/** Finds a table whose row-level security nobody has accepted. It also covers the queries that have no watch. */
+export function findExposedTable(names: readonly string[], { epochs }: State): WrongResult | undefined {
+  for (const name of names) {
+    const current = epochs.sources.get(name);
+    const reason = current && rowSecurityReasonOf(current, epochs.boundaries);
+    if (reason !== undefined)
+      return { code: "source-differs", details: [reason], query: { id: "", into: name }, condition };
   }
   return undefined;
 }
@@ -113,10 +139,11 @@ function haltOf(
 function findTerminatedView(
   sources: readonly DataSource[],
   behind: readonly RunningQuery[],
-  { terminatedViews }: State,
+  state: State,
 ): string | undefined {
+  const { terminatedViews } = state;
   if (terminatedViews.size === 0) return undefined;
-  const names = [...sources.map(({ name }) => name), ...behind.flatMap(({ query }) => query.reads)];
+  const names = inputNamesOf(sources, state, behind);
   // A view's next version can already be taking over.
   return names.find((name) => terminatedViews.has(name) && !behind.some(({ query }) => query.into === name));
 }

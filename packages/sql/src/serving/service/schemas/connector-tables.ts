@@ -10,6 +10,7 @@ import type { Identifier } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { type Catalogue, hasSourceOrPlainView } from "../../../engine/catalogue/catalogue.ts";
 import type { ApplyStatementOptions } from "../../../engine/catalogue/catalogue-statement.ts";
+import { acceptsRowSecurity, rowSecurityText } from "../../../language/sources/row-security.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import {
   isNamed,
@@ -34,7 +35,7 @@ import {
 } from "./import-notices.ts";
 import { requireNoRenamedSecret, requireOmittedColumns, tableNameOf, withKeptProperties } from "./import-options.ts";
 import { checkAddedColumns, checkListedColumns } from "./listed-columns.ts";
-import { lacksRowSecurityDecision, requireRowSecurityTables, rowSecurityText } from "./row-security.ts";
+import { requireRowSecurityTables } from "./row-security.ts";
 import {
   failureOf,
   importTable,
@@ -224,8 +225,8 @@ async function completeCreate(given: CreateSource, context: ConnectorTablesConte
   if (typeof table === "string")
     return { ...create, notices: [...(create.notices ?? []), `The columns are those of the newest records. ${table}`] };
   if (create.kind === "TABLE" && table.key.length === 0) throw new Error(missingKeyText(table));
-  if (lacksRowSecurityDecision(table, create.properties, old))
-    throw new Error(`${rowSecurityText(table)} To accept that, add IGNORE_ROW_SECURITY = true to WITH.`);
+  if (table.row_security && !acceptsRowSecurity(create.properties, old))
+    throw new Error(`${rowSecurityText(table.table)} To accept that, add IGNORE_ROW_SECURITY = true to WITH.`);
   if ((await waitForTopics([table], context)).length > 0)
     throw new Error(missingTopicText(table, await api.blockers(table.connector)));
   requireNoRenamedSecret(create, table, old);

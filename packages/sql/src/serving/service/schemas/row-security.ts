@@ -1,4 +1,4 @@
-/** The policies of a database do not apply to its copy, so a table with row-level security needs the user's decision. */
+/** Turns the option `ignore_row_security` of an import into the property of each table. */
 
 import type { WithClauseProperty } from "../../../common/parser/tree.ts";
 import { StatementError } from "../../../common/statement-error.ts";
@@ -32,16 +32,3 @@ export function rowSecurityPropertiesOf(
   const value = entriesOf(statement).some((name) => name === "true" || namesOf(table).includes(name));
   return [{ name: { name: "IGNORE_ROW_SECURITY", at }, value: { type: "boolean", value, at }, at }];
 }
-
-/** `properties` are what the table would get. A table that was logged without its constraints counts as accepted. */
-export function lacksRowSecurityDecision(
-  table: DefinedTable,
-  properties: readonly WithClauseProperty[],
-  old: DataSource | undefined,
-): boolean {
-  const isFormer = old !== undefined && (old.declaration === undefined || old.declaration.hasLostConstraints === true);
-  return table.row_security === true && !(readSourceProperties(properties).ignoresRowSecurity ?? isFormer);
-}
-
-export const rowSecurityText = ({ table }: DefinedTable): string =>
-  `${table} has row-level security, which does not apply here: whoever may read the copy gets all rows.`;

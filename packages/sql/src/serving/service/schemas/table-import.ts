@@ -10,6 +10,7 @@ import { applyStatement } from "../../../engine/catalogue/apply-statement.ts";
 import { type Catalogue, findSource, queriesUsingSource } from "../../../engine/catalogue/catalogue.ts";
 import type { ApplyStatementOptions } from "../../../engine/catalogue/catalogue-statement.ts";
 import { hasOtherKeyColumns } from "../../../engine/catalogue/replace.ts";
+import { acceptsRowSecurity, rowSecurityText } from "../../../language/sources/row-security.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { readSourceProperties } from "../../../language/sources/source-properties.ts";
 import type { CreateSource } from "../../../language/statements/create-source.ts";
@@ -19,7 +20,6 @@ import type { RefreshView } from "../../../language/statements/views.ts";
 import { type DefinedTable, withDefinedColumns } from "./defined-columns.ts";
 import { importedPropertiesOf, inheritedTopicsOf, requireNoRenamedSecret } from "./import-options.ts";
 import { importedIndexesOf } from "./imported-indexes.ts";
-import { lacksRowSecurityDecision, rowSecurityText } from "./row-security.ts";
 
 interface TableImportContext {
   readonly catalogue: Catalogue;
@@ -75,8 +75,8 @@ export function importTable(table: DefinedTable, name: Identifier, context: Tabl
       "skipped",
       `${name.written} stays as it is, because it was declared in another dialect or form. DROP it to import it.`,
     );
-  if (lacksRowSecurityDecision(table, importedPropertiesOf(table, context.statement, old, []), old)) {
-    const reason = `${rowSecurityText(table)} To accept that, import it with OPTIONS (ignore_row_security '${table.table}'), or 'true' for all tables.${old ? ` Otherwise DROP ${name.written}, which can still be read.` : ""}`;
+  if (table.row_security && !acceptsRowSecurity(importedPropertiesOf(table, context.statement, old, []), old)) {
+    const reason = `${rowSecurityText(table.table)} To accept that, import it with OPTIONS (ignore_row_security '${table.table}'), or 'true' for all tables.${old ? ` Otherwise DROP ${name.written}, whose reads fail until then.` : ""}`;
     return { table, name, outcome: { type: "refused", reason, isExposed: old !== undefined } };
   }
   try {

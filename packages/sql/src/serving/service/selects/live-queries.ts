@@ -60,8 +60,10 @@ import type { SharedChanges } from "../../reads/select/push.ts";
 import type { SqlServiceDependencies } from "../dependencies.ts";
 import { findViewWarning } from "../problems/query-problems.ts";
 import {
+  findExposedTable,
   findFailureSince,
   findWrongResult,
+  inputNamesOf,
   type WrongResult,
   WrongResultError,
   wrongResultError,
@@ -257,6 +259,7 @@ export class LiveQueries implements LiveSource {
         const [warningKey, wrongKey] = [`warning ${names}`, `wrong ${names}`];
         const findWarning = () => findViewWarning(sources, state.epochs);
         const findWrong = () => findWrongResult(sources, state);
+        const inputs = inputNamesOf(sources, state);
         const atStart = findWrong();
         if (atStart !== undefined) refusal.abort(atStart);
         const ends = [signal, refusal.signal, ...planned.plan.plainViews.map((view) => state.endOf(view))];
@@ -267,6 +270,8 @@ export class LiveQueries implements LiveSource {
             // Only the verdict that the sources are right is cached, so that a repaired view is served at once.
             const wrong =
               (this.#check(wrongKey, findWrong) && findWrong()) ??
+              // A cached verdict would let the first hidden rows through.
+              findExposedTable(inputs, state) ??
               findFailureSince(result.epochs?.[0] ?? Number.POSITIVE_INFINITY, sources, state);
             if (wrong !== undefined) return refusal.abort(wrong);
             failures = 0;
