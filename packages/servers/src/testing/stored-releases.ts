@@ -38,7 +38,7 @@ export interface StoredNode extends AsyncDisposable {
 }
 
 /** The archives get older with each day, so nothing in them may expire. */
-const withoutExpiry = {
+export const withoutExpiry: Readonly<Record<string, string>> = {
   "log.initial.task.delay.ms": "3600000",
   "log.retention.ms": "-1",
   "offsets.retention.minutes": "50000000",
