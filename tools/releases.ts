@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-export interface ReleasedCommit {
+interface ReleasedCommit {
   /** Such as `0.11`. */
   readonly name: string;
   readonly commit: string;
@@ -14,7 +14,7 @@ export const version: string = JSON.parse(read("package.json")).version;
 export const currentRelease: string = version.replace(/\.0$/, "");
 
 /** The oldest is first. */
-export const earlierReleases: readonly ReleasedCommit[] = Array.from(
+const earlierReleases: readonly ReleasedCommit[] = Array.from(
   read("docs/upgrading.md").matchAll(/^\| ([\d.]+) \| `([\da-f]+)` \|$/gm),
   ([, name = "", commit = ""]) => ({ name, commit }),
 ).filter(({ name }) => name !== currentRelease);

@@ -4,7 +4,6 @@ import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { basename, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { startRecording } from "./tests/recording.ts";
 import { isRepeatable } from "./tests/repetition.ts";
 
 export interface Step {
@@ -13,14 +12,10 @@ export interface Step {
   /** Arguments for the Node that runs this file. */
   readonly node: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
-  /** Default: the root of the repository. */
-  readonly cwd?: string;
   /** The process is killed after this time. A test's own timeout cannot end an endless loop. */
   readonly timeoutMs?: number;
   /** After a failed start or a timeout, the step runs once more at the end, alone. Both runs are printed. */
   readonly mayRepeat?: boolean;
-  /** `runSteps` records the outcome under the name. A step that runs only a part of its tests must not set this. */
-  readonly isRecorded?: boolean;
 }
 
 export interface StepResult {
@@ -48,17 +43,10 @@ const running = new Set<ChildProcess>();
 export async function runSteps(steps: readonly Step[], options: RunOptions = {}): Promise<StepResult[]> {
   const { concurrency = availableParallelism(), isVerbose = false } = options;
   const results: StepResult[] = [];
-  const record = startRecording(steps);
-  // Each outcome is recorded at once, so that an interrupted run keeps it.
-  const run = async (step: Step): Promise<StepResult> => {
-    const result = await runStep(step, isVerbose);
-    record(step, result.status === "ok");
-    return result;
-  };
   const waiting = steps.values();
   const work = async () => {
     for (const step of waiting) {
-      results.push(await run(step));
+      results.push(await runStep(step, isVerbose));
       const finished = results.filter((result) => result.step.name === step.name);
       if (finished.length === steps.filter(({ name }) => name === step.name).length) printLine(step.name, finished);
     }
@@ -67,18 +55,16 @@ export async function runSteps(steps: readonly Step[], options: RunOptions = {})
   for (const [index, first] of results.entries()) {
     if (first.status !== "FAILED" || first.step.mayRepeat !== true || !isRepeatable(first.output)) continue;
     printFailure(first);
-    const second = await run(first.step);
+    const second = await runStep(first.step, isVerbose);
     results[index] = second.status === "ok" ? { ...second, status: "repeated" } : second;
     printLine(`${first.step.name}, second run`, [second]);
   }
   return results;
 }
 
-export const hasPassed = (status: StepResult["status"]): boolean => status === "ok" || status === "repeated";
-
-/** Prints the failures and the totals, and sets the exit code. */
-export function report(title: string, results: readonly StepResult[]): void {
-  const failed = results.filter(({ status }) => !hasPassed(status));
+/** Prints the failures and the totals, sets the exit code, and returns whether all steps have passed. */
+export function report(title: string, results: readonly StepResult[]): boolean {
+  const failed = results.filter(({ status }) => status !== "ok" && status !== "repeated");
   for (const result of failed) printFailure(result);
   console.log();
   for (const result of results) if (result.status !== "ok") printLine(result.step.name, [result]);
@@ -87,14 +73,15 @@ export function report(title: string, results: readonly StepResult[]): void {
   console.log(`ℹ duration_ms ${Math.round(performance.now())}`);
   console.log(`${title} ${failed.length > 0 ? "FAILED" : "passed"}`);
   if (failed.length > 0) process.exitCode = 1;
+  return failed.length === 0;
 }
 
-export async function runStep(step: Step, isVerbose = false): Promise<StepResult> {
+async function runStep(step: Step, isVerbose: boolean): Promise<StepResult> {
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.off(signal, interrupt).on(signal, interrupt);
   const { timeoutMs = defaultTimeoutMs } = step;
   const startedMs = performance.now();
   const child = spawn(process.execPath, step.node, {
-    cwd: step.cwd ?? root,
+    cwd: root,
     env: { ...process.env, ...step.environment },
     stdio: ["ignore", "pipe", "pipe"],
     detached: hasProcessGroups,
@@ -162,7 +149,7 @@ function printLine(name: string, results: readonly StepResult[]): void {
 }
 
 /** The cause of a crash is not in the runner's list of failures but before it, so only passed tests are left out. */
-export function printFailure({ step, output }: StepResult): void {
+function printFailure({ step, output }: StepResult): void {
   const [log = "", failures = ""] = output.split("✖ failing tests:");
   const lines = log.split("\n").filter((line) => !/^\s*[✔▶]|^ℹ \w+ [\d.]+$|^$/.test(line));
   const shown = [...lines.slice(-failureLinesMax), ...failures.split("\n", failureLinesMax)];

@@ -1,21 +1,13 @@
 /** `npm test`: selects test files and runs them. docs/internals/testing.md describes the tiers. */
 import { spawnSync } from "node:child_process";
-import { join, resolve } from "node:path";
-import {
-  installFor,
-  isInFullRun,
-  onFirstBroker,
-  type SuiteStep,
-  suiteSteps,
-} from "../tests/interop/src/suite-steps.ts";
+import { installFor, onFirstBroker, type SuiteStep } from "../tests/interop/src/suite-steps.ts";
 import { withChecks } from "./check.ts";
 import { report, runSteps, type Step } from "./steps.ts";
 import { argumentsForNode, filesIn, isFileName, UsageError } from "./tests/arguments.ts";
-import { affectedSuites, affectedTests, allSuites, changedFiles } from "./tests/changed.ts";
+import { affectedSuites, affectedTests, changedFiles } from "./tests/changed.ts";
 import { checkGuarantees } from "./tests/guarantees.ts";
-import { startRecording } from "./tests/recording.ts";
-import { npmTestStep, seedProperties, slowStep, testSteps } from "./tests/test-steps.ts";
-import { filesOfTier, root, testFiles, testTimeoutsMs } from "./tests/tiers.ts";
+import { seedProperties, testSteps } from "./tests/test-steps.ts";
+import { filesOfTier, testFiles, testTimeoutsMs } from "./tests/tiers.ts";
 import { printTimes, recordTimes } from "./tests/times.ts";
 
 const usage = `npm test                       the checks and the quick tests
@@ -23,8 +15,7 @@ npm test -- PACKAGE|FOLDER…    its quick and slow tests
 npm test -- FILE… [OPTION…]    these files or packages, with options of node --test
 npm test -- --changed [BASE]   the checks, and the tests and suites that cover the changes since BASE (main)
                                --list only prints them; --no-suites leaves out the suites, which install programs
-npm test -- --slow             the checks, and all quick and slow tests
-npm test -- --all              all tiers; installs other clients, databases and a browser`;
+npm test -- --slow             the checks, and all quick and slow tests`;
 
 /** npm runs scripts in the root of the repository, wherever it was called. */
 const cwd = process.env.INIT_CWD ?? process.cwd();
@@ -32,16 +23,8 @@ const args = process.argv.slice(2);
 
 function runFiles(): never {
   const selected = argumentsForNode(args, cwd);
-  // An option can select tests. A suite is more than its file, so only slow files are whole steps here.
-  const paths = selected.some((each) => each.startsWith("-")) ? [] : selected.map((file) => resolve(cwd, file));
-  const steps = filesOfTier("slow")
-    .filter((file) => paths.includes(join(root, file)))
-    .map(slowStep);
-  const record = startRecording(steps);
   const node = ["--test", seedProperties, `--test-timeout=${testTimeoutsMs.interop}`, ...selected];
   const { status } = spawnSync(process.execPath, node, { cwd, stdio: "inherit" });
-  // The exit code does not show which of several files has failed.
-  if (status === 0 || paths.length === 1) for (const step of steps) record(step, status === 0);
   process.exit(status ?? 1);
 }
 
@@ -67,11 +50,6 @@ function select(): Selection {
   if (args.length === 0) return { steps: withChecks(filesOfTier("quick")) };
   if (args.includes("--changed")) return selectChanged();
   if (args.join() === "--slow") return { steps: withChecks(testFiles) };
-  if (args.join() === "--all")
-    return {
-      steps: withChecks(testFiles),
-      suites: allSuites.filter(isInFullRun).flatMap((suite) => suiteSteps(suite)),
-    };
   return { steps: testSteps([...new Set(args.flatMap((name) => filesIn(name, cwd)))]) };
 }
 
@@ -90,16 +68,9 @@ if (args.includes("--help") || args.includes("-h")) {
   process.exit(0);
 }
 const { steps, suites = [] } = selectOrExit();
-const hasQuickTier = ["", "--slow", "--all"].includes(args.join());
-const quickTier: Step = { ...npmTestStep, isRecorded: hasQuickTier };
-const record = startRecording([quickTier]);
+const hasQuickTier = ["", "--slow"].includes(args.join());
 const results = await runSteps(steps);
 if (hasQuickTier) results.push(checkGuarantees(results, ["quick"]));
-// Slow files have records of their own.
-record(
-  quickTier,
-  results.every(({ step, status }) => step.isRecorded || status === "ok"),
-);
 // These failures should not wait for installations and suites.
 if (results.every(({ status }) => status === "ok")) {
   installFor(suites);

@@ -1,6 +1,5 @@
 /**
- * The upgrade steps in CHANGELOG.md. The API check and `npm run last-release` accept a break only if it names one of
- * these steps by its title.
+ * The upgrade steps in CHANGELOG.md. The API check accepts a break only if it names one of these steps by its title.
  */
 
 /** A step is an item of a list that begins with its title in bold: `- **Title.** What to do.` */

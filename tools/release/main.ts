@@ -1,65 +1,90 @@
 /**
- * Checks and packs a release, runs the previous release's tests against its package, and writes the checksums of its
- * files. It refuses to start while a test step is due. It publishes nothing and creates no tag.
+ * `npm run release`: runs all tests at this commit in portions, and then packs the release. It publishes nothing and
+ * creates no tag.
  *
- *   npm run release [-- DIRECTORY]
+ * Invariant: the folder of a commit has a file for each portion that has passed with exactly that commit's files, and
+ * has packages only after all portions have passed.
  */
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
-import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
-import { currentRelease as release, version } from "./releases.ts";
-import type { Step } from "./steps.ts";
-import { dueSteps } from "./tests/due-steps.ts";
-import { rotatedSteps } from "./tests/rotated-steps.ts";
-import { isSoak } from "./tests/times.ts";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { installFor } from "../../tests/interop/src/suite-steps.ts";
+import { glob } from "../glob.ts";
+import { currentRelease, version } from "../releases.ts";
+import { report, runSteps } from "../steps.ts";
+import { root } from "../tests/tiers.ts";
+import { printTimes, recordTimes } from "../tests/times.ts";
+import { extractLastManual } from "./last-manual.ts";
+import { concurrency, minutesOf, portionsOf, releaseSteps } from "./portions.ts";
 
-if (process.argv.length > 3 || process.argv[2]?.startsWith("-")) {
-  console.error("npm run release [-- DIRECTORY]   checks and packs a release, by default into release/");
+const usage = `npm run release             runs the portions that have not passed at this commit, and then packs the release
+npm run release -- N…       runs only these portions
+npm run release -- --list   prints the portions with their steps`;
+
+const git = (...args: string[]): string => execFileSync("git", args, { cwd: root, encoding: "utf8" }).trim();
+const read = (path: string): string => readFileSync(join(root, path), "utf8");
+
+const commit = git("rev-parse", "--short=9", "HEAD");
+const folder = join(root, "release", commit);
+const lastManual = join(folder, "last-manual");
+const portions = portionsOf(releaseSteps(lastManual));
+const numbers = portions.map((_, index) => `${index + 1}`);
+const passFile = (number: string): string => join(folder, `portion-${number}.passed`);
+const openPortions = (): string[] => numbers.filter((number) => !existsSync(passFile(number)));
+
+function refuse(message: string): never {
+  console.error(message);
   process.exit(2);
 }
 
-const root = join(import.meta.dirname, "..");
-const read = (path: string): string => readFileSync(join(root, path), "utf8");
-const destination = resolve(process.env.INIT_CWD ?? ".", process.argv[2] ?? join(root, "release"));
-
-// A release needs the suites on every broker.
-delete process.env.SAMSA_INTEROP_BROKER;
-const dueWithSoaks = dueSteps(rotatedSteps({ hasSoaks: true }));
-const due = dueWithSoaks.filter((step) => !isSoak(step));
-const dueSoaks = dueWithSoaks.filter(isSoak);
-const listOf = (steps: readonly Step[]): string => steps.map(({ name }) => `  ${name}\n`).join("");
-
-const headings: readonly string[] = read("CHANGELOG.md").match(/(?<=^## )\S+/gm) ?? [];
-const errors = [
-  due.length > 0 &&
-    `${listOf(due)}The steps above have not passed since their code changed. Run them with: npm run rotation -- --due`,
-  execFileSync("git", ["status", "--porcelain"], { cwd: root }).length > 0 && "There are uncommitted changes.",
-  !headings.includes(version) && !headings.includes(release) && `CHANGELOG.md has no section ${release}.`,
-  !read("docs/upgrading.md").includes(`\n| ${release} |`) && `docs/upgrading.md has no row for ${release}.`,
-  globSync("*.tgz", { cwd: destination }).length > 0 && `${destination} already has packages. Remove them first.`,
-].filter((error) => error !== false);
-if (errors.length > 0) {
-  console.error(errors.join("\n"));
-  process.exit(1);
+function requireCommittedFiles(): void {
+  if (git("status", "--porcelain") !== "" || git("rev-parse", "--short=9", "HEAD") !== commit)
+    refuse(`The files are not those of the commit ${commit}. A release is tested at one commit.`);
 }
 
-function run(...args: string[]): void {
-  if (spawnSync(process.execPath, args, { cwd: root, stdio: "inherit" }).status !== 0) process.exit(1);
+async function runPortion(number: string): Promise<void> {
+  const steps = portions[Number(number) - 1]!;
+  const title = `Portion ${number} of ${portions.length} at ${commit}`;
+  console.log(`${title} takes about ${minutesOf(steps)} minutes.`);
+  rmSync(passFile(number), { force: true });
+  installFor(steps);
+  const results = await runSteps(steps, { concurrency });
+  const hasPassed = report(title, results);
+  requireCommittedFiles();
+  if (hasPassed) writeFileSync(passFile(number), "");
+  recordTimes(results);
 }
 
-run("tools/check.ts");
-// The packages reach the destination only if they pass.
-const packed = mkdtempSync(join(tmpdir(), "samsa-release-"));
-process.once("exit", () => rmSync(packed, { recursive: true, force: true }));
-run("packages/samsa/tools/pack.ts", packed);
-run("tools/last-release.ts", "--continue", "--package", join(packed, `samsa-${version}.tgz`));
-cpSync(packed, destination, { recursive: true });
-const sums = globSync("*.tgz", { cwd: destination })
-  .sort()
-  .map((name) => `${hash("sha256", readFileSync(join(destination, name)))}  ${name}\n`)
-  .join("");
-writeFileSync(join(destination, "SHA256SUMS"), sums);
-if (dueSoaks.length > 0) console.log(`${listOf(dueSoaks)}The soaks above have not passed since their code changed.\n`);
-console.log(`${sums}Samsa ${version} is in ${destination}. Nothing was published.`);
+function pack(): void {
+  execFileSync(process.execPath, ["packages/samsa/tools/pack.ts", folder], { cwd: root, stdio: "inherit" });
+  const sums = glob("*.tgz", { cwd: folder })
+    .sort()
+    .map((name) => `${hash("sha256", readFileSync(join(folder, name)))}  ${name}\n`)
+    .join("");
+  writeFileSync(join(folder, "SHA256SUMS"), sums);
+  console.log(`${sums}Samsa ${version} is in ${folder}. Nothing was published.`);
+}
+
+const args = process.argv.slice(2);
+if (args.join() === "--list") {
+  for (const [index, steps] of portions.entries()) {
+    const status = openPortions().includes(`${index + 1}`) ? "has not passed" : "has passed";
+    console.log(`Portion ${index + 1} takes about ${minutesOf(steps)} minutes, and ${status} at ${commit}.`);
+    printTimes(steps);
+  }
+  process.exit(0);
+}
+if (!args.every((argument) => numbers.includes(argument))) refuse(`There are ${numbers.length} portions.\n\n${usage}`);
+requireCommittedFiles();
+if (!read("CHANGELOG.md").includes(`\n## ${version}`)) refuse(`CHANGELOG.md has no section ${version}.`);
+if (!read("docs/upgrading.md").includes(`\n| ${currentRelease} |`))
+  refuse(`docs/upgrading.md has no row for ${currentRelease}.`);
+const variable = Object.keys(process.env).find((name) => /^SAMSA_(?!INTEROP_CACHE$|RECORD_TIMES$)/.test(name));
+if (variable !== undefined) refuse(`Unset ${variable}, because it can shorten or change the tests.`);
+
+mkdirSync(folder, { recursive: true });
+extractLastManual(lastManual);
+for (const number of args.length > 0 ? args : openPortions()) await runPortion(number);
+if (openPortions().length === 0) pack();
+else console.log(`These portions have not passed at ${commit}: ${openPortions().join(", ")}.`);

@@ -16,7 +16,7 @@ interface Manifest {
 }
 
 /** Every test runs with these files. */
-const affectsAll = /^(package(-lock)?\.json$|bin\/|tools\/(run\.mjs|pinned-node))/;
+const affectsAll = /^(package(-lock)?\.json$|bin\/|tools\/run\.mjs)/;
 
 export const allSuites: readonly Suite[] = [...suites, ...browserSuites];
 
@@ -25,26 +25,20 @@ const read = (file: string): string => readFileSync(join(root, file), "utf8");
 const git = (...args: string[]): SpawnSyncReturns<string> =>
   spawnSync("git", args, { cwd: root, encoding: "utf8", maxBuffer: Number.POSITIVE_INFINITY });
 
-const diff = (...args: string[]): SpawnSyncReturns<string> =>
-  git("diff", "-z", "--name-only", "--no-renames", ...args, "--");
-
-/** `names` is the output of `diff`. */
-function withUntrackedFiles(names: string): string[] {
-  const untracked = git("ls-files", "-z", "--others", "--exclude-standard").stdout;
-  return `${names}${untracked}`.split("\0").filter((file) => file !== "");
-}
-
 /** The files that have changed since the branch left `base`, committed or not. */
 export function changedFiles(base: string): string[] {
-  const { status, stdout, stderr, error } = diff("--merge-base", base);
-  if (status === 0) return withUntrackedFiles(stdout);
-  throw new UsageError(`git cannot compare with ${base}: ${error?.message ?? stderr.split("\n")[0]}`);
-}
-
-/** The commit need not be an ancestor, as after a rebase. Returns undefined if this clone does not have the commit. */
-export function filesThatDifferFrom(commit: string): string[] | undefined {
-  const { status, stdout } = diff(commit);
-  return status === 0 ? withUntrackedFiles(stdout) : undefined;
+  const { status, stdout, stderr, error } = git(
+    "diff",
+    "-z",
+    "--name-only",
+    "--no-renames",
+    "--merge-base",
+    base,
+    "--",
+  );
+  if (status !== 0) throw new UsageError(`git cannot compare with ${base}: ${error?.message ?? stderr.split("\n")[0]}`);
+  const untracked = git("ls-files", "-z", "--others", "--exclude-standard").stdout;
+  return `${stdout}${untracked}`.split("\0").filter((file) => file !== "");
 }
 
 const manifests: ReadonlyMap<string, Manifest> = new Map(
@@ -87,25 +81,11 @@ export function affectedTests(changed: readonly string[]): readonly string[] {
 }
 
 /** A suite is affected by its file, the helpers beside it, and the folders that it covers. */
-export function affectedSuites(
-  changed: readonly string[],
-  among: readonly Suite[] = allSuites.filter(isInFullRun),
-): Suite[] {
+export function affectedSuites(changed: readonly string[]): Suite[] {
   const sources = changed.filter((file) => !/\.test\.ts$|^(packages|tests)\/.*\.md$/.test(file));
   const hasChanged = (path: string) => sources.some((source) => `${source}/`.startsWith(`${path}/`));
-  return among.filter((suite) => {
+  return allSuites.filter(isInFullRun).filter((suite) => {
     const file = fileOf(suite);
     return changed.includes(file) || [dirname(file), ...suite.covers].some(hasChanged);
   });
-}
-
-/** Wider than `affectedSuites`, for a release: a suite runs code all over the packages in which it covers a folder. */
-export function suitesOfChangedPackages(changed: readonly string[]): readonly Suite[] {
-  if (changed.some((file) => affectsAll.test(file))) return allSuites;
-  const sources = changed.filter((file) => file.startsWith("packages/") && !/\.(test\.ts|md)$/.test(file));
-  const packages = new Set(sources.map(packageOf));
-  const affected = affectedSuites(changed, allSuites);
-  return allSuites.filter(
-    (suite) => affected.includes(suite) || suite.covers.some((path) => packages.has(packageOf(path))),
-  );
 }

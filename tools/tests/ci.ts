@@ -12,7 +12,7 @@ import { printTimes, recordTimes, secondsOf, slowestFirst } from "./times.ts";
 /** The timeouts of the suites assume this. */
 const concurrency = 2;
 
-const minutesMax = 50;
+const minutesMax = 45;
 const npmTestMinutes = 4;
 
 const usage = `.ci/run          npm test, most slow files, and the core suites

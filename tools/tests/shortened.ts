@@ -1,5 +1,5 @@
 /**
- * The slow files that `.ci/run` leaves out or shortens. `npm run rotation` runs them whole.
+ * The slow files that `.ci/run` leaves out or shortens. `npm run release` runs them whole.
  *
  * Invariant: each feature keeps a test in CI, and no test of docs/reference/guarantees.md is left out.
  */

@@ -14,9 +14,9 @@ export function testArguments(tier: keyof typeof testTimeoutsMs, ...rest: string
   return ["--test", seedProperties, "--test-reporter=spec", `--test-timeout=${testTimeoutsMs[tier]}`, ...rest];
 }
 
-export const slowStep = (file: string): Step => ({ name: file, node: testArguments("slow", file), isRecorded: true });
+export const slowStep = (file: string): Step => ({ name: file, node: testArguments("slow", file) });
 
-/** The checks and all quick tests. Their program records the outcome, whoever has started it. */
+/** The checks and all quick tests. */
 export const npmTestStep: Step = { name: "npm test", node: ["tools/test.ts"] };
 
 /** Slow files have a process each. The quick files of a package share one, and the largest packages start first. */

@@ -1,19 +1,16 @@
-/** The approximate times of slow files and suites. They order the steps. */
+/** The approximate times of slow files and suites. They order the steps, and divide a release's run into portions. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Step, StepResult } from "../steps.ts";
-import { testTimeoutsMs } from "./tiers.ts";
 
 const path = join(import.meta.dirname, "seconds.json");
 const recorded = JSON.parse(readFileSync(path, "utf8")) as Record<string, number>;
-const assumedSeconds = { slowFile: 12, suite: 150, soak: 3600 };
+const assumedSeconds = { slowFile: 12, suite: 150 };
 
 const isSuite = ({ environment }: Step): boolean => environment?.SAMSA_INTEROP_BROKER !== undefined;
-export const isSoak = ({ timeoutMs }: Step): boolean => timeoutMs === testTimeoutsMs.soak;
 
 export function secondsOf(step: Step): number {
-  const kind = isSoak(step) ? "soak" : isSuite(step) ? "suite" : "slowFile";
-  return recorded[step.name] ?? assumedSeconds[kind];
+  return recorded[step.name] ?? assumedSeconds[isSuite(step) ? "suite" : "slowFile"];
 }
 
 export function slowestFirst<T extends Step>(steps: readonly T[]): T[] {

@@ -37,7 +37,6 @@ export function suiteSteps(suite: Suite, onlyBroker = process.env.SAMSA_INTEROP_
       environment: { ...suite.environment, SAMSA_INTEROP_BROKER: broker },
       timeoutMs: suite.soak ? testTimeoutsMs.soak : 2 * testTimeoutsMs.interop,
       mayRepeat: !suite.soak,
-      isRecorded: !isShortForm(suite),
       needs: broker === "apache-kafka" ? ["kafka", ...suite.needs] : suite.needs,
     }));
 }

@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { library } from "../../../../packages/samsa/tools/library.mjs";
 import { run } from "../processes.ts";
+import { manualRoot } from "./manual-root.ts";
 import { type Program, programsOf } from "./programs.ts";
 
 const root = join(import.meta.dirname, "..", "..", "..", "..");
@@ -25,7 +26,7 @@ export async function compileExamples(
   for (const name of ["@types/node", "zod"])
     symlinkSync(join(root, "node_modules", name), join(directory, "node_modules", name));
   const compiled = pages.flatMap((page) => {
-    const programs = programsOf(readFileSync(join(root, page), "utf8"));
+    const programs = programsOf(readFileSync(join(manualRoot, page), "utf8"));
     assert(programs.length > 0, `${page} has no program`);
     return programs.map((program, index) => {
       const path = join(directory, program.file ?? `${page.replaceAll("/", "-")}-${index + 1}.mts`);

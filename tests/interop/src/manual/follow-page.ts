@@ -13,6 +13,7 @@ import { MongodbServer } from "../connect/mongodb/mongodb-server.ts";
 import { PostgresServer } from "../connect/postgres-server.ts";
 import { paths } from "../install.ts";
 import { type Daemon, run, startDaemon } from "../processes.ts";
+import { manualRoot } from "./manual-root.ts";
 import { hasLines, type Step, stepsOf } from "./steps.ts";
 
 const root = join(import.meta.dirname, "../../../..");
@@ -90,7 +91,7 @@ async function check({ code, output }: Step): Promise<void> {
 delete process.env.NODE_TEST_CONTEXT;
 await run("ip", ["link", "set", "lo", "up"]);
 await installSamsa();
-const steps = stepsOf(await withDatabases(readFileSync(join(root, process.argv[2] ?? ""), "utf8")));
+const steps = stepsOf(await withDatabases(readFileSync(join(manualRoot, process.argv[2] ?? ""), "utf8")));
 if (!steps.some(({ code }) => startLine.test(code))) await start("npx samsa start");
 for (const step of steps) {
   if (step.file !== undefined) {

@@ -6,12 +6,12 @@ import { test } from "node:test";
 import { newExternalDirectory } from "../package/packed-package.ts";
 import { run } from "../processes.ts";
 import { namespaces } from "./machines.ts";
+import { manualRoot } from "./manual-root.ts";
 import { stepsOf } from "./steps.ts";
 
-const root = join(import.meta.dirname, "../../../..");
 const selected = new RegExp(process.env.SAMSA_PAGE ?? "");
-const pages = globSync(["README.md", "docs/**/*.md"], { cwd: root }).filter(
-  (page) => selected.test(page) && stepsOf(readFileSync(join(root, page), "utf8")).length > 0,
+const pages = globSync(["README.md", "docs/**/*.md"], { cwd: manualRoot }).filter(
+  (page) => selected.test(page) && stepsOf(readFileSync(join(manualRoot, page), "utf8")).length > 0,
 );
 assert(pages.length > 0, "no page has steps");
 

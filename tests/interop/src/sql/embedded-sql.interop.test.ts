@@ -1,7 +1,4 @@
-/**
- * What programs with `openSql` could rely on in 0.10, and lost in 0.11. These tests use only public interfaces, so that
- * `npm run last-release` runs them against later releases.
- */
+/** What programs with `openSql` can rely on, tested only through public interfaces. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
