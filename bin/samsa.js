@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // The command as npm installs it. Committed, so that npm finds it to link also where dist/ is not built yet.
-// It is CommonJS, because Node 20 reads ES modules with the thread pool, whose size is then fixed.
+// It is CommonJS like the built files, which start faster without the loader of ES modules.
 const { existsSync } = require("node:fs");
 const { join } = require("node:path");
 

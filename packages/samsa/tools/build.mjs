@@ -1,8 +1,6 @@
 /**
  * Builds the contents of the package `samsa` into dist/: the command line, the entry points of the library for `import`
- * and `require`, and their types. npm runs it before it packs, also in a clone that it has fetched itself. So
- * this is plain JavaScript, which runs on whatever Node runs npm; on musl the Node that the clone installs does not
- * run.
+ * and `require`, and their types. npm runs it before it packs, also in a clone that it has fetched itself.
  *
  *   node packages/samsa/tools/build.mjs [--analyze] [--outdir DIRECTORY]
  */

@@ -21,11 +21,11 @@ export const bundling = {
   absWorkingDir: root,
   bundle: true,
   platform: "node",
-  target: "node20.19",
+  // An older Node must parse the files to print its refusal, and users' bundlers must parse them too.
+  target: "node20",
   external: ["@node-rs/crc32", "snappy", "lz4-napi", "@opentelemetry/api", "react"],
   alias: {
     "node:module": join(tools, "node-module.mjs"),
-    "node:zlib": join(tools, "node-zlib.cjs"),
     "node-gyp-build-optional-packages": join(tools, "lmdb-binary.mjs"),
     // The default entry point looks for a native module, which our stores do not need.
     msgpackr: "msgpackr/pack",
@@ -35,7 +35,7 @@ export const bundling = {
     ...Object.fromEntries(neverNeeded.map((name) => [name, join(tools, "never-needed.mjs")])),
   },
   define: { "import.meta.url": "moduleUrl" },
-  inject: [join(tools, "shims.mjs"), join(tools, "module-url.mjs")],
+  inject: [join(tools, "require-node.mjs"), join(tools, "module-url.mjs")],
   minifySyntax: true,
   minifyWhitespace: true,
   // Node prints the line that threw an error, so lines must fit on a screen.

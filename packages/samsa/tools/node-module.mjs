@@ -1,6 +1,6 @@
 /**
  * Provides `node:module` without an import that bundlers see: webpack warns about each `createRequire` with a computed
- * path. Node 20 and Bun have neither `findPackageJSON` nor `registerHooks`.
+ * path. Bun has neither `findPackageJSON` nor `registerHooks`.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";

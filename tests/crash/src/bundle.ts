@@ -63,7 +63,7 @@ export async function bundle(name: string, entry: string, changes: readonly Sour
     bundle: true,
     format: "esm",
     platform: "node",
-    target: "node24",
+    target: "node26",
     conditions: ["node"],
     external: ["@node-rs/crc32", "snappy", "lz4-napi", "lmdb"],
     // For dependencies in CommonJS that require Node's modules.

@@ -37,6 +37,5 @@ export class CertificateExpiryWarnings {
 }
 
 export function certificateExpiryMs(certificate: string): number {
-  // biome-ignore lint/style/noRestrictedGlobals: this reads no clock, and Node 20 has no `validToDate`
-  return Date.parse(new X509Certificate(certificate).validTo);
+  return new X509Certificate(certificate).validToDate.getTime();
 }

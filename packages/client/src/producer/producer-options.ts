@@ -1,5 +1,4 @@
 /** The options of a producer. Unless stated otherwise, the defaults are those of Kafka's Java producer. */
-import { zstdCompressionRefusal } from "@samsa/protocol/records";
 import {
   anyOfRule,
   booleanRule,
@@ -187,8 +186,6 @@ function checkTogether(options: AnyOptions): void {
   const { acks, compression, compressionLevel, idempotent, rack, rackAware, transactionalId } = options;
   if (options.durable && acks === 0) throw new KafkaError("BAD_OPTION", "kafka.producer: durable requires acks");
   if (rackAware && !rack) throw new KafkaError("BAD_OPTION", "kafka.producer: rackAware requires rack");
-  if (compression === "zstd" && zstdCompressionRefusal !== undefined)
-    throw new KafkaError("BAD_OPTION", `kafka.producer: ${zstdCompressionRefusal}`);
   if (compression === "gzip" && !gzipLevel.admits(compressionLevel ?? -1))
     throw new KafkaError("BAD_OPTION", `kafka.producer: compressionLevel of gzip must be ${gzipLevel.expected}`);
   const isOnce = (acks ?? -1) === -1 && idempotent !== false;

@@ -1,6 +1,6 @@
 /**
- * JSON in which integers beyond 2^53 are bigints. `JSON.rawJSON` and a reviver's source are not used, because Node 20
- * and some browsers lack them.
+ * JSON in which integers beyond 2^53 are bigints. `JSON.rawJSON` and a reviver's source are not used, because some
+ * browsers lack them.
  */
 
 /** A string, with its colon if it is a name, or a number. */

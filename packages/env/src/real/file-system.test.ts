@@ -2,7 +2,6 @@
 import assert from "node:assert";
 import { spawnSync } from "node:child_process";
 import fs from "node:fs";
-import net from "node:net";
 import os from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -252,14 +251,6 @@ test("a file lock blocks a second lock in this or another process, leaves the fi
   assert.ok(again !== undefined);
   assert.equal((await files.status(path))?.size, 0);
   await again.release();
-});
-
-test("a file lock is refused while Bun holds its shorter socket", { skip: os.platform() !== "linux" }, async () => {
-  const path = join(root, ".lock-of-bun");
-  fs.writeFileSync(path, "");
-  const { dev, ino } = fs.statSync(path, { bigint: true });
-  await using _ofBun = net.createServer().listen(`\0samsa-lock-${dev}-${ino}`.padEnd(107, "-"));
-  assert.equal(await files.lock(path), undefined);
 });
 
 test("a file lock that fails for a reason other than contention reports that error", async () => {

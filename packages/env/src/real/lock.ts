@@ -13,48 +13,11 @@ import { dirname } from "node:path";
 import { messageOf } from "../common/errors.ts";
 import type { FileLock } from "../file-system.ts";
 import { withoutExperimentalWarning } from "../platform/experimental.ts";
-import { hasSocketLocks, lockWithSocket } from "../platform/socket-lock.ts";
-import { readSystemErrorCode } from "../platform/system-error.ts";
-
-const O_EXLOCK = 0x20;
 
 /** Returns undefined if another process holds the lock. */
 export async function lockFile(path: string): Promise<FileLock | undefined> {
   // Loaded here, so that processes without locks do not load it.
-  const sqlite = withoutExperimentalWarning(() => process.getBuiltinModule("node:sqlite"));
-  const file = await (sqlite === undefined ? openWithoutSqlite(path) : lockWithSqlite(sqlite, path));
-  if (file === undefined || !hasSocketLocks) return file;
-  // Newer runtimes take the lock of Node 20 as well, where they are permitted to, so that all exclude each other.
-  const socket = await lockWithSocket(path).catch(async (error: unknown) => {
-    if (sqlite !== undefined) return file;
-    await file.release();
-    throw error;
-  });
-  const release = async (): Promise<void> => {
-    await socket?.release();
-    await file.release();
-  };
-  if (socket !== undefined) return { release };
-  await release();
-  return undefined;
-}
-
-/** macOS and the BSDs can lock a file as they open it. */
-async function openWithoutSqlite(path: string): Promise<FileLock | undefined> {
-  const { O_CREAT, O_NONBLOCK, O_RDWR } = fs.constants;
-  try {
-    const file = await fs.promises.open(path, O_RDWR | O_CREAT | (hasSocketLocks ? 0 : O_EXLOCK | O_NONBLOCK));
-    return { release: () => file.close() };
-  } catch (error) {
-    if (readSystemErrorCode(error) === "EAGAIN") return undefined;
-    throw error;
-  }
-}
-
-async function lockWithSqlite(
-  { DatabaseSync }: typeof import("node:sqlite"),
-  path: string,
-): Promise<FileLock | undefined> {
+  const { DatabaseSync } = withoutExperimentalWarning(() => process.getBuiltinModule("node:sqlite"));
   let database: InstanceType<typeof DatabaseSync> | undefined;
   try {
     database = new DatabaseSync(path);

@@ -46,7 +46,6 @@ export class WebSocketConnection implements Connection {
     this.#clock = clock;
     this.#owner = owner;
     try {
-      if (typeof WebSocket === "undefined") throw new Error("a WebSocket URL requires Node 22 or newer");
       this.#socket = new WebSocket(url);
       this.#listen(this.#socket);
     } catch (error) {

@@ -22,7 +22,6 @@ import {
   recordBatchOverheadBytes,
   timestampType,
   visitRecords,
-  zstdCompressionRefusal,
 } from "@samsa/protocol/records";
 import {
   declaredContentBytes,
@@ -98,11 +97,6 @@ export function validateAppend(
   if (typeof framed !== "object") return invalidBatchResult(framed);
   const problem = headerProblem(framed, context, summary !== undefined);
   if (problem !== 0) return invalidBatchResult(problem);
-  if (zstdCompressionRefusal !== undefined && targetCompression(framed, context.config) === compression.ZSTD)
-    return {
-      ...invalidBatchResult(errorCode.UNSUPPORTED_COMPRESSION_TYPE),
-      errorMessage: `The broker's ${zstdCompressionRefusal}.`,
-    };
   if (summary !== undefined) {
     const { hasAllKeys, largestRecordBytes, minTimestamp, maxTimestamp } = summary;
     const found = { ok: hasAllKeys || !requiresRecordKeys(context), largestRecordBytes, minTimestamp, maxTimestamp };

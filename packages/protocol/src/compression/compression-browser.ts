@@ -50,8 +50,6 @@ export function gunzipTask(bytes: Buffer, bytesMax: number): CompressionTask<Buf
   return taskOnEventLoop(() => gunzip(bytes, bytesMax));
 }
 
-export const zstdCompressionRefusal: string | undefined = undefined;
-
 export function zstdCompressTask(bytes: Buffer, level: number): CompressionTask<Buffer> {
   return taskOnEventLoop(() => zstdCompress(bytes, level));
 }

@@ -6,12 +6,10 @@
  * of `gunzip` and `zstdDecompress` are valid until the next call of either; those of tasks belong to the caller.
  */
 import assert from "node:assert";
-// A default import, because a Node without zstd has no such named export: it must still reach the error message that
-// states which version is required.
 import zlib, { type ZlibOptions, type ZstdOptions } from "node:zlib";
 import { loadNativeLz4, loadNativeSnappy } from "../native.ts";
 import { ProtocolError } from "../protocol-error.ts";
-import { type CompressionTask, taskOnEventLoop } from "./compression-task.ts";
+import type { CompressionTask } from "./compression-task.ts";
 import { decompressedSizeError, malformedCompressedDataError } from "./decompression-errors.ts";
 import { uncompressedLz4Frame } from "./lz4-frame.ts";
 import { uncompressedSnappyBlock } from "./snappy-framing.ts";
@@ -21,13 +19,6 @@ import { zstdDecompress as zstdDecompressWithoutZlib } from "./zstd-without-zlib
 
 /** The smallest output chunk that zlib accepts. */
 const chunkBytesMin = 64;
-
-/** From Node 22.15 on. */
-const hasZstd = "ZSTD_e_end" in zlib.constants;
-/** Why this runtime cannot compress with zstd; undefined if it can. */
-export const zstdCompressionRefusal: string | undefined = hasZstd
-  ? undefined
-  : "zstd compression requires Node 22.15 or newer";
 
 const gzipContext = new ReusedZlibContext({
   createStream: () => zlib.createGunzip(),
@@ -88,7 +79,7 @@ export function zstdCompressTask(bytes: Buffer, level: number): CompressionTask<
 }
 
 export function zstdDecompress(bytes: Buffer, bytesMax: number, expectedBytes?: number): Buffer {
-  // Not every version of Node reports an unfinished frame, which the next batch would then continue.
+  // Not every runtime reports an unfinished frame, which the next batch would then continue.
   const content = isSingleZstdFrame(bytes) ? zstdContext.decode(bytes, bytesMax) : undefined;
   if (content === undefined) return zstdDecompressTask(bytes, bytesMax, expectedBytes).now();
   return withinLimit("zstd", content, bytesMax);
@@ -99,7 +90,6 @@ export function zstdDecompressTask(
   bytesMax: number,
   expectedBytes: number | undefined,
 ): CompressionTask<Buffer> {
-  if (!hasZstd) return taskOnEventLoop(() => zstdDecompressWithoutZlib(bytes, bytesMax));
   const options = { ...inflateOptions(bytesMax, expectedBytes), info: true };
   return {
     now: () => inflate("zstd", bytesMax, () => wholeZstd(bytes, bytesMax, zlib.zstdDecompressSync(bytes, options))),
@@ -110,12 +100,12 @@ export function zstdDecompressTask(
   };
 }
 
-/** zlib ignores trailing data after the last frame, and in older versions of Node a truncated one. Kafka's reader would fail. */
+/** zlib ignores trailing data after the last frame, and in some runtimes a truncated one. Kafka's reader would fail. */
 function wholeZstd(bytes: Buffer, bytesMax: number, result: unknown): Buffer {
   assert(isWithEngine(result), "zlib must return the buffer and the engine");
   const contentBytesMax = zstdContentBytesMax(bytes);
   if (result.engine.bytesWritten < bytes.length) {
-    // Node 22 stops after the first of several frames.
+    // Deno stops after the first of several frames.
     if (Number.isFinite(contentBytesMax)) return zstdDecompressWithoutZlib(bytes, bytesMax);
     throw malformedCompressedDataError("zstd", "trailing bytes after the last frame");
   }

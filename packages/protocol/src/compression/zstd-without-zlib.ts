@@ -1,5 +1,5 @@
 /**
- * Decompresses zstd in browsers and in Node 20, which have no codec for it.
+ * Decompresses zstd in browsers, which have no codec for it, and several frames in Deno.
  *
  * The library allocates whatever a frame claims: its size, or the window that its blocks may refer to. Invariant: no
  * more is allocated than the blocks can contain or the caller allows. So a frame that claims more is rejected, and a

@@ -1,6 +1,6 @@
 /** Record batches, records, control records, compression and checksums; and reading message sets v0 and v1. */
 
-export { releaseDecompressed, zstdCompressionRefusal } from "#compression";
+export { releaseDecompressed } from "#compression";
 export { crc32c } from "#crc32c";
 export { decompress, loadCodecs } from "#decompression";
 export {

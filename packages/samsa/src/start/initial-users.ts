@@ -49,15 +49,10 @@ export function firstUserLoginOptions(users: Users = {}): Pick<NodeClientOptions
 /** SCRAM credentials are stored in the cluster's metadata, so they are added with a request to the running node. */
 export async function addScramUsers(clientOptions: NodeClientOptions, users: Users): Promise<void> {
   const { Kafka } = await import("@samsa/client");
-  // Not `await using`: on Node 20 and 22, the realm of Jest 29 has no `Symbol.asyncDispose`.
-  const kafka = new Kafka(clientOptions);
-  try {
-    const admin = kafka.admin();
-    for (const mechanism of ["SCRAM-SHA-256", "SCRAM-SHA-512"] as const) {
-      const credentials = Object.entries(users).map(([name, password]) => ({ name, password, mechanism }));
-      for (const { error } of await admin.users.alter(credentials)) if (error !== undefined) throw error;
-    }
-  } finally {
-    await kafka.close();
+  await using kafka = new Kafka(clientOptions);
+  const admin = kafka.admin();
+  for (const mechanism of ["SCRAM-SHA-256", "SCRAM-SHA-512"] as const) {
+    const credentials = Object.entries(users).map(([name, password]) => ({ name, password, mechanism }));
+    for (const { error } of await admin.users.alter(credentials)) if (error !== undefined) throw error;
   }
 }

@@ -193,17 +193,6 @@ test("a node under a fake Date in the past accepts records with the real time, b
   await assert.rejects(ahead, { code: "INVALID_TIMESTAMP" });
 });
 
-test("a node with users starts where clients are not disposable, as in Jest 29 on Node 22", async (context) => {
-  // Node's mocks do not restore a method whose name is a symbol.
-  const dispose = Kafka.prototype[Symbol.asyncDispose];
-  Kafka.prototype[Symbol.asyncDispose] = () => assert.fail("Object not disposable");
-  context.after(() => {
-    Kafka.prototype[Symbol.asyncDispose] = dispose;
-  });
-  await using node = await startNode({ users: { shop: "secret" } });
-  assert.notEqual(node.clientOptions.sasl, undefined);
-});
-
 test("a node syncs a given directory, but not a temporary one", async (context) => {
   const spies = [context.mock.method(fs, "fsync"), context.mock.method(fs, "fdatasync")];
   const called = () => spies.map(({ mock }) => mock.callCount() > 0);

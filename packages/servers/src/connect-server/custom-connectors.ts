@@ -172,7 +172,7 @@ async function loadFiles(files: readonly string[]): Promise<FoundPlugin[]> {
 /** The default export has the package's short name, and other exports have their own. */
 async function loadPackage({ name, folder, manifest }: NpmPackage): Promise<FoundPlugin[]> {
   const from = pathToFileURL(join(folder, "package.json")).href;
-  // Node 20 and Bun have no hooks.
+  // Bun has no hooks.
   const specifier =
     registerHooks === undefined
       ? pathToFileURL(createRequire(from).resolve(name)).href

@@ -4,7 +4,7 @@ export interface RawJsonNumber {
   readonly rawJSON: string;
 }
 
-/** Not in TypeScript's declarations yet. The build finds the calls by the name `JSON`, to replace them for Node 20. */
+/** Not in TypeScript's declarations yet. */
 type WithRawValues = JSON & { rawJSON(text: string): RawJsonNumber; isRawJSON(value: unknown): boolean };
 
 /** Throws SyntaxError if the text is not valid JSON. */

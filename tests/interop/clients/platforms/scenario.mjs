@@ -23,7 +23,6 @@ const builtInsBefore = builtIns();
 const { startNode } = await import("samsa");
 const { Kafka } = await import("samsa/client");
 
-const hasZstd = zlib.zstdCompress !== undefined;
 const hasLmdb = process.env.WITHOUT_LMDB === undefined;
 const isWindows = process.platform === "win32";
 const fewPartitions = { "offsets.topic.num.partitions": "2", "transaction.state.log.num.partitions": "2" };
@@ -84,7 +83,7 @@ async function http(url, body) {
 async function roundTrip(kafka) {
   await kafka.producer({ transactionalId: "trip" }).transaction((each) => each.send("trip", { value: "first" }));
   const sent = ["first"];
-  for (const compression of ["none", "gzip", "snappy", "lz4", ...(hasZstd ? ["zstd"] : [])]) {
+  for (const compression of ["none", "gzip", "snappy", "lz4", "zstd"]) {
     const producer = kafka.producer({ compression });
     const values = Array.from({ length: 200 }, (_, n) => `${compression} ${n} `.repeat(n % 20 === 0 ? 40_000 : 50));
     await Promise.all(values.map((value) => producer.send("trip", { key: "k", value })));
@@ -176,20 +175,13 @@ const servers = {
   async tables(url, kafka) {
     await create(kafka, "orders", { "samsa.table.name": "orders" });
     await kafka.producer().send("orders", { value: '{"cents":5}' });
-    if (hasZstd)
-      await eventually(async () =>
-        assert.match(
-          await http(`${url}/v1/namespaces/kafka/tables/orders`),
-          /"file:\/\/\/[^\\"]+".*"total-records":"1"/,
-        ),
-      );
+    await eventually(async () =>
+      assert.match(await http(`${url}/v1/namespaces/kafka/tables/orders`), /"file:\/\/\/[^\\"]+".*"total-records":"1"/),
+    );
   },
   async web(url) {
-    const sent = connect({ brokers: url, timeoutMs: "WebSocket" in globalThis ? 60_000 : 500 })
-      .admin()
-      .topics.list();
-    if ("WebSocket" in globalThis) assert((await sent).some(({ name }) => name === "trip"));
-    else await assert.rejects(sent, /Node 22/);
+    const topics = await connect({ brokers: url, timeoutMs: 60_000 }).admin().topics.list();
+    assert(topics.some(({ name }) => name === "trip"));
   },
 };
 
@@ -197,11 +189,6 @@ const steps = {
   async client() {
     const { kafka } = await start();
     await roundTrip(kafka);
-    if (!hasZstd)
-      await assert.rejects(
-        async () => kafka.producer({ compression: "zstd" }).send("trip", { value: "a" }),
-        /Node 22\.15/,
-      );
   },
   tls: async () => roundTrip((await start({ tls: true, users: { shop: "secret" } })).kafka),
   async kafkajs() {
@@ -290,7 +277,7 @@ const steps = {
     const batches = async () =>
       Number(/^samsa_io_threads_batches_total\S* (\d+)/m.exec(await http(node.metricsAddress))[1]);
     // With two cores, lz4 stays on the event loop.
-    const codecs = ["snappy", hasZstd ? "zstd" : "gzip", ...(availableParallelism() > 2 ? ["lz4"] : [])];
+    const codecs = ["snappy", "zstd", ...(availableParallelism() > 2 ? ["lz4"] : [])];
     for (const compression of codecs) {
       const [producer, before] = [kafka.producer({ compression }), await batches()];
       await eventually(async () => {
@@ -319,7 +306,6 @@ const steps = {
     await roundTrip(kafka);
     for (const [name, check] of Object.entries(servers))
       await check(await node.printed(new RegExp(`Samsa is ready.* ${name}=(\\S+)`)), kafka, files);
-    if (!hasZstd) await node.printed(/requires Node 22\.15/);
     assert.match(
       await spawnSamsa(["sql", "--execute", "SHOW STREAMS;", "--bootstrap-server", brokers]).result(),
       /JSON/,

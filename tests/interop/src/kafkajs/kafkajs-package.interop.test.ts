@@ -1,4 +1,4 @@
-/** The packed `@samsa/kafkajs` with `require`, `import`, Jest, `overrides`, pnpm, Node 22, and kafkajs's own types. */
+/** The packed `@samsa/kafkajs` with `require`, `import`, Jest, `overrides`, pnpm, and kafkajs's own types. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -44,8 +44,8 @@ if (all.KafkaJSError === KafkaJSError) console.log(await (${roundTrip})({ Kafka,
 test("mock", () => expect(jest.isMockFunction(new (require("kafkajs").Kafka)().producer)).toBe(true));`,
 };
 
-async function outputOf(cwd: string, args: readonly string[], command = process.execPath): Promise<string> {
-  const { stdout, stderr } = await run(command, args, { cwd, env: { BROKERS: node.bootstrapServers } });
+async function outputOf(cwd: string, args: readonly string[]): Promise<string> {
+  const { stdout, stderr } = await run(process.execPath, args, { cwd, env: { BROKERS: node.bootstrapServers } });
   return `${stdout}${stderr}`.trim();
 }
 
@@ -56,8 +56,7 @@ before(async () => {
     kafkajs: adapter,
     original: "npm:kafkajs@2.2.4",
     jest: "30.5.2",
-    "@types/node": "22.20.8",
-    node22: `npm:node-${process.platform}-${process.arch}@22.15.0`,
+    "@types/node": "26.6.13",
   };
   await installProject(project, "npm", { dependencies });
   writeFiles(project, programs);
@@ -65,10 +64,8 @@ before(async () => {
 
 after(() => node?.stop());
 
-test("@samsa/kafkajs loads with require and import on the current Node and on Node 22, and the process ends after disconnect", async () => {
-  for (const command of [process.execPath, join(project, "node_modules/node22/bin/node")])
-    for (const program of ["required.cjs", "imported.mjs"])
-      assert.equal(await outputOf(project, [program], command), expected);
+test("@samsa/kafkajs loads with require and import, and the process ends after disconnect", async () => {
+  for (const program of ["required.cjs", "imported.mjs"]) assert.equal(await outputOf(project, [program]), expected);
 });
 
 test("Jest runs and mocks @samsa/kafkajs without any configuration", async () => {

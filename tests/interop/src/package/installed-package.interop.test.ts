@@ -27,8 +27,6 @@ const folder = newExternalDirectory();
 const compiler = join(root, "node_modules/typescript/bin/tsc");
 /** npm 12 refuses git dependencies by default. Older versions ignore this setting. */
 const env = { npm_config_allow_git: "root", npm_config_audit: "false", npm_config_fund: "false" };
-/** npm and npx run on the Node that is first in the PATH. */
-const onNode20 = { ...env, PATH: `${dirname(runtimePath("node-20"))}:${process.env.PATH}` };
 const ports = "listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0";
 
 /** On Linux, where the package has LMDB for all four kinds of machines. */
@@ -139,11 +137,7 @@ async function copyRepository(repository: string): Promise<void> {
 }
 
 /** Creates an empty project and installs the package in it. */
-async function install(
-  name: string,
-  packages: string[],
-  variables: Record<string, string> = onNode20,
-): Promise<string> {
+async function install(name: string, packages: string[], variables: Record<string, string> = env): Promise<string> {
   const project = join(folder, name);
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), "{}");
@@ -183,7 +177,7 @@ async function pageServes(address: string): Promise<void> {
 
 async function commandServes(project: string): Promise<void> {
   const page = ["--override", "samsa.console.port=0"];
-  const node = startDaemon("npx", ["samsa", "start", "--override", ports, ...page], { cwd: project, env: onNode20 });
+  const node = startDaemon("npx", ["samsa", "start", "--override", ports, ...page], { cwd: project, env });
   await node.printed(/Samsa is ready/);
   await pageServes(found(node, /console=(\S+)/));
   await serves(found(node, /PLAINTEXT=(\S+)/), "by-command");
@@ -278,17 +272,24 @@ test("the package works when it is installed from the tarball of npm run pack", 
   });
   assert(!existsSync(join(project, "node_modules", "samsa", "node_modules")), "one copy of everything");
   assert(!existsSync(join(project, "node_modules", ".bin", "node")), "the project's own Node stays");
-  await context.test("the samsa command of the installed package works on Node 20", () => commandServes(project));
+  await context.test("the samsa command of the installed package works", () => commandServes(project));
   await context.test(
     "the installed package takes the load of librdkafka and franz-go, and runs the README's view",
     () => checkFirstUse(project, "npx", ["samsa", "start"]),
   );
   const scenario = await installScenario(folder);
-  await context.test("the libraries pass the platform scenario on Node 20", () =>
-    runScenario(scenario, [runtimePath("node-20")], librarySteps),
+  await context.test("the libraries and all servers pass the platform scenario", () =>
+    runScenario(scenario, [process.execPath], [...librarySteps, "command"]),
   );
-  await context.test("the libraries and all servers pass the platform scenario on Node 22", () =>
-    runScenario(scenario, [runtimePath("node-22")], ["kafkajs", "streams", "command"]),
+  await context.test(
+    "the command, the libraries and a clone refuse Node 24 with the version that they need",
+    async () => {
+      const imports = ["samsa", "samsa/client", "samsa/streams", "kafkajs"].map((name) => ["-e", `require("${name}")`]);
+      for (const args of [["node_modules/samsa/bin/samsa.js"], [join(root, "tools/run.mjs")], ...imports]) {
+        const { stderr } = await run(runtimePath("node-24"), args, { cwd: scenario, exitCodes: [1] });
+        assert.match(stderr, /^(Error: )?Samsa requires Node 26 or newer; this is Node 24/m);
+      }
+    },
   );
   for (const [name, runtime] of Object.entries(otherRuntimes))
     await context.test(`the libraries pass the platform scenario on ${name}`, () =>
@@ -356,6 +357,6 @@ if (process.env.SAMSA_INSTALL_FROM_GIT !== undefined)
     const project = await install("of-git", [`git+file://${join(folder, "repository")}`]);
     const { dependencies } = JSON.parse(readFileSync(join(project, "package.json"), "utf8"));
     assert.deepEqual(Object.keys(dependencies), ["samsa"]);
-    await context.test("the samsa command works on Node 20 when installed from git", () => commandServes(project));
+    await context.test("the samsa command works when installed from git", () => commandServes(project));
     await context.test("a program starts a node with the package installed from git", () => programServes(project));
   });

@@ -2,7 +2,7 @@
 import { allRuntimes } from "../install.ts";
 import { both, covering, type Suite } from "./suite.ts";
 
-const packageUsers: Suite["needs"] = ["node-20", "node-22", "bun", "deno", "python", "franz"];
+const packageUsers: Suite["needs"] = ["node-24", "bun", "deno", "python", "franz"];
 
 export const packageSuites: readonly Suite[] = [
   ...covering(

@@ -19,7 +19,7 @@ for (const stored of [false, true])
   test(`a view with COMPRESSION writes the same records in half the bytes, also after a replacement (STORED = ${stored})`, () => {
     const servers = new WritingServers(testSeed);
     return servers.play(async () => {
-      const codecs = ["lz4", "gzip", "snappy"];
+      const codecs = ["lz4", "gzip", "snappy", "zstd"];
       await servers.define(
         `CREATE TABLE accounts (id int PRIMARY KEY, n int) WITH (STORED = ${stored})`,
         `CREATE MATERIALIZED VIEW plain AS ${query}`,
@@ -51,10 +51,10 @@ for (const stored of [false, true])
         `CREATE OR REPLACE MATERIALIZED VIEW gzip AS ${query} WHERE n > 0`,
         "REFRESH MATERIALIZED VIEW snappy",
       );
-      assert.deepEqual(await compressedViewsOf("UPDATE accounts SET n = 2"), ["plain", "gzip", "snappy"]);
+      assert.deepEqual(await compressedViewsOf("UPDATE accounts SET n = 2"), ["plain", "gzip", "snappy", "zstd"]);
       await assert.rejects(
-        servers.define(`CREATE MATERIALIZED VIEW other WITH (COMPRESSION = 'zstd') AS ${query}`),
-        /COMPRESSION must be 'LZ4' or 'GZIP' or 'SNAPPY' or 'NONE'/,
+        servers.define(`CREATE MATERIALIZED VIEW other WITH (COMPRESSION = 'brotli') AS ${query}`),
+        /COMPRESSION must be 'LZ4' or 'ZSTD' or 'GZIP' or 'SNAPPY' or 'NONE'/,
       );
     });
   });

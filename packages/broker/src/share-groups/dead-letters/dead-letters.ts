@@ -11,7 +11,7 @@ import { backoffMs, type Clock, type Logger, messageOf, sleep } from "@samsa/env
 import type { ControllerRequests } from "@samsa/metadata";
 import { type BrokerConfig, buildTopicLogConfig } from "@samsa/metadata/configuration";
 import { configResourceType, errorByCode, errorCode } from "@samsa/protocol";
-import { buildRecordBatch, compression, type RecordToWrite, zstdCompressionRefusal } from "@samsa/protocol/records";
+import { buildRecordBatch, compression, type RecordToWrite } from "@samsa/protocol/records";
 import { RateLimitedLog } from "../../authorization/rate-limited-log.ts";
 import type { InterBrokerClient } from "../../other-nodes/inter-broker-client.ts";
 import type { HostedPartition } from "../../partitions/partition.ts";
@@ -134,8 +134,7 @@ export class DeadLetterQueueWriter {
       return;
     }
     // The original may have been compressed.
-    const codec = zstdCompressionRefusal === undefined ? compression.ZSTD : compression.GZIP;
-    if (await this.#send(delivery, { records: letters, compression: codec })) return;
+    if (await this.#send(delivery, { records: letters, compression: compression.ZSTD })) return;
     const { given } = delivery;
     const problem = `max.message.bytes of topic ${given.topic} is too small`;
     const withoutCopy = letters.map((letter) => ({ ...letter, key: null, value: null }));

@@ -25,16 +25,13 @@ const bareCharacter = String.raw`[\p{L}\p{N}_$.@:/+-]`;
 const constants = ["true", "false", "null"];
 const loopName = new RegExp(String.raw`\b(?:${[...celLoopMacros].join("|")})\s*\(\s*(\w+)\s*,`, "gu");
 
-/** Node 22 does not support `(?i:…)`. */
-const anyCase = (word: string): string => word.replaceAll(/./g, (lower) => `[${lower}${lower.toUpperCase()}]`);
-
 /** What follows a comparison needs no quotes, as in `id = ORD-12`, unless it is a number or a known name. */
 function patternOf(known: readonly string[]): RegExp {
-  const isCompared = String.raw`(?<=(?:[=<>]|\b(?:${anyCase("contains")}|${anyCase("in")}\s*[[(](?:[^\])]*,)?))\s*)`;
-  const isKnown = String.raw`(?:${known.join("|")}|${constants.map(anyCase).join("|")})\b`;
+  const isCompared = String.raw`(?<=(?:[=<>]|\b(?:(?i:contains)|(?i:in)\s*[[(](?:[^\])]*,)?))\s*)`;
+  const isKnown = String.raw`(?:${known.join("|")}|(?i:${constants.join("|")}))\b`;
   const isOther = `(?!${isKnown}|${number}(?:[-+*/]${number})?(?!${bareCharacter}))`;
   const bare = String.raw`${isCompared}${isOther}${bareCharacter}+(?!${bareCharacter}|\s*[([])`;
-  const sign = String.raw`\b${anyCase("is")}(?:\s+${anyCase("not")})?(?=\s+${anyCase("null")}\b)|&&|\|\||[=!<>]=|<>`;
+  const sign = String.raw`\b(?i:is)(?:\s+(?i:not))?(?=\s+(?i:null)\b)|&&|\|\||[=!<>]=|<>`;
   return new RegExp(
     String.raw`(?<text>${text})|(?<bare>${curlyText}|${bare})|(?<number>\d[\w.]*)|(?<sign>${sign})|(?<name>${name}(?:${hyphen}${name})*)|\S`,
     "gsu",

@@ -255,6 +255,5 @@ function compactionSettingsOf(properties: readonly WithClauseProperty[]): Record
 function declaredCompressionOf(properties: readonly WithClauseProperty[]): CompressionName {
   const property = findOnlyProperty(properties, "COMPRESSION");
   if (property === undefined) return "none";
-  // zstd is missing, because a SQL server on Node 20 could neither continue nor read the view.
-  return wordOf(property, "LZ4", "GZIP", "SNAPPY", "NONE").toLowerCase() as CompressionName;
+  return wordOf(property, "LZ4", "ZSTD", "GZIP", "SNAPPY", "NONE").toLowerCase() as CompressionName;
 }

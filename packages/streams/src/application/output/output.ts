@@ -326,7 +326,6 @@ function unlimitedProducer(
     bytes >= compressedBytes.min && bytes <= compressedBytes.max && compressedTopics.includes(topic);
   const producer = kafka.limitedProducer(options, {
     ...topicSizeLimits,
-    // A broker or a server on Node 20 could not read zstd.
     compressionOf: (topic, bytes) => compressionOf?.(topic) ?? (isCompressed(topic, bytes) ? "lz4" : "none"),
   });
   producer.liftWaitingLimit();
