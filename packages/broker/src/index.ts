@@ -4,6 +4,8 @@ export type {
   AdvertisedListener,
   BrokerLifecycleConfig,
   CheckedSettings,
+  CoreAddresses,
+  CoreDirectory,
   Endpoint,
   FetchConfig,
   ListenerConfig,

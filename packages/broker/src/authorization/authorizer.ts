@@ -22,6 +22,9 @@ export interface Principal {
 
 export const anonymousPrincipal: Principal = { type: "User", name: "ANONYMOUS" };
 
+/** Another broker of this node. It is recognized by this object's identity, so no user can get its rights by its name. */
+export const ownNodePrincipal: Principal = { type: "Node", name: "local" };
+
 /** The parts of a client that ACLs name: its principal and its host. */
 export interface AclRequester {
   readonly principal: Principal;

@@ -9,7 +9,13 @@ import type { MetadataImage } from "@samsa/metadata/image";
 import { type Acl, AclIndex } from "@samsa/metadata/image";
 import type { AclOperation } from "@samsa/protocol/acl-codes";
 import type { AuditLog, AuthorizationDecision } from "./audit-log.ts";
-import type { AclRequester, AuthorizedResource, Authorizer, PermissionCheckPurpose } from "./authorizer.ts";
+import {
+  type AclRequester,
+  type AuthorizedResource,
+  type Authorizer,
+  ownNodePrincipal,
+  type PermissionCheckPurpose,
+} from "./authorizer.ts";
 
 /** Kafka checks a topic of this name to find out whether any topic is allowed. */
 const nameOfAny = "hardcode";
@@ -61,7 +67,7 @@ export class StandardAuthorizer implements Authorizer {
     { type, name }: AuthorizedResource,
   ): AuthorizationDecision {
     const user = `${principal.type}:${principal.name}`;
-    if (this.#settings.superUsers.has(user)) return superUser;
+    if (principal === ownNodePrincipal || this.#settings.superUsers.has(user)) return superUser;
     if (this.#index === undefined) return notReady;
     const query = { principal: user, groups: principal.groups, host: remoteAddress, operation, resourceType: type };
     const decision = this.#decideByAcls(this.#index, query, name ?? nameOfAny);

@@ -74,6 +74,8 @@ export interface NodeConfig {
   readonly describeServers?: () => readonly ServerDescription[];
   /** For the health report. */
   readonly describeProcessor?: () => ProcessorUsage | undefined;
+  /** Undefined unless the node runs several brokers. */
+  readonly cores?: CoreDirectory | undefined;
   /** Passes the request of another node's server to that of this node. Never rejects. */
   readonly requestServer?: (request: PeerServerRequest) => Promise<string | undefined>;
   /** The names of the TLS listeners at which this node connects to the others; undefined where it needs no TLS. */
@@ -259,4 +261,26 @@ export interface InitialPartitions {
   readonly name: string;
   /** -1 for the default. */
   readonly numPartitions: number;
+}
+
+/** A port on the loopback address at which a broker serves the other brokers of its node. */
+export interface CoreEntrance {
+  /** The addresses of the listener for which it stands. */
+  readonly replaces: readonly Endpoint[];
+  readonly port: number;
+  /** In hexadecimal digits. */
+  readonly secret: string;
+}
+
+/** How the processes of a node reach one of its brokers. */
+export interface CoreAddresses {
+  readonly listeners: readonly (Endpoint & { readonly advertised: Endpoint })[];
+  readonly entrances: readonly CoreEntrance[];
+}
+
+/** Exchanges the addresses among the brokers of a node. */
+export interface CoreDirectory {
+  announce(own: CoreAddresses): void;
+  /** Calls `listener` with the addresses of the other running brokers, at once and after each change. */
+  watch(listener: (others: readonly CoreAddresses[]) => void): void;
 }

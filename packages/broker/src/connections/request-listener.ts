@@ -6,15 +6,23 @@
  */
 import type { BufferPool, TlsListenerOptions, World } from "@samsa/env";
 import {
-  type ConnectionCounts,
+  ConnectionCounts,
   type ConnectionLimits,
   type ConnectionRateLimit,
+  type FrameConnection,
   type FrameListener,
   openFrameListener,
 } from "@samsa/transport";
-import type { ConnectionLimitsConfig, ListenerConfig, NetworkConfig } from "../configuration/node-config.ts";
+import { ownNodePrincipal } from "../authorization/authorizer.ts";
+import type {
+  ConnectionLimitsConfig,
+  CoreEntrance,
+  ListenerConfig,
+  NetworkConfig,
+} from "../configuration/node-config.ts";
 import type { LoginCounts } from "../logins/connection-login.ts";
 import type { RequestCounters } from "../metrics/request-counters.ts";
+import { entranceHost, guardWithSecret } from "../other-nodes/core-links.ts";
 import { ConnectionRequestLoop } from "./connection-requests.ts";
 import type { ListenerContext } from "./listener-context.ts";
 
@@ -23,6 +31,8 @@ export class RequestListener {
   readonly #context: ListenerContext & { open: boolean };
   readonly #connections = new Set<ConnectionRequestLoop>();
   #frames: FrameListener | undefined;
+  /** For the other brokers of the node. */
+  #entrance: FrameListener | undefined;
   #drained: (() => void) | undefined;
   /** Since the start of the node. */
   connectionsMade = 0;
@@ -63,13 +73,47 @@ export class RequestListener {
         pace,
         tls,
       },
-      (connection) => {
-        const requests = new ConnectionRequestLoop(this.#context, connection, () => this.#forget(requests));
-        this.#connections.add(requests);
-        this.connectionsMade++;
-        return requests;
-      },
+      (connection) => this.#accept(this.#context, connection),
     );
+  }
+
+  /** Also serves the other brokers of the node, without TLS, logins, quotas and limits on connections. */
+  async bindEntrance(
+    unguarded: World,
+    { pool, network }: { readonly pool: BufferPool; readonly network: NetworkConfig },
+  ): Promise<Omit<CoreEntrance, "replaces">> {
+    const { world, secret } = guardWithSecret(unguarded);
+    // The prototype tells whether the listener is open or suspended.
+    const context: ListenerContext = Object.assign(Object.create(this.#context), {
+      identify: () => ownNodePrincipal,
+      logins: undefined,
+      loginCounts: { successful: 0, failed: 0 },
+      quotas: undefined,
+    } satisfies Partial<ListenerContext>);
+    const unlimited = Number.POSITIVE_INFINITY;
+    const limits = { connectionsMax: unlimited, connectionsPerIpMax: unlimited, connectionsPerIpOverrides: new Map() };
+    this.#entrance = await openFrameListener(
+      world,
+      {
+        host: entranceHost,
+        port: 0,
+        pool,
+        frameBytesMax: network.requestBytesMax,
+        idleMsMax: unlimited,
+        limits: connectionLimits(limits, unlimited),
+        counts: new ConnectionCounts(),
+        isBetweenBrokers: true,
+      },
+      (connection) => this.#accept(context, connection),
+    );
+    return { port: this.#entrance.port, secret };
+  }
+
+  #accept(context: ListenerContext, connection: FrameConnection): ConnectionRequestLoop {
+    const requests = new ConnectionRequestLoop(context, connection, () => this.#forget(requests));
+    this.#connections.add(requests);
+    this.connectionsMade++;
+    return requests;
   }
 
   /** `listenerConnectionsMax`: `listener.name.<listener>.max.connections`. */
@@ -124,7 +168,7 @@ export class RequestListener {
 
   /** Stops accepting; resolves when every request in progress has its response and every connection closed. */
   async drain(): Promise<void> {
-    const closed = this.#frames?.close();
+    const closed = Promise.all([this.#frames?.close(), this.#entrance?.close()]);
     const empty = new Promise<void>((resolve) => {
       this.#drained = resolve;
     });
@@ -136,12 +180,13 @@ export class RequestListener {
   /** Closes the remaining connections at once. */
   destroy(): void {
     this.#frames?.destroyConnections();
+    this.#entrance?.destroyConnections();
   }
 
   /** Stops accepting and closes every connection at once. */
   async close(): Promise<void> {
     this.destroy();
-    await this.#frames?.close();
+    await Promise.all([this.#frames?.close(), this.#entrance?.close()]);
     this.destroy();
   }
 

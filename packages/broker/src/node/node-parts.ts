@@ -54,7 +54,7 @@ import {
 import { createNodeServices } from "./opening/create-services.ts";
 import { type NodeCloseOptions, NodeStartupContext, type OpenNodeOptions } from "./opening/node-startup.ts";
 import { openController } from "./opening/open-controller.ts";
-import { openListeners, type ServicesByListenerRole } from "./opening/open-listeners.ts";
+import { openEntrances, openListeners, type ServicesByListenerRole } from "./opening/open-listeners.ts";
 import { LogStoreLoader } from "./opening/open-log-store.ts";
 import { openPartitions } from "./opening/open-partitions.ts";
 import { drainListeners, stopServingClients } from "./stop-serving.ts";
@@ -117,6 +117,7 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
   startup.closeWith(async () => tls.close());
   const bound = listeners.map((listener) => ({ ...listener.config, port: listener.port }));
   const advertised = advertisedListeners(config, bound);
+  await openEntrances(startup, listeners, advertised);
   const broker: { current: BrokerLifecycle | undefined } = { current: undefined };
   const logs = new LogStoreLoader(startup, logConfigs, broker);
   const directoryId = await logs.metadataDirectoryId();

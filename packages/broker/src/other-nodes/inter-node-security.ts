@@ -2,6 +2,7 @@
 import type { NodeConfig } from "../configuration/node-config.ts";
 import type { NodeCertificates } from "../tls/node-tls.ts";
 import type { ConnectionSecurity } from "./connection-options.ts";
+import { CoreLinks } from "./core-links.ts";
 
 export interface InterNodeSecurity {
   readonly atBrokers: ConnectionSecurity;
@@ -9,12 +10,18 @@ export interface InterNodeSecurity {
 }
 
 export function readInterNodeSecurity(
-  { ownLogins, encryptedAt }: NodeConfig,
+  { ownLogins, encryptedAt, cores: directory }: NodeConfig,
   tls: NodeCertificates,
 ): InterNodeSecurity {
+  const cores = directory && new CoreLinks(directory);
   return {
-    atBrokers: { login: ownLogins?.atBrokers, tls: encryptedAt?.brokers === undefined ? undefined : tls.atBrokers },
+    atBrokers: {
+      cores,
+      login: ownLogins?.atBrokers,
+      tls: encryptedAt?.brokers === undefined ? undefined : tls.atBrokers,
+    },
     atControllers: {
+      cores,
       login: ownLogins?.atControllers,
       tls: encryptedAt?.controllers === undefined ? undefined : tls.atControllers,
     },

@@ -1,5 +1,5 @@
 /** The settings of all connections to a cluster. */
-import type { BufferPool, Logger, TlsOptions } from "@samsa/env";
+import type { BufferPool, Logger, Network, TlsOptions } from "@samsa/env";
 import type { ClientActivityRecorder } from "../diagnostics/activity.ts";
 import type { BrokerConnection } from "./broker-connection.ts";
 
@@ -14,6 +14,8 @@ export interface ConnectionSettings {
   readonly activity?: ClientActivityRecorder;
   /** The world's by default. */
   readonly logger?: Logger;
+  /** Returns the network to connect through. The world's by default. */
+  readonly route?: ((network: Network) => Network) | undefined;
   /** Undefined: no TLS. A function is called for each connection, because certificates are renewed. */
   readonly tls: TlsOptions | undefined | (() => TlsOptions | undefined);
   /**

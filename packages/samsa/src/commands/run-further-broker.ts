@@ -38,6 +38,7 @@ export async function runFurtherBroker(log: NodeLogOptions, logWriter: LogWriter
     const created = await createNode(world, {
       ...withShareOfHeap(buildNodeConfig(config, await resolveMachineName(config)), coreCount),
       ...servers.forNode,
+      cores: channel.cores,
       describeProcessor: watchProcessorUsage(coresWithoutBroker),
       comparesDefaults: false,
     });

@@ -222,6 +222,7 @@ async function createFirstBroker(world: World, config: BrokerConfig, start: Node
     ...nodeConfig,
     ...(diskless && remoteStorage && { remoteStorage: { ...remoteStorage, open: () => diskless.store } }),
     ...servers.forNode,
+    cores: cores.directory,
     describeProcessor: watchProcessorUsage(cores.coresWithoutBroker),
     checkedSettings: { ...checkedSettingsOf(config, (key) => ownDefaults.includes(key)), initialTopics: topics },
   });

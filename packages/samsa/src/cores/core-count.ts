@@ -1,10 +1,11 @@
 /** How many brokers a node runs: `samsa.cores`, or `--cores`. */
-import { availableParallelism, totalmem } from "node:os";
+import { totalmem } from "node:os";
 import { StartError } from "@samsa/commands/calling";
 import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { coreOfBroker, coresMax, nodeIdWithCoresMax } from "@samsa/metadata/node-brokers";
 import { memoryLimitBytesOf } from "@samsa/servers";
 import { coresKey, isDiskless } from "../settings/samsa-keys.ts";
+import { usableCores } from "./usable-cores.ts";
 
 /** Each core needs a port for each listener, and a connection from each client. */
 const automaticCoresMax = 16;
@@ -48,5 +49,5 @@ export function automaticCoreCount(config: BrokerConfig, machine: Machine = this
 }
 
 function thisMachine({ layers }: BrokerConfig): Machine {
-  return { cores: availableParallelism(), memoryLimitBytes: memoryLimitBytesOf(layers.fixed), memoryBytes: totalmem() };
+  return { cores: usableCores(), memoryLimitBytes: memoryLimitBytesOf(layers.fixed), memoryBytes: totalmem() };
 }

@@ -150,6 +150,47 @@ test("a single node gains a core, restarts its broker, serves its data with fewe
   await node.end();
 });
 
+test("the cores of a node reach each other without the ACLs, the login and the addresses that other nodes need", async (context) => {
+  const [folder, port] = [temporaryFolder(context), await firstPortOfCluster()];
+  const jaas = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="node" password="wrong"';
+  const settings = [
+    `listeners=USERS://127.0.0.1:${port},NODES://127.0.0.1:${port + 1},CONTROLLER://127.0.0.1:${port + 2}`,
+    // Nothing listens at the advertised port of NODES.
+    `advertised.listeners=USERS://127.0.0.1:${port},NODES://127.0.0.1:${port + 3}`,
+    "listener.security.protocol.map=USERS:PLAINTEXT,NODES:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+    `controller.quorum.bootstrap.servers=127.0.0.1:${port + 2}`,
+    "inter.broker.listener.name=NODES",
+    "sasl.enabled.mechanisms=PLAIN",
+    "sasl.mechanism.inter.broker.protocol=PLAIN",
+    `listener.name.nodes.plain.sasl.jaas.config=${jaas} user_node="right";`,
+    "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "allow.everyone.if.no.acl.found=true",
+  ].flatMap((each) => ["--override", each]);
+  const node = startSamsa(context, folder, port, "--cores", "2", ...settings);
+  await node.logged("Samsa is ready");
+  const allowing = ["acls", "add", "--allow-principal", "User:backup", "--operation", "DESCRIBE", "--cluster"];
+  assert.equal((await samsa(port, ...allowing)).code, 0);
+  process.kill(furtherBrokerOf(node), "SIGKILL");
+  await using kafka = new Kafka({ brokers: `127.0.0.1:${port}` });
+  const admin = kafka.admin();
+  await node.logged("restarting it");
+  await context.waitFor(
+    async () => assert.equal((await fetch(`http://127.0.0.1:${port + 5}/readyz`)).status, 200),
+    patient,
+  );
+  await admin.topics.create([{ name: "orders", partitions: 4 }]);
+  const leaders = (await admin.topics.list())
+    .find(({ name }) => name === "orders")
+    ?.partitions.map(({ leader }) => leader);
+  assert.deepEqual(new Set(leaders), new Set([1, secondBroker]));
+  // The coordinator of a transaction writes its markers to both cores.
+  await kafka.producer({ transactionalId: "orders" }).transaction((each) => each.send("orders", numbered(100)));
+  await context.waitFor(async () => assert.equal((await readValues(kafka, "orders")).size, 100), patient);
+  // The users of the node get none of the rights of its cores.
+  for (const each of [port, port + portStep])
+    assert.match((await samsa(each, ...allowing)).output, /authoriz|permission/i);
+});
+
 test("a node does not start if the port of a core is in use", async (context) => {
   const [folder, port] = [temporaryFolder(context), await firstPortOfCluster()];
   await using other = createServer().listen(port + portStep, "127.0.0.1");

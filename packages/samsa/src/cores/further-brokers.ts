@@ -5,7 +5,7 @@
  * missing never starts empty if it had the only copy of a partition, unless the whole node starts empty.
  */
 import assert from "node:assert";
-import type { KafkaNode } from "@samsa/broker";
+import type { CoreAddresses, KafkaNode } from "@samsa/broker";
 import { commandLinePrefix, StartError } from "@samsa/commands/calling";
 import { formatAddress } from "@samsa/commands/terminal";
 import type { World } from "@samsa/env";
@@ -21,7 +21,7 @@ import {
   type SidecarServers,
   tablesLocationKey,
 } from "@samsa/servers";
-import { FurtherBrokerProcess, type ServersOfNode } from "@samsa/servers/cores";
+import { FurtherBrokerProcess, KnownCores, type ServersOfNode } from "@samsa/servers/cores";
 import { locallyReachableHost } from "@samsa/servers/machine-name";
 import { metadataLogDirectory } from "../settings/node-config.ts";
 import { corePortStepKey } from "../settings/samsa-keys.ts";
@@ -40,6 +40,10 @@ const bootstrapKey = "controller.quorum.bootstrap.servers";
 
 export class FurtherBrokers implements FurtherBrokersOfNode {
   readonly brokers: FurtherBrokerProcess[] = [];
+  /** For the first broker. */
+  readonly directory: KnownCores | undefined;
+  /** Those of all running brokers, by their ids. */
+  readonly #addresses = new Map<number, CoreAddresses>();
   readonly #world: World;
   readonly #options: FurtherBrokersOptions;
   readonly #nodeId: number;
@@ -51,6 +55,8 @@ export class FurtherBrokers implements FurtherBrokersOfNode {
     this.#world = world;
     this.#options = options;
     this.#nodeId = options.config.number("node.id");
+    const hasOthers = options.plan.coreCount > 1 || options.plan.coresWithFolder.length > 0;
+    this.directory = hasOthers ? new KnownCores((own) => this.#setAddresses(this.#nodeId, own)) : undefined;
   }
 
   get coreCount(): number {
@@ -113,6 +119,18 @@ export class FurtherBrokers implements FurtherBrokersOfNode {
       );
   }
 
+  #setAddresses(brokerId: number, addresses: CoreAddresses | undefined): void {
+    if (addresses === undefined) this.#addresses.delete(brokerId);
+    else this.#addresses.set(brokerId, addresses);
+    this.#shareAddresses();
+  }
+
+  #shareAddresses(): void {
+    const othersOf = (own: number) => [...this.#addresses].flatMap(([id, addresses]) => (id === own ? [] : addresses));
+    this.directory?.update(othersOf(this.#nodeId));
+    for (const broker of this.brokers) broker.shareOtherCores(othersOf(broker.brokerId));
+  }
+
   #hasFolder(core: number): boolean {
     return this.#options.plan.coresWithFolder.includes(core);
   }
@@ -152,16 +170,19 @@ export class FurtherBrokers implements FurtherBrokersOfNode {
       settings.set(bootstrapKey, formatAddress({ host: locallyReachableHost(controller.host), port: controller.port }));
     const { siblingToken } = servers;
     const { coreCount, coresWithoutBroker } = this;
+    const brokerId = brokerIdOfCore(this.#nodeId, core);
     this.brokers.push(
       new FurtherBrokerProcess({
         world: this.#world,
-        brokerId: brokerIdOfCore(this.#nodeId, core),
+        brokerId,
         logArguments,
         setup: { settings, clusterId, coreCount, coresWithoutBroker, hasDefaultListeners, siblingToken },
         // A broker gives up after a minute without a controller, but the node's controller waits for its quorum.
         retriesFirstStart: () => this.#state === "first broker starts",
+        addressesChanged: (addresses) => this.#setAddresses(brokerId, addresses),
       }),
     );
+    this.#shareAddresses();
   }
 
   async #waitForStart({ brokerId, started }: FurtherBrokerProcess): Promise<void> {

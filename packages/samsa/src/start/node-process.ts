@@ -1,5 +1,5 @@
 /** Prepares a process for a broker: the first broker of a node, or a further one. */
-import { availableParallelism } from "node:os";
+
 import { resolve } from "node:path";
 import { auditTrailLoggerName } from "@samsa/broker/audit-event";
 import { createRealWorld, type Logger, type World } from "@samsa/env";
@@ -7,6 +7,7 @@ import { withIpv6Loopback } from "@samsa/env/platform";
 import { auditLoggerName, type BrokerConfig, configuredLogDirectories } from "@samsa/metadata/configuration";
 import { coreOfBroker } from "@samsa/metadata/node-brokers";
 import type { LogFormat, LogLevel, LogWriter } from "@samsa/servers/log-lines";
+import { usableCores } from "../cores/usable-cores.ts";
 import { growDescriptorTable } from "../process/descriptor-table.ts";
 import { setV8FlagsForServer } from "../process/engine-flags.ts";
 import { startHeapHeadroomTuning } from "../process/heap-headroom.ts";
@@ -34,7 +35,7 @@ export function prepareBrokerProcess({ config, logger, log, hasDefaultListeners,
   const auditLevel = log.auditLevel ?? auditLogLevelOf(config.layers.fixed) ?? log.logLevel;
   const world = createRealWorld({
     logger: logger.withLevel(auditLoggerName, auditLevel).withLevel(auditTrailLoggerName, auditLevel),
-    cores: Math.max(1, Math.floor(availableParallelism() / coreCount)),
+    cores: Math.max(1, Math.floor(usableCores() / coreCount)),
   });
   return hasDefaultListeners ? { ...world, network: withIpv6Loopback(world.network) } : world;
 }

@@ -2,6 +2,7 @@
  * What a node's process and the process of one of its further brokers send each other. Settings contain passwords, so
  * they are not passed as arguments, which every user of the machine can read.
  */
+import type { CoreAddresses } from "@samsa/broker";
 import type { SiblingServerUrls } from "../definition/messages.ts";
 import type { PeerMessage } from "../process/peer-requests.ts";
 import type { BrokerView } from "./broker-view.ts";
@@ -33,6 +34,12 @@ export type BrokerViewCall = {
 export type MessageToFurtherBroker =
   | { readonly kind: "setup"; readonly setup: FurtherBrokerSetup }
   | { readonly kind: "servers"; readonly servers: ServersOfNode }
+  | { readonly kind: "other cores"; readonly others: readonly CoreAddresses[] }
+  | { readonly kind: "ping" }
   | PeerMessage<BrokerViewCall, unknown>;
 
-export type MessageFromFurtherBroker = { readonly kind: "loaded" } | PeerMessage<BrokerViewCall, unknown>;
+export type MessageFromFurtherBroker =
+  | { readonly kind: "loaded" }
+  | { readonly kind: "pong" }
+  | { readonly kind: "addresses"; readonly addresses: CoreAddresses }
+  | PeerMessage<BrokerViewCall, unknown>;

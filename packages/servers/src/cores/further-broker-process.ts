@@ -1,11 +1,12 @@
 /** The supervised process of a further broker, and the node's end of its IPC channel. */
 import type { ChildProcess } from "node:child_process";
+import type { CoreAddresses } from "@samsa/broker";
 import type { World } from "@samsa/env";
 import { isWindows } from "@samsa/env/platform";
 import { coreOfBroker } from "@samsa/metadata/node-brokers";
 import { spawnSamsa, wrapChildProcess } from "../process/node-process.ts";
 import { PeerRequests } from "../process/peer-requests.ts";
-import { type NodeProcess, NodeProcessSupervisor } from "../process/supervisor.ts";
+import { childStopMsMax, type NodeProcess, NodeProcessSupervisor } from "../process/supervisor.ts";
 import type { BrokerView, RemoteBrokerView, RemoteResult } from "./broker-view.ts";
 import {
   type BrokerViewCall,
@@ -24,6 +25,8 @@ export interface FurtherBrokerProcessOptions {
   readonly setup: FurtherBrokerSetup;
   /** Whether a start that has failed is repeated, although the broker has never been ready. */
   retriesFirstStart(): boolean;
+  /** Called when the broker has announced its addresses, and with undefined when its process has ended. */
+  addressesChanged(addresses: CoreAddresses | undefined): void;
 }
 
 export class FurtherBrokerProcess implements RemoteBrokerView {
@@ -37,6 +40,7 @@ export class FurtherBrokerProcess implements RemoteBrokerView {
   /** Undefined until the process listens for messages. */
   #child: ChildProcess | undefined;
   #servers: ServersOfNode | undefined;
+  #others: readonly CoreAddresses[] = [];
 
   constructor(options: FurtherBrokerProcessOptions) {
     const { world, brokerId } = options;
@@ -53,6 +57,7 @@ export class FurtherBrokerProcess implements RemoteBrokerView {
       clock: world.clock,
       logger: world.logger,
       nodes: [brokerId],
+      stopMsMax: childStopMsMax,
       nameOf: () => `Broker ${brokerId} of core ${coreOfBroker(brokerId)}`,
       start: () => this.#spawn(),
       allReady: () => started.resolve(true),
@@ -70,13 +75,18 @@ export class FurtherBrokerProcess implements RemoteBrokerView {
     this.#send({ kind: "servers", servers });
   }
 
+  shareOtherCores(others: readonly CoreAddresses[]): void {
+    this.#others = others;
+    this.#send({ kind: "other cores", others });
+  }
+
   async stop(): Promise<void> {
     this.#supervisor.stop();
     await this.#ended;
   }
 
   #spawn(): NodeProcess {
-    const { logArguments, setup, retriesFirstStart } = this.#options;
+    const { logArguments, retriesFirstStart, addressesChanged } = this.#options;
     // A detached process has no console on Windows.
     const output = isWindows ? "pipe" : "inherit";
     const child = spawnSamsa(["start", ...logArguments], ["ignore", output, output, "ipc"], {
@@ -84,14 +94,37 @@ export class FurtherBrokerProcess implements RemoteBrokerView {
     });
     child.stdout?.pipe(process.stdout, { end: false });
     child.stderr?.pipe(process.stderr, { end: false });
+    let hasResponded = false;
     child.on("message", (message: MessageFromFurtherBroker) => {
-      if (message.kind !== "loaded") return void this.#requests.receive(message);
-      this.#child = child;
-      this.#send({ kind: "setup", setup });
-      if (this.#servers !== undefined) this.shareServers(this.#servers);
+      hasResponded = true;
+      if (message.kind === "addresses") addressesChanged(message.addresses);
+      else if (message.kind === "loaded") this.#setUp(child);
+      else if (message.kind !== "pong") void this.#requests.receive(message);
     });
+    // A broker that hangs would not notice that the node has exited, and would keep its directories locked.
     const wrapped = wrapChildProcess(child);
-    return { ...wrapped, ended: wrapped.ended.then((status) => ({ ...status, isRetriable: retriesFirstStart() })) };
+    process.once("exit", wrapped.kill);
+    return {
+      ...wrapped,
+      ended: wrapped.ended.then((status) => {
+        process.off("exit", wrapped.kill);
+        addressesChanged(undefined);
+        return { ...status, isRetriable: retriesFirstStart() };
+      }),
+      probe: () => {
+        const result = hasResponded;
+        hasResponded = false;
+        this.#send({ kind: "ping" });
+        return result;
+      },
+    };
+  }
+
+  #setUp(child: ChildProcess): void {
+    this.#child = child;
+    this.shareOtherCores(this.#others);
+    this.#send({ kind: "setup", setup: this.#options.setup });
+    if (this.#servers !== undefined) this.shareServers(this.#servers);
   }
 
   /** An error means that the process has ended, which the supervisor handles. */

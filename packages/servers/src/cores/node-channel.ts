@@ -10,8 +10,10 @@ import type {
   MessageToFurtherBroker,
   ServersOfNode,
 } from "./core-messages.ts";
+import { KnownCores } from "./known-cores.ts";
 
 export class NodeChannel {
+  readonly cores: KnownCores = new KnownCores((addresses) => send({ kind: "addresses", addresses }));
   readonly setup: Promise<FurtherBrokerSetup>;
   /** Undefined until the node's servers have started. */
   servers: ServersOfNode | undefined;
@@ -29,6 +31,8 @@ export class NodeChannel {
     process.on("message", (message: MessageToFurtherBroker) => {
       if (message.kind === "setup") setup.resolve(message.setup);
       else if (message.kind === "servers") this.#receiveServers(message.servers);
+      else if (message.kind === "other cores") this.cores.update(message.others);
+      else if (message.kind === "ping") send({ kind: "pong" });
       else void requests.receive(message);
     });
     // A clean stop would wait for the dead node's controller, and keep the directories from the node's next start. On

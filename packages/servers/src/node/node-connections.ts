@@ -19,6 +19,7 @@ export async function nodeConnectionOptions(
   Pick<ServerSetupMessage, "own" | "users" | "tokenUsers" | "voucher" | "routes" | "administrators" | "commandPrefix">
 > {
   const { node, config } = environment;
+  const ofOtherCores = environment.otherCores?.others.flatMap(({ listeners }) => listeners) ?? [];
   const forTokens = findListenerForTokens(config);
   return {
     own: actsAsNode ? await ownConnection(environment) : undefined,
@@ -34,7 +35,7 @@ export async function nodeConnectionOptions(
     administrators: describeAdministrators(environment, (name) => addressOf(environment, name)),
     commandPrefix: commandLinePrefix(),
     voucher: nodeCredentialOf(node, config),
-    routes: node.listeners.map(({ advertised, host, port }) => ({
+    routes: [...node.listeners, ...ofOtherCores].map(({ advertised, host, port }) => ({
       advertised,
       local: { host: locallyReachableAddress(host), port },
     })),

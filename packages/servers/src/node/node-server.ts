@@ -12,6 +12,7 @@ import type { BrokerConfig } from "@samsa/metadata/configuration";
 import { countNodes } from "@samsa/metadata/node-brokers";
 import { recordAtNode } from "../audit/record-at-node.ts";
 import type { RemoteBrokerView } from "../cores/broker-view.ts";
+import type { KnownCores } from "../cores/known-cores.ts";
 import { type ServerAccess, type SidecarNodeHooks, serverAddressKeys } from "../definition/define-server.ts";
 import type {
   SecondPortAddress,
@@ -44,6 +45,7 @@ export interface SidecarEnvironment {
   readonly siblingToken: string;
   readonly siblings: SiblingServers;
   readonly furtherBrokers: readonly RemoteBrokerView[];
+  readonly otherCores: KnownCores | undefined;
 }
 
 /** The other servers of the node. */

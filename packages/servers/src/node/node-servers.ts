@@ -12,6 +12,7 @@ import { coreOfBroker, countNodes } from "@samsa/metadata/node-brokers";
 import { consoleServer } from "../console/definition.ts";
 import type { BrokerView, RemoteBrokerView } from "../cores/broker-view.ts";
 import type { ServersOfNode } from "../cores/core-messages.ts";
+import type { KnownCores } from "../cores/known-cores.ts";
 import type { NodeChannel } from "../cores/node-channel.ts";
 import { watchAllBrokers } from "../cores/watch-all-brokers.ts";
 import { type ServerAddress, serverAddressKeys } from "../definition/define-server.ts";
@@ -42,6 +43,8 @@ export interface FurtherBrokersOfNode {
   readonly coreCount: number;
   /** Grows while the node starts. */
   readonly brokers: readonly RemoteBrokerView[];
+  /** Undefined if the node has one broker. */
+  readonly directory: KnownCores | undefined;
   shareServers(servers: ServersOfNode): void;
 }
 
@@ -116,6 +119,7 @@ export class SidecarServers {
       watched: this.watched(node),
       siblingToken: this.siblingToken,
       siblings: this.#siblings,
+      otherCores: this.#options.cores?.directory ?? this.#options.ofNode?.channel.cores,
       furtherBrokers: this.#options.cores?.brokers ?? [],
     };
     this.#options.ofNode?.channel.serve(this.#viewOf(node), this.#siblings.listeningChanged);

@@ -22,7 +22,7 @@ import { sidecarProgramPath } from "../process/package-paths.ts";
 import type { PeerMessage } from "../process/peer-requests.ts";
 import { serverEnvironment } from "../process/server-environment.ts";
 import { nodeReadyIpcMessage } from "../process/stop-on-signals.ts";
-import { type NodeProcess, NodeProcessSupervisor } from "../process/supervisor.ts";
+import { childStopMsMax, type NodeProcess, NodeProcessSupervisor } from "../process/supervisor.ts";
 import type { MetricSample } from "../watching/server-metrics.ts";
 
 export interface ServerProcessOptions {
@@ -70,6 +70,7 @@ export class ServerProcess {
       clock: world.clock,
       logger: world.logger,
       nodes: [1],
+      stopMsMax: childStopMsMax,
       nameOf: () => `The ${definition.title}`,
       start: () => this.#spawn(),
       allReady: () => outcome.resolve(undefined),

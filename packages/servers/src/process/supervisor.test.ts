@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { silentLogger } from "@samsa/env";
+import { silentLogger, sleep } from "@samsa/env";
 import { createSimulation } from "@samsa/env/simulated";
 import { type ExitStatus, type NodeProcess, NodeProcessSupervisor } from "./supervisor.ts";
 
@@ -113,4 +113,48 @@ test("stopping the supervisor cancels a pending restart", async () => {
   supervisor.stop();
   assert.equal(await run, true);
   assert.equal(started.length, 2);
+});
+
+/** A process that answers probes, and ignores a stop. */
+class FreezingNode extends FakeNode {
+  isFrozen = false;
+
+  probe(): boolean {
+    return !this.isFrozen;
+  }
+
+  override stop(): void {}
+}
+
+test("a process that hangs is replaced after 30 s, and one that does not stop is killed at the deadline", async () => {
+  const simulation = createSimulation({ seed: 1 });
+  const { clock } = simulation.world("host");
+  const started: FreezingNode[] = [];
+  const supervisor = new NodeProcessSupervisor({
+    clock,
+    logger: silentLogger,
+    nodes: [1],
+    nameOf: String,
+    stopMsMax: 60_000,
+    start(id) {
+      started.push(new FreezingNode(id));
+      started.at(-1)?.serve();
+      return started.at(-1) as FreezingNode;
+    },
+    allReady() {},
+  });
+  let hasEnded = false;
+  void supervisor.run().then(() => (hasEnded = true));
+  const pass = (ms: number) => simulation.settle(sleep(clock, ms), { eventsMax: 1000 });
+  await pass(301_000);
+  (started[0] as FreezingNode).isFrozen = true;
+  await pass(28_000);
+  assert.equal(started.length, 1);
+  await pass(5000);
+  assert.equal(started.length, 2);
+  supervisor.stop();
+  await pass(59_000);
+  assert.equal(hasEnded, false);
+  await pass(2000);
+  assert.equal(hasEnded, true);
 });

@@ -1,7 +1,6 @@
 /**
  * Keeps processes running: the nodes of a cluster on this machine, or a server of a node. One that dies is restarted
- * after a pause,
- * which grows while it keeps dying.
+ * after a pause, which grows while it keeps dying. One that hangs is killed first.
  *
  * Invariants: no node runs twice; after `stop` no node is started; `run` resolves when all nodes have ended.
  */
@@ -22,6 +21,8 @@ export interface NodeProcess {
   /** Queries the process to stop cleanly. */
   stop(): void;
   kill(): void;
+  /** Asks for a sign of life, and returns whether one has arrived since the previous call. */
+  probe?(): boolean;
 }
 
 export interface NodeProcessSupervisorOptions {
@@ -33,7 +34,15 @@ export interface NodeProcessSupervisorOptions {
   readonly start: (node: number) => NodeProcess;
   /** Called once, when every node has been ready. */
   readonly allReady: () => void;
+  /** A process that takes longer to stop is killed. By default there is no limit. */
+  readonly stopMsMax?: number;
 }
+
+/** For the brokers and servers that a node runs. A kill loses nothing, and only makes the next start slower. */
+export const childStopMsMax = 60_000;
+const probeIntervalMs = 5000;
+/** Probes are counted instead of the time, because a machine that was suspended has given the process no chance. */
+const missedProbesMax = { starting: 24, ready: 6 };
 
 const pauseMs = { min: 1000, max: 30_000 };
 /** After this uptime the restart pauses start again from the shortest. */
@@ -64,6 +73,14 @@ export class NodeProcessSupervisor {
     this.#isStopping = true;
     for (const process of this.#running.values()) process.stop();
     this.#stopped.abort();
+    const { clock, logger, nameOf, stopMsMax } = this.#options;
+    if (stopMsMax === undefined) return;
+    const killRemaining = (): void => {
+      for (const node of this.#running.keys())
+        logger.warn(`${nameOf(node)} has not stopped within ${stopMsMax / 1000} s, so it is killed`);
+      this.kill();
+    };
+    clock.setTimer(stopMsMax, killRemaining, { background: true });
   }
 
   kill(): void {
@@ -92,9 +109,24 @@ export class NodeProcessSupervisor {
     const process = this.#options.start(node);
     this.#running.set(node, process);
     void process.ready.then(() => this.#noteReady(node));
+    this.#killWhenSilent(node, process);
     const ending = await process.ended;
     this.#running.delete(node);
     return ending;
+  }
+
+  #killWhenSilent(node: number, process: NodeProcess): void {
+    const { clock, logger, nameOf } = this.#options;
+    let [missed, missedMax] = [0, missedProbesMax.starting];
+    void process.ready.then(() => (missedMax = missedProbesMax.ready));
+    const check = (): void => {
+      if (process.probe === undefined || this.#running.get(node) !== process) return;
+      missed = process.probe() ? 0 : missed + 1;
+      if (missed < missedMax) return void clock.setTimer(probeIntervalMs, check, { background: true });
+      logger.error(`${nameOf(node)} has not responded for ${(missed * probeIntervalMs) / 1000} s, so it is killed`);
+      process.kill();
+    };
+    check();
   }
 
   #noteReady(node: number): void {

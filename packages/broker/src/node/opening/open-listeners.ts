@@ -5,6 +5,7 @@
 import { scaledBudget } from "@samsa/env";
 import { BrokerConfig, usesSasl } from "@samsa/metadata/configuration";
 import { ConnectionCounts } from "@samsa/transport";
+import type { CoreEntrance, Endpoint } from "../../configuration/node-config.ts";
 import { isControllerListener } from "../../configuration/node-config-check.ts";
 import { PartialRequestLimiter } from "../../connections/partial-requests.ts";
 import { RequestMemoryBudget } from "../../connections/request-budget.ts";
@@ -14,6 +15,7 @@ import { handlersByListenerRole } from "../../handlers/handler-tables.ts";
 import type { NodeServices } from "../../handlers/node-services.ts";
 import { partialRequestBytesMax, requestBytesHeldMax, unauthenticatedBytesMax } from "../../limits.ts";
 import { RequestCounters } from "../../metrics/request-counters.ts";
+import { addressesOfListener } from "../../other-nodes/core-links.ts";
 import type { NodeQuotas } from "../../quotas/node-quotas.ts";
 import type { NodeStartupContext } from "./node-startup.ts";
 
@@ -77,4 +79,26 @@ export async function openListeners(
     listeners.push(listener);
   }
   return listeners;
+}
+
+/** `advertised` has the order of `listeners`. */
+export async function openEntrances(
+  { world, options }: NodeStartupContext,
+  listeners: readonly RequestListener[],
+  advertised: readonly Endpoint[],
+): Promise<void> {
+  const { config, pool } = options;
+  if (config.cores === undefined) return;
+  const all = listeners.map((listener, at) => {
+    const { host, port } = advertised[at] as Endpoint;
+    return { listener, bound: { host: listener.config.host, port: listener.port, advertised: { host, port } } };
+  });
+  const entrances: CoreEntrance[] = [];
+  for (const { listener, bound } of all) {
+    const isController = listener.config.name === config.controllerListenerNames[0];
+    if (!isController && listener.config.name !== config.interBrokerListenerName) continue;
+    const entrance = await listener.bindEntrance(world, { pool, network: config.network });
+    entrances.push({ ...entrance, replaces: addressesOfListener(config, bound, isController) });
+  }
+  config.cores.announce({ listeners: all.map(({ bound }) => bound), entrances });
 }
