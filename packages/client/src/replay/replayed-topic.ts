@@ -69,9 +69,6 @@ export interface ReplayedTopicOptions<Record> {
   readonly errorFor: (reason: "closed" | "overloaded") => Error;
 }
 
-/** Thrown by a source to have its topic replayed at once, although nothing has failed. Needs `onFailure.clear`. */
-export class ReplayAgain extends Error {}
-
 interface Waiting {
   readonly ends: EndOffsets;
   readonly resolve: () => void;
@@ -210,14 +207,13 @@ export class ReplayedTopic<Record = ReplayedRecord> {
         }
       } catch (error) {
         if (signal.aborted) return;
-        const hasFailed = !(error instanceof ReplayAgain);
-        const end = hasFailed ? onFailure.stop?.(error) : undefined;
+        const end = onFailure.stop?.(error);
         if (end !== undefined) return this.#stop(end);
-        if (hasFailed) logger.error(`Replaying ${source.name} failed and starts again: ${messageOf(error)}`);
+        logger.error(`Replaying ${source.name} failed and starts again: ${messageOf(error)}`);
         // The state may contain records that the topic has lost, so nobody is caught up until it is replayed.
         this.#positions.clear();
         this.#failure = {};
-        if (hasFailed) await sleep(clock, retryMs, { signal });
+        await sleep(clock, retryMs, { signal });
       }
     }
   }

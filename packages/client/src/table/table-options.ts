@@ -33,7 +33,8 @@ export interface TableOptions<Key, Value, Row = NonNullable<Value>, RowKey = Key
   readonly asOfMs?: number;
   /**
    * What to do with a record that cannot be deserialized, or for which `by` or `evolve` throws. With `stop` (the
-   * default) the table fails. A function skips the record, unless it throws; it is not awaited.
+   * default) the table fails, except that a table without `by` or `evolve` loads if a later record of the same key is
+   * good. A function skips the record, unless it throws; it is not awaited.
    */
   readonly onBadRecord?: "stop" | "skip" | ((record: BadRecord) => unknown);
   /**

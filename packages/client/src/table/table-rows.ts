@@ -5,6 +5,7 @@ import { ReceivedRecord } from "../consumer/received-record.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { createRecordOrigin } from "../values/prepare-record.ts";
 import { bytes, text, type ValueType } from "../values/value-type.ts";
+import { BadRows } from "./bad-rows.ts";
 import { estimateBytes } from "./estimate-bytes.ts";
 import { RowMap } from "./row-map.ts";
 import type { TableOptions } from "./table-options.ts";
@@ -29,6 +30,8 @@ export class TableRows<Key, Row> {
   #hasLoggedNullKey = false;
   /** It gets the records during a reload. */
   #next: TableRows<Key, Row> | undefined;
+  /** Undefined after the load, and if the rows depend on more than the last record of each key. */
+  #badRows: BadRows<KafkaError> | undefined;
 
   constructor(
     topic: string,
@@ -41,6 +44,18 @@ export class TableRows<Key, Row> {
     this.#logger = logger;
     this.#changed = changed;
     this.types = { key: options.key ?? text, value: options.value ?? bytes };
+    this.#beginLoad();
+  }
+
+  #beginLoad(): void {
+    this.#badRows = this.#options.evolve || this.#options.by ? undefined : new BadRows();
+  }
+
+  /** Throws if the last record of a key is bad. */
+  endLoad(): void {
+    const [error] = this.#badRows?.errors ?? [];
+    this.#badRows = undefined;
+    if (error !== undefined) throw error;
   }
 
   /** Throws if the table must fail. */
@@ -60,6 +75,7 @@ export class TableRows<Key, Row> {
     await replayed;
     if (this.#next !== next) return;
     this.#next = undefined;
+    next.endLoad();
     for (const key of this.map.keys()) if (!next.map.has(key)) this.#delete(key);
     for (const [key, row] of next.map) this.#set(key, row, Number.POSITIVE_INFINITY);
     for (const name of next.#stopped) this.#stopped.add(name);
@@ -67,7 +83,10 @@ export class TableRows<Key, Row> {
 
   #apply(record: RawRecord, partition: number): void {
     try {
-      if (!this.#isLater(record)) this.#fold(record);
+      if (!this.#isLater(record)) {
+        this.#fold(record);
+        this.#badRows?.replace(record.key);
+      }
     } catch (error) {
       this.#handleBadRecord(record, partition, error);
     }
@@ -77,13 +96,18 @@ export class TableRows<Key, Row> {
     throw new KafkaError("BAD_OPTION", message);
   }
 
-  clear(): void {
+  /** Empties the table at once. `replayed` resolves when the table has loaded again. */
+  async clear(replayed: Promise<void>): Promise<void> {
     this.#next = undefined;
     for (const key of this.map.keys()) this.#changed(key);
     this.map.clear();
     this.#sizes.clear();
     this.#stopped.clear();
     this.#bytes = 0;
+    this.#beginLoad();
+    const badRows = this.#badRows;
+    await replayed;
+    if (this.#badRows === badRows) this.endLoad();
   }
 
   /** Timestamps come from the senders' clocks, so an earlier one can follow a later one. */
@@ -159,7 +183,9 @@ export class TableRows<Key, Row> {
     const onBadRecord = this.#options.onBadRecord ?? "stop";
     if (onBadRecord === "stop") {
       const message = `the table cannot apply the record at offset ${offset} of ${topic}-${partition} (onBadRecord can skip it): ${messageOf(error)}`;
-      throw new KafkaError("BAD_VALUE", message, { cause: error });
+      const failure = new KafkaError("BAD_VALUE", message, { cause: error });
+      if (this.#badRows?.hold(key, failure)) return;
+      throw failure;
     }
     this.#logger.warn("A record is skipped", { topic, partition, offset, error });
     if (onBadRecord === "skip") return;

@@ -10,11 +10,10 @@ import { KafkaError } from "../kafka-error.ts";
 import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-offsets.ts";
 import { ViewSteps } from "../progress/view-steps.ts";
 import { DeleteRetentions } from "../replay/delete-retentions.ts";
-import { type EndOffsets, ReplayAgain, type ReplayedBatch, type ReplaySource } from "../replay/replayed-topic.ts";
+import type { EndOffsets, ReplayedBatch, ReplaySource } from "../replay/replayed-topic.ts";
 import { MissedDeletionsError, TopicReader } from "../replay/topic-reader.ts";
 import { waitUntilDeserializable } from "../values/prepare-record.ts";
 import { requireLastingTopic } from "./expiring-topic.ts";
-import { MigratedEvents } from "./migrated-events.ts";
 import { WholeSteps, type WholeStepsOptions } from "./whole-steps.ts";
 
 export interface TableSourceOptions extends WholeStepsOptions {
@@ -36,8 +35,8 @@ const bufferBytes = 4_194_304;
 export class TableSource implements ReplaySource<RawRecord> {
   readonly name: string;
   topicId: string | undefined;
-  /** Set if the last read has ended because it may have missed deletions, or because its database was migrated. */
-  endedBy: "missed-deletions" | "migration" | undefined;
+  /** Whether the last read has ended because it may have missed deletions. */
+  hasMissedDeletions = false;
   readonly #options: TableSourceOptions;
   /** The first offset of each known partition. */
   #starts = new Map<number, number>();
@@ -80,7 +79,7 @@ export class TableSource implements ReplaySource<RawRecord> {
       topic: this.name,
       logger,
       retentions: new DeleteRetentions(kafka),
-      isRepeated: this.endedBy === "missed-deletions",
+      isRepeated: this.hasMissedDeletions,
     };
     const reader = new TopicReader(kafka, this.name, {
       ...(!kafka.cluster.isBehindGateway && { bufferBytes }),
@@ -92,31 +91,17 @@ export class TableSource implements ReplaySource<RawRecord> {
     for (const [partition, offset] of this.#starts) reader.add(partition, offset);
     void this.#keepDiscovering(ending.signal);
     let steps: WholeSteps | undefined;
-    const events = new MigratedEvents({
-      kafka,
-      topic: this.name,
-      deadline: () => new Deadline(kafka.cluster.world.clock, Number.POSITIVE_INFINITY, signal),
-      onMigration: () => {
-        throw new ReplayAgain();
-      },
-    });
     try {
       for await (const batch of reader.read(signal)) {
-        const records: RawRecord[] = [];
-        for (const written of batch.records) {
-          const searching = events.prepare(written);
-          if (searching !== undefined) await searching;
-          const record = events.migrate(written, batch.partition);
+        for (const record of batch.records) {
           const preparing = prepare(record);
           if (preparing !== undefined && !(await waitUntilDeserializable(signal, preparing))) return;
-          records.push(record);
         }
         steps ??= new WholeSteps(new ViewSteps(kafka, this.name, this.topicId ?? ""), reader.partitions, this.#options);
-        yield* steps.add({ ...batch, records }, signal);
+        yield* steps.add(batch, signal);
       }
     } catch (error) {
-      if (error instanceof ReplayAgain) this.endedBy = "migration";
-      else this.endedBy = error instanceof MissedDeletionsError ? "missed-deletions" : undefined;
+      this.hasMissedDeletions = error instanceof MissedDeletionsError;
       throw error;
     } finally {
       this.#reader = undefined;

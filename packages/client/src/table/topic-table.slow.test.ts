@@ -143,6 +143,18 @@ test("a bad record fails a table, unless onBadRecord skips it", async () => {
   assert.deepEqual([lenient.rows.get("a"), skipped], [2, [1]]);
 });
 
+test("a table loads if a later record replaces each bad one, but a fold needs all records", async () => {
+  await using kafka = connect();
+  const send = (key: string, value: string | null) => kafka.producer().send("replaced", { key, value, partition: 0 });
+  const load = (options = {}) => kafka.table("replaced", { value: json(), allowExpiry: true, ...options });
+  for (const [key, value] of ["a{", "b1", "b{", "c{", "a2"]) await send(key ?? "", value ?? "");
+  await send("c", null);
+  await assert.rejects(load(), /offset 2 of replaced-0/);
+  await send("b", "3");
+  assert.deepEqual(Object.fromEntries((await load()).rows), { a: 2, b: 3 });
+  await assert.rejects(load({ initial: () => 0, evolve: (count: number) => count + 1 }), /offset 0 of replaced-0/);
+});
+
 test("bytesMax limits a row that grows, but not replaced values", async () => {
   await using kafka = connect();
   await kafka.producer().send("large", Array(200).fill({ key: "a", value: "x".repeat(100) }));

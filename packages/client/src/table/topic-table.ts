@@ -83,15 +83,18 @@ export class TopicTable<Key, Row> {
       pacer: new HandlerPacer(kafka.cluster.world.clock),
       replay: (record, partition) => this.#rows.apply(record, partition),
       onFailure: {
-        clear: (replayed, isRecreated) =>
-          this.#isLoaded && this.#source.endedBy && !isRecreated
-            ? void this.#rows.reload(replayed)
-            : this.#rows.clear(),
+        clear: (replayed, isRecreated) => {
+          const keepsRows = this.#isLoaded && this.#source.hasMissedDeletions && !isRecreated;
+          (keepsRows ? this.#rows.reload(replayed) : this.#rows.clear(replayed)).catch((error: unknown) => {
+            this.#failUnlessReplayable(error);
+            this.#replayed.close();
+          });
+        },
         stop: (error) => this.#failUnlessReplayable(error),
       },
       errorFor: (reason) =>
         reason === "closed"
-          ? new KafkaError("CLOSED", `the table of ${topic} is closed`)
+          ? (this.#failure ?? new KafkaError("CLOSED", `the table of ${topic} is closed`))
           : new KafkaError("TIMED_OUT", `too many calls wait for the table of ${topic}`),
     });
   }
@@ -102,6 +105,7 @@ export class TopicTable<Key, Row> {
       const deadline = this.#deadline({ ...options, timeoutMs: options.timeoutMs ?? Number.POSITIVE_INFINITY });
       if (typeof asOfMs === "number") await deadline.within(this.#refuseCompaction(), "the table did not load");
       await this.#replayed.open(deadline);
+      this.#rows.endLoad();
       this.#isLoaded = true;
     } catch (error) {
       await this.close();

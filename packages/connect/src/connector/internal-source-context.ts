@@ -2,7 +2,6 @@
 
 import type { ProblemReporter } from "../problems/problem-reporter.ts";
 import type { BoundaryOpener, SnapshotSource } from "./rows/boundaries.ts";
-import type { ReadersByName } from "./rows/former-names.ts";
 import type { OutboxWriter } from "./rows/outbox.ts";
 import type { SnapshotCounts } from "./snapshot-meter.ts";
 
@@ -26,8 +25,8 @@ export interface InternalSourceContext {
   readonly deferStart?: () => () => void;
   /** Whether records can get the header `samsa.types`. */
   readonly hasTypesHeader?: boolean;
-  /** Set if that header tells readers the former names of their columns. */
-  readonly readersByName?: ReadersByName | undefined;
+  /** Whether that header tells SQL the former names and the missing values of columns. */
+  readonly writesFormerNames?: boolean;
   readonly compressesRecords?: boolean;
   readonly publishesDefinitions?: boolean;
   /** Whether the worker replaces the truncate records of tables with a key by tombstones. */

@@ -29,7 +29,6 @@ export function createJsonPrinter(schema: Schema | undefined, rules: JsonWriting
 /** Returns the JSON that a record would have for the field's missing value; undefined if the field has none. */
 export function printMissingValue(field: SchemaField, decimals: JsonWritingRules["decimals"]): string | undefined {
   const value = missingValueOfField(field);
-  if (value === null) return "null";
   return value === undefined ? undefined : createJsonPrinter(field, { decimals, replacesNull: false })(value);
 }
 

@@ -15,7 +15,6 @@ import type { SourceBatch, SourceConnector, SourceOffset, SourcePartition, Sourc
 import { ConfigurationRefused } from "../connector/index.ts";
 import type { InternalSourceContext } from "../connector/internal-source-context.ts";
 import type { BoundaryMarker, BoundarySource, SnapshotSource } from "../connector/rows/boundaries.ts";
-import type { ReadersByName } from "../connector/rows/former-names.ts";
 import { definitionNoteKind, parseDefinitionNote } from "../connector/rows/table-definition.ts";
 import { keyFormatsConnectorName, outboxConnectorName } from "../storage/notes.ts";
 import type { SourceOffsetStore } from "../storage/offsets.ts";
@@ -66,7 +65,6 @@ export interface SourceTaskOptions {
   readonly stillCurrent: () => Promise<void>;
   readonly interceptor: SourceInterceptor;
   readonly sourcesOf: (topic: string) => readonly string[];
-  readonly readersByName: ReadersByName;
   /** Has the task's writer under the name of its connector while it runs. */
   readonly writers: Map<string, SourceWriter>;
 }
@@ -278,7 +276,7 @@ class SourceTask {
         outbox,
         deferStart: () => this.#deferStart(signal),
         hasTypesHeader,
-        readersByName: writesFormerNames(configuration) ? this.#options.readersByName : undefined,
+        writesFormerNames: writesFormerNames(configuration),
         publishesDefinitions: publishesDefinitions(configuration.written),
         hasCopyTopics: interceptor.topics !== undefined,
         sanitizesNames: Object.values(configuration.converters).some((each) => each.structs?.sanitizesNames),

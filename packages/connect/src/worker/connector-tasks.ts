@@ -24,7 +24,6 @@ import { runSinkTask } from "../tasks/sink-task.ts";
 import { runSourceTask } from "../tasks/source-task.ts";
 import { createEmptyTaskMetrics, type TaskContext, type TaskMetrics, whenAborted } from "../tasks/task-context.ts";
 import { readStoredTask, reportStatus, transactionalIdOf, type WorkerContext } from "./connector-setup.ts";
-import { createReadersByName } from "./copies/readers-by-name.ts";
 import { type ReportedStatus, TaskStatus } from "./task-status.ts";
 
 interface Started {
@@ -244,7 +243,6 @@ export class ConnectorTasks {
           stillCurrent,
           interceptor,
           sourcesOf,
-          readersByName: createReadersByName(this.#setup),
           writers: this.#setup.sourceWriters,
         });
       },

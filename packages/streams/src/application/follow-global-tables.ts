@@ -1,12 +1,13 @@
 /** Reads the topics of global tables: completely before the first task starts, then as they grow. */
 import type { Kafka } from "@samsa/client";
 import {
+  BadRows,
   Deadline,
   listOffsetsForTimestamp,
   listOffsetsTimestamps,
-  MigratedEvents,
   type RawRecord,
 } from "@samsa/client/internals";
+import type { TopicRecord } from "../records/topic-record.ts";
 import type { GlobalTables } from "../runtime/global-tables.ts";
 import { StepError } from "../runtime/step-error.ts";
 import {
@@ -42,7 +43,21 @@ export class GlobalTableFollower {
     const deadline = new Deadline(kafka.cluster.world.clock, endsMsMax);
     for (const topic of tables.topics) {
       const started = (read: GlobalTopicRead): void => void this.#reads.set(topic, read);
-      await GlobalTopicRead.start({ ...this.#options, topic, started }, undefined, deadline);
+      let badRows: BadRows<StepError> | undefined = new BadRows();
+      const update = (record: TopicRecord): void => this.#update(record, badRows);
+      await GlobalTopicRead.start({ ...this.#options, topic, started, update }, undefined, deadline);
+      for (const error of badRows.errors) this.#options.handleFailure(error);
+      badRows = undefined;
+    }
+  }
+
+  #update(record: TopicRecord, badRows: BadRows<StepError> | undefined): void {
+    try {
+      this.#options.tables.update(record);
+      badRows?.replace(record.key);
+    } catch (cause) {
+      const error = new StepError(`the global table of ${record.topic}`, record, cause);
+      if (!badRows?.hold(record.key, error)) this.#options.handleFailure(error);
     }
   }
 
@@ -55,11 +70,12 @@ export class GlobalTableFollower {
 interface GlobalTopic extends GlobalTableFollowerOptions {
   readonly topic: string;
   readonly started: (read: GlobalTopicRead) => void;
+  readonly update: (record: TopicRecord) => void;
 }
 
 /**
- * Reads a topic from its start. If it may have missed a deletion, the topic has changed or its database was migrated,
- * another read takes over. That one compares all partitions with the table, because a row does not know its partition.
+ * Reads a topic from its start. If it may have missed a deletion or the topic has changed, another read takes over. That
+ * one compares all partitions with the table, because a row does not know its partition.
  */
 class GlobalTopicRead {
   readonly #parts: GlobalTopic;
@@ -67,7 +83,6 @@ class GlobalTopicRead {
   /** By partition: earlier reads have applied the records before this offset. */
   readonly #applied: Map<number, number>;
   readonly #tailers = new Map<number, PartitionTailer>();
-  readonly #events: MigratedEvents;
   #following: Promise<unknown> | undefined;
   #next: Promise<void> | undefined;
   /** Whether the log was truncated, so that the applied offsets can have other records now. */
@@ -77,16 +92,6 @@ class GlobalTopicRead {
     this.#topicId = topicId;
     this.#parts = parts;
     this.#applied = applied;
-    const { kafka, topic, tables, failed } = parts;
-    this.#events = new MigratedEvents({
-      kafka,
-      topic,
-      deadline: () => new Deadline(kafka.cluster.world.clock, taskOpenTimeoutMs),
-      onMigration: () => {
-        tables.noteMigration(topic);
-        if (this.#next === undefined) this.#handOver().catch(failed);
-      },
-    });
   }
 
   /** Resolves when the table has everything that the topic has now. */
@@ -139,7 +144,7 @@ class GlobalTopicRead {
   }
 
   #partitionOf(partition: number, isRepeated: boolean): TailedPartition {
-    const { tables, handleFailure, failed, topic } = this.#parts;
+    const { tables, update, failed, topic } = this.#parts;
     const recordOf = ({ headers, ...raw }: RawRecord) => ({
       ...raw,
       topic,
@@ -150,16 +155,11 @@ class GlobalTopicRead {
       topic,
       partition,
       offset: undefined,
-      prepare: (raw) =>
-        this.#events.prepare(raw)?.then(() => tables.prepare(recordOf(raw))) ?? tables.prepare(recordOf(raw)),
+      prepare: (raw) => tables.prepare(recordOf(raw)),
       apply: (raw) => {
-        const record = recordOf(this.#events.migrate(raw, partition));
-        try {
-          if (raw.offset < (this.#applied.get(partition) ?? 0)) tables.confirm(record);
-          else tables.update(record);
-        } catch (error) {
-          handleFailure(new StepError(`the global table of ${topic}`, record, error));
-        }
+        const record = recordOf(raw);
+        if (raw.offset < (this.#applied.get(partition) ?? 0)) tables.confirm(record);
+        else update(record);
       },
       deletions: { phase: { name: "empty" }, isRepeated, missed: () => this.#handOver() },
       truncated: () => {

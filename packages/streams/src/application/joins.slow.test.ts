@@ -1,7 +1,7 @@
 /** Joins on a node, with matching rows in different partitions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { text } from "@samsa/client";
+import { json, text } from "@samsa/client";
 import { startApplicationFixture } from "../../tools/application-fixture.ts";
 import { Builder } from "../dsl/builder.ts";
 import type { Application } from "./application.ts";
@@ -99,41 +99,20 @@ test("a stream-stream join matches records in the window, and emits unmatched re
   await expectRows("talks", { b: "where? null" });
 });
 
-test("a global table of a database has the current name of a column in all rows, and never an earlier row", async () => {
-  const topic = "shop.public.prices";
-  await kafka.admin().topics.create([{ name: topic, partitions: 2, configs: { "cleanup.policy": "compact" } }]);
+test("a global table loads if a later record replaces each bad one", async () => {
+  await kafka.admin().topics.create([{ name: "rates", partitions: 1, configs: { "cleanup.policy": "compact" } }]);
   await createTopics({ lookups: 1, found: 1 });
-  await using producer = kafka.producer();
-  let timestamp = Date.now();
-  const write = (key: "a" | "b", [name = "", ...formerNames]: string[], cents: number) =>
-    producer.send(topic, {
-      key,
-      partition: key === "a" ? 0 : 1,
-      timestamp: timestamp++,
-      value: JSON.stringify({ before: null, after: { [name]: cents }, op: "u" }),
-      headers: { "samsa.types": JSON.stringify({ topic, formerNames: { [name]: formerNames } }) },
-    });
-  await write("a", ["total"], 1);
-  await write("a", ["total"], 2);
-  await write("b", ["amount", "total"], 3);
-  const decoded = new Set<string>();
-  const decode = (bytes: Buffer): string => {
-    const row = JSON.stringify(JSON.parse(String(bytes)).after ?? JSON.parse(String(bytes)));
-    decoded.add(row);
-    return row;
-  };
   const builder = new Builder();
-  const prices = builder.globalTable(topic, { key: text, value: { ...text, decode } });
+  const rates = builder.globalTable("rates", { key: text, value: json<number>() });
   builder
     .stream("lookups", texts)
-    .join(prices, (_, row) => row, { on: (key) => key })
+    .join(rates, (_, rate) => String(rate), { on: (key) => key })
     .to("found", texts);
-  await using application = await start("pricing", builder);
-  assert.equal(await application.read(prices.view).get("a"), '{"amount":2}');
-  await write("b", ["price", "total", "amount"], 4);
-  while ((await application.read(prices.view).get("a")) === '{"amount":2}')
-    await new Promise((resolve) => setImmediate(resolve));
+  await send("rates", { a: "{", b: "{" });
+  await send("rates", { a: "1" });
+  await assert.rejects(start("refused", builder), /the global table of rates/);
+  await send("rates", { b: "2" });
+  await using _application = await start("pricing", builder);
   await send("lookups", { first: "a", second: "b" });
-  await expectRows("found", { first: '{"price":2}', second: '{"price":4}' });
-  assert.equal(decoded.has('{"price":1}'), false);
+  await expectRows("found", { first: "1", second: "2" });
 });

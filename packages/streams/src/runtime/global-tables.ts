@@ -19,8 +19,6 @@ interface Table {
   readonly rows: StoreRows;
   /** While the topic is read again: the keys that it has had since. */
   found?: Set<string> | undefined;
-  /** The rows have the columns from before a migration of their database, until the topic was read again. */
-  isOutdated?: boolean;
 }
 
 export class GlobalTables {
@@ -71,20 +69,10 @@ export class GlobalTables {
     this.#tableOf(topic).found = new Set();
   }
 
-  /** The next comparison also replaces each row by its record, which then has the database's current columns. */
-  noteMigration(topic: string): void {
-    this.#tableOf(topic).isOutdated = true;
-  }
-
   /** Takes a record that `update` has had before. */
   confirm(record: TopicRecord): void {
-    const { store, isOutdated } = this.#tableOf(record.topic);
-    if (record.key === null) return;
     try {
-      const rowKey = this.#findKey(record, record.key);
-      if (!isOutdated || record.value === null) return;
-      // Joins continue meanwhile, and must not see the earlier records of a key.
-      if (store.getEncoded(store.serde.ofKey(rowKey))?.timestamp === record.timestamp) this.update(record);
+      if (record.key !== null) this.#findKey(record, record.key);
     } catch {
       // Its update has failed too, and was reported.
     }
@@ -95,7 +83,6 @@ export class GlobalTables {
     const table = this.#tableOf(topic);
     const { rows, store, found } = table;
     table.found = undefined;
-    table.isOutdated = false;
     const gone = [...rows.range()].filter(([key]) => found?.has(key.toString("latin1")) === false);
     for (const [key, { timestamp }] of gone) store.put(store.serde.toKey(key), null, timestamp);
   }

@@ -44,10 +44,8 @@ const rowsOf = ({ rows }: Awaited<ReturnType<typeof openTable>>) =>
   Array.from(rows.values(), ({ after }) => after).sort((one, other) => one.id - other.id);
 
 const orders = 50;
-/** A migration writes one row again for its header. */
-const assertFewRowsAgain = async (): Promise<void> => assert((await countSnapshotRows("orders")) < orders + 10);
 
-test("no page fails through migration, deploy and restart, and neither a rename nor a new column writes the rows again", async () => {
+test("no page fails through migration, deploy and restart, and a new nullable column causes no snapshot", async () => {
   const others = Array.from({ length: orders - 2 }, (_, at) => `(${at + 10}, 9, 0, '', 's3cret')`);
   await migrate(`CREATE DATABASE shop; USE shop;
     CREATE TABLE orders (id int PRIMARY KEY, buyer int, total int NOT NULL, note varchar(20), secret text, KEY (total));
@@ -84,8 +82,8 @@ test("no page fails through migration, deploy and restart, and neither a rename 
   assert.deepEqual(await deploy(), ["replace table orders"]);
   await assertAsInDatabase("SELECT concat_ws(' ', id, amount, coupon, remark) FROM orders ORDER BY id");
   await using later = await openTable("orders");
-  assert.deepEqual(rowsOf(later)[0], { id: 1, buyer: 7, amount: 10, remark: "a", coupon: null, rank2: null });
-  assert((await countSnapshotRows("orders")) <= before + 2);
+  assert.deepEqual(rowsOf(later)[0], { id: 1, buyer: 7, amount: 10, remark: "a" });
+  assert.equal(await countSnapshotRows("orders"), before);
 
   await whileStopped(`UPDATE orders SET amount = 25 WHERE id = 2; ALTER TABLE orders CHANGE amount cents int NOT NULL;
     UPDATE orders SET cents = 26 WHERE id = 2; ALTER TABLE orders RENAME COLUMN cents TO price;
@@ -96,7 +94,6 @@ test("no page fails through migration, deploy and restart, and neither a rename 
   await ofView.shows([{ revenue: "37" }]);
   await node.execute("REFRESH TABLE orders;");
   await assertAsInDatabase("SELECT concat_ws(' ', id, price, coupon, remark) FROM orders ORDER BY id");
-  await assertFewRowsAgain();
 });
 
 test("another type, a former name for a new column, a swap, a key and an unlogged rename give the database's rows", async () => {
@@ -132,39 +129,20 @@ test("kafka.table gives all rows of a quiet table the new name, whether it is op
   await eventuallyEquals(() => rowsOf(open), rows);
   await using later = await openTable("cities");
   assert.deepEqual(rowsOf(later), rows);
-  assert.equal(await countSnapshotRows("cities"), before + 1);
+  assert.equal(await countSnapshotRows("cities"), before + 3);
 });
 
-test("kafka.table has null only in a new column without a default, and a group causes no snapshot for it", async () => {
-  await migrate("CREATE TABLE calm (id int PRIMARY KEY); INSERT INTO calm VALUES (1), (2), (3)");
-  await deploy();
-  await assertAsInDatabase("SELECT concat(id) FROM calm ORDER BY id");
-  const before = await countSnapshotRows("calm");
-  await kafka.admin().groups.alterOffsets("audit", [{ topic: "shop.shop.calm", partition: 0, offset: 0 }]);
-  await using open = await openTable("calm");
-  const rowsWith = (columns: object) => [1, 2, 3].map((id) => ({ id, ...columns }));
-  await migrate("ALTER TABLE calm ADD note text");
-  await eventuallyEquals(() => rowsOf(open), rowsWith({ note: null }));
-  assert.equal(await countSnapshotRows("calm"), before + 1);
-  await migrate("ALTER TABLE calm ADD fee int DEFAULT 7");
-  await eventuallyEquals(() => rowsOf(open), rowsWith({ note: null, fee: 7 }));
-  const evolve = (fees: string, { after }: { after: { fee?: number | null } }) => `${fees} ${after.fee}`;
-  await using history = await kafka.table("shop.shop.calm", {
-    value: json<{ after: object }>(),
-    initial: () => "",
-    allowExpiry: true,
-    evolve,
-  });
-  assert.doesNotMatch(String([...history.rows.values()]), /null/);
-});
-
-test("a consumer group gets all rows with the new name", async () => {
-  await migrate("CREATE TABLE tags (id int PRIMARY KEY, a int); INSERT INTO tags VALUES (1, 1), (2, 2), (3, 3)");
-  await deploy();
-  const before = await countSnapshotRows("tags");
-  await kafka.admin().groups.alterOffsets("cache", [{ topic: "shop.shop.tags", partition: 0, offset: 0 }]);
-  await migrate("ALTER TABLE tags RENAME COLUMN a TO b");
-  await eventuallyEquals(() => countSnapshotRows("tags"), before + 3);
-  await deploy();
-  await assertAsInDatabase("SELECT concat(id, b) FROM tags ORDER BY id");
+test("a page continues while the rows are written again, also if their key has no usable order", async () => {
+  await migrate(`CREATE TABLE slots (id time PRIMARY KEY, a int);
+    INSERT INTO slots WITH RECURSIVE n (i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < 99)
+      SELECT sec_to_time(x.i * 50 + y.i), 1 FROM n x, n y WHERE y.i < 50`);
+  await deploy(`${views} CREATE MATERIALIZED VIEW slot_sum AS SELECT sum(a)::text AS a FROM slots;`);
+  using page = openPage(db.live`SELECT a FROM slot_sum`);
+  await page.shows([{ a: "5000" }]);
+  await using table = await kafka.table("shop.shop.slots", { value: json<{ after: object }>() });
+  await migrate("ALTER TABLE slots RENAME COLUMN a TO b; UPDATE slots SET b = 2 WHERE id = '01:00:00'");
+  await page.shows([{ a: "5001" }]);
+  await eventuallyEquals(() => [...table.rows.values()].filter(({ after }) => "b" in after).length, 5000);
+  await page.shows([{ a: "5001" }]);
+  await assertAsInDatabase("SELECT concat(count(*)) FROM slots");
 });

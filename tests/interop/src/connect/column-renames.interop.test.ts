@@ -33,10 +33,14 @@ async function assertAsInDatabase(sql: string, own = sql): Promise<void> {
 const openTable = (table: string) =>
   kafka.table(`shop.public.${table}`, { key: json(), value: json<{ after: { id: number } }>() });
 
+/** Waits until the source has written the rows again. It needs a deploy before it, which makes the source look for migrations. */
+const snapshotsEnded = () =>
+  eventually(async () => assert.match(await connector("GET", "shop/snapshots"), /"unfinished":\[\]/));
+
 const rowsOf = ({ rows }: Awaited<ReturnType<typeof openTable>>) =>
   Array.from(rows.values(), ({ after }) => after).sort((one, other) => one.id - other.id);
 
-test("no page fails through migration, deploy and restart, and a migration writes only one row again", async () => {
+test("no page fails through migration, deploy and restart, and a rename writes the rows again", async () => {
   const admin = postgres.connect("postgres");
   for (const name of ["shop", "copy"]) await admin.unsafe(`CREATE DATABASE ${name}`);
   await admin.end();
@@ -97,35 +101,38 @@ test("no page fails through migration, deploy and restart, and a migration write
   await withCoupon.shows([{ id: 2 }]);
   assert.equal(await copyOf("orders"), firstCopy);
   assert.doesNotMatch(await execute("DESCRIBE orders;"), /former copy/);
-  await using later = await openTable("orders");
-  assert.deepEqual(rowsOf(later), [...(await shop`SELECT id, buyer, amount, note, coupon FROM orders ORDER BY id`)]);
-  await eventuallyEquals(() => countSnapshotRows("orders"), 4);
+  assert.equal(await countSnapshotRows("orders"), 4, "a column without a default causes no snapshot");
 });
 
-test("kafka.table has the new name in all rows of a table that gets no change", async () => {
+test("pages, views and deploys continue while the rows are written again, also across a restart", async () => {
   await migrate(
     "CREATE TABLE quiet (id int PRIMARY KEY, a int); INSERT INTO quiet SELECT n, n FROM generate_series(1, 50) n",
   );
-  await deploy("");
-  await using open = await openTable("quiet");
-  await migrate("ALTER TABLE quiet RENAME a TO b");
-  await deploy("");
-  const rows = [...(await shop`SELECT * FROM quiet ORDER BY id`)];
-  await eventuallyEquals(() => rowsOf(open), rows);
-  await using later = await openTable("quiet");
-  assert.deepEqual(rowsOf(later), rows);
-  assert.equal(await countSnapshotRows("quiet"), 51);
-});
-
-test("kafka.table has null in a new column of a table that gets no change, and a group causes no snapshot", async () => {
-  await migrate("CREATE TABLE calm (id int PRIMARY KEY); INSERT INTO calm SELECT generate_series(1, 50)");
-  await deploy("");
-  await kafka.admin().groups.alterOffsets("audit", [{ topic: "shop.public.calm", partition: 0, offset: 0 }]);
-  await using open = await openTable("calm");
-  await migrate("ALTER TABLE calm ADD note text");
-  await deploy("");
-  await eventuallyEquals(() => rowsOf(open), [...(await shop`SELECT * FROM calm ORDER BY id`)]);
-  assert.equal(await countSnapshotRows("calm"), 51);
+  const view = "CREATE MATERIALIZED VIEW quiet_sum AS SELECT sum(a)::text AS a FROM quiet;";
+  await deploy(view);
+  const blocker = postgres.connect("shop");
+  // A snapshot waits for open transactions.
+  await blocker
+    .begin(async (transaction) => {
+      await transaction`SELECT txid_current()`;
+      using page = openPage(db.live`SELECT a FROM quiet_sum`);
+      await page.shows([{ a: "1275" }]);
+      await migrate("ALTER TABLE quiet RENAME a TO b; ALTER TABLE quiet ADD paid boolean NOT NULL DEFAULT true");
+      await deploy(view);
+      await migrate("UPDATE quiet SET b = 2 WHERE id = 1");
+      await page.shows([{ a: "1276" }]);
+      await connector("POST", "shop/restart?includeTasks=true");
+      await migrate("UPDATE quiet SET b = 3 WHERE id = 1");
+      await page.shows([{ a: "1277" }]);
+      await assertAsInDatabase("SELECT concat(b, paid::text) FROM quiet ORDER BY id");
+      assert.equal(await countSnapshotRows("quiet"), 50);
+    })
+    .finally(() => blocker.end());
+  await snapshotsEnded();
+  await using table = await openTable("quiet");
+  assert.deepEqual(rowsOf(table), [...(await shop`SELECT * FROM quiet ORDER BY id`)]);
+  assert.equal(await countSnapshotRows("quiet"), 100);
+  await execute("DROP MATERIALIZED VIEW quiet_sum;");
 });
 
 test("a page that begins directly after the deploy has the default of a new column", async () => {
@@ -153,7 +160,7 @@ const defaults = [
 const valuesOf = (table: string): string =>
   `SELECT md5(concat_ws('|', id, ${defaults.map((_, at) => `c${at}::text`)})) FROM ${table} ORDER BY id`;
 
-test("new columns with defaults of many types equal the database's without a snapshot", async () => {
+test("new columns with defaults of many types equal the database's, in SQL and in the topic", async () => {
   await migrate(`CREATE TYPE mood AS ENUM ('sad', 'glad'); CREATE TABLE wide (id int PRIMARY KEY, note text, price numeric);
     INSERT INTO wide SELECT generate_series(1, 20)`);
   await deploy("");
@@ -168,7 +175,7 @@ test("new columns with defaults of many types equal the database's without a sna
     (await shop.unsafe(texts)).map(({ line }) => line),
   );
   assert.deepEqual(await select("SELECT fees FROM fees;"), ["31.50false"]);
-  await eventuallyEquals(() => countSnapshotRows("wide"), 21);
+  await eventuallyEquals(() => countSnapshotRows("wide"), 41);
   await open.caughtUp();
   const written = rowsOf(open).at(-1);
   assert.partialDeepStrictEqual(written, { ...(await shop`SELECT c26, c27, c28, c29 FROM wide WHERE id = 1`)[0] });
@@ -183,7 +190,7 @@ test("new columns with defaults of many types equal the database's without a sna
   await execute("IMPORT FOREIGN SCHEMA public LIMIT TO (wide) FROM SERVER shop INTO later;");
   await execute("IMPORT FOREIGN SCHEMA public LIMIT TO (wide) FROM SERVER shop INTO plain OPTIONS (stored 'false');");
   for (const table of ["later.wide", "plain.wide"]) await assertAsInDatabase(valuesOf("wide"), valuesOf(table));
-  assert.equal(await countSnapshotRows("wide"), 21);
+  assert.equal(await countSnapshotRows("wide"), 41);
   await execute("DROP MATERIALIZED VIEW fees; DROP TABLE later.wide; DROP TABLE plain.wide;");
 });
 
@@ -196,7 +203,7 @@ test("partitions share a default, an excluded column has none, and other new col
   await migrate("ALTER TABLE parts ADD a int DEFAULT 7, ADD secret text DEFAULT 's3cret'");
   await deploy("");
   await assertAsInDatabase("SELECT concat(id, a) FROM parts ORDER BY id");
-  await eventuallyEquals(() => countSnapshotRows("parts"), 11);
+  await eventuallyEquals(() => countSnapshotRows("parts"), 20);
   for (const topic of ["shop.public.parts", "connect-offsets"]) {
     await using consumer = kafka.consumer({ topics: topic, from: "earliest", until: "end" });
     for await (const { value, headerList } of consumer)
@@ -205,11 +212,7 @@ test("partitions share a default, an excluded column has none, and other new col
   await migrate("ALTER TABLE parts ADD b float8 DEFAULT random(), ADD c serial, ADD d int DEFAULT 1");
   await deploy("");
   await assertAsInDatabase("SELECT concat_ws(' ', id, a, b, c, d) FROM parts ORDER BY id");
-  assert.equal(await countSnapshotRows("parts"), 21);
-  await kafka.admin().groups.alterOffsets("mailer", [{ topic: "shop.public.parts", partition: 0, offset: 0 }]);
-  await migrate("ALTER TABLE parts ADD e int DEFAULT 2");
-  await deploy("");
-  await eventuallyEquals(() => countSnapshotRows("parts"), 31);
+  assert.equal(await countSnapshotRows("parts"), 30);
 });
 
 test("new columns of many types, a dropped one that returns and a default keep the table's copy", async () => {
@@ -236,7 +239,6 @@ test("new columns of many types, a dropped one that returns and a default keep t
   await migrateAndRead("UPDATE posts SET n = 10 WHERE id = 1");
   await migrateAndRead("ALTER TABLE posts RENAME early TO late; UPDATE posts SET late = 8 WHERE id = 2");
   await assertDeploys(`length(body), "Price", fee, big, at, tags, doc, length(raw), late`);
-  assert((await countSnapshotRows("posts")) <= 6, "a migration writes at most one row again");
 
   await migrateAndRead("ALTER TABLE posts ADD again int; UPDATE posts SET again = 1 WHERE id < 3");
   await migrateAndRead("ALTER TABLE posts DROP again");
@@ -275,7 +277,6 @@ test("a restart, a rebuild and a table that lists its columns read the records o
   await assertAsInDatabase("SELECT sum(price)::float8::text FROM orders", "SELECT revenue FROM revenue");
   await execute("CREATE TABLE prices (id int PRIMARY KEY, price float8) WITH (KAFKA_TOPIC = 'shop.public.orders');");
   assert.deepEqual(await select("SELECT sum(price)::text FROM prices;"), ["4326.5"]);
-  await eventuallyEquals(() => countSnapshotRows("orders"), 5);
 });
 
 test("a file that lists a table's columns gets a new one only after the migration, with its default", async () => {
@@ -324,18 +325,13 @@ test("a new column with a former name, a swap and a renamed key give the databas
   await assertAsInDatabase(all.replaceAll("id", "code"));
 });
 
-test("a consumer group, and a sink that is added later, get all rows with the new name", async () => {
-  await migrate("CREATE TABLE tags (id int PRIMARY KEY, a int); INSERT INTO tags VALUES (1, 1)");
-  await deploy("");
-  await kafka.admin().groups.alterOffsets("cache", [{ topic: "shop.public.tags", partition: 0, offset: 0 }]);
-  await migrate("ALTER TABLE tags RENAME a TO b");
-  await eventuallyEquals(() => countSnapshotRows("tags"), 2);
+test("a sink that is added after a rename gets all rows with the new name", async () => {
+  await snapshotsEnded();
   const sink = { "connector.class": "postgresql-sink", url: postgres.url("copy"), topics: "shop.public.orders" };
   await putConnector("copy", sink);
   const read = (sql: typeof shop) => sql.unsafe(allOrders).then((rows) => rows.map((row) => row.concat_ws), String);
   await eventuallyEquals(() => read(copy), await read(shop));
   await assertAsInDatabase(allOrders);
-  assert.equal(await countSnapshotRows("orders"), 9);
 });
 
 test("a name that a column has had for a moment fails no page, and the deploy waits for its values", async () => {

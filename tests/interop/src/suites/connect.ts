@@ -171,7 +171,7 @@ export const connectSuites: readonly Suite[] = [
       {
         name: "column-renames",
         needs: ["postgres-server"],
-        short: { only: /no page fails|directly after|defaults of many types|all three names/ },
+        short: { only: /no page fails|written again, also|directly after|defaults of many types|all three names/ },
       },
       {
         name: "view-migrations",

@@ -181,8 +181,7 @@ export function defineColumns(fields: readonly SchemaField[], columnTypes: strin
       sqlType,
       ...(ownType && { ownType }),
       ...(formerNames.length > 0 && { formerNames }),
-      // SQL reads an absent field as NULL anyway.
-      ...(missingValue !== undefined && missingValue !== "null" && { missingValue }),
+      ...(missingValue !== undefined && { missingValue }),
     };
   });
 }

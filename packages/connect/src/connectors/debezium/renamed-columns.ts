@@ -1,17 +1,16 @@
 /**
- * Lets a column be renamed without a snapshot. Older records keep the former name, and newer ones list it in their
- * header, so SQL reads all of them under either name. The rows are only written again for readers that go by the name.
+ * Lets SQL continue when a column is renamed. Older records keep the former name, and newer ones list it in their header,
+ * so SQL reads all of them under either name. Other readers go by the name, so the source writes the rows again in the
+ * background.
  *
  * Invariant: each name of a column with former names has belonged to no other column of its table. When a migration
  * breaks that, as a swap does, the column loses its former names, and the table gets a snapshot.
  */
+import { hasSkippedSnapshot } from "../../compat/skipped-snapshots.ts";
 import { memoize } from "../../connector/memoize.ts";
-import type { ReadersByName } from "../../connector/rows/former-names.ts";
 
 /** Each record of a table has all former names of its columns. */
 const formerNamesMax = 8;
-/** About a minute, because a search costs a request for each group of the cluster. */
-const surveysPerGroupSearch = 12;
 
 /** The names that a column had before, the oldest first. */
 export type FormerNames = readonly [position: number, names: readonly string[]];
@@ -40,9 +39,6 @@ export interface StoredColumns {
   /** The positions of the columns that records do not have. */
   readonly omitted?: readonly number[];
   readonly formerNames?: readonly FormerNames[];
-  readonly hasRowsWithFormerNames?: true;
-  /** See `null-columns.ts`. */
-  readonly nullColumns?: readonly number[];
 }
 
 /** A dropped column keeps its entry, so that a new column with one of its names is noticed. */
@@ -77,10 +73,8 @@ export function findFormerNames(
 
 export interface SurveyedRenames {
   readonly formerNames: readonly FormerNames[];
-  /** Why the table needs a snapshot of these columns. */
+  /** Why the table needs a snapshot, and the columns for which SQL must wait until that has ended. */
   readonly cause: { readonly reason: string; readonly columns: readonly string[] } | undefined;
-  /** It holds unless the table gets a snapshot. */
-  readonly hasRowsWithFormerNames: boolean;
 }
 
 /** The former names of the tables' columns, for their records. */
@@ -108,19 +102,14 @@ export class FormerColumnNames {
 }
 
 export class RenamedColumns extends FormerColumnNames {
-  readonly #readers: ReadersByName | undefined;
-  /** The topics whose rows have former names, and which have got a reader that goes by the name. */
-  #readByName: readonly string[] = [];
-  /** The result of the last search for groups, until a survey takes it. */
-  #consumed: string[] = [];
-  #surveyCount = 0;
+  readonly #isEnabled: boolean;
   /** By table, the names that have got into records since its last survey. */
   readonly #mapped = new Map<string, Set<string>>();
 
-  /** Without `readers`, no rename is followed. */
-  constructor(readers: ReadersByName | undefined) {
+  /** `isEnabled`: whether the header of the records can have former names. */
+  constructor(isEnabled: boolean) {
     super();
-    this.#readers = readers;
+    this.#isEnabled = isEnabled;
   }
 
   override formerNamesOf(table: string, column: string): readonly string[] {
@@ -128,54 +117,26 @@ export class RenamedColumns extends FormerColumnNames {
     return super.formerNamesOf(table, column);
   }
 
-  /** Takes the topics whose rows have former names. A sink or a consumer group can be added at any time. */
-  async beginSurvey(topics: readonly string[]): Promise<void> {
-    const consumed = this.#consumed.splice(0).filter((topic) => topics.includes(topic));
-    const copied = (topics.length > 0 && (await this.#readers?.findCopied(topics))) || [];
-    this.#readByName = [...copied, ...consumed];
-    // Changes wait during a survey, so it must not wait for a coordinator that is down.
-    if (topics.length > 0 && ++this.#surveyCount % surveysPerGroupSearch === 0) void this.#searchGroups(topics);
-  }
-
-  /** The next search makes up for one that fails. */
-  async #searchGroups(topics: readonly string[]): Promise<void> {
-    this.#consumed = (await this.#readers?.findConsumed(topics).catch(() => [])) ?? [];
-  }
-
-  /** `hasNewDefault`: the older rows lack a new column with a default, which the same readers need in their records. */
-  async survey(
-    table: RenamedTable,
-    topic: string,
-    known: StoredColumns | undefined,
-    hasNewDefault = false,
-  ): Promise<SurveyedRenames> {
+  survey(table: RenamedTable, known: StoredColumns | undefined): SurveyedRenames {
     const earlier = known?.id === table.id ? known : undefined;
-    const formerNames = this.#readers === undefined ? [] : findFormerNames(earlier, table);
+    const formerNames = this.#isEnabled ? findFormerNames(earlier, table) : [];
     this.set(table, formerNames);
     const [before, now] = [new Map(earlier?.formerNames), new Map(formerNames)];
     const lost = [...before.keys()].filter((position) => !now.has(position));
     const renamed = table.columns.filter(
       ({ position }) => now.has(position) && String(before.get(position)) !== String(now.get(position)),
     );
-    const isMigrated = renamed.length > 0 || hasNewDefault;
     const wasMappedEarly = renamed.some(({ name }) => this.#mapped.get(table.name)?.has(name));
     this.#mapped.delete(table.name);
-    const hasRowsWithFormerNames = isMigrated || earlier?.hasRowsWithFormerNames === true;
     const because = (reason: string, positions: readonly number[]): SurveyedRenames => {
       const current = table.columns.filter(({ position }) => positions.includes(position)).map(({ name }) => name);
       const columns = [...current, ...lost.flatMap((position) => before.get(position) ?? [])];
-      return { formerNames, hasRowsWithFormerNames, cause: { reason, columns } };
+      return { formerNames, cause: { reason, columns } };
     };
     if (lost.length > 0) return because("a former name of a column no longer applies", [...lost, ...now.keys()]);
     if (wasMappedEarly) return because("rows were read before a rename was known", [...now.keys()]);
-    if (isMigrated ? await this.#isReadByName(topic) : this.#readByName.includes(topic))
-      return because("a column was renamed or added, and the topic has readers besides SQL", [...now.keys()]);
-    return { formerNames, hasRowsWithFormerNames, cause: undefined };
-  }
-
-  async #isReadByName(topic: string): Promise<boolean> {
-    if ((await this.#readers?.findCopied([topic]))?.length !== 0) return true;
-    // A snapshot is right for all readers, so a group whose coordinator is down need not stop the source.
-    return (await this.#readers?.findConsumed([topic]).catch(() => [topic]))?.length !== 0;
+    if (renamed.length > 0) return because("a column was renamed", []);
+    if (this.#isEnabled && hasSkippedSnapshot(earlier)) return because("older records lack a column", []);
+    return { formerNames, cause: undefined };
   }
 }

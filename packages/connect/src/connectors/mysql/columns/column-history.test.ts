@@ -27,14 +27,12 @@ function openSource(first: string, excluded = ["s.users.hash"]) {
     const options = { prefix: "p", offsetOf, nowMs: () => (nowMs += 1000), isEnabled: true, readsStatements: true };
     const config = { "column.include.list": included, "column.exclude.list": excluded };
     const exclusions = new ColumnExclusions({ ...options, config });
-    const readers = { findCopied: async () => [], findConsumed: async () => [] };
     const { isIncluded } = exclusions;
     const renames = new ColumnRenames({
       ...options,
-      readers,
+      writesFormerNames: true,
       isIncluded,
       keyColumnsOf: () => undefined,
-      topicOf: String,
     });
     return { exclusions, renames, history: new ColumnHistory({ ...options, exclusions }) };
   }
@@ -62,14 +60,13 @@ function openSource(first: string, excluded = ["s.users.hash"]) {
       return store();
     },
     /** Returns all names of the columns, and what a snapshot must write. */
-    async survey(catalog?: string): Promise<string> {
+    survey(catalog?: string): string {
       const layout = run.history.layoutOf("s.users") ?? assert.fail();
-      const outdated = await run.renames.survey("s.users", layout, {
-        catalog: catalog ? columnsOf(catalog) : undefined,
-      });
+      const outdated = run.renames.survey("s.users", layout, catalog ? columnsOf(catalog) : undefined);
       store();
       const names = layout.columns.map(({ name }) => run.renames.allNamesOf("s.users", name).join(">")).join(" ");
-      return outdated === undefined ? names : `${names}, snapshot of ${outdated}`;
+      if (outdated === undefined) return names;
+      return `${names}, snapshot ${outdated.length === 0 ? "in the background" : `of ${outdated}`}`;
     },
     restart(lists: { excluded?: string[]; included?: string[]; isReset?: true; repeats?: true } = {}) {
       if (lists.isReset) for (const kind of offsets.keys()) if (!isExclusionList(kind)) offsets.delete(kind);
@@ -166,17 +163,17 @@ test("without a statement, an appended column is left out, and other changes sto
   assert.equal(confirmed.show("id age hash name"), "id age name");
 });
 
-test("a rename needs no snapshot unless it changes a type, a key, or which column a name means", async () => {
-  async function surveyAfter(actions: string, catalog: string): Promise<string> {
+test("SQL waits for no snapshot unless a rename changes a type, a key, or which column a name means", () => {
+  function surveyAfter(actions: string, catalog: string): string {
     const source = openSource("id hash a b");
-    await source.survey("id hash a b");
+    source.survey("id hash a b");
     source.restart();
     const results: string[] = [];
     for (const action of actions.split(";")) {
       source.execute(`ALTER TABLE users ${action}`);
-      results.push(await source.survey());
+      results.push(source.survey());
     }
-    return results.find((each) => each.includes("snapshot")) ?? (await source.survey(catalog));
+    return results.find((each) => each.includes("snapshot of")) ?? source.survey(catalog);
   }
   for (const [actions, catalog, result] of [
     ["CHANGE a x text; RENAME COLUMN x TO y; ADD z int", "id hash y b z", "id hash a>x>y b z"],
@@ -187,12 +184,12 @@ test("a rename needs no snapshot unless it changes a type, a key, or which colum
     ["DROP b; CHANGE a b text", "", "id hash b, snapshot of rows"],
     ["CHANGE a b text, CHANGE b a text", "", "id hash b a, snapshot of rows"],
   ] as const)
-    assert.equal(await surveyAfter(actions, catalog), result, actions);
+    assert.equal(surveyAfter(actions, catalog), result, actions);
 });
 
-test("a rename without a statement gets a snapshot", async () => {
+test("a rename without a statement gets a snapshot", () => {
   const source = openSource("id a", []);
-  await source.survey("id a");
+  source.survey("id a");
   source.show("id b");
-  assert.equal(await source.survey("id b"), "id b, snapshot of rows");
+  assert.equal(source.survey("id b"), "id b, snapshot of rows");
 });

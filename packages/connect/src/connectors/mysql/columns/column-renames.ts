@@ -1,9 +1,7 @@
-/** Applies the rules of `renamed-columns.ts` and `null-columns.ts` to the layouts of MySQL's tables. */
+/** Applies the rules of `renamed-columns.ts` to the layouts of MySQL's tables. */
 import type { SourceBatch } from "../../../connector/index.ts";
 import type { OffsetReader } from "../../../connector/rows/comparable.ts";
-import type { ReadersByName } from "../../../connector/rows/former-names.ts";
 import { SnapshottedTables } from "../../debezium/known-tables.ts";
-import { findNullColumns } from "../../debezium/null-columns.ts";
 import { type FormerNames, findFormerNames, RenamedColumns } from "../../debezium/renamed-columns.ts";
 import type { MysqlColumn, TableMappingSettings } from "../records/table-mapping.ts";
 import { isSameName, type NumberedColumn, type TableLayout } from "./table-layout.ts";
@@ -21,27 +19,16 @@ interface SurveyedTable {
   readonly key: readonly number[];
   readonly omitted: readonly number[];
   readonly formerNames: readonly FormerNames[];
-  readonly hasRowsWithFormerNames?: true;
-  readonly nullColumns?: readonly number[];
 }
 
-/** What is known about a layout besides its names. */
-export interface LayoutEvidence {
-  /** The same columns with their types, if the catalog has them now. */
-  readonly catalog?: readonly MysqlColumn[] | undefined;
-  /** The statement that has just changed the layout has given no value to existing rows. */
-  readonly keepsRows?: boolean;
-}
-
-/** What a snapshot must write again: whole rows, or only the values of these columns. */
+/** What a snapshot must write again: whole rows, or only the values of these columns. With none, SQL need not wait. */
 export type OutdatedByRename = "rows" | readonly string[] | undefined;
 
 export interface ColumnRenamesOptions extends Pick<TableMappingSettings, "isIncluded" | "keyColumnsOf"> {
   readonly prefix: string;
   readonly offsetOf: OffsetReader;
   /** Without it, no rename is followed. */
-  readonly readers: ReadersByName | undefined;
-  topicOf(table: string): string;
+  readonly writesFormerNames: boolean;
 }
 
 export class ColumnRenames {
@@ -55,7 +42,7 @@ export class ColumnRenames {
     this.#options = options;
     this.#stored = new SnapshottedTables(options, options.prefix, "column renames");
     this.#tables = new Map(this.#stored.tables);
-    this.#renamed = new RenamedColumns(options.readers);
+    this.#renamed = new RenamedColumns(options.writesFormerNames);
   }
 
   get hasFormerNames(): boolean {
@@ -72,50 +59,17 @@ export class ColumnRenames {
     return this.#renamed.allNamesOf(table, column);
   }
 
-  readonly isNullColumn = (table: string, column: string): boolean => {
-    const { columns = [], nullColumns = [] } = this.#tables.get(table) ?? {};
-    return nullColumns.length > 0 && columns.some(([at, name]) => name === column && nullColumns.includes(at));
-  };
-
-  hasNullColumns(table: string): boolean {
-    return this.#tables.get(table)?.nullColumns !== undefined;
-  }
-
-  /** Whether the last records of some rows have a former name. */
-  hasOlderRows(table: string): boolean {
-    return this.#tables.get(table)?.hasRowsWithFormerNames === true;
-  }
-
-  /** A snapshot will write all rows of the table. */
-  noteNewRows(table: string): void {
-    const known = this.#tables.get(table);
-    if (known === undefined) return;
-    const { hasRowsWithFormerNames: _, ...renewed } = known;
-    this.#tables.set(table, renewed);
-    this.#isStored = false;
-  }
-
-  /** It changes with the migrations in the headers of the table's records. */
-  headerOf(table: string): string {
-    const { formerNames = [], nullColumns = [] } = this.#tables.get(table) ?? {};
-    return JSON.stringify([formerNames, nullColumns]);
-  }
-
   /** For those who only describe the table. */
   load(table: string, layout: TableLayout): void {
     const renamed = this.#describe(table, layout);
     this.#renamed.set(renamed, findFormerNames(this.#tables.get(table), renamed));
   }
 
-  /** Call it after each change of the layout. */
-  async survey(
-    table: string,
-    layout: TableLayout,
-    { catalog, keepsRows = false }: LayoutEvidence,
-  ): Promise<OutdatedByRename> {
+  /** Call it after each change of the layout. `catalog`: the same columns with their types, if the catalog has them now. */
+  survey(table: string, layout: TableLayout, catalog?: readonly MysqlColumn[]): OutdatedByRename {
     const known = this.#tables.get(table);
     const earlier = known?.id === layout.id ? known : undefined;
-    const surveyed = await this.#renamed.survey(this.#describe(table, layout), this.#options.topicOf(table), earlier);
+    const surveyed = this.#renamed.survey(this.#describe(table, layout), earlier);
     const marks = new Map(earlier?.columns.map((mark) => [mark[0], mark]));
     const followed = new Set(surveyed.formerNames.map(([position]) => position));
     const columns = [...(surveyed.cause?.columns ?? [])];
@@ -133,35 +87,18 @@ export class ColumnRenames {
     });
     const isDropped = ([position, name]: ColumnMark): boolean =>
       !layout.columns.some((each) => each.position === position || isSameName(each.name, name));
-    const outdated = lacksRows ? "rows" : columns.length > 0 ? columns : undefined;
-    const nullColumns = findNullColumns<NumberedColumn>(earlier, this.#describe(table, layout), {
-      formerNames: surveyed.formerNames,
-      isAddedAsNull: () => keepsRows && this.#options.readers !== undefined,
-      isNotNull: (column) => catalog?.[layout.columns.indexOf(column)]?.isNullable === false,
-    });
+    const outdated = lacksRows ? "rows" : surveyed.cause || columns.length > 0 ? columns : undefined;
     const next: SurveyedTable = {
       id: layout.id,
       columns: [...current, ...(earlier?.columns ?? []).filter(isDropped).slice(0, droppedColumnsMax)],
       key: layout.columns.flatMap(({ position, isKey }) => (isKey ? position : [])),
       omitted: layout.columns.flatMap((column) => (this.#isWritten(table, column) ? [] : column.position)),
       formerNames: surveyed.formerNames,
-      ...(surveyed.hasRowsWithFormerNames && outdated === undefined && { hasRowsWithFormerNames: true }),
-      ...(nullColumns.length > 0 && { nullColumns }),
     };
     this.#isStored &&= JSON.stringify(next) === JSON.stringify(known);
     this.#tables.set(table, next);
     // A view can read a column under a former name.
     return Array.isArray(outdated) ? outdated.flatMap((name) => this.allNamesOf(table, name)) : outdated;
-  }
-
-  /** Call it every few seconds. It calls `survey` for each table whose rows can be older than a migration. */
-  async findReaders(survey: (table: string) => Promise<unknown>): Promise<void> {
-    const tables = [...this.#tables].flatMap(([table, each]) => (each.hasRowsWithFormerNames ? table : []));
-    await this.#renamed.beginSurvey(tables.map(this.#options.topicOf));
-    const withNulls = [...this.#tables.keys()].filter((table) => this.hasNullColumns(table));
-    for (const table of new Set([...tables, ...withNulls])) await survey(table);
-    // Other surveys must not find the same readers again.
-    await this.#renamed.beginSurvey([]);
   }
 
   /** Call it when the table is dropped or replaced. */

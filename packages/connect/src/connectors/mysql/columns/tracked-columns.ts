@@ -1,7 +1,5 @@
 /** Creates what knows the columns of a source's tables, from its stored offsets. */
 import type { TablesContext } from "../../../connector/rows/comparable.ts";
-import type { ReadersByName } from "../../../connector/rows/former-names.ts";
-import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
 import { ColumnExclusions, type ColumnExclusionsOptions } from "../../debezium/exclusions/column-exclusions.ts";
 import { parseMessageKeyColumns } from "../../debezium/table-names.ts";
 import type { mysqlSettingDefinitions } from "../settings.ts";
@@ -15,31 +13,31 @@ export interface TrackedColumns {
 }
 
 interface TrackingOptions extends Pick<ColumnExclusionsOptions, "prefix" | "raise" | "wasWritten"> {
-  readonly readers?: ReadersByName | undefined;
+  /** Whether the header of the records can have former names. */
+  readonly writesFormerNames?: boolean;
   /** The caller only reads what the source has stored. */
   readonly isObserver?: true;
 }
 
 export function trackColumns(
   { config, offsetOf, clock }: TablesContext<typeof mysqlSettingDefinitions>,
-  { readers, isObserver, ...options }: TrackingOptions,
+  { writesFormerNames = false, isObserver, ...options }: TrackingOptions,
 ): TrackedColumns {
   const { prefix } = options;
   const exclusions = new ColumnExclusions({ ...options, config, offsetOf });
   const renames = new ColumnRenames({
     prefix,
     offsetOf,
-    readers,
+    writesFormerNames,
     isIncluded: exclusions.isIncluded,
     keyColumnsOf: parseMessageKeyColumns(config["message.key.columns"]),
-    topicOf: (table) => sanitizeTopicName(`${prefix}.${table}`),
   });
   const history = new ColumnHistory({
     prefix,
     offsetOf,
     exclusions,
     nowMs: () => clock.nowMs(),
-    isEnabled: isObserver || exclusions.hasLists || readers !== undefined || renames.hasFormerNames,
+    isEnabled: isObserver || exclusions.hasLists || writesFormerNames || renames.hasFormerNames,
     readsStatements: config["snapshot.mode"] !== "initial_only",
   });
   return { exclusions, history, renames };

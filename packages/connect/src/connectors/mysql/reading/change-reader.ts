@@ -135,6 +135,13 @@ export class BinlogChangeReader {
     for (let step = 0; step < waitingStepsMax && this.#transactions.hasWaiting; step++) yield* this.#step();
   }
 
+  /** Writes the transactions of the next seconds, while a snapshot cannot begin. */
+  async *followDuringPause(): SourceBatches {
+    const { clock } = this.#reading.context;
+    const endMs = clock.monotonicMs() + postponeMs;
+    while (clock.monotonicMs() < endMs && !this.haveTablesChanged) yield* this.#step();
+  }
+
   /** Ends exactly at the position, which is one of this server. Returns the tables that were created on the way. */
   async *catchUp(end: SnapshotBinlogPosition): SourceBatches<ReadonlySet<string>> {
     const reading = this.#reading;

@@ -3,7 +3,6 @@ import { createProblem } from "@samsa/health/problems";
 import type { SourceBatch } from "../../../connector/index.ts";
 import { WithdrawnColumns } from "../../debezium/exclusions/withdrawn-columns.ts";
 import { listTablesBeforeReset } from "../../debezium/known-tables.ts";
-import { MigrationRows } from "../../debezium/migration-rows.ts";
 import type { BinlogStatement, TableName } from "../binlog/statements.ts";
 import {
   fullTableName,
@@ -13,26 +12,21 @@ import {
   readCurrentColumns,
 } from "../catalog.ts";
 import type { ShownColumn } from "../columns/column-history.ts";
-import type { LayoutEvidence, OutdatedByRename } from "../columns/column-renames.ts";
+import type { OutdatedByRename } from "../columns/column-renames.ts";
 import { layoutChangesOf } from "../columns/layout-changes.ts";
 import { refuseUndecided } from "../columns/suspected-secrets.ts";
 import type { TrackedColumns } from "../columns/tracked-columns.ts";
 import type { MysqlColumn } from "../records/table-mapping.ts";
 import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
 
-const readerSearchMs = 5000;
-
 export class FollowedColumns {
-  readonly migrationRows: MigrationRows;
   readonly #reading: MysqlSourceRun;
   readonly #tracked: TrackedColumns;
   readonly #withdrawn: WithdrawnColumns;
-  #searchedMs = Number.NEGATIVE_INFINITY;
 
   constructor(reading: MysqlSourceRun, tracked: TrackedColumns, prefix: string) {
     this.#reading = reading;
     this.#tracked = tracked;
-    this.migrationRows = new MigrationRows(reading.context.clock);
     this.#withdrawn = new WithdrawnColumns(reading.context, prefix);
   }
 
@@ -44,7 +38,7 @@ export class FollowedColumns {
   /** Takes the columns of the catalog. Rows may only be read with them if it returns true. */
   async noteCatalog(table: string, columns: readonly MysqlColumn[]): Promise<boolean> {
     const isCurrent = this.#tracked.history.noteCatalog(table, columns);
-    if (columns.length > 0) await this.#follow(table, isCurrent ? { catalog: columns } : {});
+    if (columns.length > 0) await this.#follow(table, isCurrent ? columns : undefined);
     return isCurrent;
   }
 
@@ -95,7 +89,7 @@ export class FollowedColumns {
       if (!isRead(table)) continue;
       // A table that is renamed as well gets a snapshot under its new name.
       if (statement.type === "alter" && unfollowed.includes(table)) this.#renew(table, "rows");
-      await this.#follow(table, { keepsRows: statement.type === "alter" && statement.keepsRows });
+      await this.#follow(table);
     }
     const stores = this.store();
     if (stores.length > 0) yield* [reading.batch(), ...stores];
@@ -133,13 +127,6 @@ export class FollowedColumns {
     const reading = this.#reading;
     await this.#withdrawn.advance((table) => reading.position.unfinished.includes(table));
     yield* this.#withdrawn.store();
-    if (reading.context.clock.monotonicMs() - this.#searchedMs < readerSearchMs) return;
-    this.#searchedMs = reading.context.clock.monotonicMs();
-    const { position } = reading;
-    await this.#tracked.renames.findReaders(async (table) => reading.tables.has(table) && (await this.#follow(table)));
-    if (reading.position === position) return;
-    yield reading.batch();
-    yield* reading.storeTables();
   }
 
   /**
@@ -173,29 +160,12 @@ export class FollowedColumns {
     ];
   }
 
-  async #follow(table: string, evidence: LayoutEvidence = {}): Promise<void> {
-    const { catalog } = evidence;
+  /** `catalog`: the table's columns with their types, if the catalog has the layout now. */
+  async #follow(table: string, catalog?: readonly MysqlColumn[]): Promise<void> {
     const layout = this.#tracked.history.layoutOf(table);
     const key = layout?.columns.filter(({ isKey }) => isKey) ?? catalog?.filter(({ keyPosition }) => keyPosition >= 0);
     await this.#followExclusions(table, key?.map(({ name }) => name) ?? []);
-    if (layout === undefined) return;
-    const { renames } = this.#tracked;
-    const header = renames.headerOf(table);
-    this.#renew(table, await renames.survey(table, layout, evidence));
-    this.#expectMigrationRow(table, header !== renames.headerOf(table));
-  }
-
-  #expectMigrationRow(table: string, isMigrated: boolean): void {
-    const [reading, { renames }] = [this.#reading, this.#tracked];
-    const { unfinished, lastKey } = reading.position;
-    const topic = reading.topicOf(table);
-    if (renames.hasOlderRows(table) && reading.unreadTables.includes(table) && lastKey?.table !== table)
-      renames.noteNewRows(table);
-    const hasOlderRows = renames.hasOlderRows(table) || renames.hasNullColumns(table);
-    this.migrationRows.noteSurvey(topic, hasOlderRows ? (isMigrated ? "migrated" : "older") : "current");
-    // Another snapshot would start again, so the row waits for its end.
-    if (unfinished.includes(table) || reading.requestedTables.includes(table)) return;
-    if (this.migrationRows.takeDue(topic)) reading.readAgain(table, []);
+    if (layout !== undefined) this.#renew(table, this.#tracked.renames.survey(table, layout, catalog));
   }
 
   /** The rows are written again if the lists have changed for some of their columns. */

@@ -61,7 +61,6 @@ export function createMysqlRecordParts(
     namesTypes: config["column.propagate.source.type"] !== "",
     isIncluded: exclusions.isIncluded,
     formerNamesOf: renames.formerNamesOf,
-    isNullColumn: renames.isNullColumn,
     keyColumnsOf: parseMessageKeyColumns(config["message.key.columns"]),
     raise,
   };
@@ -149,8 +148,8 @@ export class MysqlSourceRun {
     const { offsetOf } = context;
     const isNew = offsetOf({ server: prefix }) === undefined;
     const wasWritten = (table: string, column: string): boolean => isNew || this.definitions.hadColumn(table, column);
-    const readers = this.followsMigrations ? (context as InternalSourceContext).readersByName : undefined;
-    const tracked = trackColumns(context, { prefix, raise, wasWritten, readers });
+    const writesFormerNames = this.followsMigrations && (context as InternalSourceContext).writesFormerNames === true;
+    const tracked = trackColumns(context, { prefix, raise, wasWritten, writesFormerNames });
     this.columns = new FollowedColumns(this, tracked, prefix);
     const parts = createMysqlRecordParts(context, { flavor: database.flavor, version, raise }, tracked);
     this.shapeSettings = parts.shapeSettings;
@@ -292,9 +291,7 @@ export class MysqlSourceRun {
 
   batch(): SourceBatch {
     const offset = binlogPositionToSourceOffset(this.position, this.context.clock.nowMs());
-    const records = this.records.take();
-    this.columns.migrationRows.noteWritten(records);
-    return { records, partition: { server: this.shapeSettings.prefix }, offset };
+    return { records: this.records.take(), partition: { server: this.shapeSettings.prefix }, offset };
   }
 
   /** Yields the batch, and waits until it is committed. */
@@ -341,7 +338,7 @@ export class MysqlSourceRun {
     return this.position.unfinished.filter((table) => this.position.outdatedColumns?.[table] === undefined);
   }
 
-  /** With `columns`, the table's topic lacks only the values of these. With none, it needs one row for its header. */
+  /** With `columns`, the table's topic lacks only the values of these. With none, no reader waits for the snapshot. */
   readAgain(table: string, columns?: readonly string[]): void {
     const isUnread = this.unreadTables.includes(table) || this.requestedTables.includes(table);
     const earlier = this.position.outdatedColumns?.[table] ?? [];

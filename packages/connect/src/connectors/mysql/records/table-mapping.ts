@@ -3,7 +3,6 @@
 import { createProblem, type RaiseProblem } from "@samsa/health/problems";
 import { ConfigurationRefused, type Schema, type SchemaField } from "../../../connector/index.ts";
 import { withFormerNames } from "../../../connector/rows/former-names.ts";
-import { withMissingValue } from "../../../connector/rows/missing-value.ts";
 import { withLogicalColumnType } from "../../../connector/values/types.ts";
 import {
   createEnvelopeSchema,
@@ -63,8 +62,6 @@ export interface TableMappingSettings {
   readonly hasOptionalValues?: boolean;
   isIncluded(table: string, column: string): boolean;
   formerNamesOf(table: string, column: string): readonly string[];
-  /** See `null-columns.ts`. */
-  isNullColumn(table: string, column: string): boolean;
   /** The columns of `message.key.columns`; undefined if the table's own key counts. */
   keyColumnsOf(table: string): readonly string[] | undefined;
   readonly raise: RaiseProblem;
@@ -105,8 +102,7 @@ export function buildMysqlTableMapping(
     if (codec !== undefined) {
       const optional = column.isNullable || (hasOptionalValues === true && !keys.includes(column.name));
       const field = { ...withLogicalColumnType(codec.schema), optional, field: column.name };
-      const filled = withMissingValue(field, settings.isNullColumn(name, column.name) ? null : undefined);
-      fields.push(withFormerNames(filled, settings.formerNamesOf(name, column.name)));
+      fields.push(withFormerNames(field, settings.formerNamesOf(name, column.name)));
       types.push([column.name, codec.sqlType]);
     } else if (isWritten)
       raise(

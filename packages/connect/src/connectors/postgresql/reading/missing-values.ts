@@ -7,7 +7,6 @@
  * doubt, the column gets no missing value, and so its table gets a snapshot.
  */
 import { memoize } from "../../../connector/memoize.ts";
-import { findNullColumns } from "../../debezium/null-columns.ts";
 import type { FormerColumnNames, FormerNames } from "../../debezium/renamed-columns.ts";
 import { type CatalogColumn, formatTableName, type PostgresTableInfo } from "../catalog/table-catalog.ts";
 import type { Queries } from "../connections/statements.ts";
@@ -60,20 +59,6 @@ export async function findMissingValues(
   return values;
 }
 
-/** A rewrite hides whether a new column has had a default. */
-export function findPostgresNullColumns(earlier: TableFingerprint, current: FilledTable): number[] {
-  const { table, columns, formerNames, isValue } = current;
-  return findNullColumns<CatalogColumn>(
-    earlier,
-    { name: formatTableName(table), id: table.id, columns, isValue },
-    {
-      formerNames,
-      isAddedAsNull: ({ isFilled, isGenerated }) => !isFilled && !isGenerated && !hasNewFiles(earlier, table),
-      isNotNull: ({ isNotNull }) => isNotNull,
-    },
-  );
-}
-
 function findAddedColumns(earlier: TableFingerprint, current: FilledTable): CatalogColumn[] {
   const { table, columns, isValue, isNameWritten } = current;
   const lastPosition = Math.max(...earlier.columns.map(([position]) => position));
@@ -112,8 +97,8 @@ async function readMissingValue(
 /** The missing values of the tables' columns, for their records. */
 export class MissingValues {
   readonly #names: FormerColumnNames;
-  /** By table and current name. A null column has null. */
-  readonly #tables = new Map<string, ReadonlyMap<string, string | null>>();
+  /** By table and current name. */
+  readonly #tables = new Map<string, ReadonlyMap<string, string>>();
   /** By table, the names that have got into records since its values were set. */
   readonly #mapped = new Map<string, Set<string>>();
 
@@ -121,12 +106,8 @@ export class MissingValues {
     this.#names = names;
   }
 
-  set(
-    { table, columns }: Pick<FilledTable, "table" | "columns">,
-    values: readonly MissingValue[],
-    nullColumns: readonly number[] = [],
-  ): void {
-    const byName = [...values, ...nullColumns.map((at) => [at, null] as const)].flatMap(([at, text]) =>
+  set({ table, columns }: Pick<FilledTable, "table" | "columns">, values: readonly MissingValue[]): void {
+    const byName = values.flatMap(([at, text]) =>
       columns.filter(({ position }) => position === at).map(({ name }) => [name, text] as const),
     );
     this.#mapped.delete(formatTableName(table));
@@ -135,13 +116,13 @@ export class MissingValues {
   }
 
   /** Takes a name that gets into records. A change that is older than the catalog can have a former name. */
-  valueForRecords(table: string, column: string): string | null | undefined {
+  valueForRecords(table: string, column: string): string | undefined {
     memoize(this.#mapped, table, () => new Set<string>()).add(column);
     return this.#tables.get(table)?.get(this.#names.allNamesOf(table, column).at(-1) ?? column);
   }
 
   has(table: string, column: string): boolean {
-    return typeof this.#tables.get(table)?.get(column) === "string";
+    return this.#tables.get(table)?.has(column) === true;
   }
 
   /** If so, the header of the column's records lacks a value that a survey finds now. */

@@ -4,7 +4,6 @@ import type { ConnectorContext, SourceContext } from "../../../connector/index.t
 import type { InternalSourceContext } from "../../../connector/internal-source-context.ts";
 import { type ProblemReporter, problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { ColumnExclusions } from "../../debezium/exclusions/column-exclusions.ts";
-import type { MigrationRows } from "../../debezium/migration-rows.ts";
 import { PublishedDefinitions } from "../../debezium/published-definitions.ts";
 import { type FormerColumnNames, RenamedColumns } from "../../debezium/renamed-columns.ts";
 import { parseMessageKeyColumns } from "../../debezium/table-names.ts";
@@ -48,13 +47,12 @@ interface PartsOptions {
   readonly address: PostgresAddress;
   readonly version: string;
   readonly blockers: BlockingTransactionWatch;
-  readonly migrationRows: MigrationRows;
 }
 
 export function createPostgresReaderComponents(
   context: SourceContext<typeof postgresSettingDefinitions> & InternalSourceContext,
   { database, publication, user }: ReplicationContext,
-  { position, address, version, blockers, migrationRows }: PartsOptions,
+  { position, address, version, blockers }: PartsOptions,
 ): PostgresReaderComponents {
   const { config, name, sleep, offsetOf } = context;
   const prefix = topicPrefixOf(config, name);
@@ -65,7 +63,7 @@ export function createPostgresReaderComponents(
     context,
     config["snapshot.mode"].startsWith("initial") && config["snapshot.on.alter"],
   );
-  const renames = new RenamedColumns(context.readersByName);
+  const renames = new RenamedColumns(context.writesFormerNames === true);
   const missingValues = new MissingValues(renames);
   const isNew = offsetOf({ server: prefix }) === undefined;
   const wasWritten = (table: string, column: string): boolean => isNew || published.hadColumn(table, column);
@@ -79,7 +77,6 @@ export function createPostgresReaderComponents(
     exclusions,
     renames,
     missingValues,
-    migrationRows,
     definitions,
     database,
     publication,

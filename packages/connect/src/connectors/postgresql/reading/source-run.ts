@@ -16,7 +16,6 @@ import { problemReporterOf } from "../../../problems/problem-reporter.ts";
 import { AsyncIteratorMerger } from "../../async-iterator-merger.ts";
 import { tableTopicsHaveRecords } from "../../debezium/earlier-rows.ts";
 import { sanitizeTopicName } from "../../debezium/envelope-schema.ts";
-import { MigrationRows } from "../../debezium/migration-rows.ts";
 import { estimateRows, formatTableName } from "../catalog/table-catalog.ts";
 import type { PostgresAddress } from "../connections/address.ts";
 import { type ReplicationMessage, ReplicationStream } from "../connections/replication-stream.ts";
@@ -94,7 +93,6 @@ export class PostgresSourceRun {
   readonly #partition: { readonly server: string };
   readonly #schedule: SurveySchedule;
   readonly #blockers: BlockingTransactionWatch;
-  readonly #migrationRows: MigrationRows;
   /** As of the last survey. */
   #tables: SourceTables = { topics: [], faults: new Map() };
   #committedUnfinished: ReadonlySet<string> = new Set();
@@ -129,7 +127,6 @@ export class PostgresSourceRun {
         if (!context.signal.aborted) problemReporterOf(context).setWaits(problems);
       },
     });
-    this.#migrationRows = new MigrationRows(clock);
     this.#partition = { server: topicPrefixOf(config, name) };
     this.#yieldedMs = clock.monotonicMs();
   }
@@ -164,7 +161,6 @@ export class PostgresSourceRun {
         ...this.#options,
         position,
         blockers: this.#blockers,
-        migrationRows: this.#migrationRows,
       });
       for (const warning of warnings) parts.problems.raise(warning);
       // A verification would take the stored position for progress on the new timeline.
@@ -262,7 +258,7 @@ export class PostgresSourceRun {
 
   #markBoundary({ boundaries, changes: { boundary }, loading }: Running): void {
     if (boundary === undefined) return;
-    const incomplete = loading.unfinished.filter((table) => !loading.needsOneRow(table));
+    const incomplete = loading.unfinished.filter((table) => !loading.isInBackground(table));
     const uncovered = this.#topicsOf([...incomplete, ...boundary.locked]);
     const outdated = Object.entries(loading.outdatedColumns)
       .filter(([table]) => incomplete.includes(table) && !boundary.locked.includes(table))
@@ -365,7 +361,6 @@ export class PostgresSourceRun {
   #batch(records: readonly SourceRecord[], position: PostgresSourcePosition): SourceBatch {
     this.#yieldedMs = this.#context.clock.monotonicMs();
     if (records.length > 0) this.#writtenLsn = furthestLsnOf(position);
-    this.#migrationRows.noteWritten(records);
     const offset = {
       ...walPositionToSourceOffset(position),
       ...this.#origin,
@@ -427,7 +422,7 @@ export class PostgresSourceRun {
       const tables = unread().filter(({ isToPublish }) => !isToPublish);
       if (tables.length === 0) continue;
       this.#context.logger.info("reading the rows of tables", { tables: tables.length, first: tables[0]?.table });
-      const repaired = tables.filter((table) => loading.needsAllRows(table) && survey.needsRepair(table));
+      const repaired = tables.filter((table) => loading.isIncomplete(table) && survey.needsRepair(table));
       for (const table of repaired) loading.startOver(table);
       loading.claim(tables);
       if (repaired.length > 0) yield* this.#beginRepair(repaired, running);
@@ -487,7 +482,7 @@ export class PostgresSourceRun {
     await this.#waitForStream(snapshot.untilLsn, running);
     loading.beginRows();
     for (const table of tables)
-      if (loading.needsAllRows(table) && !repaired.includes(table))
+      if (loading.isIncomplete(table) && !repaired.includes(table))
         running.problems.beginSnapshot(formatTableName(table));
     using meter = new SnapshotMeter(this.#context, estimates);
     const entries = snapshot.read(tables, {
@@ -498,7 +493,6 @@ export class PostgresSourceRun {
       ...(config.profile === "copy" && {
         lastKeyOf: (table: DiscoveredTable) => loading.lastKeys[formatTableName(table)],
       }),
-      needsOneRow: (table) => loading.needsOneRow(formatTableName(table)),
       needsTruncate: async (shape) =>
         loading.beginsWithTruncate(shape) ||
         (shape.keySchema === undefined &&
@@ -519,7 +513,7 @@ function recordsOf(
   if (entry.type === "end") {
     let deletions: readonly SourceRecord[] = [];
     const held = loading.finish(entry.table, (hasTruncated) => {
-      if (loading.needsOneRow(entry.table)) return;
+      if (loading.isInBackground(entry.table)) return;
       deletions = survey.replacedRows.finish(entry.table, () => records.ofTruncate(entry.shape, entry.origin));
       problems.endSnapshot(entry.table, {
         hasTruncated: survey.firstCopies.delete(entry.table) || hasTruncated || deletions.length > 0,

@@ -22,7 +22,6 @@ import type { ColumnExclusions } from "../../debezium/exclusions/column-exclusio
 import { RenamedTables } from "../../debezium/exclusions/renamed-tables.ts";
 import { WithdrawnColumns } from "../../debezium/exclusions/withdrawn-columns.ts";
 import { listTablesBeforeReset, SnapshottedTables } from "../../debezium/known-tables.ts";
-import type { MigrationRows, RowsState } from "../../debezium/migration-rows.ts";
 import { findFormerNames, type RenamedColumns, type SurveyedRenames } from "../../debezium/renamed-columns.ts";
 import { ReplacedRows } from "../../debezium/replaced-rows.ts";
 import { droppedSnapshotRequestProblem, planTruncateRecord } from "../../debezium/requested-snapshots.ts";
@@ -77,7 +76,7 @@ import {
 } from "../table-problems.ts";
 import { EnumLabels } from "./enum-labels.ts";
 import { findMisnamedColumns } from "./misnamed-columns.ts";
-import { findMissingValues, findPostgresNullColumns, type MissingValues } from "./missing-values.ts";
+import { findMissingValues, type MissingValues } from "./missing-values.ts";
 import type { TableIdentities } from "./survey-schedule.ts";
 import type { SurveyedDefinitions } from "./surveyed-definitions.ts";
 import {
@@ -101,9 +100,6 @@ import { valueColumnTest } from "./value-columns.ts";
 
 /** So many tables are remembered that are no longer read. */
 const formerTablesMax = 1000;
-
-/** The outdated columns of a snapshot for which no query must wait. An empty list would ask for only one row. */
-const noColumn: readonly string[] = [""];
 
 export interface DiscoveredTable extends PostgresTableInfo {
   readonly published: PublicationEntry | undefined;
@@ -147,7 +143,6 @@ export interface TableDiscoveryOptions {
   readonly exclusions: ColumnExclusions;
   readonly renames: RenamedColumns;
   readonly missingValues: MissingValues;
-  readonly migrationRows: MigrationRows;
   readonly problems: ProblemReporter;
   readonly user: string;
   /** The table whose changes wait for a lock. */
@@ -262,7 +257,7 @@ export class TableDiscovery {
     const current = this.#remembered.get(relation.id) ?? relation;
     const name = formatTableName(current);
     if (name === formatTableName(relation) || this.#known.tables?.get(name)?.id !== relation.id) return;
-    if (!this.#newlyNamed.has(relation.id) || !loading.needsAllRows(current))
+    if (!this.#newlyNamed.has(relation.id) || !loading.isIncomplete(current))
       problems.raise(temporaryNameProblem(current, relation));
   }
 
@@ -284,9 +279,10 @@ export class TableDiscovery {
     if (other !== undefined && unsent.length > 0) this.#reportMisnamed(announced, other, unsent);
   }
 
+  /** A former name is no loss while a snapshot is still to write the row again. */
   #namesInRecords(table: TableName, { name }: CatalogColumn): readonly string[] {
-    const { hasRowsWithFormerNames } = this.#known.tables?.get(formatTableName(table)) ?? {};
-    return hasRowsWithFormerNames ? this.#options.renames.allNamesOf(formatTableName(table), name) : [name];
+    const { loading, renames } = this.#options;
+    return loading.awaitsRows(table) ? renames.allNamesOf(formatTableName(table), name) : [name];
   }
 
   /** Two columns can swap their names and swap them back. */
@@ -307,8 +303,8 @@ export class TableDiscovery {
     const { table } = announced;
     const outdated = this.#repairsRows ? this.#findOutdatedNames(announced, columns) : undefined;
     // A snapshot that is under way may have promised that these columns are exact.
-    if (this.#repairsRows && loading.needsAllRows(table)) loading.outdate(table, outdated);
-    if (this.#repairsRows ? loading.awaitsRows(table) : loading.needsAllRows(table)) return;
+    if (this.#repairsRows && loading.isIncomplete(table)) loading.outdate(table, outdated);
+    if (loading.isIncomplete(table) && (!this.#repairsRows || loading.awaitsRows(table))) return;
     if (outdated !== undefined) {
       const cause = `it was changed while a column was named ${sentName}`;
       this.#context.logger.info("A table needs a snapshot", { table: formatTableName(table), cause });
@@ -398,11 +394,6 @@ export class TableDiscovery {
         ? (this.#known.tables ??
           new SnapshottedTables<TableFingerprint>(this.#context, prefix, tablesBeforeResetKind).tables)
         : undefined;
-    await this.#options.renames.beginSurvey(
-      states.flatMap(({ table }) =>
-        this.#known.tables?.get(formatTableName(table))?.hasRowsWithFormerNames ? this.#topicOf(table) : [],
-      ),
-    );
     for (const state of states) {
       const name = formatTableName(state.table);
       const published = publisher.publication?.of(state.table);
@@ -482,31 +473,27 @@ export class TableDiscovery {
       const isRekeyed =
         canTruncate || hasLostRows || isTruncateRequested || (earlier?.isRekeyed === true && loading.has(table));
       const hasRows = published === undefined && (mayHaveRows(earlier) || (cause !== undefined && !table.isToPublish));
-      const { formerNames, missingValues, nullColumns } = migrations;
-      const hasRowsWithFormerNames = migrations.hasRowsWithFormerNames && cause === undefined;
+      const { formerNames, missingValues } = migrations;
       marks.set(name, {
         ...mark,
         ...(isRekeyed && { isRekeyed }),
         ...(hasRows && { hasRows }),
         ...(formerNames.length > 0 && { formerNames }),
         ...(missingValues.length > 0 && { missingValues }),
-        ...(nullColumns.length > 0 && { nullColumns }),
         ...(formerNames.length + missingValues.length > 0 && database !== undefined && { database }),
-        ...(hasRowsWithFormerNames && { hasRowsWithFormerNames }),
       });
       readable.push(table);
       if (beforeReset?.has(name) && !isRekeyed && mark.key.length + customKey.length > 0)
         await this.replacedRows.begin(name, this.#topicOf(table));
       if (cause !== undefined) {
-        if (!isFirst && !loading.needsAllRows(table))
+        if (!isFirst && !loading.isIncomplete(table))
           this.#context.logger.info("A table needs a snapshot", { table: name, cause: cause.reason });
         const history = { isStreamed: !isFirst && published !== undefined, hasRows: mayHaveRows(earlier) };
         // Only a unique key lets the snapshot replace each row by itself.
         const hasUniqueKey = mark.key.length > 0 && customKey.length === 0 && !hasNewKey;
         // A view can read a column under a former name.
         const columns = cause.columns?.flatMap((column) => this.#options.renames.allNamesOf(name, column));
-        const outdatedColumns = columns?.length === 0 ? noColumn : columns;
-        loading.expect(table, history, hasUniqueKey && history.isStreamed ? outdatedColumns : undefined);
+        loading.expect(table, history, hasUniqueKey && history.isStreamed ? columns : undefined);
       }
       // A column can be renamed while it is outdated.
       if (formerNames.length > 0 && loading.has(table))
@@ -515,12 +502,6 @@ export class TableDiscovery {
           loading.outdatedColumns[name]?.flatMap((column) => this.#options.renames.allNamesOf(name, column)),
         );
       if (isRekeyed) loading.requireTruncate(table);
-      const isMigrated =
-        JSON.stringify([formerNames, missingValues, nullColumns]) !==
-        JSON.stringify([earlier?.formerNames ?? [], earlier?.missingValues ?? [], earlier?.nullColumns ?? []]);
-      const hasOlderRows = hasRowsWithFormerNames || (nullColumns.length > 0 && cause === undefined);
-      if (unreadable === undefined && published !== undefined)
-        this.#expectMigrationRow(table, hasOlderRows ? (isMigrated ? "migrated" : "older") : "current");
     }
     // The changes of a table without a key are held until its rows are written, so it is read first.
     const hasKey = (table: TableName): number => Math.sign(marks.get(formatTableName(table))?.key.length ?? 0);
@@ -559,41 +540,28 @@ export class TableDiscovery {
     return !table.hasSchemaUsage || (table.deniedColumns ?? []).some(({ name, isKey }) => isKey || isCopied(name));
   }
 
-  #expectMigrationRow(table: DiscoveredTable, state: RowsState): void {
-    const { loading, migrationRows } = this.#options;
-    migrationRows.noteSurvey(this.#topicOf(table), state);
-    // A snapshot of all rows would start again, so the row waits for its end.
-    if (!loading.needsAllRows(table) && migrationRows.takeDue(this.#topicOf(table)))
-      loading.expect(table, { isStreamed: true, hasRows: true }, []);
-  }
-
-  /** Finds the migrations that the header of the records can tell to their readers. */
+  /** Finds the migrations that the header of the records can tell to SQL. */
   async #surveyMigrations(
     table: DiscoveredTable,
     state: CurrentTableDefinition,
     earlier: TableFingerprint | undefined,
-  ): Promise<
-    SurveyedRenames & { readonly missingValues: readonly MissingValue[]; readonly nullColumns: readonly number[] }
-  > {
+  ): Promise<SurveyedRenames & { readonly missingValues: readonly MissingValue[] }> {
     const { database, definitions, exclusions, renames, missingValues: current } = this.#options;
     const name = formatTableName(table);
     const isValue = valueColumnTest(table, { isIncluded: exclusions.isIncluded, keyColumnsOf: this.#customKeyOf });
     const renamed = { name, id: table.id, columns: state.columns, isValue };
-    const known = this.#context.readersByName && earlier;
+    const known = this.#context.writesFormerNames ? earlier : undefined;
     const filled = { ...renamed, table, formerNames: findFormerNames(known, renamed) };
     const missingValues = await findMissingValues(database, known, {
       ...filled,
       isTypeAltered: (typeId) => known !== undefined && isTypeAltered(known, state, typeId),
       isNameWritten: (column) => current.wasMapped(name, column) || definitions.hadColumn(name, column),
     });
-    const nullColumns = known === undefined ? [] : findPostgresNullColumns(known, filled);
-    current.set(state, missingValues, nullColumns);
+    current.set(state, missingValues);
+    const { formerNames, cause } = renames.survey(renamed, earlier);
     const hasNewDefault = missingValues.some(([position]) => earlier?.columns.every(([at]) => at !== position));
-    return {
-      ...(await renames.survey(renamed, this.#topicOf(table), earlier, hasNewDefault)),
-      missingValues,
-      nullColumns,
-    };
+    const ofDefault = hasNewDefault ? { reason: "a column with a default was added", columns: [] } : undefined;
+    return { formerNames, missingValues, cause: cause ?? ofDefault };
   }
 
   #keyWarnings(

@@ -5,7 +5,7 @@ import type { CatalogColumn, PostgresTableInfo } from "../catalog/table-catalog.
 import { fingerprintAfterReset, type TableFingerprint } from "./table-fingerprints.ts";
 
 const stored: TableFingerprint = {
-  ...{ id: 1, fileId: 1, entry: "", key: [1], partitions: [], nullColumns: [], database: "7/5" },
+  ...{ id: 1, fileId: 1, entry: "", key: [1], partitions: [], database: "7/5" },
   columns: ["id", "amount"].map((name, index) => [index + 1, name, 23, -1, "1"]),
   formerNames: [[2, ["total"]]],
 };

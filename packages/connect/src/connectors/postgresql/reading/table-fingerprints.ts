@@ -35,12 +35,8 @@ export interface TableFingerprint {
   readonly formerNames?: readonly FormerNames[];
   /** See `missing-values.ts`. */
   readonly missingValues?: readonly MissingValue[];
-  /** See `null-columns.ts`. */
-  readonly nullColumns?: readonly number[];
   /** The result of `readDatabaseIdentity`, if the table has former names or missing values. */
   readonly database?: string;
-  /** The last records of some rows have a former name, or lack a column with a missing value. */
-  readonly hasRowsWithFormerNames?: true;
   /** See `TypeVersion.entries`. By the ids of its columns' types. */
   readonly types?: Readonly<Record<number, readonly string[] | undefined>>;
   /** The positions of the key's columns. */
@@ -128,7 +124,6 @@ export function fingerprintAfterReset(
     ...stored,
     columns: stored.columns.filter(isTaken),
     formerNames: stored.formerNames?.filter(isTaken) ?? [],
-    nullColumns: [],
   };
 }
 
@@ -253,7 +248,7 @@ export function isKeyRedefined(
 /** Why a table needs a snapshot. */
 export interface SnapshotCause {
   readonly reason: string;
-  /** Set if the topic has all rows, and only these columns are outdated in them. */
+  /** Set if the topic has all rows, and only these columns are outdated in them. With none, SQL need not wait. */
   readonly columns?: readonly string[];
 }
 

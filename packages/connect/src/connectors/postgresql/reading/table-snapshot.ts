@@ -48,7 +48,6 @@ export interface SnapshotContext {
   readonly meter?: SnapshotMeter;
   /** If it is given, rows have the order of their primary key, and begin after the returned one. */
   lastKeyOf?(table: DiscoveredTable): readonly string[] | undefined;
-  needsOneRow?(table: DiscoveredTable): boolean;
   /** Whether the topic may have earlier rows that this snapshot does not replace. */
   needsTruncate(shape: PostgresTableMapping): Promise<boolean>;
 }
@@ -178,7 +177,7 @@ export class TableSnapshot {
     table: DiscoveredTable,
     shape: PostgresTableMapping,
     order: readonly number[],
-    { rowsMax, lastKeyOf, needsOneRow, meter }: SnapshotContext,
+    { rowsMax, lastKeyOf, meter }: SnapshotContext,
   ): Promise<AsyncIterable<readonly PgoutputTuple[]>> {
     const isNeeded = (index: number): boolean =>
       shape.identity.length === 0 || shape.identity.includes(index) || order.includes(index);
@@ -190,15 +189,14 @@ export class TableSnapshot {
     const last = lastKeyOf?.(table);
     const rest = last?.length === order.length ? ` AND (${key}) > (${last.map(quoteLiteral).join(", ")})` : "";
     const query = `SELECT ${columns.join(", ")} FROM ${fromOf(table)} WHERE (${filter})${rest}${key && ` ORDER BY ${key}`}`;
-    const limit = needsOneRow?.(table) ? " LIMIT 1" : "";
-    if (meter !== undefined && (rest !== "" || filter !== "true" || limit !== "")) {
-      const [plan] = await this.#transaction.query<{ "QUERY PLAN": string }>(`EXPLAIN ${query}${limit}`);
+    if (meter !== undefined && (rest !== "" || filter !== "true")) {
+      const [plan] = await this.#transaction.query<{ "QUERY PLAN": string }>(`EXPLAIN ${query}`);
       meter.expect(
         formatTableName(table),
         Number(/ rows=(\d+) width=\d+\)$/.exec(plan?.["QUERY PLAN"] ?? "")?.[1] ?? 0),
       );
     }
-    return this.#transaction.copy(query + limit, { rowsMax, bytesMax: batchBytesMax });
+    return this.#transaction.copy(query, { rowsMax, bytesMax: batchBytesMax });
   }
 }
 

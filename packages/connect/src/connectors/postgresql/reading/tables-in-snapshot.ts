@@ -11,7 +11,7 @@
  * 5. A snapshot in the order of the primary key continues after its last key. The rows before it get all their changes.
  * 6. By 1 to 3, a snapshot without a truncate record writes each row as it is at that point of the stream. So if only some
  *    columns were outdated, the others stay exact between any two transactions.
- * 7. If no column is outdated, the snapshot has only one row, for its header (see `migration-rows.ts`). It repairs nothing.
+ * 7. If no column is outdated for SQL, the snapshot runs *in the background*: no reader waits for it, so it ends no problem.
  */
 import type { SourceRecord } from "../../../connector/index.ts";
 import { estimateValueBytes } from "../../../connector/values/value-bytes.ts";
@@ -114,19 +114,19 @@ export class TablesInSnapshot {
     return this.#tables.size > 0 && this.#tables.has(formatTableName(table));
   }
 
-  needsOneRow(name: string): boolean {
+  isInBackground(name: string): boolean {
     return this.#tables.get(name)?.outdatedColumns?.length === 0;
   }
 
-  needsAllRows(table: TableName): boolean {
-    return this.has(table) && !this.needsOneRow(formatTableName(table));
+  /** Whether the topic lacks rows or values until the table's snapshot has ended. */
+  isIncomplete(table: TableName): boolean {
+    return this.has(table) && !this.isInBackground(formatTableName(table));
   }
 
   /** Whether a snapshot is still to come that contains the changes which the stream has reached. */
   awaitsRows(table: TableName): boolean {
     return (
-      this.needsAllRows(table) &&
-      !(this.#isReading && this.#tables.get(formatTableName(table))?.attempt?.isOutdated === false)
+      this.has(table) && !(this.#isReading && this.#tables.get(formatTableName(table))?.attempt?.isOutdated === false)
     );
   }
 

@@ -73,7 +73,7 @@ export interface TableMappingSettings {
   isIncluded(table: string, column: string): boolean;
   formerNamesOf(table: string, column: string): readonly string[];
   /** The text of the column's value in the rows whose records are older than the column. */
-  missingValueOf(table: string, column: string): string | null | undefined;
+  missingValueOf(table: string, column: string): string | undefined;
   /** The columns of `message.key.columns`; undefined if the table's own key counts. */
   keyColumnsOf(table: string): readonly string[] | undefined;
 }
@@ -112,8 +112,8 @@ export function buildPostgresTableMapping(
     const field = fieldOf(column, type, codec, isRequired);
     const missing = settings.missingValueOf(formatTableName(table), name);
     // A change that is older than the catalog can have another type.
-    const isTyped = typeof missing === "string" && current?.typeId === column.typeId;
-    const filled = withMissingValue(field, missing === null ? null : isTyped ? codec.read(missing) : undefined);
+    const isTyped = missing !== undefined && current?.typeId === column.typeId;
+    const filled = withMissingValue(field, isTyped ? codec.read(missing) : undefined);
     fields.push(withFormerNames(filled, settings.formerNamesOf(formatTableName(table), name)));
     columnTypes.push([name, types.texts[index] ?? "text"]);
     return { ...column, codec, isKey, isRequired, valueWhenUnknown: valueWhenUnknown(field, codec) };
