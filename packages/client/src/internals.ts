@@ -32,6 +32,7 @@ export {
 export { raiseInheritedLimits } from "./admin/inherited-limits.ts";
 export { keepRecords, noRetention, prepareDeadLetterTopic } from "./admin/keep-records.ts";
 export { findTopicsWithFixedKeys } from "./admin/moved-keys.ts";
+export { ProcessedRecords } from "./admin/processed-records.ts";
 export type { TopicToCreate } from "./admin/topics.ts";
 export {
   type ApplicationAddress,
@@ -177,6 +178,7 @@ export { type PartitionRange, readRange, readRanges } from "./queue/offset-range
 export { createQueueTopics, recreateDeletedTopics, refuseTopicOfEvents } from "./queue/queue-setup.ts";
 export {
   findQueueNames,
+  findQueueTopics,
   listQueueNames,
   type QueueState,
   readDelayedRanges,

@@ -12,6 +12,7 @@ export { consumerGroupHeartbeat } from "./consumer-groups/consumer-group-heartbe
 export { type DescribedGroup, describeGroup } from "./group-coordinator/describe-group.ts";
 export { GroupCoordinatorState } from "./group-coordinator/group-state.ts";
 export { listGroups } from "./group-coordinator/list-groups.ts";
+export { listTopicReaders } from "./group-coordinator/list-topic-readers.ts";
 export { ShareGroupRequests } from "./group-coordinator/share-group-requests.ts";
 export type { CoordinatedGroup } from "./groups/group.ts";
 export { type GroupRecord, groupRecordSerde } from "./groups/group-record.ts";

@@ -75,6 +75,7 @@ const requests: readonly Row[] = [
   { api: "RECOVER_TOPICS", version: 0, request: { topics: null, validateOnly: true }, refused: [cluster] },
   { api: "EXPORT_METADATA", version: 0, request: {}, refused: [cluster] },
   { api: "HOLD_FOR_BACKUP", version: 0, request: { topics: [] }, refused: [cluster] },
+  { api: "FIND_SLOWEST_GROUPS", version: 0, request: { topics: ["t"] }, refused: [topic] },
   { api: "RESTORE_METADATA", version: 0, request: {}, refused: [cluster] },
   { api: "RESTORE_RECORDS", version: 0, request: {}, refused: [cluster] },
   {
@@ -317,6 +318,13 @@ const kafkaChecks: ReadonlyMap<string, readonly Check[]> = new Map([
   ["EXPORT_METADATA", ["CLUSTER_ACTION", "DESCRIBE"].map((operation) => ({ resource: "CLUSTER", operation }))],
   ["REPORT_REPLICA_LOGS", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],
   ["HOLD_FOR_BACKUP", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],
+  [
+    "FIND_SLOWEST_GROUPS",
+    [
+      { resource: "TOPIC", operation: "DESCRIBE" },
+      { resource: "GROUP", operation: "DESCRIBE", silent: true },
+    ],
+  ],
   ["RESTORE_METADATA", ["CLUSTER_ACTION", "ALTER"].map((operation) => ({ resource: "CLUSTER", operation }))],
   ["RESTORE_RECORDS", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],
 ]);

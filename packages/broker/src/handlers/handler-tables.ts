@@ -35,6 +35,7 @@ import { consumerGroupDescribeHandler } from "./groups/consumer-group-describe.t
 import { consumerGroupHeartbeatHandler } from "./groups/consumer-group-heartbeat.ts";
 import { deleteGroupsHandler } from "./groups/delete-groups.ts";
 import { describeGroupsHandler } from "./groups/describe-groups.ts";
+import { findSlowestGroupsHandler } from "./groups/find-slowest-groups.ts";
 import { heartbeatHandler } from "./groups/heartbeat.ts";
 import { joinGroupHandler } from "./groups/join-group.ts";
 import { leaveGroupHandler } from "./groups/leave-group.ts";
@@ -191,6 +192,7 @@ const brokerHandlers = {
   HOLD_FOR_BACKUP: holdForBackupHandler,
   RESTORE_METADATA: restoreMetadataHandler,
   RESTORE_RECORDS: restoreRecordsHandler,
+  FIND_SLOWEST_GROUPS: findSlowestGroupsHandler,
 } satisfies HandlerTable;
 
 const controllerHandlers = {

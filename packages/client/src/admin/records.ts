@@ -1,9 +1,11 @@
 /** `admin.records`: finds the offsets of records by time, and deletes the oldest records. */
+import { errorCode } from "@samsa/protocol";
 import { deleteRecordsRequest } from "@samsa/protocol/messages/delete-records-request";
 import { deleteRecordsResponse } from "@samsa/protocol/messages/delete-records-response";
 import { listOffsetsRequest } from "@samsa/protocol/messages/list-offsets-request";
 import { listOffsetsResponse } from "@samsa/protocol/messages/list-offsets-response";
 import type { CallOptions } from "../cluster/deadline.ts";
+import { KafkaError } from "../kafka-error.ts";
 import { groupPartitionsByTopic, type TopicPartition, type TopicPartitionOffset } from "../offsets/topic-partition.ts";
 import { type AdminRequestSender, errorCodeToOutcome, type Outcome, remainingTimeoutMs } from "./requests/requests.ts";
 import { sendToLeaders } from "./requests/send-to-leaders.ts";
@@ -38,6 +40,8 @@ export interface OffsetsOptions extends CallOptions {
 
 const listApi = { request: listOffsetsRequest, response: listOffsetsResponse };
 const deleteApi = { request: deleteRecordsRequest, response: deleteRecordsResponse };
+/** Only Samsa's brokers respond to DeleteRecords with this error. */
+const heldByBackup = "OFFSET_NOT_AVAILABLE";
 
 /** `admin.records`: finds the offsets of partitions, and deletes old records. */
 export class RecordsAdmin {
@@ -90,11 +94,31 @@ export class RecordsAdmin {
 
   /**
    * Deletes all records before the offset of each partition; with offset -1, all current records. `lowWatermark` is the
-   * new start offset.
+   * new start offset. While a running backup has yet to copy the topic, the call waits until its timeout.
    */
   async delete(
     partitions: readonly TopicPartitionOffset[],
     options: CallOptions = {},
+  ): Promise<Outcome<TopicPartitionOffset, { readonly lowWatermark: number }>[]> {
+    return this.#delete(partitions, { waitsForBackup: true }, options);
+  }
+
+  /**
+   * Like `delete`, for a clean-up that is repeated anyway. The partitions that a backup holds have no outcome.
+   * @internal
+   */
+  async deleteUnlessHeld(
+    partitions: readonly TopicPartitionOffset[],
+    options: CallOptions = {},
+  ): Promise<Outcome<TopicPartitionOffset, { readonly lowWatermark: number }>[]> {
+    const outcomes = await this.#delete(partitions, { waitsForBackup: false }, options);
+    return outcomes.filter(({ error }) => error?.code !== heldByBackup);
+  }
+
+  #delete(
+    partitions: readonly TopicPartitionOffset[],
+    { waitsForBackup }: { readonly waitsForBackup: boolean },
+    options: CallOptions,
   ): Promise<Outcome<TopicPartitionOffset, { readonly lowWatermark: number }>[]> {
     const deadline = this.#requests.deadline(options);
     return sendToLeaders(this.#requests, partitions, deadline, async (broker, led) => {
@@ -109,6 +133,10 @@ export class RecordsAdmin {
         returned.map((deleted) => {
           const item = { topic, partition: deleted.partitionIndex };
           const what = `deleting records of ${topic}-${deleted.partitionIndex}`;
+          if (deleted.errorCode === errorCode[heldByBackup]) {
+            const message = `${what} is refused, because a running backup has yet to copy them. Repeat it after the backup`;
+            return { ...item, error: new KafkaError(heldByBackup, message, { retriable: waitsForBackup }) };
+          }
           return errorCodeToOutcome(
             item,
             deleted,

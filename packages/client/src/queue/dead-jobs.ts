@@ -56,6 +56,7 @@ export interface Removal {
 }
 
 const shownValueBytesMax = 2000;
+const backupCheckMs = 1000;
 /** Writing so much again is as fast as a marker, and needs no further topic. */
 const rewrittenBytesMax = 65_536;
 /** The last change of each client. Two at once would each keep the job that the other one removes. */
@@ -175,8 +176,11 @@ export class DeadJobs {
   ): Promise<number> {
     const writer = this.#writer;
     const fresh = { attempt: 1, at: 0, error: undefined, stack: undefined };
-    // This deletes nothing, but fails without the permission. Otherwise each call would add the jobs again.
-    await this.#deleteBelow(range.partition, 0);
+    // This deletes nothing, but fails without the permission, and during a long backup. Otherwise each call would add
+    // the jobs again.
+    successful(
+      await this.#kafka.admin().records.delete([{ topic: this.#topic, partition: range.partition, offset: 0 }]),
+    );
     let count = 0;
     let deleted = 0;
     for await (const records of this.#batches(range, deadline)) {
@@ -192,15 +196,20 @@ export class DeadJobs {
       const end = (records.at(-1) as StoredJob).offset + 1;
       // A later failure or timeout must not bring these jobs back.
       const offset = Math.min(end, deleteBelow);
-      if (offset > deleted) await this.#deleteBelow(range.partition, offset);
+      if (offset > deleted) await this.#deleteBelow(range.partition, offset, deadline);
       deleted = offset;
     }
-    if (deleteBelow > deleted) await this.#deleteBelow(range.partition, deleteBelow);
+    if (deleteBelow > deleted) await this.#deleteBelow(range.partition, deleteBelow, deadline);
     return count;
   }
 
-  async #deleteBelow(partition: number, offset: number): Promise<void> {
-    successful(await this.#kafka.admin().records.delete([{ topic: this.#topic, partition, offset }]));
+  /** The copies are written, so this outwaits a backup that has started meanwhile. */
+  async #deleteBelow(partition: number, offset: number, deadline: Deadline): Promise<void> {
+    const { records } = this.#kafka.admin();
+    while (successful(await records.deleteUnlessHeld([{ topic: this.#topic, partition, offset }])).length === 0) {
+      deadline.throwIfEnded(`waiting for a backup of ${this.#topic}`);
+      await deadline.sleep(backupCheckMs);
+    }
   }
 
   async #readRanges(): Promise<DeadRange[]> {

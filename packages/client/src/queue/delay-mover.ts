@@ -7,6 +7,7 @@
  */
 
 import type { Logger, Timer, World } from "@samsa/env";
+import { ProcessedRecords } from "../admin/processed-records.ts";
 import { Deadline } from "../cluster/deadline.ts";
 import type { Consumer } from "../consumer/consumer.ts";
 import { Sleepers } from "../consumer/running/backoff.ts";
@@ -95,6 +96,7 @@ export class DelayMover {
   readonly #topic: string;
   readonly #consumer: Consumer<Buffer | null, Buffer | null>;
   readonly #sleepers: Sleepers;
+  readonly #processed: ProcessedRecords;
   /** Replaced at each rebalance, which ends the moves of the former assignment. */
   #levels = new Map<number, Level>();
   #timer: Timer | undefined;
@@ -107,6 +109,7 @@ export class DelayMover {
     this.#context = context;
     this.#topic = delayedTopicOf(context.queue);
     this.#sleepers = new Sleepers(context.world.clock);
+    this.#processed = new ProcessedRecords(context.kafka, { ignoredGroupId: this.#topic });
     this.#consumer = context.kafka.consumer({
       group: this.#topic,
       topics: this.#topic,
@@ -265,7 +268,7 @@ export class DelayMover {
 
   /** The topic has no retention, and the group's offsets expire, so moved jobs are deleted. Never rejects. */
   async #cleanUp(levels: ReadonlyMap<number, Level>): Promise<void> {
-    const { kafka, logger } = this.#context;
+    const { logger } = this.#context;
     const topic = this.#topic;
     const changed = [...levels].filter(([, { moved, deleted }]) => moved > deleted);
     if (changed.length === 0 || this.#closeIfRecreated()) return;
@@ -273,8 +276,7 @@ export class DelayMover {
     const offsets = changed.flatMap(([partition, { committed, deleted }]) =>
       committed > deleted ? { topic, partition, offset: committed } : [],
     );
-    if (offsets.length === 0) return;
-    const deleting = kafka.admin().records.delete(offsets, cleanUpOptions);
+    const deleting = this.#processed.delete(offsets, cleanUpOptions);
     for (const { partition, lowWatermark = 0, error } of await deleting.catch(() => [])) {
       const level = levels.get(partition);
       if (level === undefined || error?.retriable === true) continue;

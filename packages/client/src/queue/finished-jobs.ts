@@ -1,10 +1,12 @@
 /**
  * Deletes the finished jobs of a queue, whose topic has no retention.
  *
- * Invariant: only records are deleted that the share group has finished, according to its stored state.
+ * Invariant: only records are deleted that the share group has finished, according to its stored state, and that no
+ * other group still needs.
  */
 
 import type { Admin } from "../admin/admin.ts";
+import { ProcessedRecords } from "../admin/processed-records.ts";
 import { successful } from "../admin/requests/requests.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
@@ -20,13 +22,14 @@ export async function removeFinishedJobs(
   signal: AbortSignal,
 ): Promise<void> {
   const stopping = new Deadline(world.clock, Number.POSITIVE_INFINITY, signal);
+  const processed = new ProcessedRecords(kafka, { ignoredGroupId: queue, hiddenGroupsLogger: logger });
   let hasWarned = false;
   /** The number of received jobs when there was last nothing more to do. */
   let doneAt: number | undefined;
   const remove = async (): Promise<void> => {
     const received = receivedJobs();
     try {
-      if (await removeOnce(kafka.admin(), queue, { timeoutMs: intervalMs, signal })) doneAt = received;
+      if (await removeOnce(kafka.admin(), processed, queue, { signal })) doneAt = received;
     } catch (error) {
       const isRefused = KafkaError.is(error) && /AUTHORIZATION_FAILED|POLICY_VIOLATION/.test(error.code);
       const level = isRefused && !hasWarned ? "warn" : "debug";
@@ -42,7 +45,12 @@ export async function removeFinishedJobs(
 }
 
 /** Resolves with whether the topic had no records. */
-async function removeOnce(admin: Admin, topic: string, options: CallOptions): Promise<boolean> {
+async function removeOnce(
+  admin: Admin,
+  processed: ProcessedRecords,
+  topic: string,
+  options: CallOptions,
+): Promise<boolean> {
   const ranges = (await readRanges(admin, topic, { isolation: "read_committed" })).filter(
     ({ start, end }) => start < end,
   );
@@ -54,6 +62,6 @@ async function removeOnce(admin: Admin, topic: string, options: CallOptions): Pr
     const offset = state?.lag === 0 ? end : Math.min(end, state?.startOffset ?? 0);
     return offset > start ? { topic, partition, offset } : [];
   });
-  if (finished.length > 0) successful(await admin.records.delete(finished, options));
+  successful(await processed.delete(finished, options));
   return false;
 }

@@ -66,8 +66,8 @@ export interface WorkOptions<Value = never> {
    */
   readonly onBadJob?: "dead" | "retry";
   /**
-   * By default finished jobs are deleted every five seconds, up to the oldest unfinished one. With false they stay, for
-   * another group that reads the queue's topic.
+   * By default finished jobs are deleted every five seconds, up to the oldest one that is unfinished or that another
+   * group has yet to read. With false they stay, for a reader without a group.
    */
   readonly removeFinished?: boolean;
   /**

@@ -1,9 +1,11 @@
 /** Reads the state of queues from their topics and groups. It creates nothing. */
 import type { Admin } from "../admin/admin.ts";
+import { describeGroupOf, findSlowestGroups } from "../admin/groups/slowest-groups.ts";
 import { successful } from "../admin/requests/requests.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { deadTopicOf, delayedTopicOf, delayLevels } from "./job-record.ts";
+import { formatTopicPartition } from "../offsets/topic-partition.ts";
+import { deadTopicOf, delayedTopicOf, delayLevels, recurringTopicOf, removedTopicOf } from "./job-record.ts";
 import { type PartitionRange, readRanges } from "./offset-ranges.ts";
 import { readRemovedOffsets } from "./removal-markers.ts";
 
@@ -21,13 +23,24 @@ export interface QueueState extends QueueCounts {
   readonly workers: number;
   /** Whether the oldest pending job has used half of its topic's retention. */
   readonly isExpiring: boolean;
+  /** A sentence that names another group for which the workers have kept a job for an hour; null without one. */
+  readonly keptJobs: string | null;
 }
+
+const keptMsMin = 3_600_000;
+const slowestGroupsOptions = { timeoutMs: 5000 };
 
 /** `partitionCounts` has the number of partitions by topic. */
 export function findQueueNames(partitionCounts: ReadonlyMap<string, number>): string[] {
   const isQueue = (name: string): boolean =>
     (partitionCounts.get(delayedTopicOf(name)) ?? 0) >= delayLevels && partitionCounts.has(deadTopicOf(name));
   return [...partitionCounts.keys()].filter(isQueue).sort();
+}
+
+/** The names that the topics of these queues have, whether they exist or not. */
+export function findQueueTopics(partitionCounts: ReadonlyMap<string, number>): ReadonlySet<string> {
+  const parts = [delayedTopicOf, deadTopicOf, removedTopicOf, recurringTopicOf];
+  return new Set(findQueueNames(partitionCounts).flatMap((name) => [name, ...parts.map((topicOf) => topicOf(name))]));
 }
 
 export async function listQueueNames(admin: Admin): Promise<string[]> {
@@ -51,7 +64,30 @@ export async function readQueueState(kafka: Kafka, name: string, admin: Admin = 
   ]);
   if (group?.error !== undefined) withoutGroup(group.error);
   const isExpiring = counts.pending > 0 && (await hasExpiringJob(admin, name, nowMs));
-  return { name, ...counts, workers: group?.members?.length ?? 0, isExpiring };
+  const keptJobs = (await findKeptJobs(kafka, admin, name)) ?? (await findKeptJobs(kafka, admin, delayedTopicOf(name)));
+  return { name, ...counts, workers: group?.members?.length ?? 0, isExpiring, keptJobs };
+}
+
+/** The workers' own group has the name of its topic. */
+async function findKeptJobs(kafka: Kafka, admin: Admin, topic: string): Promise<string | null> {
+  const sinceMs = kafka.cluster.world.clock.nowMs() - keptMsMin;
+  const ranges = (await readRanges(admin, topic)).filter(({ start, end }) => start < end);
+  if (ranges.length === 0 || sinceMs < 0) return null;
+  const firstRecent = successful(await admin.records.offsets(ranges, sinceMs)).map(({ offset }) => offset);
+  const old = ranges
+    .map((range, index) => (firstRecent[index] === -1 ? range : { ...range, end: firstRecent[index] ?? 0 }))
+    .filter(({ start, end }) => start < end);
+  if (old.length === 0) return null;
+  // Other checks report an unavailable coordinator, and the counts are of use without this.
+  const groups = await findSlowestGroups(kafka, { topics: [topic], ignoredGroupId: topic }, slowestGroupsOptions).catch(
+    () => undefined,
+  );
+  for (const range of old) {
+    const slowest = groups?.positions.get(formatTopicPartition(range));
+    if (slowest !== undefined && slowest.offset < range.end)
+      return `${topic} keeps its jobs for ${describeGroupOf(slowest)}, which is more than an hour behind.`;
+  }
+  return null;
 }
 
 /** A partition from its oldest unfinished job on. */

@@ -239,10 +239,13 @@ export class Queue<Value, Input = never> {
     const topics = { delayed: delayedTopicOf(this.name), pending: this.name, dead: deadTopicOf(this.name) };
     return this.#within(options, "deleted", async (deadline) => {
       await refuseTopicOfEvents(admin, this.name);
-      const counts = await readQueueCounts(this.#context.kafka, this.name);
       // This is the order in which jobs move.
-      for (const state of only ? [only] : (["delayed", "pending", "dead"] as const)) {
-        const topic = topics[state];
+      const chosen = only ? [topics[only]] : [topics.delayed, topics.pending, topics.dead];
+      // This deletes nothing, but waits for a backup. If a later deletion waited, its jobs would move to an emptied topic.
+      const partitions = (await Promise.all(chosen.map((topic) => readRanges(admin, topic)))).flat();
+      successful(await admin.records.delete(partitions.map((each) => ({ ...each, offset: 0 }))));
+      const counts = await readQueueCounts(this.#context.kafka, this.name);
+      for (const topic of chosen) {
         const ends = (await readRanges(admin, topic)).map(({ partition, end }) => ({ topic, partition, offset: end }));
         deadline.throwIfEnded(`emptying ${topic}`);
         successful(await admin.records.delete(ends));

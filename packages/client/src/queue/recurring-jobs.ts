@@ -118,7 +118,7 @@ export class RecurringJobs {
       },
       { signal },
     );
-    successful(await kafka.admin().records.delete([{ topic: this.#topic, partition: 0, offset }]));
+    successful(await kafka.admin().records.deleteUnlessHeld([{ topic: this.#topic, partition: 0, offset }]));
     return this.#nextMs(this.#remember(state));
   }
 

@@ -127,5 +127,6 @@ export async function deleteObsoleteMarkers(kafka: Kafka, queue: string): Promis
     offset = valid?.offset ?? (markers.at(-1) as StoredJob).offset + 1;
     if (valid !== undefined) break;
   }
-  if (offset > 0) await kafka.admin().records.delete([{ topic: removedTopicOf(queue), partition: 0, offset }]);
+  if (offset > 0)
+    await kafka.admin().records.deleteUnlessHeld([{ topic: removedTopicOf(queue), partition: 0, offset }]);
 }

@@ -1,11 +1,11 @@
 /** A dead letter topic has no retention, so its resolved letters would stay for ever. */
 import type { Kafka } from "@samsa/client";
-import { permittedTopics, readRanges, withResolvedOffsets } from "@samsa/client/internals";
+import { ProcessedRecords, permittedTopics, readRanges, withResolvedOffsets } from "@samsa/client/internals";
 
 /** `--resolved` can still list and redrive the letters of this time. */
 const keptMs = 7 * 86_400_000;
 
-/** Deletes the letters that are older than a week, up to the first unresolved one of each partition. */
+/** Deletes the letters that are older than a week, up to the first one that is unresolved or that a group has yet to read. */
 export async function deleteOldResolved(kafka: Kafka, topic: string): Promise<void> {
   // Brokers would log a denial.
   if (!(await permittedTopics(kafka, [topic], "DELETE")).has(topic)) return;
@@ -17,5 +17,5 @@ export async function deleteOldResolved(kafka: Kafka, topic: string): Promise<vo
     const offset = Math.min(resolved.firstMissingFrom(start), firstRecent < 0 ? end : firstRecent);
     return offset > start ? [{ topic, partition, offset }] : [];
   });
-  if (deletions.length > 0) await admin.records.delete(deletions);
+  await new ProcessedRecords(kafka).delete(deletions);
 }

@@ -196,6 +196,7 @@ async function list(terminal: Terminal, kafka: Kafka, names: readonly string[], 
   const warnings = queues
     .filter(({ isExpiring }) => isExpiring)
     .map(({ name }) => `Warning: the oldest pending job of ${name} has used half of its topic's retention.ms.\n`);
+  for (const { keptJobs } of queues) if (keptJobs !== null) warnings.push(`Warning: ${keptJobs}\n`);
   const table = formatTable(queues, {
     QUEUE: ({ name }) => name,
     PENDING: ({ pending }) => pending,

@@ -379,6 +379,12 @@ export const problemKinds = {
     text: "The oldest pending job has used half of its topic's retention, which will delete it.",
     remedy: "Start more workers, or raise `retention.ms` of the queue's topic.",
   },
+  "jobs-kept": {
+    severity: "notice",
+    ends: "cause",
+    text: "A queue grows, because its workers keep finished jobs until another group has read them.",
+    remedy: "Start that group, or delete it with `samsa groups delete GROUP`.",
+  },
   "rows-expiring": {
     severity: "notice",
     ends: "cause",

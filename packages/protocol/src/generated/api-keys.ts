@@ -103,6 +103,7 @@ export const apiKey = {
   RESTORE_METADATA: 1012,
   RESTORE_RECORDS: 1013,
   REPORT_REPLICA_LOGS: 1020,
+  FIND_SLOWEST_GROUPS: 1030,
 } as const;
 
 export type ApiName = keyof typeof apiKey;
@@ -228,4 +229,5 @@ export const apis: readonly ApiFacts[] = [
   { key: 1012, name: "RESTORE_METADATA", min: 0, max: 0, latestStable: 0, broker: false, controller: false, clusterAction: false, forwardable: true, requestFlexibleFrom: 0 },
   { key: 1013, name: "RESTORE_RECORDS", min: 0, max: 0, latestStable: 0, broker: false, controller: false, clusterAction: false, forwardable: false, requestFlexibleFrom: 0 },
   { key: 1020, name: "REPORT_REPLICA_LOGS", min: 0, max: 0, latestStable: 0, broker: false, controller: false, clusterAction: true, forwardable: false, requestFlexibleFrom: 0 },
+  { key: 1030, name: "FIND_SLOWEST_GROUPS", min: 0, max: 0, latestStable: 0, broker: false, controller: false, clusterAction: false, forwardable: false, requestFlexibleFrom: 0 },
 ];

@@ -1,8 +1,9 @@
 /**
- * Repartition topics have no retention limit, so committed records are deleted from time to time. Nobody else reads
- * them.
+ * Repartition topics have no retention limit, so committed records are deleted from time to time. What another group or
+ * a backup still needs is deleted later.
  */
 import type { Kafka } from "@samsa/client";
+import { ProcessedRecords } from "@samsa/client/internals";
 import type { Logger, Timer } from "@samsa/env";
 
 export interface ProcessedOffset {
@@ -24,11 +25,13 @@ export class RepartitionTopicPurger {
   readonly #options: RepartitionTopicPurgerOptions;
   /** The offset up to which records were deleted, by partition. */
   readonly #purged = new Map<string, number>();
+  readonly #processed: ProcessedRecords;
   #timer: Timer | undefined;
   #isOver = false;
 
   constructor(options: RepartitionTopicPurgerOptions) {
     this.#options = options;
+    this.#processed = new ProcessedRecords(options.kafka);
     this.#wait();
   }
 
@@ -53,11 +56,10 @@ export class RepartitionTopicPurger {
   }
 
   async purge(): Promise<void> {
-    const { kafka, committed } = this.#options;
+    const { committed } = this.#options;
     const nameOf = ({ topic, partition }: ProcessedOffset): string => `${topic}-${partition}`;
     const done = committed().filter((each) => each.offset > (this.#purged.get(nameOf(each)) ?? 0));
-    if (done.length === 0) return;
-    for (const outcome of await kafka.admin().records.delete(done))
-      if (outcome.error === undefined) this.#purged.set(nameOf(outcome), outcome.offset);
+    for (const outcome of await this.#processed.delete(done))
+      if (outcome.error === undefined) this.#purged.set(nameOf(outcome), outcome.lowWatermark);
   }
 }

@@ -134,7 +134,7 @@ const telemetryApis: ReadonlySet<number> = new Set([apiKey.GET_TELEMETRY_SUBSCRI
 const samsaOnlyApis: ReadonlySet<number> = new Set([
   ...[apiKey.EXPORT_METADATA, apiKey.HOLD_FOR_BACKUP],
   ...[apiKey.RESTORE_METADATA, apiKey.RESTORE_RECORDS],
-  apiKey.REPORT_REPLICA_LOGS,
+  ...[apiKey.REPORT_REPLICA_LOGS, apiKey.FIND_SLOWEST_GROUPS],
 ]);
 
 /**

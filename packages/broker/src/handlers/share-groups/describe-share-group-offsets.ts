@@ -92,7 +92,7 @@ interface Summarized {
   readonly summary: ShareStateSummary;
 }
 
-async function withLags(
+export async function withLags(
   summaries: readonly Summarized[],
   { world, partitions, replication }: NodeServices,
 ): Promise<DescribedTopic[]> {
