@@ -1,6 +1,6 @@
 /**
- * What running backups hold back on this broker. Retention and compaction leave the topics alone that a backup has yet
- * to copy, and no transaction commits while a backup takes its snapshot of offsets.
+ * What running backups hold back on this broker. Retention, compaction and DeleteRecords leave the topics alone that a
+ * backup has yet to copy, and no transaction commits while a backup takes its snapshot of offsets.
  *
  * Invariant: each hold and each pause ends by itself unless it is renewed, so a killed backup blocks nothing for long.
  */

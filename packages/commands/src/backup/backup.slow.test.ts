@@ -443,10 +443,10 @@ test("samsa restore --topics also restores schemas, and is refused if the cluste
   assert.match(records.findLast((text) => text.includes("orders-value")) ?? "", /orders-value.*=\{/);
 });
 
-test("a running backup blocks DeleteRecords on repartition topics, and a concurrent backup is refused", async () => {
+test("a concurrent backup is refused", async () => {
   const location = newLocation();
-  await using cluster = await startCluster({}, { "app-repartition": 1 });
-  await cluster.send("app-repartition", "a");
+  await using cluster = await startCluster({}, { orders: 1 });
+  await cluster.send("orders", "a");
   await cluster.json("backup", location);
   const store = new BackupLocation(cluster.kafka.cluster.world, location);
   const manifest = (await store.readManifest(1)) ?? assert.fail();
@@ -454,13 +454,6 @@ test("a running backup blocks DeleteRecords on repartition topics, and a concurr
   await cluster.json("backup", location, "--keep", "1");
   await assert.rejects(store.writeManifest({ ...manifest, id: "late" }), /Another backup/);
   assert.deepEqual(await store.numbers(), [2]);
-  const purge = async () =>
-    (await cluster.admin.records.delete([{ topic: "app-repartition", partition: 0, offset: 1 }]))[0];
-  const holds = new BackupRetentionHolds(cluster.client, manifest.id);
-  await holds.renew();
-  assert.equal((await purge())?.error?.code, "POLICY_VIOLATION");
-  await holds.release();
-  assert.equal((await purge())?.lowWatermark, 1);
 });
 
 test("a running backup postpones the compaction of a topic until it releases its retention hold", async () => {

@@ -1,5 +1,6 @@
 /** `samsa backup`: copies what is new in the cluster to a folder or a bucket. */
 import { KafkaError } from "@samsa/client";
+import { findQueueTopics } from "@samsa/client/internals";
 import { lastBackupKey } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
 import type { Command } from "commander";
@@ -26,7 +27,7 @@ import { describeLastBackupWith, missingTopicNames } from "./list-backups.ts";
 import { type BackupManifest, backupSizeInBytes, type PartitionBackup, type TopicBackup } from "./manifest.ts";
 import { formatTruncatedList } from "./restore-plan.ts";
 import { BackupRetentionHolds } from "./retention-holds.ts";
-import { type ClusterSnapshot, listOffsetsByTopicId, takeClusterSnapshot } from "./snapshot.ts";
+import { type ClusterSnapshot, takeClusterSnapshot } from "./snapshot.ts";
 import { topicsWithUnsavedTableRows } from "./unsaved-tables.ts";
 
 interface BackupOptions extends ClusterOptions, DryRunOptions, StoreOptions {
@@ -214,16 +215,19 @@ function refuseOtherCluster({ url }: BackupLocation, last: BackupManifest, clust
   );
 }
 
-/** Compacted topics come first, because only they depend on holds that last. */
+/**
+ * Queues come first, because their users wait to delete jobs. Compacted topics follow, because only they depend on holds
+ * that last: a fetch shows a deletion, but not a compaction.
+ */
 async function copyTopics(
   context: PartitionBackupContext,
   holds: BackupRetentionHolds,
-  { topics }: ClusterSnapshot,
+  { topics, startOffsets }: ClusterSnapshot,
   previousTopics: readonly TopicBackup[],
 ): Promise<TopicBackup[]> {
-  const { client, transfer } = context;
+  const { transfer, leaders } = context;
   const previousById = new Map(previousTopics.map((topic) => [topic.id, topic]));
-  const startOffsets = await listOffsetsByTopicId(client, topics, "earliest");
+  const ofQueues = findQueueTopics(new Map(topics.map(({ name, partitionCount }) => [name, partitionCount])));
   const pending = new Set(topics.map(({ name }) => name));
   holds.pendingTopics = pending;
   const deleted = new Set<string>();
@@ -235,28 +239,38 @@ async function copyTopics(
       partition,
       endOffset,
       partitions,
+      isOfQueue: ofQueues.has(topic.name),
       startOffset: startOffsets.get(topic.id)?.[partition] ?? 0,
       previous: previous?.isCompacted === topic.isCompacted ? previous.partitions[partition] : undefined,
     }));
     return { topic, partitions, sources };
   });
-  for (const isCompacted of [true, false]) {
-    const sources = copies.filter(({ topic }) => topic.isCompacted === isCompacted).flatMap((copy) => copy.sources);
-    await transfer.each(sources, async (source) => {
-      const { topic, partitions } = source;
-      if (deleted.has(topic.name)) return;
-      try {
-        partitions.set(source.partition, await backUpPartition(context, source));
-      } catch (error) {
-        if (!KafkaError.is(error) || (await exists(holds, topic.id))) throw error;
-        deleted.add(topic.name);
-      }
-      if (!isCompacted && partitions.size === topic.partitionCount) pending.delete(topic.name);
-    });
-    if (!isCompacted) break;
-    await holds.confirm(context.leaders);
-    for (const { topic } of sources) pending.delete(topic.name);
-  }
+  const {
+    queues = [],
+    compacted = [],
+    others = [],
+  } = Object.groupBy(
+    copies.flatMap(({ sources }) => sources),
+    ({ topic, isOfQueue }) => (topic.isCompacted ? "compacted" : isOfQueue ? "queues" : "others"),
+  );
+  const copy = async (source: (typeof others)[number]): Promise<void> => {
+    const { topic, partitions } = source;
+    if (deleted.has(topic.name)) return;
+    try {
+      partitions.set(source.partition, await backUpPartition(context, source));
+    } catch (error) {
+      if (!KafkaError.is(error) || (await exists(holds, topic.id))) throw error;
+      deleted.add(topic.name);
+    }
+    if (!topic.isCompacted && partitions.size === topic.partitionCount) pending.delete(topic.name);
+  };
+  await transfer.each(queues, copy);
+  if (queues.length > 0) holds.renewInBackground();
+  leaders.clear();
+  await transfer.each(compacted, copy);
+  await holds.confirm(leaders);
+  for (const { topic } of compacted) pending.delete(topic.name);
+  await transfer.each(others, copy);
   for (const name of deleted) context.warn(`${name} is left out, because it was deleted during the backup.`);
   return copies
     .filter(({ topic }) => !deleted.has(topic.name))

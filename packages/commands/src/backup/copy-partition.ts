@@ -35,6 +35,7 @@ export interface PartitionToBackUp {
   readonly partition: number;
   readonly startOffset: number;
   readonly endOffset: number;
+  readonly isOfQueue: boolean;
   /** The same partition of the same topic in the previous backup. */
   readonly previous: PartitionBackup | undefined;
 }
@@ -54,7 +55,7 @@ export async function backUpPartition(
   source: PartitionToBackUp,
 ): Promise<PartitionBackup> {
   const { topic, partition, endOffset, previous } = source;
-  let startOffset = Math.min(source.startOffset, endOffset);
+  const startOffset = Math.min(source.startOffset, endOffset);
   let objects = await reusableObjects(context, source);
   let lastBatch = previous?.lastBatch ?? "";
   const begun = topic.isCompacted ? undefined : context.interrupted.copyOf(topic.id, partition, previous);
@@ -67,13 +68,10 @@ export async function backUpPartition(
   try {
     while (next < endOffset) {
       const fetched = await fetchBatches(context, source, { offset: next, leaderEpoch, bytesMax: fetchBytes });
-      if (typeof fetched === "number") {
-        context.warn(`${nameOf(source)}: the records below offset ${fetched} were deleted during the backup.`);
-        await writing;
-        [objects, parts, leaderEpoch] = [[], [], -1];
-        startOffset = next = Math.min(fetched, endOffset);
-        continue;
-      }
+      if (typeof fetched === "number")
+        throw new StartError(
+          `${nameOf(source)}: offsets ${next} to ${Math.min(fetched, endOffset) - 1} were deleted before they were copied, so no backup was written. A broker that restarts or is unreachable stops keeping records for a backup. Repeat the backup.`,
+        );
       const batches = fetched.filter(({ lastOffset }) => lastOffset < endOffset);
       const last = batches.at(-1);
       next = last === undefined || batches.length < fetched.length ? endOffset : last.lastOffset + 1;
@@ -108,7 +106,8 @@ async function reusableObjects(
   const { topic, previous, startOffset, endOffset } = source;
   if (previous === undefined) return [];
   const name = nameOf(source);
-  if (previous.endOffset < startOffset && !topic.name.endsWith("-repartition"))
+  // Workers and streams applications delete what they have processed.
+  if (previous.endOffset < startOffset && !source.isOfQueue && !topic.name.endsWith("-repartition"))
     context.warn(
       `${name}: offsets ${previous.endOffset} to ${startOffset - 1} were deleted since the last backup, so no backup contains them.`,
     );

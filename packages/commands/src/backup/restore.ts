@@ -100,7 +100,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   command.action(async (url: string, options: RestoreOptions) => {
     if (options.as !== undefined && options.topics?.length !== 1)
       throw new StartError("--as needs --topics with the name of one topic of the backup.");
-    const world = createRealWorld({ logger: silentLogger });
+    const world = options.world ?? createRealWorld({ logger: silentLogger });
     const location = new BackupLocation(world, url, outagePolicyOf(terminal, world.clock, options));
     if (options.list) return listBackups(terminal, location, options);
     const run = { terminal, location, options, manifest: await chosenManifest(location, options.backup) };

@@ -47,14 +47,18 @@ export class BackupRetentionHolds {
     await this.#send(await this.#client.brokers(), false);
   }
 
-  /** Resolves after `release`. An unreachable broker is ignored here; `confirm` finds the holds that were lost. */
+  /** A silent broker delays nothing, and an unreachable one is ignored. `confirm` finds the holds that were lost. */
+  renewInBackground(): void {
+    this.renew().catch(() => {});
+  }
+
+  /** Resolves after `release`. */
   async keepRenewing(): Promise<void> {
     const { signal } = this.#released;
     for (;;) {
       await sleep(this.#client.cluster.world.clock, renewalMs, { signal });
       if (signal.aborted) return;
-      // Not awaited, so that a silent broker does not delay the next renewal on the others.
-      this.renew().catch(() => {});
+      this.renewInBackground();
     }
   }
 

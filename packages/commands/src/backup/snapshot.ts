@@ -18,6 +18,8 @@ export interface ClusterSnapshot {
   readonly groups: readonly GroupBackup[];
   /** Without the topics that are being restored or excluded. */
   readonly topics: readonly (TopicMetadata & { readonly endOffsets: readonly number[] })[];
+  /** By topic id. They are read first, so that the backup notices each later deletion. A newer partition starts at 0. */
+  readonly startOffsets: ReadonlyMap<string, readonly number[]>;
 }
 
 export type TopicFilter = (name: string) => boolean;
@@ -35,12 +37,12 @@ export async function takeClusterSnapshot(
 ): Promise<ClusterSnapshot> {
   for (let attempt = 1; ; attempt++) {
     const before = await holds.exportMetadata();
-    // Finds missing permissions and offline partitions before any commit has to wait.
-    await listOffsetsByTopicId(client, usableTopics(before, isExcluded), "latest");
+    // This also finds missing permissions and offline partitions before any commit has to wait.
+    const startOffsets = await listOffsetsByTopicId(client, usableTopics(before, isExcluded), "earliest");
     const epochs = await coordinatorEpochs(client, before);
     const snapshot = await holds.whileCommitsPause(() => read(client, holds, before, isExcluded));
     if (snapshot !== undefined && isDeepStrictEqual(await coordinatorEpochs(client, snapshot.metadata), epochs))
-      return snapshot;
+      return { ...snapshot, startOffsets };
     if (attempt === attemptsMax)
       throw new StartError(
         "The brokers are too slow or are restarting, so no consistent snapshot could be taken. Repeat the backup.",
@@ -78,7 +80,7 @@ async function read(
   holds: BackupRetentionHolds,
   before: ExportedClusterMetadata,
   isExcluded: TopicFilter,
-): Promise<ClusterSnapshot> {
+): Promise<Omit<ClusterSnapshot, "startOffsets">> {
   const timestamp = client.cluster.world.clock.nowMs();
   const groups = await readGroups(client, usableTopics(before, isExcluded).length < before.topics.length);
   const early = await listOffsetsByTopicId(client, usableTopics(before, isExcluded).filter(hasPositions), "latest");
@@ -110,7 +112,7 @@ function usableTopics(
 }
 
 /** Resolves with the offsets of each topic's partitions, by topic id. */
-export async function listOffsetsByTopicId(
+async function listOffsetsByTopicId(
   client: BackupClient,
   topics: readonly TopicMetadata[],
   at: "earliest" | "latest",

@@ -27,7 +27,7 @@ export const restoreRecordsHandler = defineHandler({
   versions: { lowest: 0, highest: 0 },
   authorize: () => [{ operation: "CLUSTER_ACTION", resource: clusterResource }],
   refuse: (_, refusal) => refusal,
-  async handle(exchange, { config, partitions, world }) {
+  async handle(exchange, { backupHolds, config, partitions, world }) {
     const { request, frame } = exchange;
     if (request.topicId === zeroUuid) {
       const brokerEpoch = partitions.visible.cluster.broker(config.nodeId)?.epoch ?? -1;
@@ -52,11 +52,13 @@ export const restoreRecordsHandler = defineHandler({
       error = await new Promise<number>((resolve) => replication.add(partition, log.logEndOffset, resolve));
       replication.end();
     }
-    if (error === errorCode.NONE && request.logStartOffset >= 0)
+    // A follower sends the start offset again in each round, so a backup of the standby only postpones it.
+    const isHeld = log.config.isStandby && backupHolds.isHeld(partition.topic);
+    const offset = isHeld ? -1 : Number(request.logStartOffset);
+    if (error === errorCode.NONE && offset >= 0)
       error =
         (await finish(partition, request)) ||
         (await persistDisklessLogStartOffsets({ partitions, world }, request.timeoutMs));
-    const offset = Number(request.logStartOffset);
     if (error === errorCode.NONE && offset > 0)
       error = await waitForLowWatermark(world.clock, { partition, offset, timeoutMs: request.timeoutMs });
     exchange.respond({ errorCode: error });

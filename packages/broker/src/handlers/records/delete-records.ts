@@ -58,11 +58,11 @@ async function deleteBefore(
   if (isInternalTopic(topic)) return failed(partitionIndex, errorCode.INVALID_TOPIC_EXCEPTION);
   const leaderError = partition.checkLeader(-1);
   if (leaderError !== errorCode.NONE) return failed(partitionIndex, leaderError);
-  // Streams applications purge what they have processed, but a running backup may have their earlier offsets.
-  if (topic.endsWith("-repartition") && services.backupHolds.isHeld(topic))
-    return failed(partitionIndex, errorCode.POLICY_VIOLATION);
   const { log } = partition;
   if (log.config.cleanupCompact && !log.config.cleanupDelete) return failed(partitionIndex, errorCode.POLICY_VIOLATION);
+  // Workers and streams applications delete a record after they have written its successor, which may lie above the
+  // end of a running backup. The error is retriable, so clients wait for the backup, and no worker gives up.
+  if (services.backupHolds.isHeld(topic)) return failed(partitionIndex, errorCode.OFFSET_NOT_AVAILABLE);
   const requested = offset === highWatermarkOffset ? log.highWatermark : offset;
   if (typeof requested !== "number" || requested < 0 || requested > log.highWatermark) {
     return failed(partitionIndex, errorCode.OFFSET_OUT_OF_RANGE);
