@@ -3,12 +3,13 @@
  *
  * Invariant: group offsets are read before the end offsets, and written only when all followed partitions have reached
  * these. So an application that continues in the standby finds the output of all input that it has committed.
+ * The start offsets of queues and repartition topics follow the same rule, so a moved job is always in one of its topics.
  */
 import { formatTopicPartition } from "@samsa/client/internals";
 import { formatTruncatedList } from "../backup/restore-plan.ts";
 import { AccessCopier } from "./copying/copy-access.ts";
 import { type GroupOffsets, readSourceGroups, writeGroups } from "./copying/copy-groups.ts";
-import { RecordCopier } from "./copying/copy-records.ts";
+import { deletePurgedRecords, RecordCopier } from "./copying/copy-records.ts";
 import { copyTopicSettings, createCopies, type PairedTopics, pairTopics } from "./copying/copy-topics.ts";
 import type { PartitionCopy } from "./copying/partition-copy.ts";
 import type { Link } from "./link.ts";
@@ -64,6 +65,9 @@ export class Follower {
     const followed = paired.followed.filter(({ name }) => !stopped.has(name));
     const partitions = copied.partitions.filter(({ topic }) => !stopped.has(topic.name));
     const recordsBehind = partitions.reduce((sum, each) => sum + each.recordsBehind, 0);
+    const hasAllRecords =
+      recordsBehind === 0 && copied.problems.length === 0 && paired.missing.length + paired.unavailable.length === 0;
+    if (hasAllRecords) await deletePurgedRecords(copied);
     const ends = new Map(
       partitions.map(({ topic, partition, end }) => [formatTopicPartition({ topic: topic.name, partition }), end]),
     );
@@ -76,8 +80,6 @@ export class Follower {
         }),
       }))
       .filter(({ offsets }) => offsets.length > 0);
-    const hasAllRecords =
-      recordsBehind === 0 && copied.problems.length === 0 && paired.missing.length + paired.unavailable.length === 0;
     const written = await writeGroups(link, hasAllRecords ? groups : []);
     const all = [...problems, ...copied.problems, ...written.problems];
     return {

@@ -91,10 +91,7 @@ export class RecordCopier {
     const attempt = (copy: PartitionCopy, work: Promise<unknown>): Promise<unknown> =>
       work.catch((error: unknown) => {
         failed.add(copy);
-        const isStoppedForGood = error instanceof BrokenCopyError;
-        if (isStoppedForGood || (KafkaError.is(error) && error.code === "TOPIC_AUTHORIZATION_FAILED"))
-          result.stopped.set(copy.topic.name, { stopped: problemOf(error), isStoppedForGood });
-        else result.problems.push(problemOf(error));
+        recordFailure(result, copy, error);
       });
     for (let first = 0; first < partitions.length; first += checksAtOnce)
       await Promise.all(partitions.slice(first, first + checksAtOnce).map((copy) => attempt(copy, copy.check())));
@@ -125,8 +122,24 @@ export class RecordCopier {
       // Only the first partition of a fetch gets a batch above the limit.
       queue = [...queue.filter((copy) => !served.has(copy)), ...served];
     } while (clock.monotonicMs() < endMs);
-    await Promise.all(partitions.filter(isUsable).map((copy) => attempt(copy, copy.moveStart())));
+    const usable = partitions.filter((copy) => isUsable(copy) && !copy.topic.isPurged);
+    await Promise.all(usable.map((copy) => attempt(copy, copy.moveStart())));
   }
+}
+
+/** Call it only when all partitions have reached the round's ends, because any of them may have a record's successor. */
+export async function deletePurgedRecords(result: CopiedRecords): Promise<void> {
+  const purged = result.partitions.filter(({ topic }) => topic.isPurged && !result.stopped.has(topic.name));
+  await Promise.all(
+    purged.map((copy) => copy.moveStart().catch((error: unknown) => recordFailure(result, copy, error))),
+  );
+}
+
+function recordFailure(result: CopiedRecords, { topic }: PartitionCopy, error: unknown): void {
+  const isStoppedForGood = error instanceof BrokenCopyError;
+  if (isStoppedForGood || (KafkaError.is(error) && error.code === "TOPIC_AUTHORIZATION_FAILED"))
+    result.stopped.set(topic.name, { stopped: problemOf(error), isStoppedForGood });
+  else result.problems.push(problemOf(error));
 }
 
 /** Resolves with the offsets of each partition, or the reason why they are unknown, by the partition's name. */
@@ -146,10 +159,9 @@ async function readRanges(
           `${topic}-${partition} has no leader in the ${cluster}.`,
         );
   if (online.length === 0) return ranges;
-  const [starts, ends] = await Promise.all([
-    admin.records.offsets(online, "earliest"),
-    admin.records.offsets(online, "latest"),
-  ]);
+  // In this order, each record that has replaced a deleted one lies below the ends.
+  const starts = await admin.records.offsets(online, "earliest");
+  const ends = await admin.records.offsets(online, "latest");
   for (const [index, partition] of online.entries()) {
     const { offset: start = 0, error: startError } = starts[index] ?? {};
     const { offset: end = 0, leaderEpoch = -1, error = startError } = ends[index] ?? {};

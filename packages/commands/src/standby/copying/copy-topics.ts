@@ -5,7 +5,7 @@
  */
 
 import type { KafkaError } from "@samsa/client";
-import type { TopicInfo } from "@samsa/client/internals";
+import { findQueueTopics, type TopicInfo } from "@samsa/client/internals";
 import { configKeysOfScope, type StandbyTopic, standbySourceKey, standbyStateKey } from "@samsa/metadata/configuration";
 import { nodeOfBroker } from "@samsa/metadata/node-brokers";
 import { zeroUuid } from "@samsa/protocol";
@@ -29,6 +29,8 @@ export interface FollowedTopic {
   readonly state: StandbyTopic;
   /** `delete.retention.ms`; infinite unless the topic is compacted. */
   readonly tombstoneMs: number;
+  /** Whether workers or a streams application delete each record once they have written its successor. */
+  readonly isPurged: boolean;
 }
 
 export interface PromotedTopic {
@@ -90,6 +92,7 @@ export async function pairTopics(link: Link): Promise<PairedTopics> {
   const stopped = new Map<string, TopicStop>();
   const stop = (name: string, text: string, isStoppedForGood = false) =>
     stopped.set(name, { stopped: text, isStoppedForGood });
+  const ofQueues = findQueueTopics(new Map(Array.from(topics, ([name, { partitions }]) => [name, partitions.length])));
   const selected = selectTopics(link, names, target);
   for (const name of selected) {
     const [source, copy, state] = [topics.get(name), copies.get(name), target.standbyTopics.get(name)];
@@ -102,7 +105,9 @@ export async function pairTopics(link: Link): Promise<PairedTopics> {
     else if (state.isStoppedForGood) stop(name, state.stopped ?? "", true);
     else {
       const retentionMs = Number(copy.configs["delete.retention.ms"] ?? target.topicDefaults["delete.retention.ms"]);
-      paired.followed.push({ name, source, copy, state, tombstoneMs: copy.isCompacted ? retentionMs : Infinity });
+      const tombstoneMs = copy.isCompacted ? retentionMs : Infinity;
+      const isPurged = ofQueues.has(name) || name.endsWith("-repartition");
+      paired.followed.push({ name, source, copy, state, tombstoneMs, isPurged });
     }
   }
   const isCoordinatorOffline = topics.get("__consumer_offsets")?.partitions.some(({ leader }) => leader < 0) === true;

@@ -198,8 +198,7 @@ export class PartitionCopy {
     if (response.errorCode !== errorCode.NONE)
       throw KafkaError.ofCode(response.errorCode, `writing ${this.name} to the standby`, response.errorMessage);
     const wasCopied = previousEndOffset > 0 || topic.state.completeMs !== undefined;
-    // Streams applications delete what they have processed from repartition topics.
-    if (previousEndOffset < this.source.start && wasCopied && !topic.name.endsWith("-repartition"))
+    if (previousEndOffset < this.source.start && wasCopied && !topic.isPurged)
       warnOnce(
         `${this.name}: the source deleted offsets ${previousEndOffset} to ${this.source.start - 1} before they were copied.`,
       );
