@@ -4,7 +4,7 @@
  * Invariant: a partition is read only when the target has it.
  */
 import type { Kafka } from "@samsa/client";
-import { formatTopicPartition, type RawRecord } from "@samsa/client/internals";
+import { findQueueTopics, formatTopicPartition, type RawRecord } from "@samsa/client/internals";
 import { createProblem, problemIfAny } from "@samsa/health/problems";
 import type { SourceBatch, SourceContext, SourceRecord } from "../../connector/index.ts";
 import type { InternalSourceContext } from "../../connector/internal-source-context.ts";
@@ -18,6 +18,7 @@ import { createInternalTopic, nonZeroTopicId } from "./internal-topics.ts";
 import { MirrorLag, mirrorLagIntervalMs } from "./mirror-lag.ts";
 import { type MirroredPartition, MirroredPartitions } from "./mirrored-partitions.ts";
 import { runPeriodically } from "./periodically.ts";
+import { commitQueueOffsets } from "./queue-offsets.ts";
 import { heartbeatsTopic, type ReplicationPolicy } from "./replication-policy.ts";
 import { SchemaIdConflictFinder, schemasTopic } from "./schema-ids.ts";
 import {
@@ -62,6 +63,7 @@ export class TopicMirror {
   #topics: readonly SourceTopic[] = [];
   /** The topics when the task started. All records of later ones are new. */
   #firstTopics: ReadonlyMap<string, SourceTopic> | undefined;
+  #queueTopics: ReadonlySet<string> = new Set();
   #runs: OffsetSyncWriter | undefined;
   #schemaIds: SchemaIdConflictFinder | undefined;
   #isYielding = false;
@@ -264,6 +266,8 @@ export class TopicMirror {
     start("refresh.topics", "Looking for new topics", () => this.#refresh());
     start("sync.topic.configs", "Copying the settings of topics", () => this.#targets.copySettings(this.#topics));
     this.#followLag().catch(this.#fail);
+    const ofQueues = () => [...this.#partitions.all].filter(({ state }) => this.#queueTopics.has(state.topic));
+    commitQueueOffsets(this.#context, this.#source, ofQueues).catch(this.#fail);
     if (!this.#context.compressesRecords) this.#checkEarlierCompression().catch(this.#fail);
     if ((task.part ?? "0") !== "0") return;
     if (config["sync.topic.acls.enabled"]) this.#followAcls().catch(this.#fail);
@@ -318,6 +322,7 @@ export class TopicMirror {
 
   async #sourceTopics(): Promise<SourceTopic[]> {
     const all = await this.#source.admin().topics.list();
+    this.#queueTopics = findQueueTopics(new Map(all.map(({ name, partitions }) => [name, partitions.length])));
     const byUse = Map.groupBy(all, ({ name, isInternal }) => !isInternal && this.#isCopied(name));
     this.#problems.excluded = (byUse.get(false) ?? [])
       .filter(({ name }) => this.#context.config.topics.includes(name) && !this.#policy.isHeartbeats(name))
