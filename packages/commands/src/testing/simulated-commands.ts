@@ -16,6 +16,8 @@ const waitMsMax = 180_000;
 type NodeConfig = ReturnType<SimulatedCluster["configOf"]>;
 
 export interface SimulatedCommandsOptions extends SimulatedClusterOptions {
+  /** 1 by default. */
+  readonly seed?: number;
   /** Changes the configuration of a node. */
   readonly configure?: (config: NodeConfig) => NodeConfig;
 }
@@ -25,7 +27,7 @@ export class SimulatedCommands extends SimulatedCluster {
   readonly #configure: SimulatedCommandsOptions["configure"];
 
   private constructor(options: SimulatedCommandsOptions) {
-    super(createSimulation({ seed: 1 }), options);
+    super(createSimulation({ seed: options.seed ?? 1 }), options);
     this.#configure = options.configure;
     this.kafka = new Kafka({ brokers: this.bootstrapServers, world: this.#world, logger: silentLogger });
   }

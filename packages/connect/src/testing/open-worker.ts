@@ -11,6 +11,7 @@ import type { ConnectorState } from "../storage/statuses.ts";
 import type { TransformPlugin } from "../transforms/index.ts";
 import { Worker, type WorkerOptions } from "../worker/worker.ts";
 
+export type { InternalSourceContext } from "../connector/internal-source-context.ts";
 export { rowSink } from "../rows/row-sink.ts";
 
 export interface TestWorker extends AsyncDisposable {
