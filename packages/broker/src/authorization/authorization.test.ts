@@ -318,13 +318,7 @@ const kafkaChecks: ReadonlyMap<string, readonly Check[]> = new Map([
   ["EXPORT_METADATA", ["CLUSTER_ACTION", "DESCRIBE"].map((operation) => ({ resource: "CLUSTER", operation }))],
   ["REPORT_REPLICA_LOGS", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],
   ["HOLD_FOR_BACKUP", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],
-  [
-    "FIND_SLOWEST_GROUPS",
-    [
-      { resource: "TOPIC", operation: "DESCRIBE" },
-      { resource: "GROUP", operation: "DESCRIBE", silent: true },
-    ],
-  ],
+  ["FIND_SLOWEST_GROUPS", [{ resource: "TOPIC", operation: "DESCRIBE" }]],
   ["RESTORE_METADATA", ["CLUSTER_ACTION", "ALTER"].map((operation) => ({ resource: "CLUSTER", operation }))],
   ["RESTORE_RECORDS", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],
 ]);

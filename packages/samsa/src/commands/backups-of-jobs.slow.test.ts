@@ -127,7 +127,7 @@ class Shop {
     const ticks = [...this.finishedMs.keys()].filter((id) => id.startsWith("tick@"));
     const due: string[] = [];
     for (let at = Date.parse(ticks.toSorted()[0]?.slice("tick@".length) ?? ""); at < lostMs; at += tickMs)
-      due.push(`tick@${new Date(at).toISOString().replace(".000", "")}`);
+      due.push(`tick@${new Date(at).toISOString()}`);
     assert(due.includes(ticks[0] ?? ""), "the ids of recurring jobs are known");
     const added = [...this.addedMs].filter(([, atMs]) => atMs < backupMs).map(([id]) => id);
     return [...added, ...due, ...this.rows.map(({ id }) => id)].filter(

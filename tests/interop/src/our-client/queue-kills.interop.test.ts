@@ -18,6 +18,8 @@ interface Work {
 }
 
 const jobCount = 300;
+/** Another group has read so many jobs, so the workers delete exactly these. */
+const auditedJobs = 10;
 /** Apache Kafka takes almost a minute on a busy machine. */
 const recoveryMsMax = brokerUnderTest === "samsa" ? 60_000 : 120_000;
 const isHopeless = (number: number): boolean => number % 50 === 0;
@@ -47,6 +49,9 @@ test("with kills of workers and of the leader, each job succeeds or is dead, and
       queue.add({ number, dueMs: Date.now() + number * 60 }, { delayMs: number * 60 }),
     ),
   );
+  const partition = { topic: "jobs", partition: 0 };
+  const [audit] = await kafka.admin().groups.alterOffsets("audit", [{ ...partition, offset: auditedJobs }]);
+  assert.equal(audit?.error, undefined);
   const workers: Daemon[] = [];
   context.after(() => Promise.all(workers.map((worker) => worker.end("SIGKILL"))));
   const startWorker = async (): Promise<void> => {
@@ -70,6 +75,8 @@ test("with kills of workers and of the leader, each job succeeds or is dead, and
   await eventuallyEquals(unfinished, [], recoveryMsMax);
   const waiting = () => queue.counts().then(({ pending, delayed }) => pending + delayed);
   await eventuallyEquals(waiting, 0);
+  const startOffset = async () => (await kafka.admin().records.offsets([partition], "earliest"))[0]?.offset;
+  await eventuallyEquals(startOffset, auditedJobs);
   const dead = new Set<string>();
   for await (const { headers } of kafka.consumer({ topics: "jobs.dead", from: "earliest", until: "end" }))
     dead.add(String(headers["samsa.job.id"]));

@@ -173,5 +173,7 @@ test("a mirror that was stopped while jobs finished copies all of them, and then
       from: "earliest",
       until: "end",
     });
-    assert.equal((await Array.fromAsync(copies)).length, 4);
+    const offsets: number[] = [];
+    for await (const { offset } of copies) offsets.push(offset);
+    assert.deepEqual(offsets, [0, 1, 2, 3]);
   }));
