@@ -19,7 +19,14 @@ export {
   type RequestHeader,
 } from "./headers.ts";
 export { type Int64, readInt64, writeInt64 } from "./int64.ts";
-export { javaStringHashCode } from "./java-hash.ts";
+export {
+  compareStrings,
+  compareUuids,
+  javaStringHashCode,
+  javaUuidHashCode,
+  sortInJavaHashOrder,
+} from "./java/hash-order.ts";
+export { PriorityQueue } from "./java/priority-queue.ts";
 export { murmur2, murmur2PartitionForKey } from "./murmur2.ts";
 export { ProtocolError } from "./protocol-error.ts";
 export { Reader } from "./reader.ts";

@@ -3,9 +3,8 @@
  * group's assignment interval.
  */
 
-import { javaStringHashCode } from "@samsa/protocol";
+import { javaStringHashCode, sortInJavaHashOrder } from "@samsa/protocol";
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
-import { sortInJavaHashOrder } from "../runtime/hash-order.ts";
 import type { CoordinatedGroup } from "./group.ts";
 import type { PendingGroupChange } from "./group-change.ts";
 import type { GroupRecord } from "./group-record.ts";

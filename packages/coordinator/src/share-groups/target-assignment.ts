@@ -1,11 +1,10 @@
 /** The target assignment of a share group. */
 
-import { javaStringHashCode } from "@samsa/protocol";
+import { javaStringHashCode, sortInJavaHashOrder } from "@samsa/protocol";
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
 import { type Assignment, emptyAssignment, isSameAssignment, isSameSet } from "../groups/assignment.ts";
 import type { PendingGroupChange } from "../groups/group-change.ts";
 import { isAssignmentDue, recordTargetAssignment, type TargetAssignmentFormat } from "../groups/group-target.ts";
-import { sortInJavaHashOrder } from "../runtime/hash-order.ts";
 import { assignWithSimpleAssignor } from "./assignor/simple-assignor.ts";
 import type { ShareGroup } from "./share-group.ts";
 import { targetAssignmentEpochRecord, targetAssignmentRecord } from "./share-group-records.ts";

@@ -4,7 +4,7 @@
  * the others' backlog belongs to.
  */
 import type { Clock } from "@samsa/env";
-import { PriorityQueue } from "../java-order/priority-queue.ts";
+import { PriorityQueue } from "@samsa/protocol";
 import type { ActiveTask } from "./tasks/active-task.ts";
 
 /** How many records of one task are processed before the next turn. */

@@ -3,7 +3,7 @@
  * partitions with the same number, so the records of a key must be in the same partition number everywhere.
  */
 import { KafkaError } from "@samsa/client";
-import { sortInJavaHashOrder, sortSetsInJavaHashOrder } from "../java-order/hash-order.ts";
+import { javaStringHashCode, sortInJavaHashOrder } from "@samsa/protocol";
 import { resolveTopicName } from "./internal-topics.ts";
 import type { SourceStep, Topology, TopologyStep } from "./topology.ts";
 
@@ -22,17 +22,20 @@ export function coPartitionGroups(topology: Topology, steps: readonly TopologySt
   /** The last group that each topic was added to. */
   const groups = new Map<string, Set<string>>();
   for (const { sources } of topology.coPartitionedJoins) {
-    const topics = sortInJavaHashOrder(sources, 0).flatMap((source) => topicsOf(topology, source));
+    const topics = sortInJavaHashOrder(sources, javaStringHashCode).flatMap((source) => topicsOf(topology, source));
     for (const topic of topics) names.set(nameOnBroker(topic), topic);
-    const ordered = sortInJavaHashOrder([...new Set(topics.map(nameOnBroker))], 0);
+    const ordered = sortInJavaHashOrder(new Set(topics.map(nameOnBroker)), javaStringHashCode);
     const known = ordered.find((topic) => groups.has(topic));
     const group = (known === undefined ? undefined : groups.get(known)) ?? new Set<string>();
     for (const topic of ordered) groups.set(topic, group.add(topic));
   }
   const different = new Map(Array.from(groups.values(), (group) => [JSON.stringify([...group].sort()), [...group]]));
   const own = new Set(steps.flatMap((step) => (step.kind === "source" ? step.topics : [])));
-  return sortSetsInJavaHashOrder([...different.values()], groups.size)
-    .map((group) => sortInJavaHashOrder(group, 0).map((name) => names.get(name) as string))
+  const hashOfSet = (set: readonly string[]): number =>
+    set.reduce((sum, name) => (sum + javaStringHashCode(name)) | 0, 0);
+  // Java's set is a copy of all groups, so its size counts the duplicates.
+  return sortInJavaHashOrder(different.values(), hashOfSet, "copied", Math.max(16, (groups.size + 1) / 0.75))
+    .map((group) => sortInJavaHashOrder(group, javaStringHashCode).map((name) => names.get(name) as string))
     .filter((group) => group.every((topic) => own.has(topic)));
 }
 

@@ -1,8 +1,8 @@
 /** Returns exactly the text of `Topology.describe()` in Kafka Streams, because users compare it and tools draw it. */
-import { sortInJavaHashOrder } from "../java-order/hash-order.ts";
-import { TreeSet } from "../java-order/tree-set.ts";
+import { javaStringHashCode, sortInJavaHashOrder } from "@samsa/protocol";
 import { splitIntoSubTopologies, subTopologyHasTasks } from "./sub-topologies.ts";
 import { parentStepNames, type TopicNameExtractor, type TopologyStep } from "./topology.ts";
+import { TreeSet } from "./tree-set.ts";
 
 interface Node {
   readonly step: TopologyStep;
@@ -26,7 +26,7 @@ function nodesOf(steps: readonly TopologyStep[]): Node[] {
   const nodes = new Map(steps.map((step) => [step.name, nodeOf(step)]));
   // As in Kafka Streams, neighbours are sorted when they are connected, while sizes still grow. So the result depends
   // on the order in which steps are connected.
-  for (const name of sortInJavaHashOrder([...nodes.keys()], 0)) {
+  for (const name of sortInJavaHashOrder(nodes.keys(), javaStringHashCode)) {
     const node = nodes.get(name);
     if (node === undefined) continue;
     for (const parentName of parentStepNames(node.step)) {
@@ -61,9 +61,9 @@ function describeNode({ step, before, after }: Node): string {
   const previous = `\n      <-- ${namesOf(before)}`;
   switch (step.kind) {
     case "source":
-      return `Source: ${step.name} (topics: [${sortInJavaHashOrder(step.topics, 1).join(", ")}])${next}`;
+      return `Source: ${step.name} (topics: [${sortInJavaHashOrder(step.topics, javaStringHashCode, "copied").join(", ")}])${next}`;
     case "processor":
-      return `Processor: ${step.name} (stores: [${sortInJavaHashOrder(step.stores, 1).join(", ")}])${next}${previous}`;
+      return `Processor: ${step.name} (stores: [${sortInJavaHashOrder(step.stores, javaStringHashCode, "copied").join(", ")}])${next}${previous}`;
     case "global": {
       const rows = `    Processor: ${step.processor} (stores: [${step.store}])\n      --> none\n      <-- ${step.name}`;
       return `Source: ${step.name} (topics: [${step.topic}])\n      --> ${step.processor}\n${rows}`;

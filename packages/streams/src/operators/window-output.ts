@@ -1,7 +1,7 @@
 /** Decides when the totals of windows are emitted. */
 
+import { PriorityQueue } from "@samsa/protocol";
 import { shortEntryName } from "../formats/offset-metadata.ts";
-import { PriorityQueue } from "../java-order/priority-queue.ts";
 import type { RowChange, StreamRecord } from "../records/stream-record.ts";
 import { WindowCache } from "../stores/cache/window-cache.ts";
 import { isEarlierTimestampedKey, type TimestampedKey } from "../stores/timed-key.ts";

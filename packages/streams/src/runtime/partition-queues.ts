@@ -2,7 +2,7 @@
  * The unprocessed records of a task, by partition. The record with the lowest timestamp of all partitions comes next,
  * so that streams and tables are joined in the order of time.
  */
-import { PriorityQueue } from "../java-order/priority-queue.ts";
+import { PriorityQueue } from "@samsa/protocol";
 import type { TopicRecord } from "../records/topic-record.ts";
 
 /** Processed records are removed from a queue together, at the latest when there are this many. */

@@ -6,7 +6,7 @@
  * together run in the order of Java's priority queue. Unlike those, they keep running after the clock was set back.
  */
 import type { Timer } from "@samsa/env";
-import { PriorityQueue } from "../java-order/priority-queue.ts";
+import { PriorityQueue } from "@samsa/protocol";
 import type { TimerOptions } from "../operators/operator.ts";
 
 interface Schedule {

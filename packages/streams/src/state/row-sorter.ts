@@ -5,7 +5,7 @@
  * The sorted runs are in one temporary file, which no later process reads.
  */
 import type { FileSystem } from "@samsa/env";
-import { PriorityQueue } from "../java-order/priority-queue.ts";
+import { PriorityQueue } from "@samsa/protocol";
 import type { ValueAndTimestamp } from "../stores/key-value-store.ts";
 import type { RowSorter } from "../stores/task-state.ts";
 import { InMemoryRowLog } from "./row-log.ts";

@@ -3,6 +3,7 @@
  * replaces the earlier one. Rows have the format of the changelog.
  */
 import { KafkaError, type ValueType } from "@samsa/client";
+import { PriorityQueue } from "@samsa/protocol";
 import {
   type BufferedChange,
   type BufferedRecordContext,
@@ -10,7 +11,6 @@ import {
   encodeBufferedChange,
   suppressBufferHeader,
 } from "../formats/index.ts";
-import { PriorityQueue } from "../java-order/priority-queue.ts";
 import type { RecordTypes, RowChange } from "../records/stream-record.ts";
 import type { ChangelogRecord, StoreContext, StoreDefinition } from "./store-definition.ts";
 import { restoreRowFromChangelog } from "./store-definition.ts";

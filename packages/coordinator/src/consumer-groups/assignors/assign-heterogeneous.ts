@@ -4,8 +4,9 @@
  *
  * Invariant: `loads` is the number of partitions per member in `owners`.
  */
+
+import { compareUuids } from "@samsa/protocol";
 import type { Assignment } from "../../groups/assignment.ts";
-import { compareUuids } from "../../runtime/hash-order.ts";
 import type { GroupToAssign } from "./assignor.ts";
 import { MembersByPartitionCount } from "./members-by-partition-count.ts";
 

@@ -2,8 +2,9 @@
  * The uniform assignor when all members subscribe to the same topics: members keep their partitions up to their share,
  * and the rest goes to those with fewer.
  */
+
+import { javaUuidHashCode, sortInJavaHashOrder } from "@samsa/protocol";
 import type { Assignment } from "../../groups/assignment.ts";
-import { javaUuidHashCode, sortInJavaHashOrder } from "../../runtime/hash-order.ts";
 import type { GroupToAssign, MemberToAssign } from "./assignor.ts";
 
 interface TopicPartition {

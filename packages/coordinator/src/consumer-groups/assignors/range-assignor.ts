@@ -3,8 +3,8 @@
  * same number in topics of the same size go to the same member.
  */
 
+import { compareStrings } from "@samsa/protocol";
 import type { Assignment } from "../../groups/assignment.ts";
-import { compareStrings } from "../../runtime/hash-order.ts";
 import type { Assignor, MemberToAssign } from "./assignor.ts";
 
 export const rangeAssignor: Assignor = ({ members, partitionCount }) => {

@@ -3,8 +3,7 @@
  * theirs as that allows.
  */
 
-import { javaStringHashCode } from "@samsa/protocol";
-import { sortInJavaHashOrder } from "../../runtime/hash-order.ts";
+import { javaStringHashCode, sortInJavaHashOrder } from "@samsa/protocol";
 import { assignForDifferentSubscriptions } from "./assign-heterogeneous.ts";
 import { assignForSameSubscriptions } from "./assign-homogeneous.ts";
 import type { Assignor } from "./assignor.ts";

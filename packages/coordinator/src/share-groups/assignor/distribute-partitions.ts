@@ -4,7 +4,7 @@
  *
  * Every step uses the order of Java's hash tables, so that each member gets the same partitions as from Kafka.
  */
-import { sortInJavaHashOrder } from "../../runtime/hash-order.ts";
+import { sortInJavaHashOrder } from "@samsa/protocol";
 
 export interface UnassignedPartition {
   readonly topicId: string;

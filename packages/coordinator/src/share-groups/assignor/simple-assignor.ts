@@ -5,9 +5,8 @@
  * If all members subscribe to the same topics, all partitions are distributed together; otherwise, topic by topic.
  */
 
-import { javaStringHashCode } from "@samsa/protocol";
+import { javaStringHashCode, javaUuidHashCode, sortInJavaHashOrder } from "@samsa/protocol";
 import type { Assignment } from "../../groups/assignment.ts";
-import { javaUuidHashCode, sortInJavaHashOrder } from "../../runtime/hash-order.ts";
 import {
   distributePartitions,
   type PartitionsToDistribute,

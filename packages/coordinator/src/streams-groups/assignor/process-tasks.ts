@@ -3,9 +3,7 @@
  * each has got so far.
  */
 
-import { javaStringHashCode } from "@samsa/protocol";
-import { sortInJavaHashOrder } from "../../runtime/hash-order.ts";
-import { JavaPriorityQueue } from "./java-heap.ts";
+import { javaStringHashCode, PriorityQueue, sortInJavaHashOrder } from "@samsa/protocol";
 
 export interface TaskId {
   readonly subtopologyId: string;
@@ -33,7 +31,7 @@ export class StreamsProcessTasks {
   readonly #taskNames = new Set<string>();
   #taskCount = 0;
   /** Undefined if it must be rebuilt, because a task went to a member other than the least loaded one. */
-  #membersByLoad: JavaPriorityQueue<MemberLoad> | undefined;
+  #membersByLoad: PriorityQueue<MemberLoad> | undefined;
 
   constructor(id: string) {
     this.id = id;
@@ -65,14 +63,14 @@ export class StreamsProcessTasks {
 
   /** Gives the task to the member with the fewest tasks; returns its new number of tasks. */
   assignToLeastLoaded(task: TaskId, kind: keyof AssignedTasks): number {
-    this.#membersByLoad ??= new JavaPriorityQueue(
+    this.#membersByLoad ??= new PriorityQueue(
+      (one, other) => one.taskCount < other.taskCount,
       sortInJavaHashOrder(this.given.keys(), javaStringHashCode).map((memberId) => ({
         memberId,
         taskCount: this.taskCountOf(memberId),
       })),
-      ({ taskCount }) => taskCount,
     );
-    const member = this.#membersByLoad.take() as MemberLoad;
+    const member = this.#membersByLoad.takeFirst() as MemberLoad;
     member.taskCount = this.#add(member.memberId, task, kind);
     this.#membersByLoad.add(member);
     return member.taskCount;

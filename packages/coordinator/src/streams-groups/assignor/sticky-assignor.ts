@@ -5,10 +5,8 @@
  * Every step uses Kafka's order, and gives the same result.
  */
 
-import { javaStringHashCode } from "@samsa/protocol";
-import { compareStrings, sortInJavaHashOrder } from "../../runtime/hash-order.ts";
+import { compareStrings, javaStringHashCode, PriorityQueue, sortInJavaHashOrder } from "@samsa/protocol";
 import { noTasks, type TaskSet, type TasksByKind } from "../tasks.ts";
-import { JavaPriorityQueue } from "./java-heap.ts";
 import { formatTaskId, StreamsProcessTasks, type TaskId } from "./process-tasks.ts";
 import { StickyTaskLimits } from "./sticky-task-limits.ts";
 
@@ -93,9 +91,9 @@ class StickyAssignment {
     const withoutCopy = withoutFormer.filter((task) => {
       return !this.#reassign(task, leastLoaded(this.#formerStandby.get(formatTaskId(task)) ?? []));
     });
-    const byLoad = new JavaPriorityQueue(this.#processes, ({ load }) => load);
+    const byLoad = new PriorityQueue<StreamsProcessTasks>((one, other) => one.load < other.load, this.#processes);
     for (const task of sorted(withoutCopy, compareSubtopologies)) {
-      const process = byLoad.take() as StreamsProcessTasks;
+      const process = byLoad.takeFirst() as StreamsProcessTasks;
       this.#shares.activeGiven(process.assignToLeastLoaded(task, "active"));
       byLoad.add(process);
     }
@@ -112,7 +110,7 @@ class StickyAssignment {
       while (replicas > 0 && this.#reassignCopy(task)) replicas--;
       if (replicas > 0) left.push({ task, replicas });
     }
-    const byLoad = new JavaPriorityQueue(this.#processes, ({ load }) => load);
+    const byLoad = new PriorityQueue<StreamsProcessTasks>((one, other) => one.load < other.load, this.#processes);
     for (const { task, replicas } of left.sort((a, b) => compareSubtopologies(b.task, a.task))) {
       // Stops when every process has the task, so that there is none for another copy.
       for (let replica = 0; replica < replicas && this.#assignCopy(task, byLoad); replica++);
@@ -155,12 +153,12 @@ class StickyAssignment {
   }
 
   /** Gives the copy to the least loaded process without the task. */
-  #assignCopy(task: TaskId, byLoad: JavaPriorityQueue<StreamsProcessTasks>): boolean {
+  #assignCopy(task: TaskId, byLoad: PriorityQueue<StreamsProcessTasks>): boolean {
     const passedOver: StreamsProcessTasks[] = [];
-    let process = byLoad.take();
+    let process = byLoad.takeFirst();
     while (process?.has(task) === true) {
       passedOver.push(process);
-      process = byLoad.take();
+      process = byLoad.takeFirst();
     }
     if (process !== undefined) {
       this.#shares.standbyGiven(process.assignToLeastLoaded(task, "standby"));

@@ -3,9 +3,8 @@
  * topics to create first.
  */
 import type { TopicsImage } from "@samsa/metadata/image";
-import { javaStringHashCode } from "@samsa/protocol";
+import { javaStringHashCode, sortInJavaHashOrder } from "@samsa/protocol";
 import type { CreateTopicsRequestCreatableTopic } from "@samsa/protocol/messages/create-topics-request";
-import { sortInJavaHashOrder } from "../../runtime/hash-order.ts";
 import { type InvalidTopology, type StreamsGroupStatus, streamsStatusCode } from "../statuses.ts";
 import { decidePartitionCounts } from "./partition-counts.ts";
 import {

@@ -3,8 +3,7 @@
  * source topic of the sub-topologies that write to it, or as many as the topics it is joined with. A changelog topic
  * has as many as its sub-topology has tasks.
  */
-import { errorCode, javaStringHashCode } from "@samsa/protocol";
-import { sortInJavaHashOrder } from "../../runtime/hash-order.ts";
+import { errorCode, javaStringHashCode, sortInJavaHashOrder } from "@samsa/protocol";
 import { type InvalidTopology, type StreamsGroupStatus, streamsStatusCode } from "../statuses.ts";
 import { listSourceTopics, type StreamsGroupTopology, type Subtopology } from "./topology.ts";
 

@@ -3,7 +3,7 @@
  *
  * Invariant: a window is flushed when it closes, so before its final result is read and before it expires.
  */
-import { PriorityQueue } from "../../java-order/priority-queue.ts";
+import { PriorityQueue } from "@samsa/protocol";
 import type { StreamRecord } from "../../records/stream-record.ts";
 import { laterSessionsMax, type Windowed, type WindowStore } from "../window-store.ts";
 import type { CachedRow } from "./cached-row.ts";

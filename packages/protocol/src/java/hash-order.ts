@@ -1,8 +1,9 @@
 /**
  * The iteration order of Java's hash tables. Kafka iterates over members, topics and partitions in this order, and the
  * first of several equal candidates gets more. With the same order, a group gets the same assignment here.
+ * Kafka Streams lists topics and stores in this order too.
  */
-import { uuidToBytes } from "@samsa/protocol";
+import { uuidToBytes } from "../uuid.ts";
 
 /** Unless the table is created for a given number of entries. */
 const bucketsMin = 16;
@@ -12,7 +13,7 @@ const loadFactor = 0.75;
 /**
  * A table that is filled one by one has just enough room for its entries; a copy of a collection has room for one more.
  */
-export type JavaHashTableSizing = "filled" | "copied";
+type JavaHashTableSizing = "filled" | "copied";
 
 export function sortInJavaHashOrder<Value>(
   values: Iterable<Value>,
@@ -31,6 +32,13 @@ export function sortInJavaHashOrder<Value>(
 
 function spread(hash: number): number {
   return hash ^ (hash >>> 16);
+}
+
+/** Java's String.hashCode. Kafka uses it to choose coordinators, and it determines the order of a group's members. */
+export function javaStringHashCode(text: string): number {
+  let hash = 0;
+  for (let index = 0; index < text.length; index++) hash = (Math.imul(hash, 31) + text.charCodeAt(index)) | 0;
+  return hash;
 }
 
 export function javaUuidHashCode(uuid: string): number {

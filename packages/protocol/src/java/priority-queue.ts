@@ -1,14 +1,15 @@
 /**
- * A binary heap. Equal items are returned in the same order as by Java's `PriorityQueue`, because results of Kafka
- * Streams depend on it.
+ * A binary heap. Equal items are returned in the same order as by Java's `PriorityQueue`, because Kafka's
+ * assignments and the results of Kafka Streams depend on it.
  */
 export class PriorityQueue<Item> {
   readonly #isBefore: (one: Item, other: Item) => boolean;
   /** No item comes before the one at half its index. */
   readonly #heap: Item[] = [];
 
-  constructor(isBefore: (one: Item, other: Item) => boolean) {
+  constructor(isBefore: (one: Item, other: Item) => boolean, items: Iterable<Item> = []) {
     this.#isBefore = isBefore;
+    for (const item of items) this.add(item);
   }
 
   get first(): Item | undefined {
