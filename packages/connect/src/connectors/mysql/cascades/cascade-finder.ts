@@ -1,8 +1,24 @@
 /**
  * Finds the rows that InnoDB deletes or changes through foreign keys, which the binlog lacks before MySQL 9.6.
  *
- * The children of a row are those in a read view from before its change, corrected by the changes that were read since.
- * Without such a view, as after a restart, the tables that the change can have reached are read again.
+ * For example, `orders` references `users` with ON DELETE CASCADE, and the binlog has only the deletion of user 7. The
+ * database no longer has that user's orders, so `follow` takes them from two other places:
+ *
+ * - A *read view* (`read-views.ts`) is an open transaction from a moment before the deletion. It has the orders 1 and 2.
+ * - The *recent changes* (`recent-changes.ts`) are the rows that the binlog has changed since. They add the order 3.
+ *
+ * `follow` returns three deletions, and then looks for the children of these orders in the same way. If it cannot find the
+ * rows, as after a restart, which leaves no view, the cascade is *missed*: each table that it can have reached gets a snapshot.
+ *
+ * The foreign keys come from the catalog, which is ahead of the binlog's reader. So the reader is in one of three states:
+ *
+ * | state | meaning | next |
+ * |---|---|---|
+ * | before the keys | It has not reached the position at which `refresh` has read the keys. | either of the others |
+ * | has used later keys | It has also followed a deletion or an update there. A statement that drops a key or moves a table shows that other keys applied, and causes a snapshot. | past the keys |
+ * | past the keys | The keys are those of its position, until a statement changes a linked table. | before the keys |
+ *
+ * The reader calls `beginTransaction`, then `beginEvent` for each event and `follow` for each row, and `advance` at the end.
  *
  * Invariant: for each table that a view does not list as outdated, its rows with the recent changes are those at the
  * reader's position, once that is behind the view's end.
@@ -36,11 +52,10 @@ interface TableChange extends ChangedRow {
   readonly table: string;
 }
 
-/** The foreign keys come from the catalog, at `keysPosition`. Before that position, the tables can have had other keys. */
+/** `keysPosition`: the end of the binlog when the foreign keys were read. */
 type ReaderState =
   | { readonly name: "past the keys" }
   | { readonly name: "before the keys"; readonly keysPosition: BinlogPosition }
-  /** Rows were deleted or updated there, so the cascades that were found for them are only a guess. */
   | { readonly name: "has used later keys"; readonly keysPosition: BinlogPosition };
 
 export class CascadeFinder implements AsyncDisposable {
@@ -48,6 +63,7 @@ export class CascadeFinder implements AsyncDisposable {
   readonly #views: ReadViews;
   #foreignKeys: ForeignKeys = { keys: [], hiddenParents: [] };
   #byParent: ReadonlyMap<string, readonly ForeignKey[]> = new Map();
+  /** By the full name of each child table. */
   #recent: ReadonlyMap<string, RecentChanges> = new Map();
   readonly #shapes = new Map<ChildTable, MysqlTableMapping>();
   /** A statement may have changed the foreign keys or their tables. */
@@ -158,6 +174,7 @@ export class CascadeFinder implements AsyncDisposable {
     const cascaded: CascadedChange[] = [];
     const room = { rows: cascadeRowsMax, bytes: cascadeBytesMax };
     this.#remember(fullTableName(table), change);
+    // The loop appends to `changes`, so it also follows the children of children.
     for (const { table: parent, before, after } of hasForeignKeyChecks ? changes : [])
       for (const key of this.#byParent.get(parent) ?? []) {
         if (before === null || !isActionDue(key, before, after)) continue;
@@ -208,6 +225,7 @@ export class CascadeFinder implements AsyncDisposable {
     return bytes;
   }
 
+  /** Whether the table is the parent or the child of a foreign key. */
   #isLinked(table: TableName): boolean {
     return this.#byParent.has(fullTableName(table)) || this.#recent.has(fullTableName(table));
   }
@@ -216,12 +234,14 @@ export class CascadeFinder implements AsyncDisposable {
     return this.#reading.tables.has(fullTableName(table)) && this.#reading.isRead(table);
   }
 
+  /** Adds a recent change, unless the first view is known to have it. */
   #remember(table: string, change: ChangedRow): void {
     const { current, next } = this.#views;
     if (current === undefined && next?.start !== undefined && isAtOrAfterPosition(next.start, this.#end)) return;
     this.#recent.get(table)?.add(change, this.#reading.context.clock.monotonicMs());
   }
 
+  /** The next view becomes the current one, so the changes from well before its start are no longer needed. */
   async #promote(): Promise<void> {
     await this.#views.promote();
     const openedMs = this.#views.current?.openedMs ?? Number.NEGATIVE_INFINITY;
@@ -229,6 +249,7 @@ export class CascadeFinder implements AsyncDisposable {
     for (const recent of this.#recent.values()) recent.forget(openedMs - keptMs);
   }
 
+  /** Frees the memory. The new view opens once it must have the forgotten changes, and cascades are missed until then. */
   async #forgetAll(): Promise<void> {
     await this.#views.close();
     for (const recent of this.#recent.values()) recent.forget();
@@ -266,6 +287,7 @@ export class CascadeFinder implements AsyncDisposable {
     }
   }
 
+  /** The views and the recent changes no longer give the rows of the table. */
   #markOutdated(table: string): void {
     this.#views.markOutdated(table, this.#end);
     this.#recent.get(table)?.forget();

@@ -1,10 +1,20 @@
 /**
- * Lets a column with a constant default be added without a snapshot. PostgreSQL rewrites no row for it, and gives the
- * older rows the column's *missing value* when it reads them. The header of newer records lists that value, so that
- * their readers can do the same. The value is stored with the table, because PostgreSQL forgets it at a rewrite.
+ * Lets SQL read a new column with a constant default before the table's rows are written again.
  *
- * Invariant: a record has the name of a column with a missing value only for that column. If that or the value is in
- * doubt, the column gets no missing value, and so its table gets a snapshot.
+ * For example, `ALTER TABLE orders ADD paid boolean DEFAULT false` rewrites no row. PostgreSQL stores `false` as the
+ * column's *missing value*, and gives it to the older rows when it reads them. The next survey copies that value from the
+ * catalog. The header of newer records then has `"missingValues":{"paid":"false"}`, and SQL gives `false` to the records
+ * that lack the field. So the snapshot that the other readers need can run in the background.
+ *
+ * | a column | has a missing value | otherwise |
+ * |---|---|---|
+ * | is new in this survey | if `findAddedColumns` accepts the column, and its value is short and usual | its queries wait for a snapshot |
+ * | has a stored value | while older records keep a known name and the same type | the same, and the value is dropped |
+ *
+ * The value is stored in the table's fingerprint, because PostgreSQL forgets it at a rewrite such as VACUUM FULL.
+ * `findMissingValues` decides at each survey, and the class `MissingValues` holds the result for those who build records.
+ *
+ * Invariant: a record has the name of a column with a missing value only for that column.
  */
 import { memoize } from "../../../connector/memoize.ts";
 import type { FormerColumnNames, FormerNames } from "../../debezium/renamed-columns.ts";
@@ -23,6 +33,7 @@ const valueLengthMax = 200;
  */
 const unusualValue = /\b(?:NaN|infinity|BC|24:00)\b|\d{5}-\d\d-\d\d|(?<![.\d])\d{20}|\.\d{41}|^\[-?\d+:|^\{\{/i;
 
+/** A table as the catalog has it now. */
 export interface FilledTable {
   readonly table: PostgresTableInfo;
   readonly columns: readonly CatalogColumn[];
@@ -35,7 +46,7 @@ export interface FilledTable {
   isNameWritten?(name: string): boolean;
 }
 
-/** Returns the stored values that still apply, and those of the columns that are new. */
+/** Returns the stored values that still apply, and those of the new columns. `earlier`: the table at the last survey. */
 export async function findMissingValues(
   database: Queries,
   earlier: TableFingerprint | undefined,
@@ -59,6 +70,7 @@ export async function findMissingValues(
   return values;
 }
 
+/** Returns the new columns with a default whose names no record can have had. There are none after a rewrite. */
 function findAddedColumns(earlier: TableFingerprint, current: FilledTable): CatalogColumn[] {
   const { table, columns, isValue, isNameWritten } = current;
   const lastPosition = Math.max(...earlier.columns.map(([position]) => position));
@@ -106,6 +118,7 @@ export class MissingValues {
     this.#names = names;
   }
 
+  /** Takes the result of a survey. */
   set({ table, columns }: Pick<FilledTable, "table" | "columns">, values: readonly MissingValue[]): void {
     const byName = values.flatMap(([at, text]) =>
       columns.filter(({ position }) => position === at).map(({ name }) => [name, text] as const),
@@ -115,7 +128,7 @@ export class MissingValues {
     else this.#tables.delete(formatTableName(table));
   }
 
-  /** Takes a name that gets into records. A change that is older than the catalog can have a former name. */
+  /** Also notes that records get this name. A change that is older than the catalog can have a former name. */
   valueForRecords(table: string, column: string): string | undefined {
     memoize(this.#mapped, table, () => new Set<string>()).add(column);
     return this.#tables.get(table)?.get(this.#names.allNamesOf(table, column).at(-1) ?? column);
@@ -125,7 +138,7 @@ export class MissingValues {
     return this.#tables.get(table)?.has(column) === true;
   }
 
-  /** If so, the header of the column's records lacks a value that a survey finds now. */
+  /** Whether records have got the name since the last survey. If so, the header of the column's records lacks a value that a survey finds now. */
   wasMapped(table: string, column: string): boolean {
     return this.#mapped.get(table)?.has(column) === true;
   }
