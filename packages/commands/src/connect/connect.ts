@@ -164,7 +164,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       if (options.dryRun) {
         await service.request("GET", connectorPath(name));
         return printDryRun(terminal, options, { table, truncate }, [
-          `request a snapshot of ${table}${truncate ? ", which first empties its copies" : ""}`,
+          `request a snapshot of ${table}${truncate ? ", which replaces the rows of its copies" : ""}`,
         ]);
       }
       const path = `${connectorPath(name)}/snapshots`;

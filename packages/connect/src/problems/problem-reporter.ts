@@ -25,6 +25,8 @@ export interface ProblemReporter {
   flush(): Promise<void>;
   /** What would end the table's repairable problems, if it has some that are not acknowledged. */
   repairOf(table: string): TableRepair | undefined;
+  /** Whether a stored problem names the table or the whole source, even if it is acknowledged. */
+  concerns(table: string): boolean;
   end(code: ProblemCode, subject: string): void;
   /** Replaces the problems that end with their cause. */
   setCurrent(problems: readonly Problem[]): void;

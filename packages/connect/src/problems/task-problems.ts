@@ -138,6 +138,10 @@ export class TaskProblems implements ProblemReporter {
     return own.every(({ code }) => code === "rows-outdated") ? "values" : "keys";
   }
 
+  concerns(table: string): boolean {
+    return problemCodes.some((code) => this.has(code, table) || this.has(code, "")) || this.stored.some(needsAllTables);
+  }
+
   /** Whether the table's rows were replaced since a problem of the whole source was last raised. */
   #isRepaired(table: string, problem: Problem): boolean {
     const last = this.#lastSnapshots.get(table);

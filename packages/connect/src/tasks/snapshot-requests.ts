@@ -9,12 +9,21 @@ import type { RecordToStore } from "../storage/configurations.ts";
 import { noteKeys, snapshotRequestKind } from "../storage/notes.ts";
 import type { SourceOffsetStore } from "../storage/offsets.ts";
 
+export interface RequestedSnapshot extends Pick<SnapshotRequest, "table" | "truncate"> {
+  /** Otherwise the worker has requested it, because it knows that the topic differs from the table. */
+  readonly isByUser?: boolean;
+}
+
 export function snapshotRequestRecords(
   offsets: SourceOffsetStore,
   connector: string,
-  { table, truncate, id }: Pick<SnapshotRequest, "table" | "truncate"> & { readonly id: string },
+  { table, truncate, isByUser, id }: RequestedSnapshot & { readonly id: string },
 ): RecordToStore[] {
-  return offsets.recordsForAllKeys(connector, noteKeys.snapshotRequest(table), { id, truncate });
+  return offsets.recordsForAllKeys(connector, noteKeys.snapshotRequest(table), {
+    id,
+    truncate,
+    ...(isByUser && { by_user: true }),
+  });
 }
 
 /** Returns `takeSnapshotRequests` for one run of a task. */
@@ -25,11 +34,12 @@ export function createSnapshotRequestReader(
   /** The ids of the last requests, by their tables. */
   const taken = new Map<string, unknown>();
   return () =>
-    offsets.of(connector).flatMap(({ partition: { samsa, table }, offset: { id, truncate } }) => {
+    offsets.of(connector).flatMap(({ partition: { samsa, table }, offset: { id, truncate, by_user: isByUser } }) => {
       if (samsa !== snapshotRequestKind || typeof table !== "string" || taken.get(table) === id) return [];
       taken.set(table, id);
       const partition = noteKeys.snapshotCompletion(table);
       if (offsets.get(connector, partition)?.id === id) return [];
-      return [{ table, truncate: truncate === true, completion: { records: [], partition, offset: { id } } }];
+      const completion = { records: [], partition, offset: { id } };
+      return [{ table, truncate: truncate === true, completion, ...(isByUser === true && { isByUser }) }];
     });
 }

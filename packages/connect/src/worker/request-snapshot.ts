@@ -3,7 +3,7 @@ import { readConnectorConfiguration } from "../configuration/connector-configura
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import { createTopicRouting } from "../rows/source-keys.ts";
 import type { ConfiguredConnector } from "../storage/configurations.ts";
-import { snapshotRequestRecords } from "../tasks/snapshot-requests.ts";
+import { type RequestedSnapshot, snapshotRequestRecords } from "../tasks/snapshot-requests.ts";
 import { createConnectorContext, raceWithAbort } from "../tasks/task-context.ts";
 import { formatConfigurationErrors, validationTimeoutMs } from "./check-configuration.ts";
 import type { WorkerContext } from "./connector-setup.ts";
@@ -12,7 +12,7 @@ import type { WorkerContext } from "./connector-setup.ts";
 export async function requestSnapshot(
   setup: WorkerContext,
   { name, config }: ConfiguredConnector,
-  request: { readonly table: string; readonly truncate: boolean },
+  { isByUser = false, ...request }: RequestedSnapshot,
 ): Promise<string | undefined> {
   const configuration = await readConnectorConfiguration(config, setup);
   const { connector, errors, hide } = configuration;
@@ -35,6 +35,6 @@ export async function requestSnapshot(
     .finally(() => timer.cancel());
   if (problem !== undefined) throw new ConnectError(400, hide(problem));
   const id = Buffer.from(random.bytes(8)).toString("hex");
-  await setup.storage.storeOffsets(snapshotRequestRecords(setup.storage.offsets, name, { ...request, id }));
+  await setup.storage.storeOffsets(snapshotRequestRecords(setup.storage.offsets, name, { ...request, isByUser, id }));
   return warning && hide(warning);
 }

@@ -313,7 +313,7 @@ export class Worker {
     name: string,
     request: { readonly table: string; readonly truncate: boolean },
   ): Promise<string | undefined> {
-    return requestSnapshot(this.#setup, this.connector(name), request);
+    return requestSnapshot(this.#setup, this.connector(name), { ...request, isByUser: true });
   }
 
   /** Queries the database of a source. `topics` is empty for all tables. Rejects with ConnectError. */

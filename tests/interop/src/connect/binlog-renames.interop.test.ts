@@ -146,3 +146,21 @@ test("a page continues while the rows are written again, also if their key has n
   await page.shows([{ a: "5001" }]);
   await assertAsInDatabase("SELECT concat(count(*)) FROM slots");
 });
+
+test("maintenance and a requested snapshot empty no copy, and delete the rows that the table lacks", async () => {
+  await migrate("CREATE TABLE calm (id int PRIMARY KEY); INSERT INTO calm VALUES (1), (2), (3)");
+  await deploy();
+  using page = openPage(db.live`SELECT id FROM calm ORDER BY id`);
+  await page.shows([{ id: 1 }, { id: 2 }, { id: 3 }]);
+  const deleteUnlogged = (id: number) => `SET sql_log_bin = 0; DELETE FROM calm WHERE id = ${id}; SET sql_log_bin = 1`;
+  const before = await countSnapshotRows("calm");
+  await migrate("OPTIMIZE TABLE calm; ALTER TABLE calm FORCE");
+  await assertAsInDatabase("SELECT concat(id) FROM calm ORDER BY id");
+  assert.equal(await countSnapshotRows("calm"), before);
+  await migrate(`${deleteUnlogged(3)}; ALTER TABLE calm ENGINE=InnoDB`);
+  await page.shows([{ id: 1 }, { id: 2 }]);
+  await migrate(deleteUnlogged(2));
+  await connector("POST", "shop/snapshots", { table: "shop.calm" });
+  await page.shows([{ id: 1 }]);
+  assert.deepEqual(await node.listDeletedKeys("calm"), ['{"id":3}', '{"id":2}']);
+});

@@ -135,10 +135,35 @@ test("pages, views and deploys continue while the rows are written again, also a
   await execute("DROP MATERIALIZED VIEW quiet_sum;");
 });
 
+test("a page continues during a requested snapshot, which deletes only the rows that the table lacks", async () => {
+  await migrate("CREATE TABLE calm (id int PRIMARY KEY, n int); INSERT INTO calm VALUES (1, 1), (2, 2)");
+  await deploy("");
+  const topic = "shop.public.calm";
+  for await (const { value, headers } of kafka.consumer({ topics: topic, from: "earliest", until: "end" })) {
+    await kafka.producer().send(topic, { key: '{"id":9}', value: String(value).replace('"id":1', '"id":9'), headers });
+    break;
+  }
+  using page = openPage(db.live`SELECT n FROM calm WHERE id = 2`);
+  await page.shows([{ n: 2 }]);
+  const blocker = postgres.connect("shop");
+  await blocker
+    .begin(async (transaction) => {
+      await transaction`SELECT txid_current()`;
+      await connector("POST", "shop/snapshots", { table: "public.calm" });
+      await eventually(async () => assert.match(await connector("GET", "shop/offsets"), /samsa_unfinished[^,]*calm/));
+      await migrate("UPDATE calm SET n = 3 WHERE id = 2");
+      await page.shows([{ n: 3 }]);
+    })
+    .finally(() => blocker.end());
+  await snapshotsEnded();
+  await assertAsInDatabase("SELECT concat(id, n) FROM calm ORDER BY id");
+  assert.deepEqual([await node.listDeletedKeys("calm"), await countSnapshotRows("calm")], [['{"id":9}'], 5]);
+});
+
 test("a page that begins directly after the deploy has the default of a new column", async () => {
   await migrate("CREATE TABLE users (id int PRIMARY KEY); INSERT INTO users VALUES (1)");
   await deploy("");
-  // A constant default would need no snapshot.
+  // No query would wait for the snapshot of a constant default.
   await migrate("ALTER TABLE users ADD active boolean NOT NULL DEFAULT random() < 2");
   await execute("IMPORT FOREIGN SCHEMA public FROM SERVER shop INTO public;");
   assert.deepEqual(await db.live`SELECT active FROM users`.read(), [{ active: true }]);

@@ -85,15 +85,64 @@ cases.set("after its slot was dropped, the copy gets the changes that it has mis
   await untilHealthy(shop);
 });
 
-cases.set("after VACUUM FULL of a partition, the problem ends and no row is deleted", async (create, { kafka }) => {
-  const shop = await create(items);
+const withEmptyPartition = `CREATE TABLE items (id int PRIMARY KEY) PARTITION BY RANGE (id);
+  CREATE TABLE low PARTITION OF items FOR VALUES FROM (0) TO (100); CREATE TABLE high PARTITION OF items DEFAULT;
+  CREATE TABLE future PARTITION OF items FOR VALUES FROM (200) TO (300); INSERT INTO items VALUES (1), (2), (100);`;
+
+/** Resolves when the source has accepted the current file of each partition. */
+const untilFilesStored = (shop: CopiedDatabase) =>
+  eventually(async () => {
+    const stored = JSON.stringify(await shop.request("GET", "/offsets"));
+    for (const {
+      oid,
+      relfilenode,
+    } of await shop.sql`SELECT oid, relfilenode FROM pg_class WHERE relispartition AND relkind = 'r'`)
+      assert.match(stored, new RegExp(`\\[${oid},${relfilenode}\\]`));
+  });
+
+cases.set("routine maintenance causes no problem and no snapshot", async (create, { kafka, server }) => {
+  const shop = await create(withEmptyPartition);
   await addCopy(shop);
-  await shop.sql.unsafe("VACUUM FULL low");
+  await shop.sql.unsafe("ALTER TABLE items ADD n int DEFAULT 7");
   const values = () => readTopicValues(kafka, `${shop.name}.public.items`);
   await eventually(async () => assert.equal((await values()).match(/"op":"r"/g)?.length, 6));
-  await untilHealthy(shop);
-  assert.doesNotMatch(await values(), /^null$/m);
+  await shop.sql.unsafe("VACUUM FULL items");
+  await untilFilesStored(shop);
+  await shop.stop();
+  for (const statement of [
+    "CLUSTER low USING low_pkey",
+    "REINDEX TABLE items",
+    "CREATE TABLE later PARTITION OF items FOR VALUES FROM (300) TO (400)",
+    "CREATE TABLE last (LIKE items); ALTER TABLE items ATTACH PARTITION last FOR VALUES FROM (400) TO (500)",
+    "INSERT INTO items VALUES (200)",
+  ])
+    await shop.sql.unsafe(statement);
+  const blocker = server.connect(shop.name);
+  await blocker
+    .begin(async (sql) => {
+      await sql.unsafe("LOCK low");
+      await shop.request("PUT", "/resume");
+      await shop.operations("items", "c200");
+    })
+    .finally(() => blocker.end());
+  await untilFilesStored(shop);
+  assert.doesNotMatch(await shop.status(), /trace/);
+  assert.deepEqual(await shop.operations("items", "c200"), ["r1", "r2", "r100", "r1", "r2", "r100", "c200"]);
 });
+
+for (const [name, statements] of Object.entries({
+  "is filled, vacuumed and analyzed": ["TRUNCATE low", "INSERT INTO items VALUES (3)", "VACUUM FULL ANALYZE low"],
+  "was empty at the last survey": ["INSERT INTO items VALUES (200)", "TRUNCATE future", "VACUUM FULL future"],
+}))
+  cases.set(`a truncated partition leaves the copy although it ${name}`, async (create) => {
+    const shop = await create(withEmptyPartition);
+    await addCopy(shop);
+    await shop.stop();
+    for (const statement of [...statements, "INSERT INTO items VALUES (101)"]) await shop.sql.unsafe(statement);
+    await shop.request("PUT", "/resume");
+    await shop.operations("items", "r101");
+    await shop.untilCopied("items");
+  });
 
 for (const [kind, settings, topic] of [
   ["an archive", { "skipped.operations": "d" }, "NAME.public.items"],

@@ -290,6 +290,5 @@ for (const { topic, url, records, fill } of interrupted)
     await interruptSnapshot(name, topic, records);
     if (name === "mongodb") return;
     await connector("POST", `${name}/snapshots`, { table: table.join("."), truncate: true });
-    // Each row also has one tombstone.
-    await interruptSnapshot(name, topic, 3 * records);
+    await interruptSnapshot(name, topic, 2 * records);
   });

@@ -202,8 +202,12 @@ test("an ordinary week ends with equal copies, no problem and no error in the lo
   );
 });
 
-test("VACUUM FULL of a partitioned table is a notice until it is acknowledged", async () => {
-  await inPostgres("shop", "VACUUM FULL events");
+test("a rewrite of a partitioned table that may hide a TRUNCATE is a notice until it is acknowledged", async () => {
+  // Like pg_repack, it leaves no old row that would rule out a TRUNCATE.
+  await inPostgres(
+    "shop",
+    "CREATE TEMP TABLE kept AS TABLE early; TRUNCATE early; INSERT INTO early TABLE kept; ANALYZE early",
+  );
   await eventually(async () => assert.match(await request(connectPort, "GET", "/samsa/problems"), /public.events/));
   assert.match(await samsa("health", "--ignore", "disk-low"), /^NOTICE partition-rewritten.*The cluster is healthy/s);
   assert.equal(

@@ -184,7 +184,7 @@ test("during the snapshot of a new column, only the views that read it wait", as
   // A snapshot waits for the transactions that were running at its start.
   const { creating } = await holding.begin(async (sql) => {
     await sql.unsafe("SELECT pg_current_xact_id()");
-    // A constant default would need no snapshot.
+    // No query would wait for the snapshot of a constant default.
     await migrate("ALTER TABLE accounts ADD fee int NOT NULL DEFAULT 1 + floor(random())");
     await transferAndRead();
     assert.equal(await unfinished(), "public.accounts");

@@ -1,5 +1,5 @@
 /**
- * With `profile=copy`, a snapshot after a reset or for a repair replaces the rows of a topic: the worker then deletes the
+ * With `profile=copy`, a snapshot after a reset, for a repair or on request replaces the rows of a topic: the worker then deletes the
  * keys that it lacks. The other rows stay in the copies throughout.
  *
  * Invariants for callers: the ends of a table's topics are yielded before its first record; the record from `finish` is in
@@ -41,6 +41,18 @@ export class ReplacedRows {
   /** Whether the table's next snapshot must replace its rows, to end a problem. */
   needsRepair(table: string): boolean {
     return this.#context.offerRepairs !== undefined && this.#context.problems?.repairOf(table) === "keys";
+  }
+
+  /** Whether a snapshot of a table with a unique key can run in the background, because nothing is known to be wrong. */
+  isExact(table: string): boolean {
+    return (
+      this.isEnabled && this.#context.offerRepairs !== undefined && this.#context.problems?.concerns(table) === false
+    );
+  }
+
+  /** The same for a request. Unless it is a user's, the worker knows of a difference. */
+  keepsReadable(request: { readonly table: string; readonly isByUser?: boolean }): boolean {
+    return request.isByUser === true && this.isExact(request.table);
   }
 
   /** The table's next complete snapshot replaces the records that its topics have now. */

@@ -70,6 +70,8 @@ export type PostgresOffset = {
   readonly samsa_timeline_start?: number;
   /** Records depend on the log up to here. The position also passes log without any. Missing in earlier versions. */
   readonly samsa_written_lsn?: number;
+  /** See `RewrittenFiles.endedBeforeXid`. Missing in earlier versions. */
+  readonly samsa_ended_before_xid?: number;
 };
 
 export const isOffsetWrittenBySamsa = ({ samsa_unfinished }: PostgresOffset): boolean => samsa_unfinished !== undefined;

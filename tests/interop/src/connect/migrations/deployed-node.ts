@@ -62,6 +62,13 @@ export async function startDeployedNode(schema: string) {
       return count;
     },
 
+    async listDeletedKeys(table: string): Promise<string[]> {
+      const keys: string[] = [];
+      await using consumer = kafka.consumer({ topics: `shop.${schema}.${table}`, from: "earliest", until: "end" });
+      for await (const { key, value } of consumer) if (value === null) keys.push(String(key));
+      return keys;
+    },
+
     async restart(whileStopped: () => Promise<unknown>): Promise<void> {
       await node[Symbol.asyncDispose]();
       await whileStopped();

@@ -17,6 +17,8 @@ export interface TableAlteration {
   readonly keepsRows: boolean;
   /** It is known to keep them, except in the columns that it adds. */
   readonly keepsOtherColumns: boolean;
+  /** It is ENGINE=InnoDB, which defragments a table. That keeps the rows, but the former engine may have lost some. */
+  readonly onlySetsInnodb?: boolean;
   /** It can remove rows, or give them other keys. */
   readonly mayRemoveRows: boolean;
   readonly hasCascade: boolean;
@@ -263,6 +265,8 @@ function alteration(tokens: Tokens): BinlogStatement {
     tables,
     keepsRows: !isIgnoring && hasOnlyHarmlessActions(actions),
     keepsOtherColumns: !isIgnoring && fillsOnlyNewColumns(actions),
+    onlySetsInnodb:
+      !isIgnoring && /^ENGINE( =)? INNODB( , (FORCE|(ALGORITHM|LOCK)( =)? \w+))*$/.test(actions.join(" ")),
     mayRemoveRows: isIgnoring || actions.some((word) => /^(?:PARTITION|PRIMARY|TABLESPACE|ENGINE)$/.test(word)),
     hasCascade,
     mayDropForeignKey: /\bDROP (?:FOREIGN|CONSTRAINT)\b/.test(actions.join(" ")),

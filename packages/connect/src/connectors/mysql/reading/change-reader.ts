@@ -365,7 +365,7 @@ export class BinlogChangeReader {
       case "write":
         return this.#reportLoggedWrite(statement, at);
       case "alter":
-        for (const table of this.#readAmong(statement.tables)) await this.#alter(table, statement, at);
+        for (const table of this.#readAmong(statement.tables)) yield* this.#alter(table, statement, at);
         return yield* reading.storeTables();
       case "dropOrRename":
         return this.#dropOrRename(statement, at);
@@ -423,7 +423,7 @@ export class BinlogChangeReader {
     return this.#stored(tables).filter((table) => this.#reading.isRead(table));
   }
 
-  async #alter(table: TableName, alteration: TableAlteration, at: TransactionEvent): Promise<void> {
+  async *#alter(table: TableName, alteration: TableAlteration, at: TransactionEvent): SourceBatches {
     const { keepsRows, keepsOtherColumns, mayRemoveRows, columns, edits } = alteration;
     const { database, droppedColumns, tables } = this.#reading;
     const name = fullTableName(table);
@@ -445,6 +445,11 @@ export class BinlogChangeReader {
     if (!this.#reading.followsMigrations) return this.#reading.reportUnloggedChange(name);
     if (!tables.has(name)) return;
     this.haveTablesChanged = true;
+    const isDefragmented =
+      alteration.onlySetsInnodb &&
+      !this.#reading.untrustedEngines.has(name) &&
+      !(await hasUnstableGeneratedColumn(database, table));
+    if (isDefragmented && (yield* this.#reading.readInBackground(name, { replaces: true }))) return;
     const keepsOthers = fillsOnlyAdded && !mayRemoveRows && columns.ADD.length > 0;
     this.#reading.readAgain(name, keepsOthers ? columns.ADD : undefined);
     if (mayRemoveRows) await this.#truncate(table, at);

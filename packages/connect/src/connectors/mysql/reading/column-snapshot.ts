@@ -22,7 +22,7 @@ import { MysqlDatabase } from "../database.ts";
 import { buildMysqlTableMapping } from "../records/table-mapping.ts";
 import type { BinlogChangeReader } from "./change-reader.ts";
 import { encodeKey, keyOrderClauses, orderedKeyOf } from "./key-order.ts";
-import { changedKeysMax, lockWaitSeconds } from "./requested-snapshot.ts";
+import { beginRepair, changedKeysMax, lockWaitSeconds } from "./requested-snapshot.ts";
 import { reportInexactSnapshot, snapshotChangeOrigin } from "./snapshot.ts";
 import { beginUpToDateSnapshot, readBinlogEnd, SnapshotLockTimeout } from "./snapshot-start.ts";
 import type { MysqlSourceRun, SourceBatches } from "./source-run.ts";
@@ -46,6 +46,7 @@ export async function* renewColumns(reading: MysqlSourceRun, changes: BinlogChan
   reading.records.endTracking();
   await reading.database.query("SET lock_wait_timeout = DEFAULT");
   yield reading.batch();
+  yield* reading.replacedRows.store();
 }
 
 async function* writeRows(
@@ -75,11 +76,13 @@ async function* writeRows(
   if (!isCurrent) return;
   const roles = currentColumnRoles(table.roles, reading.tables.get(name));
   const shape = buildMysqlTableMapping(table, columns, roles, reading.shapeSettings);
+  const { lastKey } = reading.position;
+  const last = lastKey?.table === name && lastKey.request === undefined ? lastKey.values : undefined;
+  // The binlog may have had further rows since the request, which the table no longer has.
+  if (last === undefined && reading.replacedRows.has(name)) yield* beginRepair(reading, name, shape.topic);
   const changedKeys = records.trackChangedKeys(shape);
   if (end !== start) yield* changes.catchUp(end);
   if (isAlteredAgain()) return;
-  const { lastKey } = reading.position;
-  const last = lastKey?.table === name && lastKey.request === undefined ? lastKey.values : undefined;
   // Only a snapshot of all rows ends the table's problems.
   if (last === undefined && !isInBackground) problems.beginSnapshot(name);
   reading.noteKey(shape);
@@ -107,6 +110,7 @@ async function* writeRows(
     if (changedKeys.size >= changedKeysMax && key.length === 0) return reading.readAgain(name);
     if (changes.haveTablesChanged || isAlteredAgain() || changedKeys.size >= changedKeysMax) return;
   }
+  records.append(reading.replacedRows.finish(name, () => records.ofTruncate(shape, origin)));
   if (!isInBackground) problems.endSnapshot(name, { hasTruncated: false });
   reading.finish(name);
   context.logger.info(`The rows of ${name} are read`, { rows });

@@ -116,7 +116,7 @@ export async function* writeRequestedSnapshot(
 }
 
 /** The snapshot deletes the keys that get no record from here on. */
-async function* beginRepair(reading: MysqlSourceRun, table: string, topic: string): SourceBatches {
+export async function* beginRepair(reading: MysqlSourceRun, table: string, topic: string): SourceBatches {
   const { waitUntilCommitted } = reading.context as InternalSourceContext;
   yield reading.batch();
   await waitUntilCommitted?.();

@@ -6,7 +6,7 @@
 
 import { formatCommaList } from "@samsa/env";
 import { createProblem, problemIfAny } from "@samsa/health/problems";
-import { ConfigurationRefused } from "../../../connector/index.ts";
+import { ConfigurationRefused, type SnapshotRequest } from "../../../connector/index.ts";
 import { reportSourceAlive } from "../../../connector/internal-source-context.ts";
 import { verifyBinlogIdentity } from "../binlog/binlog-identity.ts";
 import { BinlogStream } from "../binlog/binlog-stream.ts";
@@ -141,7 +141,14 @@ async function* readRowsAndChanges(
         continue;
       }
       if (isSnapshotOnly) return;
-      const requests = yield* changes.follow();
+      const requests: SnapshotRequest[] = [];
+      for (const request of yield* changes.follow()) {
+        const isListed =
+          reading.replacedRows.keepsReadable(request) &&
+          (yield* reading.readInBackground(request.table, { replaces: request.truncate }));
+        if (isListed) yield request.completion;
+        else requests.push(request);
+      }
       reading.requestedTables = requests.map(({ table }) => table);
       for (const request of requests) {
         yield* writeRequestedSnapshot(reading, changes, request);

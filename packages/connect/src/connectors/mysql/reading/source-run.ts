@@ -355,6 +355,21 @@ export class MysqlSourceRun {
     };
   }
 
+  /**
+   * Lists a snapshot for which no reader waits. With `replaces`, it ends with deletions for the rows that it lacks.
+   * Returns false if the topic may differ from the table, or if no unique key identifies its rows.
+   */
+  async *readInBackground(table: string, { replaces }: { readonly replaces: boolean }): SourceBatches<boolean> {
+    const hasUniqueKey = Boolean(this.#keys.get(table)?.length) && !this.shapeSettings.keyColumnsOf(table);
+    const isWhole = this.tables.has(table) && !this.unreadTables.includes(table) && !this.position.lastKey?.request;
+    if (!hasUniqueKey || !isWhole || !this.replacedRows.isExact(table)) return false;
+    if (replaces) await this.replacedRows.begin(table, this.topicOf(table));
+    yield* this.replacedRows.store();
+    this.readAgain(table, []);
+    yield this.batch();
+    return true;
+  }
+
   /** Reads the table again, and then deletes the rows that it no longer has. */
   replace(table: string): void {
     this.readAgain(table);

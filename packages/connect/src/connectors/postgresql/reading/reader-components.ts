@@ -24,6 +24,7 @@ import { WalChangeReader } from "./change-reader.ts";
 import { MissingValues } from "./missing-values.ts";
 import { PendingChangeBuffer } from "./pending-changes.ts";
 import { reselectMissingColumns } from "./reselect.ts";
+import type { RewrittenFiles } from "./rewritten-files.ts";
 import { SurveyedDefinitions } from "./surveyed-definitions.ts";
 import { TableDiscovery } from "./table-discovery.ts";
 import { CatalogTableMappings, TableMappings } from "./table-mappings.ts";
@@ -47,12 +48,13 @@ interface PartsOptions {
   readonly address: PostgresAddress;
   readonly version: string;
   readonly blockers: BlockingTransactionWatch;
+  readonly files: RewrittenFiles;
 }
 
 export function createPostgresReaderComponents(
   context: SourceContext<typeof postgresSettingDefinitions> & InternalSourceContext,
   { database, publication, user }: ReplicationContext,
-  { position, address, version, blockers }: PartsOptions,
+  { position, address, version, blockers, files }: PartsOptions,
 ): PostgresReaderComponents {
   const { config, name, sleep, offsetOf } = context;
   const prefix = topicPrefixOf(config, name);
@@ -77,6 +79,7 @@ export function createPostgresReaderComponents(
     exclusions,
     renames,
     missingValues,
+    files,
     definitions,
     database,
     publication,

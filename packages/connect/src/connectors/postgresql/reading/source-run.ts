@@ -44,6 +44,7 @@ import { type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";
 import { alteredPublicationProblem, missingPublicationProblem } from "../table-problems.ts";
 import { BlockingTransactionWatch } from "./blocking-transactions.ts";
 import { createPostgresReaderComponents, type PostgresReaderComponents } from "./reader-components.ts";
+import { RewrittenFiles } from "./rewritten-files.ts";
 import { type Survey, SurveySchedule } from "./survey-schedule.ts";
 import type { DiscoveredTable } from "./table-discovery.ts";
 import { type SnapshotEntry, TableSnapshot } from "./table-snapshot.ts";
@@ -93,6 +94,7 @@ export class PostgresSourceRun {
   readonly #partition: { readonly server: string };
   readonly #schedule: SurveySchedule;
   readonly #blockers: BlockingTransactionWatch;
+  readonly #files: RewrittenFiles;
   /** As of the last survey. */
   #tables: SourceTables = { topics: [], faults: new Map() };
   #committedUnfinished: ReadonlySet<string> = new Set();
@@ -127,6 +129,7 @@ export class PostgresSourceRun {
         if (!context.signal.aborted) problemReporterOf(context).setWaits(problems);
       },
     });
+    this.#files = new RewrittenFiles(database);
     this.#partition = { server: topicPrefixOf(config, name) };
     this.#yieldedMs = clock.monotonicMs();
   }
@@ -154,6 +157,9 @@ export class PostgresSourceRun {
       (await resolveStoredPosition(context, this.#replication, offset, { database, timelines })) ??
       (await prepareInitialPosition(context, this.#replication, temporary, this.#blockers));
     this.#writtenLsn = writtenLsn;
+    // Another timeline can give the same ids to other transactions.
+    if (origin !== "new" && offset?.samsa_timeline === timelines.current.id)
+      this.#files.endedBeforeXid = (offset as PostgresOffset).samsa_ended_before_xid;
     this.#committedUnfinished = new Set(position.unfinished);
     try {
       const isFirst = origin === "new";
@@ -161,6 +167,7 @@ export class PostgresSourceRun {
         ...this.#options,
         position,
         blockers: this.#blockers,
+        files: this.#files,
       });
       for (const warning of warnings) parts.problems.raise(warning);
       // A verification would take the stored position for progress on the new timeline.
@@ -256,12 +263,13 @@ export class PostgresSourceRun {
     });
   }
 
-  #markBoundary({ boundaries, changes: { boundary }, loading }: Running): void {
+  #markBoundary({ boundaries, changes: { boundary }, loading, survey }: Running): void {
     if (boundary === undefined) return;
     const incomplete = loading.unfinished.filter((table) => !loading.isInBackground(table));
-    const uncovered = this.#topicsOf([...incomplete, ...boundary.locked]);
+    const locked = [...boundary.locked, ...survey.unverified];
+    const uncovered = this.#topicsOf([...incomplete, ...locked]);
     const outdated = Object.entries(loading.outdatedColumns)
-      .filter(([table]) => incomplete.includes(table) && !boundary.locked.includes(table))
+      .filter(([table]) => incomplete.includes(table) && !locked.includes(table))
       .map(([table, columns]) => [this.#topicOf(table), columns] as const);
     boundaries?.mark({ lsn: boundary.lsn, survey: this.#schedule.last }, uncovered, this.#tables, new Map(outdated));
   }
@@ -313,7 +321,9 @@ export class PostgresSourceRun {
   ): AsyncGenerator<SourceBatch> {
     const end = await this.#schedule.begin();
     const database = this.#origin.samsa_database;
+    await this.#files.beginSurvey(changes.position.lsn);
     yield* this.#blockers.duringEach(survey.run(() => this.#batch([], changes.position), { ...options, database }));
+    this.#files.endSurvey();
     end(survey.identities);
     this.#context.reportCatalogVersion?.(this.#schedule.last.catalogVersion);
     const topics = this.#topicsOf(survey.readable.map(formatTableName));
@@ -361,10 +371,12 @@ export class PostgresSourceRun {
   #batch(records: readonly SourceRecord[], position: PostgresSourcePosition): SourceBatch {
     this.#yieldedMs = this.#context.clock.monotonicMs();
     if (records.length > 0) this.#writtenLsn = furthestLsnOf(position);
+    const { endedBeforeXid } = this.#files;
     const offset = {
       ...walPositionToSourceOffset(position),
       ...this.#origin,
       samsa_written_lsn: Number(this.#writtenLsn),
+      ...(endedBeforeXid !== undefined && { samsa_ended_before_xid: endedBeforeXid }),
     };
     return { records, offset, partition: this.#partition };
   }
@@ -422,7 +434,11 @@ export class PostgresSourceRun {
       const tables = unread().filter(({ isToPublish }) => !isToPublish);
       if (tables.length === 0) continue;
       this.#context.logger.info("reading the rows of tables", { tables: tables.length, first: tables[0]?.table });
-      const repaired = tables.filter((table) => loading.isIncomplete(table) && survey.needsRepair(table));
+      const repaired = tables.filter((table) =>
+        loading.isIncomplete(table)
+          ? survey.needsRepair(table)
+          : survey.replacedRows.has(formatTableName(table)) && loading.lastKeys[formatTableName(table)] === undefined,
+      );
       for (const table of repaired) loading.startOver(table);
       loading.claim(tables);
       if (repaired.length > 0) yield* this.#beginRepair(repaired, running);
@@ -513,8 +529,8 @@ function recordsOf(
   if (entry.type === "end") {
     let deletions: readonly SourceRecord[] = [];
     const held = loading.finish(entry.table, (hasTruncated) => {
-      if (loading.isInBackground(entry.table)) return;
       deletions = survey.replacedRows.finish(entry.table, () => records.ofTruncate(entry.shape, entry.origin));
+      if (loading.isInBackground(entry.table)) return;
       problems.endSnapshot(entry.table, {
         hasTruncated: survey.firstCopies.delete(entry.table) || hasTruncated || deletions.length > 0,
         listTables: () => survey.readable.map(formatTableName),

@@ -37,6 +37,7 @@ import {
   listTables,
   type PostgresTableInfo,
   type TableName,
+  type TablePartition,
 } from "../catalog/table-catalog.ts";
 import { findTablesAlteredSinceSlot, readTypeVersions } from "../catalog/type-catalog.ts";
 import { withColumnGrants } from "../column-grants.ts";
@@ -77,6 +78,7 @@ import {
 import { EnumLabels } from "./enum-labels.ts";
 import { findMisnamedColumns } from "./misnamed-columns.ts";
 import { findMissingValues, type MissingValues } from "./missing-values.ts";
+import { partitionMarksOf, type RewrittenFiles, type SurveyedFiles } from "./rewritten-files.ts";
 import type { TableIdentities } from "./survey-schedule.ts";
 import type { SurveyedDefinitions } from "./surveyed-definitions.ts";
 import {
@@ -89,7 +91,6 @@ import {
   isTypeAltered,
   type MissingValue,
   mayHaveRows,
-  partitionsWithNewFiles,
   removedTableFingerprint,
   type SnapshotCause,
   type TableFingerprint,
@@ -143,6 +144,7 @@ export interface TableDiscoveryOptions {
   readonly exclusions: ColumnExclusions;
   readonly renames: RenamedColumns;
   readonly missingValues: MissingValues;
+  readonly files: RewrittenFiles;
   readonly problems: ProblemReporter;
   readonly user: string;
   /** The table whose changes wait for a lock. */
@@ -182,6 +184,10 @@ export class TableDiscovery {
   readonly #truncated = new Set<number>();
   /** The ids of the tables whose new files a survey has reported. Their TRUNCATE may still be in the stream. */
   readonly #withNewFiles = new Set<number>();
+  /** A partition that is stored as empty has had a change since the last survey. */
+  #hasFilledPartition = false;
+  /** The tables in which a lock has kept the last survey from ruling out a TRUNCATE. */
+  unverified: readonly string[] = [];
   readonly labels = new EnumLabels();
   /** The slots of the standbys that the stream waits for. The next survey reports them. */
   absentStandbys: readonly string[] = [];
@@ -231,9 +237,10 @@ export class TableDiscovery {
     return this.#relations.get(relationId);
   }
 
-  /** A restart would forget the TRUNCATE, and then report the new files. */
+  /** A restart would forget a TRUNCATE and then report the new files, or take a partition with rows for an empty one. */
   get isSurveyDue(): boolean {
-    return this.#truncated.size > 0 || this.labels.hasUnknown || this.#options.definitions.isSurveyDue;
+    if (this.#truncated.size > 0 || this.#hasFilledPartition) return true;
+    return this.labels.hasUnknown || this.#options.definitions.isSurveyDue;
   }
 
   /** Whether the table's next snapshot must replace its rows. That of a table without a key has a truncate record. */
@@ -241,6 +248,13 @@ export class TableDiscovery {
     const name = formatTableName(table);
     const { key = [], customKey = [] } = this.#known.tables?.get(name) ?? {};
     return key.length + customKey.length > 0 && this.replacedRows.needsRepair(name);
+  }
+
+  noteAnnouncement(relationId: number): void {
+    const table = this.#remembered.get(relationId);
+    const mark = table && this.#known.tables?.get(formatTableName(table));
+    this.#options.files.noteAnnouncement(relationId);
+    if (mark?.emptyPartitions?.includes(relationId)) this.#hasFilledPartition = true;
   }
 
   noteTruncate(tableId: number): void {
@@ -394,9 +408,14 @@ export class TableDiscovery {
         ? (this.#known.tables ??
           new SnapshottedTables<TableFingerprint>(this.#context, prefix, tablesBeforeResetKind).tables)
         : undefined;
-    for (const state of states) {
-      const name = formatTableName(state.table);
-      const published = publisher.publication?.of(state.table);
+    const unverified: string[] = [];
+    for (const listed of states) {
+      const name = formatTableName(listed.table);
+      const published = publisher.publication?.of(listed.table);
+      const earlier = isFirst ? undefined : (this.#known.tables ?? adopted(listed)).get(name);
+      const files = await this.#surveyFiles(listed.table, published?.hiddenPartitions ?? [], earlier);
+      if (files.isLocked) unverified.push(name);
+      const state = { ...listed, hasMovedRows: files.hasMovedRows };
       const denied = missingReadPrivilegeProblem(state.table, publisher.user);
       const unpublishable = published
         ? undefined
@@ -410,7 +429,6 @@ export class TableDiscovery {
         (hasLostIndex(state.table) && !state.table.hasImmediatePrimaryKey);
       const unreadable = denied ?? (isSnapshotWrong ? unpublishable : undefined);
       const table = { ...state.table, published, isToPublish: published === undefined && unpublishable === undefined };
-      const earlier = isFirst ? undefined : (this.#known.tables ?? adopted(state)).get(name);
       // Views keep the former names of columns, although all rows are read again.
       const migrated = earlier ?? fingerprintAfterReset(storedBeforeReset?.get(name), state, database);
       const customKey = (this.#customKeyOf(name) ?? []).filter((each) =>
@@ -432,13 +450,16 @@ export class TableDiscovery {
       const outdated = unreadable === undefined ? await this.#options.definitions.survey(table, state) : undefined;
       const hasLostRows =
         outdated === "keys" || (this.#followsLostRows && earlier !== undefined && hasRemovedRows(earlier, state));
+      // Only a unique key lets a snapshot replace each row by itself.
+      const hasUniqueKey = mark.key.length > 0 && customKey.length === 0 && !hasNewKey;
+      const mayRunInBackground = request !== undefined && hasUniqueKey && this.replacedRows.keepsReadable(request);
       const cause = mergeCauses([
         found,
         migrations.cause,
         await this.#causeOfWithdrawal(table, state),
         outdated && { reason: "a type or its key has changed", ...(outdated !== "keys" && { columns: outdated }) },
         hasLostRows ? { reason: "rows were removed without changes" } : undefined,
-        request && { reason: "it was requested" },
+        request && { reason: "it was requested", ...(mayRunInBackground && { columns: [] }) },
       ]);
       const revoked = published !== undefined && this.#hasLostPrivilege(table) ? denied : undefined;
       const unread = [
@@ -454,7 +475,6 @@ export class TableDiscovery {
         ...problemIfAny("source-not-read", name, unread),
         ...problemIfAny("key-incomplete", name, this.#keyWarnings(table, state.columns, publisher)),
       );
-      if (earlier?.id === table.id && earlier.entry !== null) this.#reportNewFiles(table, earlier);
       if (earlier?.id !== table.id) this.#newlyNamed.add(table.id);
       else if (!loading.has(table)) this.#newlyNamed.delete(table.id);
       if (unreadable !== undefined && (cause !== undefined || loading.has(table))) {
@@ -469,13 +489,17 @@ export class TableDiscovery {
       const isInterrupted = earlier?.isRekeyed && loading.has(table) && (!this.#hasRun || cause !== undefined);
       if (isInterrupted && mark.key.length + customKey.length === 0)
         this.#context.logger.warn(interruptedSnapshotWarning(name));
-      const isTruncateRequested = request !== undefined && (await this.#canTruncate(table, mark, request));
+      const isInBackground =
+        mayRunInBackground && cause?.columns?.length === 0 && earlier !== undefined && !loading.isIncomplete(table);
+      const isTruncateRequested =
+        request !== undefined && !isInBackground && (await this.#canTruncate(table, mark, request));
       const isRekeyed =
         canTruncate || hasLostRows || isTruncateRequested || (earlier?.isRekeyed === true && loading.has(table));
       const hasRows = published === undefined && (mayHaveRows(earlier) || (cause !== undefined && !table.isToPublish));
       const { formerNames, missingValues } = migrations;
       marks.set(name, {
         ...mark,
+        ...partitionMarksOf(mark, earlier, files),
         ...(isRekeyed && { isRekeyed }),
         ...(hasRows && { hasRows }),
         ...(formerNames.length > 0 && { formerNames }),
@@ -483,14 +507,16 @@ export class TableDiscovery {
         ...(formerNames.length + missingValues.length > 0 && database !== undefined && { database }),
       });
       readable.push(table);
-      if (beforeReset?.has(name) && !isRekeyed && mark.key.length + customKey.length > 0)
+      if (
+        (beforeReset?.has(name) || (isInBackground && request.truncate)) &&
+        !isRekeyed &&
+        mark.key.length + customKey.length > 0
+      )
         await this.replacedRows.begin(name, this.#topicOf(table));
       if (cause !== undefined) {
         if (!isFirst && !loading.isIncomplete(table))
           this.#context.logger.info("A table needs a snapshot", { table: name, cause: cause.reason });
         const history = { isStreamed: !isFirst && published !== undefined, hasRows: mayHaveRows(earlier) };
-        // Only a unique key lets the snapshot replace each row by itself.
-        const hasUniqueKey = mark.key.length > 0 && customKey.length === 0 && !hasNewKey;
         // A view can read a column under a former name.
         const columns = cause.columns?.flatMap((column) => this.#options.renames.allNamesOf(name, column));
         loading.expect(table, history, hasUniqueKey && history.isStreamed ? columns : undefined);
@@ -508,7 +534,9 @@ export class TableDiscovery {
     this.#readable = readable.toSorted((a, b) => hasKey(a) - hasKey(b));
     this.faults = faults;
     this.#hasRun = true;
+    this.unverified = unverified;
     this.#truncated.clear();
+    this.#hasFilledPartition = false;
     problems.setCurrent(marks.size + current.length === 0 ? [noTablesProblem] : current);
     for (const name of requests.keys()) if (!marks.has(name)) problems.raise(droppedSnapshotRequestProblem(name));
     for (const problem of sharedTopicProblems(prefix, marks.keys())) problems.raise(problem);
@@ -644,12 +672,18 @@ export class TableDiscovery {
   }
 
   /** PostgreSQL sends no TRUNCATE of a partition that is published through its table. */
-  #reportNewFiles(table: DiscoveredTable, earlier: TableFingerprint): void {
-    if (this.#truncated.has(table.id)) return;
-    for (const partition of partitionsWithNewFiles(earlier, table.published?.hiddenPartitions ?? [])) {
+  async #surveyFiles(
+    table: PostgresTableInfo,
+    hidden: readonly TablePartition[],
+    earlier: TableFingerprint | undefined,
+  ): Promise<SurveyedFiles> {
+    const isComparable = earlier?.id === table.id && earlier.entry !== null && !this.#truncated.has(table.id);
+    const files = await this.#options.files.survey(table, hidden, isComparable ? earlier : undefined);
+    for (const partition of files.unexplained) {
       this.#withNewFiles.add(table.id);
       this.#options.problems.raise(newPartitionFileProblem(table, partition));
     }
+    return files;
   }
 
   /** `all` also has the tables that are not read. `isAdopting`: see `adopted`. */

@@ -42,6 +42,8 @@ export interface TableFingerprint {
   /** The positions of the key's columns. */
   readonly key: readonly number[];
   readonly partitions: readonly (readonly [id: number, fileId: number, entry?: string])[];
+  /** See `rewritten-files.ts`. */
+  readonly emptyPartitions?: readonly number[];
   /** The table and its partitions of all levels. */
   readonly relations?: readonly (readonly [id: number, attachment: string | null, toastId: number])[];
   /** Its columns in `message.key.columns`. Earlier versions did not store them. */
@@ -72,6 +74,8 @@ export interface CurrentTableDefinition {
   readonly relabelledTypes: ReadonlySet<number>;
   /** It has no fingerprint yet, and its columns or types may have changed since the stored position. */
   readonly isAlteredUnseen: boolean;
+  /** Its new files are known to have the rows of the former ones. */
+  readonly hasMovedRows?: boolean;
   readonly entry: string | null;
   /** The entries of partitions that are not published like the table, by the partitions' ids. */
   readonly partitionEntries: ReadonlyMap<number, string> | undefined;
@@ -191,10 +195,11 @@ export function hasNewFiles(earlier: TableFingerprint, table: PostgresTableInfo)
 const oidTypeId = 26;
 
 /** Whether ALTER COLUMN may have changed the stored values of a column that the fingerprint has. */
-function isColumnRewritten(earlier: TableFingerprint, table: PostgresTableInfo, column: ColumnMark): boolean {
+function isColumnRewritten(earlier: TableFingerprint, current: CurrentTableDefinition, column: ColumnMark): boolean {
+  const { table, hasMovedRows } = current;
   const [position, , typeId, typeModifier, version] = column;
   const [, , oldType, oldModifier, oldVersion] = earlier.columns.find(([at]) => at === position) ?? [];
-  if (!hasNewFiles(earlier, table)) return oldType !== typeId && [oldType, typeId].includes(oidTypeId);
+  if (hasMovedRows || !hasNewFiles(earlier, table)) return oldType !== typeId && [oldType, typeId].includes(oidTypeId);
   if (oldType !== typeId || oldModifier !== typeModifier) return true;
   if (oldVersion !== null) return oldVersion !== version;
   const withRows = table.isPartitioned ? table.partitions : [table];
@@ -239,7 +244,7 @@ export function isKeyRedefined(
     const [oldPosition, oldName, oldType = 0, oldModifier] = before[index] ?? [];
     if (oldPosition !== position || oldName !== name || isTypeAltered(earlier, current, typeId)) return false;
     const isSameType = oldType === typeId && oldModifier === typeModifier;
-    if (isColumnRewritten(earlier, current.table, column)) return false;
+    if (isColumnRewritten(earlier, current, column)) return false;
     return isSameType || (textTypeIds.has(oldType) && textTypeIds.has(typeId));
   };
   return before.length !== now.length || !now.every(isSame);
@@ -312,7 +317,7 @@ function describeColumnAlteration(
   if (oldName !== name && !isOnlyRenamed)
     return { reason: `the column ${oldName} was renamed`, columns: [oldName, name] };
   if (isTypeAltered(earlier, current, typeId)) return because(`the type of the column ${name} was altered`);
-  if (isColumnRewritten(earlier, current.table, columnMark(column))) return because(`the column ${name} was rewritten`);
+  if (isColumnRewritten(earlier, current, columnMark(column))) return because(`the column ${name} was rewritten`);
   if (isVirtual(column) && (oldVersion ?? version) !== version) return because(`the column ${name} was altered`);
   if (earlier.missingValues?.some(([at]) => at === position) && !hasMissingValue(column))
     return because(`the default of the column ${name} no longer applies to older records`);

@@ -41,6 +41,7 @@ export interface TableMappingsOptions {
   readonly exclusions: Pick<ColumnExclusions, "note">;
   readonly survey: Pick<
     TableDiscovery,
+    | "noteAnnouncement"
     | "remembered"
     | "surveyed"
     | "reportTemporaryName"
@@ -159,6 +160,7 @@ export class TableMappings extends CatalogTableMappings {
     if (isLostPartition && isRead(parent)) this.#formerRoot = parent;
     else if (found === undefined && remembered === undefined && isRead(relation))
       raise(droppedTableProblem(formatTableName(relation)));
+    survey.noteAnnouncement(relation.id);
     survey.reportTemporaryName(relation);
     // Only a name that a survey has seen gets its snapshot.
     const surveyed = survey.surveyed(relation.id)?.root;

@@ -1,4 +1,4 @@
-/** The columns that records have outside their key. Only these can be renamed without a snapshot. */
+/** The columns that records have outside their key. SQL follows a rename only of these. */
 import { type CatalogColumn, formatTableName, type TableName } from "../catalog/table-catalog.ts";
 import type { TableMappingSettings } from "../records/table-mapping.ts";
 import type { PublicationEntry } from "../replication/publication.ts";
