@@ -138,6 +138,22 @@ export class PartitionLog {
     return this.#state.logStartOffset;
   }
 
+  /** No crash brings back records below this offset. `checkpointLogStartOffset` raises it to the log start offset. */
+  get durableStartOffset(): number {
+    return this.#start.durableOffset;
+  }
+
+  /**
+   * The entry in the checkpoint of log start offsets. Most logs need none, because the name of their first segment shows
+   * where retention has left them. That keeps the file small, which each deletion of records writes.
+   */
+  get startOffsetToStore(): number | undefined {
+    const { isStartStored, mayHaveCopies, logStartOffset, segments } = this.#state;
+    // While the log is being restarted it briefly has no segments.
+    const isWithinSegment = logStartOffset > (segments.all[0]?.baseOffset ?? logStartOffset);
+    return isStartStored || mayHaveCopies || isWithinSegment ? logStartOffset : undefined;
+  }
+
   /**
    * The first offset in this log's files. Only a tiered log (`remote.storage.enable`) may start below it: reads of
    * lower offsets fail with OFFSET_MOVED_TO_TIERED_STORAGE.
@@ -148,11 +164,6 @@ export class PartitionLog {
 
   get isTiered(): boolean {
     return this.#state.isTiered;
-  }
-
-  /** The log is tiered, or has been since it was loaded. */
-  get mayHaveCopies(): boolean {
-    return this.#state.mayHaveCopies;
   }
 
   /** The offset after the last written batch. */
@@ -201,11 +212,6 @@ export class PartitionLog {
 
   get segmentCount(): number {
     return this.#state.segments.all.length;
-  }
-
-  get firstSegmentBaseOffset(): number {
-    // While the log is being restarted it briefly has no segments.
-    return this.#state.segments.all[0]?.baseOffset ?? this.#state.logStartOffset;
   }
 
   /** Returns the segments from the oldest to the active one. Rejects with `FileSystemError`. */
@@ -481,15 +487,14 @@ export class PartitionLog {
     return this.#truncate(() => restartLogAfterRemoteSegments(this.#state, this.#removal, beginning));
   }
 
-  /** A truncation may also move the log start offset, in either direction. */
   async #truncate(change: () => Promise<void>): Promise<void> {
     await this.#compaction.without(() => this.#changes.alone(() => this.#syncer.outsideJournal(change)));
-    await this.#start.checkpointUnlessFull();
+    await this.#start.truncated();
   }
 
   /**
-   * Makes the log start offset of a tiered log durable. Must be called before the copies below it are deleted. Rejects
-   * with `FileSystemError`.
+   * Makes the log start offset durable. Must be called before a deletion of records is acknowledged, and before the
+   * copies below the offset are deleted. Rejects with `FileSystemError`.
    */
   checkpointLogStartOffset(): Promise<void> {
     return this.#start.checkpoint();
@@ -594,6 +599,8 @@ export class PartitionLog {
       await future.#finishCopy();
       await this.#removal.stop();
       await this.#syncer.outsideJournal(() => state.betweenEpochWrites(exchange));
+      // A deletion that waits for this change may have stored its offset in the old directory.
+      if (state.logStartOffset > future.logStartOffset) await state.context.checkpointLogStartOffsets();
     };
     await this.#changes.alone(change, { keepsAppends: true });
     for (const segment of left) await segment.close();
@@ -610,6 +617,7 @@ export class PartitionLog {
         await this.#removal.removeAllNow();
       });
       await this.#durable();
+      await this.#start.checkpoint();
     } catch (error) {
       const failure = asFileSystemError(error);
       throw isDiskFull(failure)

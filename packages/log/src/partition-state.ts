@@ -37,6 +37,7 @@ export interface LoadedPartition {
   readonly snapshots: Set<number>;
   readonly epochs: LeaderEpochCache;
   readonly logStartOffset: number;
+  readonly isStartStored: boolean;
   readonly isTiered: boolean;
   readonly logEndOffset: number;
   readonly recoveryPoint: number;
@@ -113,6 +114,8 @@ export class PartitionLogState {
   isTiered: boolean;
   /** The log is tiered, or has been since it was loaded. */
   mayHaveCopies: boolean;
+  /** The checkpoint of log start offsets has an entry for this log, and must keep one. */
+  isStartStored: boolean;
   /** The offsets that retention must not reach, by holder. See `PartitionLog.holdRetention`. */
   readonly holds = new Map<string, number>();
   /** The lowest offset that the log was truncated to since `PartitionLog.takeCut` was called. */
@@ -135,7 +138,7 @@ export class PartitionLogState {
   /** The contexts of log directories that the partition was moved away from, by path. */
   readonly #left = new Map<string, StorageContext>();
   #epochsDirty: boolean;
-  /** The start offset of the first epoch that is not in the checkpoint; -1 if there is none. */
+  /** The offset from which the epochs differ from the checkpoint until the next flush; -1 if they do not. */
   #newEpochOffset = -1;
   #epochsBeingWritten: Promise<void> | undefined;
   /** Writing the checkpoint failed on a full disk; the next flush tries again. */
@@ -157,6 +160,7 @@ export class PartitionLogState {
     this.epochs = loaded.epochs;
     this.tail = context.tailCache.partition();
     this.logStartOffset = loaded.logStartOffset;
+    this.isStartStored = loaded.isStartStored;
     this.isTiered = loaded.isTiered;
     this.mayHaveCopies = loaded.isTiered;
     this.logEndOffset = loaded.logEndOffset;
@@ -334,6 +338,11 @@ export class PartitionLogState {
   assignEpoch(epoch: number, startOffset: number): void {
     if (!this.epochs.assign(epoch, startOffset)) return;
     if (this.#newEpochOffset < 0) this.#newEpochOffset = startOffset;
+  }
+
+  /** The next flush writes the checkpoint. Until then, a load removes these epochs itself. */
+  removeEpochsBelow(offset: number): void {
+    if (this.epochs.truncateFromStart(offset)) this.#newEpochOffset = 0;
   }
 
   /** Called when entries were removed. The checkpoint is written in the background; the next flush waits for it. */

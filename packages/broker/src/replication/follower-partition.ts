@@ -43,7 +43,7 @@ export interface FollowerPartitionOptions {
   readonly beginsAtRemoteEnd?: boolean;
   /** `replica.fetch.backoff.ms` */
   readonly pauseMsMax: number;
-  /** Called when work that took longer than an append is done, and `dueMs` has changed. */
+  /** Called when work that took longer than an append is done, and `dueMs` or `position` has changed. */
   readonly done: () => void;
 }
 
@@ -56,6 +56,7 @@ export class FollowerPartition {
   readonly #options: FollowerPartitionOptions;
   /** Work that takes longer than an append is in progress; the other partitions are fetched meanwhile. */
   #isBusy = false;
+  #isStoringStart = false;
   /** The log was empty in this leader epoch, and has not been in sync since, except during its restore. */
   #isNewCopy = false;
   /** The log end offset at the last flush of a new replica. */
@@ -86,17 +87,31 @@ export class FollowerPartition {
     return log.gapOffset === undefined ? log.logEndOffset : -1;
   }
 
+  /** The leader acknowledges a deletion of records when its followers report the new start, so that must be durable. */
   position(bytesMax: number): FollowerFetchPosition {
     const { log, topicId, index } = this.partition;
+    if (log.durableStartOffset < log.logStartOffset && !this.#isStoringStart) this.#storeStart();
     return {
       topicId,
       partition: index,
       leaderEpoch: this.leaderEpoch,
       fetchOffset: this.#fetchOffset,
       lastFetchedEpoch: log.latestEpoch,
-      logStartOffset: log.logStartOffset,
+      logStartOffset: log.durableStartOffset,
       bytesMax,
     };
+  }
+
+  /** Fetching continues meanwhile, so that no producer waits for the checkpoint. */
+  #storeStart(): void {
+    this.#isStoringStart = true;
+    this.partition.log
+      .checkpointLogStartOffset()
+      .catch((error: unknown) => this.#failed(error))
+      .finally(() => {
+        this.#isStoringStart = false;
+        this.#options.done();
+      });
   }
 
   /**

@@ -92,7 +92,7 @@ export class ReplicaFetcher {
   /** Starts following the partition, or starts again in another leader epoch. */
   follow(partition: HostedPartition): void {
     const { nodeId, world, logger, fetchSettings } = this.#context;
-    const followed = new FollowerPartition(partition, {
+    const followed: FollowerPartition = new FollowerPartition(partition, {
       nodeId,
       clock: world.clock,
       logger,
@@ -101,7 +101,10 @@ export class ReplicaFetcher {
       lostRecords: this.#context.lostRecords,
       beginsAtRemoteEnd: this.#context.beginsAtRemoteEnd,
       pauseMsMax: fetchSettings.backoffMs,
-      done: () => this.#endPause?.(),
+      done: () => {
+        if (this.#followed.get(followed.name) === followed) this.#sort(followed);
+        this.#endPause?.();
+      },
     });
     this.leave(partition);
     this.#followed.set(followed.name, followed);

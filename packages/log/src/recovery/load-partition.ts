@@ -161,6 +161,7 @@ export async function loadPartition(context: StorageContext, options: LoadPartit
     snapshots,
     epochs,
     logStartOffset,
+    isStartStored: options.logStartOffset > 0,
     isTiered,
     logEndOffset,
     recoveryPoint,

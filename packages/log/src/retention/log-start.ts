@@ -2,6 +2,8 @@
  * Raises a partition's log start offset, on request or by the topic's retention settings. It never decreases.
  *
  * Invariants:
+ * - A start offset that `checkpoint` has stored is in every later checkpoint. The name of the first segment is no
+ *   substitute, because a power failure can restore removed segments.
  * - The files of a log with copies in remote storage do not show where it starts, so its start offset is in the
  *   checkpoint before the epochs and segments below it are removed. Only a full disk removes segments earlier.
  * - A copied segment is flushed before its files are removed. Until then, recovery needs its batches for the producer
@@ -36,8 +38,10 @@ export class LogStartOffsetUpdater {
   readonly #changes: SegmentChangeQueue;
   readonly #removal: SegmentRemover;
   readonly #flusher: LogFlusher;
-  /** Where the log would start if it were loaded as a tiered one; undefined if that is unknown. */
+  /** The start offset in the checkpoint; undefined if that is unknown, as during a write. */
   #checkpointed: number | undefined;
+  /** No crash brings back records below this offset. */
+  #durableOffset: number;
 
   constructor(state: PartitionLogState, { queue, changes, removal, flusher }: LogStartTools) {
     this.#state = state;
@@ -46,6 +50,11 @@ export class LogStartOffsetUpdater {
     this.#removal = removal;
     this.#flusher = flusher;
     this.#checkpointed = state.isTiered || state.logStartOffset === 0 ? state.logStartOffset : undefined;
+    this.#durableOffset = this.#checkpointed ?? 0;
+  }
+
+  get durableOffset(): number {
+    return Math.min(this.#durableOffset, this.#state.logStartOffset);
   }
 
   /**
@@ -54,7 +63,7 @@ export class LogStartOffsetUpdater {
    */
   async increment(offset: number): Promise<void> {
     this.#raiseStart(Math.min(offset, this.#state.highWatermark));
-    if (this.#needsCheckpoint) await this.checkpointUnlessFull();
+    if (this.#needsCheckpoint) await this.#checkpointUnlessFull();
     await this.#changes.alone(() => this.#removeBelowStart(), { keepsAppends: true });
     const { context, logStartOffset, logEndOffset, segments } = this.#state;
     if (logStartOffset >= logEndOffset && segments.active.sizeInBytes >= promptRollBytesMin)
@@ -76,19 +85,27 @@ export class LogStartOffsetUpdater {
     return this.#state.mayHaveCopies || this.#state.config.isBeingRestored;
   }
 
-  /** Does nothing for a log without copies, unless it is being restored. Rejects with `FileSystemError`. */
+  /** The logs of a directory share the write. Rejects with `FileSystemError`. */
   async checkpoint(): Promise<void> {
     const state = this.#state;
     const { logStartOffset } = state;
-    if (!this.#needsCheckpoint || logStartOffset === this.#checkpointed) return;
+    if (logStartOffset === this.#checkpointed) return;
+    state.isStartStored = true;
     this.#checkpointed = undefined;
     await state.context.checkpointLogStartOffsets();
     if (state.isClosed || state.logStartOffset < logStartOffset) return;
     this.#checkpointed = logStartOffset;
-    this.#removeEpochsBelow(logStartOffset);
+    this.#durableOffset = logStartOffset;
+    state.removeEpochsBelow(logStartOffset);
   }
 
-  async checkpointUnlessFull(): Promise<void> {
+  /** A truncation can move the start offset in either direction. Rejects with `FileSystemError`. */
+  async truncated(): Promise<void> {
+    this.#durableOffset = this.durableOffset;
+    if (this.#needsCheckpoint || this.#state.isStartStored) await this.#checkpointUnlessFull();
+  }
+
+  async #checkpointUnlessFull(): Promise<void> {
     try {
       await this.checkpoint();
     } catch (error) {
@@ -100,12 +117,8 @@ export class LogStartOffsetUpdater {
     const state = this.#state;
     if (offset <= state.logStartOffset) return;
     state.logStartOffset = offset;
-    if (!state.mayHaveCopies) this.#removeEpochsBelow(offset);
+    if (!state.mayHaveCopies) state.removeEpochsBelow(offset);
     state.onOtherChange();
-  }
-
-  #removeEpochsBelow(offset: number): void {
-    if (this.#state.epochs.truncateFromStart(offset)) this.#state.epochsChanged();
   }
 
   async #removeBelowStart(): Promise<void> {
@@ -185,7 +198,7 @@ export class LogStartOffsetUpdater {
     const startOffset = segments.at(removed)?.baseOffset ?? state.logEndOffset;
     // Copied records are still in remote storage.
     if (!state.isCopied) this.#raiseStart(startOffset);
-    if (state.mayHaveCopies && startOffset <= state.logStartOffset) await this.checkpointUnlessFull();
+    if (state.mayHaveCopies && startOffset <= state.logStartOffset) await this.#checkpointUnlessFull();
     state.context.world.logger.info("segments deleted by retention", {
       partition: state.name,
       segments: removed,

@@ -140,10 +140,7 @@ export class LogDirectory {
   );
   readonly #highWatermarks = this.#checkpoint(highWatermarkCheckpointFileName, (log) => log.highWatermark);
   readonly #cleaned = this.#checkpoint(cleanerCheckpointFileName, (log) => log.cleanedUpTo);
-  /** The first segment's name shows where a log starts, unless that is within the segment or in remote storage. */
-  readonly #logStartOffsets = this.#checkpoint(logStartOffsetCheckpointFileName, (log) =>
-    log.mayHaveCopies || log.logStartOffset > log.firstSegmentBaseOffset ? log.logStartOffset : undefined,
-  );
+  readonly #logStartOffsets = this.#checkpoint(logStartOffsetCheckpointFileName, (log) => log.startOffsetToStore);
   /** The content of the file with the replay points. */
   #storedReplayPoints = formatReplayPoints([]);
   /** -1 before the broker has registered, and after the directory has closed. */
@@ -508,9 +505,10 @@ export class LogDirectory {
     if (this.#failure !== undefined) return;
     const entries = [...(this.#untouchedOffsets.get(name) ?? [])];
     for (const log of [...this.futures.values(), ...this.partitions.values()]) {
-      this.#checkpointed.add(log.name);
       const offset = offsetOf(log);
-      if (offset !== undefined) entries.push({ topic: log.topic, partition: log.partition, offset });
+      if (offset === undefined) continue;
+      this.#checkpointed.add(log.name);
+      entries.push({ topic: log.topic, partition: log.partition, offset });
     }
     await this.#replaceCheckpoint(name, formatPartitionOffsets(entries));
   }

@@ -57,8 +57,7 @@ export const restoreRecordsHandler = defineHandler({
     const offset = isHeld ? -1 : Number(request.logStartOffset);
     if (error === errorCode.NONE && offset >= 0)
       error =
-        (await finish(partition, request)) ||
-        (await persistDisklessLogStartOffsets({ partitions, world }, request.timeoutMs));
+        (await finish(partition, request)) || (await persistDisklessLogStartOffsets({ world }, request.timeoutMs));
     if (error === errorCode.NONE && offset > 0)
       error = await waitForLowWatermark(world.clock, { partition, offset, timeoutMs: request.timeoutMs });
     exchange.respond({ errorCode: error });
@@ -102,8 +101,9 @@ function missingBatches(batches: Buffer, { log, leaderEpoch }: HostedPartition):
 async function finish(partition: HostedPartition, { logStartOffset }: RestoreRecordsRequest): Promise<number> {
   try {
     await partition.log.incrementLogStartOffset(Number(logStartOffset));
+    await partition.log.checkpointLogStartOffset();
   } catch {
-    // The log has failed and logged the reason.
+    // The log or its directory has logged the reason.
     return errorCode.KAFKA_STORAGE_ERROR;
   }
   return flush(partition);

@@ -69,8 +69,9 @@ async function deleteBefore(
   }
   try {
     await log.incrementLogStartOffset(requested);
+    await log.checkpointLogStartOffset();
   } catch {
-    // The log has failed and logged the reason.
+    // The log or its directory has logged the reason.
     return failed(partitionIndex, errorCode.KAFKA_STORAGE_ERROR);
   }
   const journalError = await persistDisklessLogStartOffsets(services, timeoutMs);
