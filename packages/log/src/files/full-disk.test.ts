@@ -4,6 +4,8 @@
  */
 import assert from "node:assert";
 import { test } from "node:test";
+import { completed } from "@samsa/env";
+import { TestStore } from "../store/test-store.ts";
 import { buildTestBatch, TestLog } from "../test-log.ts";
 
 test("a leader epoch that cannot be written on a full disk is written by a later flush", async () => {
@@ -33,4 +35,19 @@ test("bytes that a failed write left at the end of an index are removed when the
   const index = await t.settle(t.world.files.readWhole("/data/t-0/00000000000000000000.index"));
   assert.strictEqual(index.length % 8, 0);
   assert.strictEqual(t.log.failure, undefined);
+});
+
+test("a truncation that cannot lower the recovery point on a full disk changes nothing, and can be retried", async () => {
+  const t = new TestStore(["/data"]);
+  await t.open();
+  const log = await t.create("t", 0);
+  for (const value of ["kept", "removed"]) await t.append(log, value);
+  await t.settle(completed((done) => log.flush(done)));
+  const path = "/data/recovery-point-offset-checkpoint";
+  const full = t.simulation.files("disk").fail({ operations: ["write"], code: "ENOSPC", under: path });
+  await assert.rejects(t.settle(log.truncateTo(1)), { code: "ENOSPC" });
+  assert.deepStrictEqual([t.failed, log.logEndOffset], [[], 2]);
+  full.remove();
+  await t.settle(log.truncateTo(1));
+  assert.deepStrictEqual([await t.text(path), log.logEndOffset], ["0\n1\nt 0 1\n", 1]);
 });

@@ -38,11 +38,13 @@ export async function truncateLogTo(
     return;
   }
   state.context.world.logger.info("log truncated", { partition: state.name, from: state.logEndOffset, to: offset });
-  await whileTruncating(state, () => truncateWithin(state, removal, offset));
+  await whileTruncating(state, offset, () => truncateWithin(state, removal, offset));
 }
 
-async function whileTruncating(state: PartitionLogState, truncate: () => Promise<void>): Promise<void> {
+async function whileTruncating(state: PartitionLogState, offset: number, truncate: () => Promise<void>): Promise<void> {
+  await lowerCheckpoints(state, offset);
   state.isTruncating = true;
+  forgetFrom(state, offset);
   // After a failure the transactions stay incomplete, until a truncation succeeds or the log is loaded again.
   await truncate();
   state.isTruncating = false;
@@ -52,7 +54,6 @@ async function whileTruncating(state: PartitionLogState, truncate: () => Promise
 }
 
 async function truncateWithin(state: PartitionLogState, removal: SegmentRemover, offset: number): Promise<void> {
-  await startTruncation(state, offset);
   const index = state.segments.floorIndex(offset);
   await removeFrom(state, removal, index + 1);
   // If a power failure restored the segments, they would overlap the batches appended in their place, or seem to
@@ -89,7 +90,7 @@ export async function restartLogAfterRemoteSegments(
 
 /** Removes all records from the files; the next append starts at `offset`. */
 function restartAt(state: PartitionLogState, removal: SegmentRemover, beginning: LocalLogStartState): Promise<void> {
-  return whileTruncating(state, () => removeAll(state, removal, beginning));
+  return whileTruncating(state, 0, () => removeAll(state, removal, beginning));
 }
 
 async function removeAll(
@@ -99,7 +100,6 @@ async function removeAll(
 ): Promise<void> {
   const { offset, logStartOffset, leaderEpochs, producerSnapshot } = beginning;
   state.context.world.logger.info("log truncated completely", { partition: state.name, at: offset });
-  await startTruncation(state, 0);
   await removeFrom(state, removal, 0);
   if (state.epochs.replace(leaderEpochs)) state.epochsChanged();
   if (producerSnapshot !== undefined) {
@@ -136,24 +136,34 @@ async function removeFrom(state: PartitionLogState, removal: SegmentRemover, ind
 
 /**
  * Lowers the recovery point first, because recovery does not check segments below it: neither one that a power failure
- * restores nor one that it removes would be noticed.
+ * restores nor one that it removes would be noticed. If a full disk prevents that, the log is still whole.
  */
-async function startTruncation(state: PartitionLogState, offset: number): Promise<void> {
+async function lowerCheckpoints(state: PartitionLogState, offset: number): Promise<void> {
   if (state.cleanedUpTo !== undefined) {
     state.cleanedUpTo = Math.min(state.cleanedUpTo, offset);
     // With the old checkpoint, the records that follow would count as compacted after a crash. Their tombstones would
     // be removed without the records that they delete.
     await state.context.checkpointCleaner();
   }
+  const { recoveryPoint } = state;
+  if (offset >= recoveryPoint) return;
+  state.recoveryPoint = offset;
+  try {
+    await state.context.checkpointRecoveryPoints();
+  } catch (error) {
+    // The next attempt must write the checkpoint again.
+    state.recoveryPoint = recoveryPoint;
+    throw error;
+  }
+}
+
+function forgetFrom(state: PartitionLogState, offset: number): void {
   forgetReads(state);
   state.cutAt = Math.min(state.cutAt, offset);
   // Records that replace the removed ones are not released yet.
   lowerHolds(state, offset);
   state.tail.truncateTo(offset);
   if (offset < (state.replayPoint?.offset ?? state.replayFromOffset)) state.dropReplayPoint(offset);
-  if (offset >= state.recoveryPoint) return;
-  state.recoveryPoint = offset;
-  await state.context.checkpointRecoveryPoints();
 }
 
 export function lowerHolds({ holds }: PartitionLogState, offset: number): void {

@@ -43,9 +43,10 @@ export class SegmentChangeQueue {
         }
       } catch (error) {
         const failure = asFileSystemError(error);
-        // On a full disk, a change that does not affect appends can be retried later. A half-done truncation cannot,
-        // except in a copy, which can be restarted.
-        const maybeLater = options.keepsAppends === true || this.#state.context.isOfCopy === true;
+        // On a full disk, a change can be retried later, unless it closes the log or is a half-done truncation. A copy can
+        // always be restarted.
+        const { isClosed, isTruncating, context } = this.#state;
+        const maybeLater = options.keepsAppends === true || !(isClosed || isTruncating) || context.isOfCopy === true;
         if (!maybeLater || !isDiskFull(failure)) this.#state.fail(failure);
         throw error;
       } finally {
