@@ -8,7 +8,7 @@
  * moved, and before another log can get its name, its entries are released.
  */
 import { completed, type FileSystemError } from "@samsa/env";
-import { asFileSystemError, formatErrorWithStack, isDiskFull } from "../files/storage-error.ts";
+import { asFileSystemError, closedFileError, formatErrorWithStack, isDiskFull } from "../files/storage-error.ts";
 import { type PartitionLogState, unknownDurableEnd } from "../partition-state.ts";
 import type { LogFlusher } from "../segments/flusher.ts";
 import type { Journal } from "./journal.ts";
@@ -23,6 +23,8 @@ export class LogSyncer {
   #waiting: SyncCallback[] | undefined;
   /** The files are about to change, so the log adds no entries. */
   #isLeaving = false;
+  /** The log's directory may have been renamed, so a late sync must not touch it. */
+  #isClosed = false;
 
   constructor(state: PartitionLogState, flusher: LogFlusher) {
     this.#state = state;
@@ -66,7 +68,9 @@ export class LogSyncer {
 
   /** A full disk can only fail the checkpoint of leader epochs, which recovery restores from the batches. */
   #flush(done: SyncCallback): void {
-    this.#flusher.flush((error) => done(error !== undefined && isDiskFull(error) ? undefined : error));
+    const { context, directory } = this.#state;
+    if (this.#isClosed) context.world.clock.defer(() => done(closedFileError("sync", directory)));
+    else this.#flusher.flush((error) => done(error !== undefined && isDiskFull(error) ? undefined : error));
   }
 
   /** For `Journal`. Returns undefined if the round has nothing to do for this log. */
@@ -143,5 +147,6 @@ export class LogSyncer {
   /** For a log that is closed. After a failure the directory is offline, so no other log gets this one's name there. */
   async close(): Promise<void> {
     await this.#state.context.journal?.release(this).catch(asFileSystemError);
+    this.#isClosed = true;
   }
 }
