@@ -49,17 +49,19 @@ export async function offsetsAfterAppends(context: AppendingContext, path: strin
   const committed = (await context.committedOffsets?.()) ?? [];
   const announced = committed.filter(({ metadata }) => metadata.startsWith(metadataPrefix));
   if (announced.length === 0) return [];
-  const file = context.files.openNow(path, "append", { isForOtherPrograms: true });
+  const file = context.files.openNow(path, "write", { isForOtherPrograms: true });
   try {
-    await completed((done) => file.sync(done));
     const offsets = announced.map(({ topic, partition, offset, metadata }): PartitionOffset => {
       const { position, length, sha256, nextOffset } = JSON.parse(
         metadata.slice(metadataPrefix.length),
       ) as AnnouncedAppend;
       const bytes = Buffer.alloc(length);
       const isAppended = file.readNow(bytes, position) === length && hash("sha256", bytes) === sha256;
+      // After a failed sync the bytes are only in the page cache, where no later sync writes them.
+      if (isAppended) file.writeNow([bytes], position);
       return { topic, partition, offset: isAppended ? nextOffset : offset };
     });
+    await completed((done) => file.sync(done));
     // Otherwise equal lines of another partition could later count as an append that has not happened.
     await context.commitOffsets(offsets);
     return offsets;

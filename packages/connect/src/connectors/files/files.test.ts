@@ -7,7 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { Kafka } from "@samsa/client";
-import { createRealWorld, silentLogger } from "@samsa/env";
+import { completed, createRealWorld, silentLogger } from "@samsa/env";
+import { createSimulation } from "@samsa/env/simulated";
 import { readSettings } from "../../configuration/read-settings.ts";
 import type {
   OpenSink,
@@ -18,6 +19,7 @@ import type {
   TaskSettings,
 } from "../../connector/index.ts";
 import { withProblemDetails } from "../../testing/problem-details.ts";
+import { announceAppend, offsetsAfterAppends } from "./announced-appends.ts";
 import { fileSink } from "./file-sink.ts";
 import { fileSource, fileStreamSource } from "./file-source.ts";
 
@@ -237,6 +239,33 @@ test("the file sink continues behind an announced append only if the file has it
   await write(2);
   save("announced.txt", "another file\nafter a rotation\n");
   assert.deepEqual(await restart(), [2]);
+});
+
+test("the file sink stores an append that it finds after a failed sync", async () => {
+  for (let seed = 1; seed <= 5; seed++) {
+    const simulation = createSimulation({ seed });
+    const { files } = simulation.world("worker");
+    let committed: readonly PartitionOffset[] = [];
+    const context = {
+      files,
+      committedOffsets: async () => committed.map((each) => ({ metadata: "", ...each })),
+      async commitOffsets(offsets: readonly PartitionOffset[]) {
+        committed = offsets;
+      },
+    };
+    const play = async (): Promise<void> => {
+      const [file, line] = [files.openNow("/lines", "append"), Buffer.from("line\n")];
+      await files.syncDirectory("/");
+      await announceAppend(context as never, file, [{ ...recordOf("line"), offset: 0 }], line);
+      file.writeNow([line], 0);
+      simulation.files("worker").failNext("sync");
+      await assert.rejects(completed((done) => file.sync(done)));
+      assert.equal((await offsetsAfterAppends(context as never, "/lines"))[0]?.offset, 1);
+    };
+    await simulation.settle(play(), { eventsMax: 1000 });
+    simulation.crash("worker", { unsynced: "lost" });
+    assert.equal(String(simulation.files("worker").content("/lines")), "line\n");
+  }
 });
 
 test("the file sink keeps the lines that another worker appends during its write", async () => {
