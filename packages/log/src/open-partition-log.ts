@@ -27,6 +27,8 @@ export interface PartitionLogOptions {
   readonly pool: BufferPool;
   /** Batches below this offset are known to be durable. If undefined, every batch is checked. */
   readonly recoveryPoint?: number;
+  /** The log was synced when it was closed. Otherwise the batches above the recovery point are written again. */
+  readonly isSynced?: boolean;
   /** The high watermark stored by the last process; 0 by default. */
   readonly highWatermark?: number;
   /** The offset up to which the log was compacted; undefined if never. */
@@ -80,6 +82,7 @@ export async function openPartitionLog(world: World, options: PartitionLogOption
     logStartOffset: 0,
     highWatermark: options.highWatermark ?? 0,
     isClean: false,
+    isSynced: options.isSynced === true,
     isGapless: !config.cleanupCompact,
   });
   return new PartitionLog(new PartitionLogState(context, loaded));

@@ -15,6 +15,7 @@ const directories = ["/one", "/two"] as const;
 const eventsMax = 400_000;
 const steps = 45;
 const poolBytes = 1 << 24;
+const endings = ["clean stop", "kill", "kill", "power cut", "power cut", "power cut"] as const;
 const roomy = 1024 ** 4;
 const topicId = "kiRzcid2TNO3JShn3dDf-A";
 const clusterId = "vQ2leTyNSiq5v2Bf6-Ir4Q";
@@ -165,17 +166,7 @@ class DiskRun implements DiskRunContext {
     else if (chance < 80) await this.simulation.run({ eventsMax, forMs: 1 + this.random.integer(60) });
     else if (chance < 90) this.#breakSomething();
     else if (chance < 95) await this.#repairAndAppend();
-    else await this.#end(this.#someEnding());
-  }
-
-  /**
-   * There is no power failure after a failed sync: the data that the kernel has dropped is still in its cache, where a
-   * later start reads it, considers it valid and cannot make it durable. Neither Samsa nor Apache Kafka can detect
-   * that.
-   */
-  #someEnding(): ShutdownKind {
-    const ending = this.random.pick(["clean stop", "kill", "kill", "power cut", "power cut", "power cut"] as const);
-    return ending === "power cut" && this.simulation.faultCounts["file-sync-failed"] > 0 ? "kill" : ending;
+    else await this.#end(this.random.pick(endings));
   }
 
   #breakSomething(): void {

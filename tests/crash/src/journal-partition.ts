@@ -32,6 +32,8 @@ export class JournalPartition {
   readonly #refused = new Set<string>();
   /** As in a cluster, an offset is only written again in a later leader epoch. */
   #epoch = 0;
+  /** An offline directory keeps an outdated copy of a deleted log, which the broker would not promote. */
+  #isDeleting = false;
 
   constructor(topic: string, index: number) {
     this.#topic = topic;
@@ -103,9 +105,13 @@ export class JournalPartition {
   async #delete(store: LogStore): Promise<void> {
     this.#epoch++;
     this.#durableOffset = 0;
+    this.#isDeleting = true;
     await store.delete([{ topic: this.#topic, partition: this.#index }], (_, error) => {
       throw error;
     });
+    // An offline directory keeps the log. The broker removes it at the next start, by its topic id.
+    for (const { failure } of store.directories) if (failure !== undefined) throw failure;
+    this.#isDeleting = false;
     this.#values = [];
     this.#startOffset = 0;
   }
@@ -120,7 +126,9 @@ export class JournalPartition {
   async check(store: LogStore): Promise<void> {
     const [topic, index] = [this.#topic, this.#index];
     const directoryId = store.targetOf(topic, index)?.id ?? "";
-    const log = store.get(topic, index) ?? (await store.promoteFuture(topic, index, { topicId, directoryId }));
+    let log = store.get(topic, index);
+    if (!this.#isDeleting) log ??= await store.promoteFuture(topic, index, { topicId, directoryId });
+    this.#isDeleting = false;
     const found = log === undefined ? [] : await readValues(log);
     found.forEach((value, offset) => {
       if (offset >= this.#durableOffset && this.#refused.has(`${offset} ${value}`)) return;

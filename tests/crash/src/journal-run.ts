@@ -1,6 +1,7 @@
 /**
  * Cuts the power of a log store with two directories at random events, while its partitions append, sync, truncate,
- * compact, move, and are deleted and created again. Some starts are interrupted too, and some disks are full.
+ * compact, move, and are deleted and created again. Some starts are interrupted too, some disks are full,
+ * and some syncs fail.
  */
 import assert from "node:assert/strict";
 import { FileSystemError } from "@samsa/env";
@@ -45,14 +46,16 @@ export async function runJournal(seed: number): Promise<void> {
     await simulation.run({ eventsMax: integer(1500) });
     const under = ["/one/.samsa_journal", "/"][integer(8)];
     const full = under && disk.fail({ operations: ["write"], code: "ENOSPC", probability: 0.2, under });
+    const hasFailedSyncs = integer(4) === 0;
+    const failing = hasFailedSyncs && disk.fail({ operations: ["sync"], probability: 0.3 });
     await simulation.run({ eventsMax: integer(300) });
-    if (full) full.remove();
+    for (const fault of [full, failing]) if (fault) fault.remove();
     const isOfDisk = (error: unknown): boolean =>
       error instanceof FileSystemError || error instanceof LogDirectoryError;
-    assert.deepEqual(under === "/" ? errors.filter((error) => !isOfDisk(error)) : errors, []);
+    assert.deepEqual(under === "/" || hasFailedSyncs ? errors.filter((error) => !isOfDisk(error)) : errors, []);
 
-    // After a kill, the page cache still has what the next power failure can take.
-    const stops = [integer(4) === 0 ? "kill" : "power", ...(integer(2) === 0 ? ["power"] : [])];
+    // After a kill, the page cache still has what the next power failure can take, and what a failed sync has dropped.
+    const stops = [hasFailedSyncs || integer(4) === 0 ? "kill" : "power", ...(integer(2) === 0 ? ["power"] : [])];
     for (const [index, stop] of stops.entries()) {
       const [events, unsynced] = [integer(60), integer(3) === 0 ? ("lost" as const) : ("random" as const)];
       if (stop === "kill") simulation.kill(host);

@@ -19,6 +19,8 @@ test("a thousand power failures lose no acknowledged record, and bring back no r
 
 const plantedBugs: readonly (readonly [name: string, file: string, from: string, to: string])[] = [
   ["the replay writes nothing", "replay-journal", "file.writeNow([batches], position);", ""],
+  ["the replay trusts the page cache", "replay-journal", "writeAgain(file, batches, position);", ""],
+  ["recovery trusts the page cache", "../recovery/recover-segment", "nextOffset > syncedOffset", "false"],
   [
     "the replay syncs no segment",
     "replay-journal",
@@ -43,7 +45,7 @@ const plantedBugs: readonly (readonly [name: string, file: string, from: string,
 
 for (const [name, file, from, to] of plantedBugs) {
   test(`the power failures detect the planted bug: ${name}`, async () => {
-    const change = { file: `packages/log/src/journal/${file}.ts`, from, to };
+    const change = { file: join("packages/log/src/journal", `${file}.ts`), from, to };
     const path = await bundle(name.replaceAll(" ", "-"), join(import.meta.dirname, "journal-run.ts"), [change]);
     const changed = (await import(pathToFileURL(path).href)) as { runJournal: typeof runJournal };
     const many = Array.from({ length: 500 }, (_, index) => index + 1);

@@ -1,6 +1,6 @@
 /** Opens this node's replica of the metadata log: its partition log, and raft on top of it. */
-import type { BufferPool, World } from "@samsa/env";
-import { type LogDirectory, makeFolderInLogDirectory, openPartitionLog, type PartitionLog } from "@samsa/log";
+import { type BufferPool, completed, type World } from "@samsa/env";
+import { type LogDirectory, makeFolderInLogDirectory, openPartitionLog } from "@samsa/log";
 import { type MetadataRecord, metadataRecordSerde } from "@samsa/metadata";
 import { createRaftClient, type RaftClient } from "@samsa/raft";
 import { controllerEndpoints, staticQuorumVoters } from "../configuration/controller-options.ts";
@@ -9,6 +9,7 @@ import type { InterNodeSecurity } from "../other-nodes/inter-node-security.ts";
 import { MetadataLog, metadataLogConfig } from "./metadata-log.ts";
 import { connectToQuorum } from "./quorum-connections.ts";
 import type { RaftTrafficCounters } from "./raft-traffic-counters.ts";
+import { consumeSyncedMarker, writeSyncedMarker } from "./synced-marker.ts";
 
 const metadataTopic = "__cluster_metadata";
 const metadataTopicId = "AAAAAAAAAAAAAAAAAAAAAQ";
@@ -24,7 +25,7 @@ export interface OpenRaftOptions {
   /** The log directory that contains the metadata log, if one does. */
   readonly logDirectory: LogDirectory | undefined;
   /** The log must be closed after raft, also if a later step fails. */
-  readonly logOpened: (log: PartitionLog) => void;
+  readonly logOpened: (log: { close(): Promise<void> }) => void;
   /** Must be closed when raft has stopped. */
   readonly connected: (network: { close(): Promise<void> }) => void;
   readonly traffic: RaftTrafficCounters;
@@ -35,6 +36,7 @@ export interface OpenRaftOptions {
 export async function openRaft(world: World, options: OpenRaftOptions): Promise<RaftClient<MetadataRecord>> {
   const { config, pool, advertised, directoryId, onFault } = options;
   const directory = await makeFolderInLogDirectory(world.files, config.metadataLogDirectory, `${metadataTopic}-0`);
+  const isSynced = await consumeSyncedMarker(world.files, config.metadataLogDirectory);
   const log = await openPartitionLog(world, {
     directory,
     topic: metadataTopic,
@@ -42,10 +44,20 @@ export async function openRaft(world: World, options: OpenRaftOptions): Promise<
     topicId: metadataTopicId,
     config: metadataLogConfig(config.metadataLog),
     pool,
+    isSynced,
     disk: options.logDirectory?.context.disk,
     failed: onFault,
   });
-  options.logOpened(log);
+  options.logOpened({
+    async close() {
+      await log.close();
+      // The files of a diskless node are only a cache.
+      if (log.failure === undefined && world.journal === undefined)
+        await writeSyncedMarker(world.files, config.metadataLogDirectory);
+    },
+  });
+  // A voter reports the end of its log as durable, but the last process may have been killed before its sync.
+  if (!isSynced && log.logEndOffset > 0) await completed((done) => log.sync(done));
   const network = connectToQuorum(world, config, options.interNodeSecurity.atControllers, options.traffic);
   const raft = createRaftClient<MetadataRecord>(world, {
     nodeId: config.nodeId,

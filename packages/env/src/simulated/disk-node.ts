@@ -89,14 +89,16 @@ export class FileInode {
   }
 
   /**
-   * After a failed sync, Linux marks the pages as clean, so the next sync does not report them; only some were written.
+   * After a failed sync, Linux marks the pages as clean, although only some were written. They stay readable, also for
+   * later processes, and no sync writes them until they are changed again. The file's size is not in those pages, so the
+   * next sync stores it, and the lost bytes are zeros on the disk.
    */
   failSync(prng: SeededPrng): void {
     for (const change of this.#unsynced) {
-      if (prng.chance(0.5)) this.#settle(change);
+      if ("size" in change || prng.chance(0.5)) this.#settle(change);
       else this.#isAbandoned = true;
     }
-    this.#unsynced = [];
+    this.#unsynced = this.#isAbandoned ? [{ size: this.current.size }] : [];
     this.#unsyncedBytes = 0;
   }
 

@@ -279,6 +279,29 @@ test("in a simulated crash, data of a failed sync may be lost even after a later
   assert.deepEqual([...contents].sort(), ["\0b", "ab"]);
 });
 
+test("data of a failed sync is readable after a kill, but only durable if it is written again", async () => {
+  for (const isWrittenAgain of [false, true]) {
+    const contents = new Set<string>();
+    for (let seed = 1; seed <= 10; seed++) {
+      const { simulation, world, settle } = oneHost(seed);
+      const file = world.files.openNow("/file", "write");
+      await settle(world.files.syncDirectory("/"));
+      file.writeNow([Buffer.from("a")], 0);
+      simulation.files("host").failNext("sync");
+      await settle(sync(file));
+      simulation.kill("host");
+      const next = simulation.restart("host");
+      assert.equal(contentNow(next, "/file"), "a");
+      const reopened = next.files.openNow("/file", "write");
+      if (isWrittenAgain) reopened.writeNow([Buffer.from("a")], 0);
+      assert.equal(await settle(sync(reopened)), undefined);
+      simulation.crash("host", { unsynced: "kept" });
+      contents.add(contentNow(simulation.restart("host"), "/file"));
+    }
+    assert.deepEqual([...contents].sort(), isWrittenAgain ? ["a"] : ["\0", "a"]);
+  }
+});
+
 /** All values that each byte of a file may have after a crash: the synced one, or that of any later change. */
 class FileModel {
   current = Buffer.alloc(0);

@@ -189,3 +189,13 @@ test("a topic that is created again does not inherit the start offset of the del
   await t.endsAfterPowerFailure();
   assert.deepEqual([t.store.get("t", 0)?.logStartOffset, t.store.get("t", 0)?.logEndOffset], [0, 1]);
 });
+
+test("a store starts after a kill on a disk that has no room to write equal bytes again", async () => {
+  const t = await JournalTest.start();
+  await t.write([await t.log()]);
+  t.simulation.kill("disk");
+  t.world = t.simulation.restart("disk");
+  t.disk.fail({ operations: ["write"], code: "ENOSPC", under: segmentPath });
+  await t.open();
+  assert.deepEqual([t.failed, t.store.get("t", 0)?.logEndOffset], [[], 1]);
+});

@@ -10,6 +10,7 @@ import { recordBatch } from "@samsa/protocol/records";
 import { batchLeaderEpoch } from "../batches/batch-header.ts";
 import type { CachedFileHandle } from "../files/file-cache.ts";
 import { journalFileNames, logSuffix, offsetFileName } from "../files/file-names.ts";
+import { writeAgain } from "../files/write-again.ts";
 import { syncCachedFile } from "../segments/flusher.ts";
 import type { StorageContext } from "../storage-context.ts";
 import { generationNumberOf, type JournalEntry, readEntries, readFrames } from "./journal-format.ts";
@@ -107,7 +108,6 @@ async function restoreBatches(
       }
       if (slice.isOver) await slice.pause();
     }
-    // After a kill the files have all batches, but only in the page cache.
     await mapConcurrently(opened, syncsAtOnceMax, syncCachedFile);
   } finally {
     for (const segment of opened) await segment.close();
@@ -118,7 +118,10 @@ async function restoreBatches(
 function restore(file: File, { position, batches }: StoredEntry): "present" | "restored" | "changed" {
   const buffer = Buffer.allocUnsafe(batches.length);
   const found = buffer.subarray(0, file.readNow(buffer, position));
-  if (found.equals(batches)) return "present";
+  if (found.equals(batches)) {
+    writeAgain(file, batches, position);
+    return "present";
+  }
   // The bytes before an entry were durable, or the previous entry has restored them.
   if (file.sizeNow() < position || hasLaterLeader(found, batches)) return "changed";
   file.writeNow([batches], position);

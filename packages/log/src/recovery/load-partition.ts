@@ -72,6 +72,8 @@ export interface LoadPartitionOptions {
   readonly cleanedUpTo?: number | undefined;
   /** The last shutdown was clean, so nothing needs to be checked. */
   readonly isClean: boolean;
+  /** The batches above `recoveryPoint` are durable too, but must be checked. */
+  readonly isSynced?: boolean;
   /** `recoveryPoint` is from a checkpoint, and not a default. */
   readonly hasRecoveryPoint?: boolean;
   /** As stored; it may be outdated. */

@@ -3,6 +3,7 @@ import { recordBatch } from "@samsa/protocol/records";
 import { batchValidationError } from "../batches/batch-check.ts";
 import { batchLastOffset, batchLeaderEpoch, batchMaxTimestamp } from "../batches/batch-header.ts";
 import { scanBatches } from "../batches/batch-scanner.ts";
+import { writeAgain } from "../files/write-again.ts";
 import { loadProducerState } from "../producers/load-producer-state.ts";
 import type { LogSegment } from "../segments/segment.ts";
 import type { AbortedTransactionEntry } from "../segments/transaction-index.ts";
@@ -42,13 +43,20 @@ export async function recoverSegment(
   let nextOffset = point?.offset ?? segment.baseOffset;
   segment.resetForScan(point);
   segment.transactionIndex.keepFirst(point?.transactionEntries ?? 0);
-  const visit = (b: Buffer, at: number): string | undefined => {
+  const syncedOffset = syncedOffsetOf(load);
+  let writtenUpTo = 0;
+  const visit = (b: Buffer, at: number, position: number): string | undefined => {
     const problem = batchValidationError(b, at, { segmentBaseOffset: segment.baseOffset, nextOffset });
     if (problem !== undefined) return problem;
     indexBatch(load, segment, b, at);
     const aborted = recoverBatchState(load, b, at);
     if (aborted !== undefined) segment.transactionIndex.appendEntry(aborted);
     nextOffset = batchLastOffset(b, at) + 1;
+    if (nextOffset > syncedOffset && segment.sizeInBytes > writtenUpTo) {
+      // One write covers all batches that were read together.
+      writeAgain(segment.log.now(), b.subarray(at), position);
+      writtenUpTo = position + b.length - at;
+    }
     return undefined;
   };
   const range = { from: segment.sizeInBytes, to: sizeInBytes };
@@ -69,6 +77,12 @@ export async function recoverSegment(
   load.recovered = { segment, endOffset: nextOffset };
   load.producers.endOffset = Math.max(nextOffset, options.logStartOffset);
   return { bytesLost, isCutOff: scanned.isCutOff, nextOffset };
+}
+
+/** The batches from this offset on may be only in the page cache. Files that are never synced need no care. */
+function syncedOffsetOf({ context: { world }, options }: PartitionLoadContext): number {
+  const isCache = world.journal !== undefined || world.files.skipsSyncs === true;
+  return isCache || options.isSynced === true ? Number.POSITIVE_INFINITY : options.recoveryPoint;
 }
 
 /** Adds a valid batch to the segment's offset and time index. Throws `FileSystemError`. */

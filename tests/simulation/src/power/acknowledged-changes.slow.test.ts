@@ -5,6 +5,7 @@ import type { NodeConfig } from "@samsa/broker";
 import { SimulatedCluster, simulatedHostName } from "@samsa/broker/simulated";
 import { Kafka, silentLogger } from "@samsa/client";
 import { sleep } from "@samsa/env";
+import { seedsOf } from "@samsa/env/seeds";
 import { createSimulation } from "@samsa/env/simulated";
 import { acknowledgedChanges, type ChangeContext, directories, only } from "./acknowledged-changes.ts";
 
@@ -18,7 +19,7 @@ const layouts = {
 class Cluster extends SimulatedCluster {
   readonly #replicas: readonly number[];
 
-  constructor({ nodes, replicas }: (typeof layouts)[keyof typeof layouts]) {
+  constructor({ nodes, replicas }: (typeof layouts)[keyof typeof layouts], seed = 1) {
     const settings = {
       "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
       "super.users": "User:ANONYMOUS",
@@ -31,7 +32,7 @@ class Cluster extends SimulatedCluster {
       "share.coordinator.state.topic.replication.factor": `${replicas.length}`,
       "share.coordinator.state.topic.min.isr": "1",
     };
-    super(createSimulation({ seed: 1 }), { nodes, settings });
+    super(createSimulation({ seed }), { nodes, settings });
     this.#replicas = replicas;
   }
 
@@ -130,4 +131,23 @@ test("producers do not wait for a follower that stores a deletion of records", (
     assert(simulation.nowMs - startMs < 100);
     assert.equal((await deletion).lowWatermark, 3);
   });
+});
+
+test("a change that follows a failed sync of the metadata log and a restart survives a power failure", async () => {
+  for (const seed of seedsOf(4)) {
+    const cluster = new Cluster(layouts["a single node"], seed);
+    await cluster.play(async () => {
+      const { sleep: pause } = await cluster.createTopic("before");
+      const files = cluster.simulation.files(simulatedHostName(1));
+      const fault = files.fail({ operations: ["sync"], under: `${directories[0]}/__cluster_metadata-0/0`, times: 1 });
+      while (fault.hits === 0) await pause(100);
+      // The node stops by itself.
+      await pause(5000);
+      cluster.end("kill");
+      await cluster.createTopic("after");
+      cluster.end("power failure");
+      const { admin } = await cluster.connect("after");
+      await only(admin.topics.describe(["after"]));
+    });
+  }
 });
