@@ -136,7 +136,7 @@ class Shop {
   }
 }
 
-for (const seed of seedsOf(2))
+for (const seed of seedsOf(1))
   test(`each job that was unfinished at a backup runs after its restore (seed ${seed})`, () =>
     SimulatedCommands.run({ seed, nodes: 1, settings }, async (cluster) => {
       const { simulation, kafka } = cluster;

@@ -173,7 +173,7 @@ test("a mirror that was stopped while jobs finished copies all of them, and then
       from: "earliest",
       until: "end",
     });
-    const offsets: number[] = [];
-    for await (const { offset } of copies) offsets.push(offset);
-    assert.deepEqual(offsets, [0, 1, 2, 3]);
+    const values: string[] = [];
+    for await (const { value } of copies) values.push(String(value));
+    assert.deepEqual(values, ['"new"', '"new"', "{}", "{}"]);
   }));
