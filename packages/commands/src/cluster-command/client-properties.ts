@@ -1,4 +1,5 @@
 /** `--command-config`: reads the settings of Kafka's Java clients or of librdkafka that concern the connection to the brokers. */
+import { statSync } from "node:fs";
 import type { KafkaOptions } from "@samsa/client";
 import { messageOf } from "@samsa/env";
 import {
@@ -21,9 +22,20 @@ type Sasl = Exclude<KafkaOptions["sasl"], undefined>;
 
 const passwordMechanisms = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
 
+/** A pipe can be read only once, but both the address and the connection need its content. */
+let lastPipe: { readonly file: string; readonly properties: Properties } | undefined;
+
+/** Throws `StartError`. */
+export function readClientFile(file: string): Properties {
+  if (lastPipe?.file === file) return lastPipe.properties;
+  const properties = readProperties(file);
+  if (!statSync(file).isFile()) lastPipe = { file, properties };
+  return properties;
+}
+
 /** Rejects with `StartError` if a setting is not supported, instead of ignoring it. */
 export function clientOptionsFromFile(file: string): Promise<Partial<KafkaOptions>> {
-  return resolveConfigProviders(readProperties(file), (properties) => optionsIn(properties, file));
+  return resolveConfigProviders(readClientFile(file), (properties) => optionsIn(properties, file));
 }
 
 async function optionsIn(properties: Properties, file: string): Promise<Partial<KafkaOptions>> {
@@ -40,7 +52,7 @@ async function optionsIn(properties: Properties, file: string): Promise<Partial<
 
 /** Returns the options without the login, for clients whose users log in themselves. */
 export async function clientOptionsWithoutLogin(file: string): Promise<Pick<KafkaOptions, "tls">> {
-  const properties = readProperties(file);
+  const properties = readClientFile(file);
   const isEncrypted = properties.get("security.protocol")?.toUpperCase().endsWith("SSL") === true;
   return isEncrypted ? { tls: await tlsOf(properties, file) } : {};
 }

@@ -1,5 +1,6 @@
 /** Which of two clusters a command uses, and which of several named things it changes. */
 import assert from "node:assert/strict";
+import { execFileSync, spawn } from "node:child_process";
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -37,8 +38,18 @@ test("SAMSA_COMMAND_CONFIG alone names the cluster, and --bootstrap-server overr
   assert.deepEqual(overridden, { code: 0, output: "local\n", stderr: "" });
 });
 
-test("with the file of another cluster, a change is refused and a listing warns", async () => {
+test("--command-config alone names the cluster, also as a pipe", async () => {
+  const listed = { code: 0, output: "staging\n", stderr: "" };
+  assert.deepEqual(await samsa([""], "topics list --command-config", file), listed);
+  const pipe = join(directory, "pipe");
+  execFileSync("mkfifo", [pipe]);
+  spawn("cp", [file, pipe], { timeout: 60_000 });
+  assert.deepEqual(await samsa([""], "topics list --command-config", pipe), listed);
+});
+
+test("a command is refused if the variable names another cluster than its file", async () => {
   for (const line of [
+    "health",
     "topics delete local",
     "delete-records local:0:-1",
     "produce local",
@@ -49,7 +60,7 @@ test("with the file of another cluster, a change is refused and a listing warns"
     assert.equal(code, 1, line);
     assert.match(stderr, /which is another cluster/, line);
   }
-  const { code, output, stderr } = await samsa([local.bootstrapServers], "topics list --command-config", file);
+  const { code, output, stderr } = await samsa([local.bootstrapServers, file], "topics list");
   assert.deepEqual([code, output], [0, "local\n"]);
   assert.match(stderr, /^Warning: .*staging\.properties has bootstrap\.servers=/);
 });
@@ -66,9 +77,11 @@ test("a change is refused if the file's cluster has the same id, as two containe
   assert.match(stderr, /which is another cluster/);
 });
 
-test("if the address in the file does not respond, a change only warns", async () => {
+test("if the address in the file does not respond, a change with both variables only warns, and the option fails", async () => {
   await staging.stop();
-  const { code, stderr } = await samsa([local.bootstrapServers], "topics create paid --command-config", file);
+  const health = await samsa([local.bootstrapServers], "health --command-config", file);
+  assert.deepEqual([health.code, health.output], [1, ""]);
+  const { code, stderr } = await samsa([local.bootstrapServers, file], "topics create paid");
   assert.equal(code, 0, stderr);
   assert.match(stderr, /^Warning: /);
 });

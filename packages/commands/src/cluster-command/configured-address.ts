@@ -1,5 +1,4 @@
 /** The `bootstrap.servers` in the file of `--command-config`. As in Kafka's tools, `--bootstrap-server` overrides it. */
-import { statSync } from "node:fs";
 import { type Kafka, KafkaError } from "@samsa/client";
 import { silentLogger, splitCommaList } from "@samsa/env";
 import type { Command } from "commander";
@@ -8,36 +7,39 @@ import { StartError } from "../calling/start-error.ts";
 import { isChange } from "../calling/usage.ts";
 import { bootstrapServersOf } from "../properties/librdkafka-keys.ts";
 import { resolveConfigProviders } from "../properties/provided-values.ts";
-import { readProperties } from "../properties/read-properties.ts";
 import { resultOrKafkaError } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
+import { readClientFile } from "./client-properties.ts";
 import { type ClusterOptions, defaultBrokers, withKafka } from "./connection.ts";
 
 const clusterIdTimeoutMs = 5000;
 
-/** Rejects with `StartError` if the call would change another cluster than the file's. */
+/** Makes the file's address the default. Rejects with `StartError` if the variable may name another cluster. */
 export async function checkConfiguredAddress(called: Command, terminal: Terminal): Promise<void> {
   const options = called.optsWithGlobals<Partial<ClusterOptions>>();
   const { commandConfig: file, bootstrapServer: used = defaultBrokers } = options;
   const source = called.getOptionValueSourceWithGlobals("bootstrapServer");
   if (file === undefined || source === "cli" || namesItsServer(called)) return;
-  const configured = await addressesIn(resolveFromCallerDirectory(file));
+  const configured = await resolveConfigProviders(readClientFile(resolveFromCallerDirectory(file)), bootstrapServersOf);
   if (configured === "") return;
-  // Only for the variable: scripts of earlier releases rely on localhost with the option.
-  if (source !== "env" && called.getOptionValueSourceWithGlobals("commandConfig") === "env") {
+  if (source !== "env") {
     for (const each of [called, called.parent]) each?.setOptionValueWithSource("bootstrapServer", configured, "config");
     return;
   }
   if (normalized(configured).some((address) => normalized(used).includes(address))) return;
-  const difference = `${file} has bootstrap.servers=${configured}, but the command uses ${used}`;
-  const [ofFile, ofCommand] = isChange(called)
-    ? await Promise.all([configured, used].map((bootstrapServer) => identityAt({ ...options, bootstrapServer })))
-    : [];
-  if (ofFile && ofCommand && areDifferent(ofFile, ofCommand))
-    throw new StartError(
-      `${difference}, which is another cluster. Choose one with --bootstrap-server.\nNothing was changed.`,
-    );
-  terminal.writeMessage(`Warning: ${difference}. --bootstrap-server or SAMSA_BOOTSTRAP_SERVER sets the address.`);
+  const difference = `${file} has bootstrap.servers=${configured}, but SAMSA_BOOTSTRAP_SERVER is ${used}`;
+  // Whoever names the file for this call means its cluster, whatever the shell has exported.
+  const isFileNamed = called.getOptionValueSourceWithGlobals("commandConfig") === "cli";
+  const [ofFile, ofVariable] =
+    isFileNamed || isChange(called)
+      ? await Promise.all([configured, used].map((bootstrapServer) => identityAt({ ...options, bootstrapServer })))
+      : [];
+  const refusal = (reason: string) =>
+    new StartError(`${difference}, ${reason}. Choose one with --bootstrap-server.\nNothing was changed.`);
+  if (ofFile && ofVariable) {
+    if (areDifferent(ofFile, ofVariable)) throw refusal("which is another cluster");
+  } else if (isFileNamed) throw refusal("and not both respond");
+  else terminal.writeMessage(`Warning: ${difference}. The command uses the variable.`);
 }
 
 /** With the address of its HTTP server, a command uses no broker. */
@@ -45,12 +47,6 @@ function namesItsServer(called: Command): boolean {
   const { url, registry } = called.optsWithGlobals();
   if (["sql", "psql"].includes(called.name())) return called.args.length > 0;
   return ([called.name(), called.parent?.name()].includes("schemas") ? registry : url) !== undefined;
-}
-
-async function addressesIn(path: string): Promise<string> {
-  // A pipe can be read only once, and the connection needs its content.
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return "";
-  return resolveConfigProviders(readProperties(path), bootstrapServersOf);
 }
 
 function normalized(addresses: string): string[] {

@@ -1,9 +1,9 @@
 /** The settings of Kafka's clients for `samsa produce` and `samsa consume`. */
 import type { Logger } from "@samsa/env";
 import { StartError } from "../calling/start-error.ts";
+import { readClientFile } from "../cluster-command/client-properties.ts";
 import { propertiesFromPairsAndFile } from "../cluster-command/properties.ts";
 import { resolveConfigProviders } from "../properties/provided-values.ts";
-import { readProperties } from "../properties/read-properties.ts";
 
 export interface SettingParser<Value> {
   readonly expected: string;
@@ -42,7 +42,7 @@ export class ClientSettings {
       const hint = /^(security|ssl|sasl)\./.test(key) ? "Put it in --command-config" : `Supported: ${keys.join(", ")}`;
       if (!keys.includes(key)) logger.warn(`--command-property ${key} is not used. ${hint}.`);
     }
-    const ofFile = await resolveConfigProviders(file === undefined ? new Map() : readProperties(file), (each) => each);
+    const ofFile = await resolveConfigProviders(file === undefined ? new Map() : readClientFile(file), (each) => each);
     return new ClientSettings(ofPairs, ofFile, logger);
   }
 
