@@ -1,6 +1,7 @@
 /** `samsa acls` with a node that has an authorizer: the options of Kafka's tool, and which ACL decides. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { Kafka } from "@samsa/client";
 import { type RunningNode, startNode } from "samsa";
 import { callCommand } from "../testing/call-command.ts";
 
@@ -149,7 +150,7 @@ test("--owner refuses wildcards, other resources and a missing user", async () =
 
 test("samsa acls add warns of a principal that is no user", async () => {
   await assertOutput("add --dry-run --allow Group:team --topic a", "Group:team matches nobody");
-  await assertOutput("add --dry-run --allow user:team --topic a", "user:team matches nobody");
+  await assertOutput("add --dry-run --allow Role:team --topic a", "Role:team matches nobody");
 });
 
 test("samsa acls explain shows what a group's ACL means for its members, but only if the brokers have groups", async () => {
@@ -169,4 +170,24 @@ test("samsa acls explain shows what a group's ACL means for its members, but onl
   assert.match(output, /User:mia as a member of Group:pay is allowed to READ/);
   assert.match(output, /User:mia as a member of Group:guests is not allowed to READ .*\n.*\nDENY +Group:guests/);
   assert.doesNotMatch(await outputAt(node), /as a member/);
+});
+
+test("samsa acls add refuses an ACL that could never apply, and remove still deletes one", async () => {
+  const before = await rules();
+  for (const [line, reason] of [
+    ["--deny User:a --deny-host localhost --topic a", /localhost is not an IP address/],
+    ["--deny user:a --topic a", /Write User:a\./],
+    ["--deny User:a --topic secret*", /is no wildcard/],
+    ["--deny User:a --group * --resource-pattern-type prefixed", /is no wildcard/],
+  ] as const) {
+    const { code, stderr } = await acls("add", ...line.split(" "));
+    assert.equal(code, 1, line);
+    assert.match(stderr, reason);
+  }
+  await using kafka = new Kafka({ brokers: node.bootstrapServers });
+  const resource = { resourceType: "TOPIC", resourceName: "a", patternType: "LITERAL" } as const;
+  const entry = { principal: "User:a", host: "localhost", operation: "ALL", permissionType: "DENY" } as const;
+  await kafka.admin().acls.create([{ ...resource, ...entry }]);
+  await assertOutput("remove --force --deny User:a --deny-host localhost --topic a", "Removed 1 rule");
+  assert.deepEqual(await rules(), before);
 });

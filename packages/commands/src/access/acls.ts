@@ -1,5 +1,6 @@
 /** `samsa acls`: kafka-acls.sh with its options, and `explainAcls`, which shows the ACL that decides. */
 import type { Admin, Kafka } from "@samsa/client";
+import { ineffectiveAclReason, normalizeHostAddress } from "@samsa/metadata/acls";
 import { groupsClaimKey } from "@samsa/metadata/configuration";
 import type { Command, Option } from "commander";
 import { StartError } from "../calling/start-error.ts";
@@ -166,11 +167,18 @@ async function add(terminal: Terminal, acls: Admin["acls"], options: AclsOptions
     throw new StartError(`--resource-pattern-type ${type} only works for searching; a new ACL is literal or prefixed.`);
   const rules = requestedRules(terminal, options);
   if (rules.length === 0) throw new StartError("Specify a principal: --allow User:name or --deny User:name.");
-  await warnOfUnknownPrincipals(terminal, kafka, rules);
   const patternType = type === "literal" ? "LITERAL" : "PREFIXED";
   const added = rules.map(
-    (rule): Acl => ({ ...rule, patternType: rule.resourceType === "CLUSTER" ? "LITERAL" : patternType }),
+    (rule): Acl => ({
+      ...rule,
+      // Apache Kafka compares the text, so ::1 would never apply there.
+      host: normalizeHostAddress(rule.host),
+      patternType: rule.resourceType === "CLUSTER" ? "LITERAL" : patternType,
+    }),
   );
+  const [reason] = added.flatMap((acl) => ineffectiveAclReason(acl) ?? []);
+  if (reason !== undefined) throw new StartError(reason);
+  await warnOfUnknownPrincipals(terminal, kafka, rules);
   if (options.dryRun)
     return printDryRun(
       terminal,
@@ -188,7 +196,8 @@ async function remove(terminal: Terminal, acls: Admin["acls"], options: AclsOpti
   const rules = requestedRules(terminal, options);
   const isPart = options.operation !== undefined || options.producer === true || options.consumer === true;
   if (rules.length === 0 && isPart) throw new StartError("Specify a principal: --allow User:name or --deny User:name.");
-  const filters = (rules.length > 0 ? rules : aclResourcesFromOptions(options)).map((each) => ({
+  const spellings = rules.flatMap((rule) => [rule, { ...rule, host: normalizeHostAddress(rule.host) }]);
+  const filters = (rules.length > 0 ? spellings : aclResourcesFromOptions(options)).map((each) => ({
     ...each,
     ...pattern,
   }));

@@ -1,8 +1,7 @@
 /** The file of `samsa apply`: its topics, ACLs and quotas, validated as far as that is possible without a cluster. */
-import { isIP } from "node:net";
 import type { Acl, Quota } from "@samsa/client/internals";
 import { invalidTopicNameReason } from "@samsa/metadata";
-import { normalizeHostAddress } from "@samsa/metadata/acls";
+import { ineffectiveAclReason, normalizeHostAddress } from "@samsa/metadata/acls";
 import {
   configKeysOfScope,
   standbySourceKey,
@@ -135,8 +134,6 @@ function readAcls(reader: YamlReader, value: YamlValue): DeclaredAcl[] {
   if (!/^\w+:(?!\s)/.test(principal))
     reader.fail(value, `The principal is ${principal}; expected a form like User:mia`);
   const host = reader.text(fields.get("host")) ?? "*";
-  if (host !== "*" && isIP(host.replace(/\/\d+$/, "")) === 0)
-    reader.fail(value, `The host ${host} is not an IP address`);
   const permissionType = reader.choice(fields.get("permission"), ["ALLOW", "DENY"] as const) ?? "ALLOW";
   const patternType = reader.isTrue(fields.get("prefixed")) ? "PREFIXED" : "LITERAL";
   const isAbsent = reader.isTrue(fields.get("absent"));
@@ -152,6 +149,8 @@ function readAcls(reader: YamlReader, value: YamlValue): DeclaredAcl[] {
       ? reader.choice(resource, ["true", aclClusterResourceName]) && aclClusterResourceName
       : reader.text(resource);
   if (resourceName === "") reader.fail(value, "The name of the ACL's resource is empty");
+  const reason = ineffectiveAclReason({ host, principal, resourceType, resourceName: resourceName ?? "", patternType });
+  if (reason !== undefined && !isAbsent) reader.fail(value, reason.replace(/\.$/, ""));
   const operations = reader.list(fields.get("operations"));
   if (operations.length === 0) reader.fail(value, "The ACL has no operations");
   // Kafka stores any operation for any resource, so one that has no effect must be removable, and exportable.

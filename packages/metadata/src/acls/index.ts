@@ -15,4 +15,5 @@ export {
   explainAccess,
 } from "./explain-access.ts";
 export { hostAddressFromBytes, hostAddressToBytes, normalizeHostAddress } from "./host-address.ts";
+export { ineffectiveAclReason } from "./ineffective-acl.ts";
 export { type AclWithEnumNames, aclFromNames } from "./named-acl.ts";
