@@ -7,7 +7,7 @@ import { listRules } from "../operations/access/list-rules.ts";
 import { listUsers } from "../operations/access/list-users.ts";
 import { removeRule } from "../operations/access/remove-rule.ts";
 import { removeUser } from "../operations/access/remove-user.ts";
-import { setPassword } from "../operations/access/set-password.ts";
+import { addUser, setPassword } from "../operations/access/set-password.ts";
 import { type ConsoleTestNode, startConsoleTestNode } from "../testing/console-node.ts";
 
 let running: ConsoleTestNode;
@@ -29,10 +29,13 @@ const allowed = { ...orders, patternType: "LITERAL", host: "*", operation: "READ
 
 test("the console's server adds, lists and removes a SCRAM user", async () => {
   const { context } = running;
-  assert.deepEqual(await setPassword.handle(context, { name: "alice", password: "secret" }), []);
+  const login = { name: "alice", password: "secret" };
+  assert.deepEqual(await addUser.handle(context, { ...login, allowsSuperUser: false }), []);
+  assert.deepEqual(await setPassword.handle(context, login), []);
   const [alice, ...others] = await listUsers.handle(context, {});
   assert.deepEqual([alice, others], [{ name: "alice", mechanisms: ["SCRAM-SHA-256", "SCRAM-SHA-512"] }, []]);
   assert.deepEqual(await removeUser.handle(context, { name: "alice" }), []);
+  assert.match((await setPassword.handle(context, login))[0]?.message ?? "", /alice no longer exists/);
   assert.deepEqual(await listUsers.handle(context, {}), []);
   assert.equal((await removeUser.handle(context, { name: "alice" })).length, 1);
 });
@@ -50,7 +53,10 @@ test("the console's permission check names the ACL that allows or denies the ope
   assert.equal((await explain("User:ben")).because, "no-rule-allows");
   const denied = { ...rule, host: "10.0.0.1", permissionType: "DENY" } as const;
   const neverMatching = { ...denied, host: "localhost" };
-  assert.deepEqual(await addRules.handle(context, { rules: [denied, neverMatching] }), []);
+  const [refusal] = await addRules.handle(context, { rules: [denied, neverMatching] });
+  assert.match(refusal?.message ?? "", /localhost is not an IP address/);
+  assert.deepEqual(await listRules.handle(context, {}), [rule]);
+  await context.admin.acls.create([denied, neverMatching]);
   assert.deepEqual((await explain("User:alice")).elsewhere, [{ host: "10.0.0.1", isAllowed: false, rule: denied }]);
   for (const each of [rule, denied, neverMatching])
     assert.deepEqual(await removeRule.handle(context, { rule: each }), []);

@@ -21,10 +21,8 @@ export const addUser = defineApiOperation({
   needs: () => ({ cluster: ["Alter"] }),
   async handle({ admin, kafka }, { name, password, allowsSuperUser }): Promise<readonly ErrorDto[]> {
     // Brokers have one request for adding and replacing.
-    const [known] = await admin.users.describe([name]);
-    if (known?.error === undefined)
+    if (await hasUser(admin, name))
       return [{ code: "USER_EXISTS", message: `The user ${name} already exists, so its password was not changed.` }];
-    if (known.error.code !== "RESOURCE_NOT_FOUND") throw known.error;
     if (!allowsSuperUser && (await fetchPrincipalStanding(kafka, `User:${name}`))?.isSuperUser)
       return [{ code: "SUPER_USER", message: `${name} is a super user: this password would allow everything.` }];
     return writePassword(admin, { name, password });
@@ -36,12 +34,21 @@ export const setPassword = defineApiOperation({
   hasSecrets: () => true,
   input: loginSchema,
   needs: () => ({ cluster: ["Alter"] }),
-  async handle({ admin, endSessionsOf }, login) {
+  async handle({ admin, endSessionsOf }, login): Promise<readonly ErrorDto[]> {
+    // The request would create the user again, who would get the ACLs that have stayed.
+    if (!(await hasUser(admin, login.name)))
+      return [{ code: "RESOURCE_NOT_FOUND", message: `The user ${login.name} no longer exists.` }];
     const errors = await writePassword(admin, login);
     if (errors.length === 0) await endSessionsOf?.(login.name);
     return errors;
   },
 });
+
+async function hasUser(admin: Admin, name: string): Promise<boolean> {
+  const [known] = await admin.users.describe([name]);
+  if (known?.error !== undefined && known.error.code !== "RESOURCE_NOT_FOUND") throw known.error;
+  return known?.error === undefined;
+}
 
 async function writePassword(admin: Admin, { name, password }: Static<typeof loginSchema>): Promise<ErrorDto[]> {
   const outcomes = [];
