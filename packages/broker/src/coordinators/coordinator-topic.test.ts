@@ -65,6 +65,7 @@ test("a single node creates its internal topics with one replica, with or withou
   const voter = { nodeId, ...controller };
   assert.equal(factorWith([voter], []), 1);
   assert.equal(factorWith([voter], [controller]), 1);
+  assert.equal(factorWith([{ ...voter, host: "localhost" }], [controller]), 1);
   assert.equal(factorWith([voter, { ...voter, nodeId: 2, port: 9094 }], []), 3);
 });
 

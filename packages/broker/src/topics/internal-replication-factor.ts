@@ -81,10 +81,11 @@ function effectiveReplicationFactor(
   const nodes = countNodes(cluster.brokers.values());
   const grows = !configuration.current.isSet("default.replication.factor");
   const factor = Math.max(setting.value, grows ? Math.min(topics.defaultReplicationFactorMax, nodes) : 1);
-  const controllers = new Set([...quorumVoters, ...quorumBootstrapServers].map(({ host, port }) => `${host}:${port}`));
+  // Both settings name the same quorum, perhaps with other spellings of a host.
+  const controllers = Math.max(quorumVoters.length, quorumBootstrapServers.length);
   const isOnController =
     roles.length === 2 || (coreOfBroker(nodeId) > 1 && cluster.controllers.has(nodeOfBroker(nodeId)));
-  const mayBeAlone = isOnController && controllers.size <= 1;
+  const mayBeAlone = isOnController && controllers <= 1;
   if (setting.isSet || !mayBeAlone) return factor;
   return Math.max(1, Math.min(factor, nodes));
 }

@@ -45,8 +45,10 @@ export async function loadStartSettings(request: StartSettingsSources): Promise<
   const fileWarnings: string[] = [];
   const warn = (message: string): void => void fileWarnings.push(message);
   const ofFile = file === undefined ? undefined : new Map(replaceDeprecatedKeys(readProperties(file, { warn })));
-  const ofOneNode = request.port === undefined ? oneNodeSettings : oneNodeSettingsForPort(request.port);
+  const ofOneNode = new Map(request.port === undefined ? oneNodeSettings : oneNodeSettingsForPort(request.port));
   const overridden = new Map(parseOverrides(overrides));
+  // Beside the user's voters, the default address would be a further controller.
+  if (overridden.get("controller.quorum.voters")) ofOneNode.delete("controller.quorum.bootstrap.servers");
   const root = process.cwd() === imageWorkingDirectory ? "/" : undefined;
   const container = environment && readContainerStart({ environment, file, ofFile, overridden, root });
   const settings = container?.settings ?? ofFile ?? ofOneNode;
