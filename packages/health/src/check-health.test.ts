@@ -303,3 +303,12 @@ test("more cores are advised only if an event loop is full, cores are idle, and 
   };
   assert.deepEqual([withUsage(3, 2), withUsage(0.1, 2), withUsage(3, 0)], [["cores-unused 2"], [], []]);
 });
+
+test("a first backup that has neither ended nor failed is a finding only after two days", () => {
+  const begunAgo = (days: number): ClusterState => {
+    const state = stateWith({});
+    const startMs = state.nowMs - days * 86_400_000;
+    return { ...state, clusterConfigs: new Map([["samsa.backup.first.attempt", String(startMs)]]) };
+  };
+  assert.deepEqual([codesOf(begunAgo(1)), codesOf(begunAgo(3))], [[], ["backup-failed"]]);
+});

@@ -10,6 +10,7 @@ import { checkWaitingElections } from "./checks/elections.ts";
 import { checkEndedTransactions } from "./checks/ended-transactions.ts";
 import { createFinding, type HealthFinding } from "./checks/finding.ts";
 import { checkIneffectiveSettings } from "./checks/ineffective-settings.ts";
+import { checkInternalTopics } from "./checks/internal-topics.ts";
 import { checkLateRecords } from "./checks/late-records.ts";
 import { checkLinks } from "./checks/links.ts";
 import { checkNodesAndQuorum } from "./checks/nodes.ts";
@@ -37,6 +38,7 @@ const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkLinks,
   checkDisks,
   checkPartitions,
+  checkInternalTopics,
   checkWaitingElections,
   checkTruncatedRecords,
   checkBrokerHealthReports,

@@ -5,10 +5,12 @@
  * Invariant: no coordinator starts before the controller has registered this start of the broker.
  */
 
+import type { MissingInternalTopic } from "@samsa/client/connections";
 import { type CoordinatorLog, coordinatorPartitionFor, type RecoveredEndOffsets } from "@samsa/coordinator";
 import type { Logger } from "@samsa/env";
 import type { ControllerRequests } from "@samsa/metadata";
 import type { MetadataImage } from "@samsa/metadata/image";
+import { countNodes } from "@samsa/metadata/node-brokers";
 import { errorByCode, errorCode } from "@samsa/protocol";
 import type { HostedPartition } from "../partitions/partition.ts";
 import type { HostedPartitions } from "../partitions/partitions.ts";
@@ -52,6 +54,8 @@ export class CoordinatorTopic {
   #creation: Promise<void> | undefined;
   /** The last logged error of the topic's creation: clients retry ten times a second. */
   #loggedError = "";
+  /** Why the controller has refused the last creation, unless that cause passes by itself. */
+  #refusal: string | undefined;
 
   constructor(options: CoordinatorTopicOptions) {
     this.#options = options;
@@ -78,6 +82,16 @@ export class CoordinatorTopic {
     return this.#led.get(partition);
   }
 
+  /** Defined while the controller refuses to create the topic, or would for lack of nodes. */
+  get missing(): MissingInternalTopic | undefined {
+    const { topics, cluster } = this.#options.partitions.visible;
+    if (topics.topic(this.name) !== undefined) return undefined;
+    const settings = this.#options.settings();
+    if (this.#refusal === undefined && settings.replicationFactor <= countNodes(cluster.brokers.values()))
+      return undefined;
+    return { topic: this.name, ...settings, refusal: this.#refusal ?? null };
+  }
+
   /** Resolves when the topic exists, or when it could not be created, which is logged. */
   async ensure(): Promise<void> {
     if (this.#options.partitions.visible.topics.topic(this.name) !== undefined) return;
@@ -94,6 +108,9 @@ export class CoordinatorTopic {
     // A topic with another id is a new topic, whatever its epochs are.
     if (topic?.id !== this.#topicId) this.#endAll();
     this.#topicId = topic?.id;
+    if (topic !== undefined) this.#refusal = undefined;
+    // The change may have removed the cause, and the client that needed the topic may have given up.
+    if (this.#refusal !== undefined) this.ensure().catch(() => {});
     const isRegistered = this.#isRegisteredIn(image);
     for (const index of topic?.partitions.keys() ?? []) {
       const partition = partitions.get(this.name, index);
@@ -154,6 +171,7 @@ export class CoordinatorTopic {
     const error = topics[0]?.errorCode ?? errorCode.NONE;
     if (error === errorCode.NONE || error === errorCode.TOPIC_ALREADY_EXISTS) return;
     const reason = `${errorByCode(error).name}: ${topics[0]?.errorMessage}`;
+    if (!errorByCode(error).retriable) this.#refusal = reason;
     if (reason !== this.#loggedError) logger.warn(`The internal topic ${this.name} could not be created: ${reason}`);
     this.#loggedError = reason;
   }

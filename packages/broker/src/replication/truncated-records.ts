@@ -44,7 +44,7 @@ export class TruncatedRecords {
   readonly #options: TruncatedRecordsOptions;
   /** By file. */
   readonly #stored = new Map<string, KeptTruncation>();
-  /** Those whose description could not be written. They are reported until the node stops. */
+  /** Those whose description could not be written. Each refresh tries again, because users delete only files. */
   readonly #unstored = new Map<string, KeptTruncation>();
   /** The work runs in turns, so that the limit holds. */
   #lastWork: Promise<void>;
@@ -107,11 +107,11 @@ export class TruncatedRecords {
       await writeTruncation(this.#world.files, truncation);
       this.#stored.set(file, truncation);
       this.#unstored.delete(file);
-      this.#refreshLater();
     } catch (error) {
       this.#failed(error, file);
       this.#unstored.set(file, truncation);
     }
+    this.#refreshLater();
   }
 
   async #copy(log: PartitionLog, firstOffset: number, path: string): Promise<Copied> {
@@ -144,6 +144,15 @@ export class TruncatedRecords {
 
   async #refresh(): Promise<void> {
     const { files } = this.#world;
+    for (const [file, truncation] of this.#unstored) {
+      const isWritten = await writeTruncation(files, truncation).then(
+        () => true,
+        () => false,
+      );
+      if (!isWritten) break;
+      this.#stored.set(file, truncation);
+      this.#unstored.delete(file);
+    }
     for (const directory of this.#options.directories) {
       // A directory that has failed is reported elsewhere.
       const listed = await listTruncationFiles(files, directory).catch(() => undefined);
@@ -160,7 +169,7 @@ export class TruncatedRecords {
   }
 
   #refreshLater(): void {
-    if (this.#isClosed || this.#stored.size === 0) return;
+    if (this.#isClosed || this.#stored.size + this.#unstored.size === 0) return;
     const refresh = (): void => {
       this.#timer = undefined;
       void this.#inTurn(() => this.#refresh());

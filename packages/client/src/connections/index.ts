@@ -31,6 +31,7 @@ export {
   type EndedTransaction,
   type FailedLink,
   type IneffectiveSetting,
+  type MissingInternalTopic,
   type PeerServerRequest,
   type PrincipalStanding,
   type ProcessorUsage,

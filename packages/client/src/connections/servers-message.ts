@@ -85,6 +85,16 @@ export interface TruncatedRecordsReport {
   readonly ranges: readonly TruncatedRange[];
 }
 
+/** The topic of a coordinator that cannot be created. */
+export interface MissingInternalTopic {
+  readonly topic: string;
+  readonly partitions: number;
+  readonly replicationFactor: number;
+  readonly configs: Readonly<Record<string, string>>;
+  /** Why the controller has refused it; null if no client has needed it yet. */
+  readonly refusal: string | null;
+}
+
 /** A setting of a node's file, flags or environment that has no effect. */
 export interface IneffectiveSetting {
   readonly key: string;
@@ -127,6 +137,8 @@ export interface BrokerHealth {
   /** Those of the last day. */
   readonly endedTransactions: readonly EndedTransaction[];
   readonly ineffectiveSettings: readonly IneffectiveSetting[];
+  /** Undefined up to 0.13. */
+  readonly missingInternalTopics?: readonly MissingInternalTopic[];
 }
 
 /** What decides about a principal's requests besides the ACLs. Kafka's protocol does not report these settings. */

@@ -3,6 +3,7 @@ import { type Admin, type Kafka, KafkaError, type TopicPartition } from "@samsa/
 import { type Cluster, Deadline } from "@samsa/client/internals";
 import {
   type FollowerReport,
+  firstBackupKey,
   followerReportKeyPrefix,
   followerReportsOf,
   lastBackupKey,
@@ -52,7 +53,7 @@ export const exportApi = { request: exportMetadataRequest, response: exportMetad
 export const brokersOwnTopics = /^__(?:consumer_offsets|transaction_state|share_group_state|remote_log_metadata)$/;
 const coordinatorTopics = /^__(?:consumer_offsets|transaction_state)$/;
 export const notPortableKeys: ReadonlySet<string> = new Set([
-  ...[lastBackupKey, retentionResumeKey, unfinishedRestoreKey, standbySourceKey, standbyStateKey],
+  ...[firstBackupKey, lastBackupKey, retentionResumeKey, unfinishedRestoreKey, standbySourceKey, standbyStateKey],
   // These belong to a running reassignment.
   ...["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"],
   ...["leader.replication.throttled.rate", "follower.replication.throttled.rate", "samsa.balancer.batch"],

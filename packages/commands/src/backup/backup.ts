@@ -1,5 +1,5 @@
 /** `samsa backup`: copies what is new in the cluster to a folder or a bucket. */
-import { KafkaError } from "@samsa/client";
+import { type Kafka, KafkaError } from "@samsa/client";
 import { findQueueTopics } from "@samsa/client/internals";
 import { lastBackupKey } from "@samsa/metadata/configuration";
 import { randomUuid } from "@samsa/protocol";
@@ -22,6 +22,7 @@ import { BackupLocation } from "./backup-location.ts";
 import { addStoreOptions, collectNames, outagePolicyOf, type StoreOptions } from "./backup-options.ts";
 import { ConcurrentTransferRunner } from "./concurrent-transfer.ts";
 import { backUpPartition, type PartitionBackupContext } from "./copy-partition.ts";
+import { traceFirstBackup } from "./first-backup.ts";
 import { InterruptedBackups } from "./interrupted-backups.ts";
 import { describeLastBackupWith, missingTopicNames } from "./list-backups.ts";
 import { type BackupManifest, backupSizeInBytes, type PartitionBackup, type TopicBackup } from "./manifest.ts";
@@ -57,9 +58,12 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   setUsage(command, { example: "samsa backup ./backups --keep 7", changes: true });
   command.action((location: string, options: BackupOptions) => {
     if (options.keep !== undefined && options.keep < 1) throw new StartError("--keep must be at least 1.");
-    return withKafka(options, (kafka) => backUp(terminal, new BackupClient(kafka, options), location, options), {
-      clientId: "samsa-backup",
-    });
+    const work = (kafka: Kafka): Promise<void> => {
+      const client = new BackupClient(kafka, options);
+      const run = () => backUp(terminal, client, location, options);
+      return options.dryRun ? run() : traceFirstBackup(client, run);
+    };
+    return withKafka(options, work, { clientId: "samsa-backup" });
   });
 }
 

@@ -403,3 +403,33 @@ test("samsa health rejects an unknown --ignore code, and requires the option --w
     assert.match((await cluster.samsa("health", "--ignore", "node-dwon")).stderr, /did you mean node-down\?/);
     assert.equal((await cluster.samsa("health", "--wait")).stderr, "--wait requires --without.");
   }));
+
+for (const remedy of ["its command", "another node"])
+  test(`samsa health fails while groups lack their topic, until ${remedy} has ended that`, () =>
+    SimulatedCommands.run(
+      { nodes: oneController, settings: { ...settings, ...safe, "offsets.topic.replication.factor": "4" } },
+      async (cluster) => {
+        const [finding] = await cluster.findings("internal-topic-missing");
+        assert.match(finding.cause, /__consumer_offsets .* needs 4 replicas, and the cluster has 3 nodes/);
+        const { groups } = cluster.kafka.admin();
+        await assert.rejects(groups.offsets("billing", { timeoutMs: 2000 }));
+        await (remedy === "its command" ? cluster.follow(finding) : cluster.join(4));
+        await cluster.findings();
+        assert.deepEqual(await groups.offsets("billing"), []);
+      },
+    ));
+
+fault(
+  "samsa health fails after a failed first backup, until one succeeds or its setting is deleted",
+  async (cluster) => {
+    const fail = async () => assert.equal((await cluster.samsa("backup", "ftp://nowhere")).code, 1);
+    await fail();
+    const [{ advice }] = await cluster.findings("backup-failed");
+    await succeed(cluster, /"samsa (.*)"/.exec(advice)?.[1] ?? "");
+    await cluster.findings();
+    await fail();
+    await cluster.findings("backup-failed");
+    await succeed(cluster, "backup /backups");
+    await fail();
+  },
+);

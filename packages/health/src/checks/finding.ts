@@ -16,6 +16,7 @@ const clusterFindingCodes = [
   "voter-lagging",
   "voter-replaced",
   "partitions-offline",
+  "internal-topic-missing",
   "election-waiting",
   "replicas-out-of-sync",
   "records-truncated",
@@ -47,6 +48,7 @@ const clusterFindingCodes = [
   "remote-storage-lagging",
   "journal-stalled",
   "backup-old",
+  "backup-failed",
   "restore-unfinished",
   "standby-following",
   "standby-behind",
@@ -60,8 +62,8 @@ export type FindingCode = (typeof clusterFindingCodes)[number] | ProblemCode;
 export const findingCodes: readonly FindingCode[] = [...clusterFindingCodes, ...problemCodes];
 
 /**
- * `critical`: clients or administrators get errors now. `warning`: they will, or will after one more failure. `notice`:
- * a risk that may be intended.
+ * `critical`: clients or administrators get errors now. `warning`: they will, or will after one more failure, or data
+ * is lost. `notice`: a risk that may be intended.
  */
 export type FindingSeverity = ProblemSeverity;
 

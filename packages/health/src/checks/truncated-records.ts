@@ -8,14 +8,13 @@ import { quoteShellArgument, topicNamesOfPartitions } from "./formatting.ts";
 
 const shownMax = 10;
 
-/** It is a notice, because the cluster works, and scripts of earlier releases wait for the exit code 0. */
 export function checkTruncatedRecords({ brokers }: ClusterState): HealthFinding[] {
   return brokers.flatMap(({ id, health }) =>
     (health?.truncatedRecords ?? []).map(({ directory, count, ranges }) => {
       const shown = ranges.slice(0, shownMax).map(describeRange);
       const more = count > shown.length ? [`The command lists ${count - shown.length} more.`] : [];
       const summary = `Node ${nodeOfBroker(id)} has truncated records that may have been acknowledged, because their leader lacks them.`;
-      return createFinding("records-truncated", "notice", {
+      return createFinding("records-truncated", "warning", {
         cause: [summary, ...shown, ...more].join("\n"),
         advice: `Produce again what you need, and then end this finding with --delete. This prints the records on the machine of node ${nodeOfBroker(id)}:`,
         command: `samsa truncated-records ${quoteShellArgument(directory)}`,

@@ -8,7 +8,7 @@
 
 import { BrokerConfig, dynamicOnlyKeys, withNodeIdAndBrokerId } from "./broker-config.ts";
 import { isDynamicBrokerKey } from "./dynamic-broker-config.ts";
-import { lastBackupKey } from "./keys/backup-keys.ts";
+import { firstBackupKey, lastBackupKey } from "./keys/backup-keys.ts";
 import { type ConfigKey, type ConfigScope, configKeysOfScope } from "./keys/config-definition.ts";
 import { type ConfigType, type ConfigValue, formatConfigValue } from "./keys/config-value.ts";
 import { hasDefaultReplicasKey } from "./keys/default-replicas-key.ts";
@@ -205,6 +205,9 @@ function isSensitive(key: ConfigKey | undefined): boolean {
   return key === undefined || key.sensitive;
 }
 
+/** Unknown settings are hidden, but `samsa health` reads these. */
+const keysOfHealth: ReadonlySet<string> = new Set([firstBackupKey, lastBackupKey]);
+
 function described(
   name: string,
   key: ConfigKey | undefined,
@@ -212,7 +215,7 @@ function described(
   synonyms: readonly DescribedSynonym[],
   readOnly: boolean,
 ): DescribedConfig {
-  const sensitive = isSensitive(key) && name !== lastBackupKey && !name.startsWith(followerReportKeyPrefix);
+  const sensitive = isSensitive(key) && !keysOfHealth.has(name) && !name.startsWith(followerReportKeyPrefix);
   return {
     name,
     value: sensitive ? null : value,

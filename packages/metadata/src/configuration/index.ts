@@ -44,7 +44,14 @@ export {
   dynamicBrokerConfigError,
   dynamicConfigErrorsByKey,
 } from "./dynamic-broker-config.ts";
-export { lastBackupKey, remappedProducerIdBase, retentionResumeKey, unfinishedRestoreKey } from "./keys/backup-keys.ts";
+export {
+  failedBackupValue,
+  firstBackupKey,
+  lastBackupKey,
+  remappedProducerIdBase,
+  retentionResumeKey,
+  unfinishedRestoreKey,
+} from "./keys/backup-keys.ts";
 export { isNoticedByClients } from "./keys/client-facing-keys.ts";
 export { type ConfigKey, type ConfigScope, configKeysOfScope } from "./keys/config-definition.ts";
 export type { ConfigType, ConfigValue } from "./keys/config-value.ts";

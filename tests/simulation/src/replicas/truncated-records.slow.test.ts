@@ -94,7 +94,7 @@ test("a late replica keeps acknowledged records above its checkpointed high wate
     assert.deepEqual(scene.kept, ["1:b", "2:c", "3:d"]);
     const [finding, ...others] = await scene.findings();
     assert.match(finding?.cause ?? "", /^Node 1 .*\nt-0: offsets 1 to 3\.$/);
-    assert.deepEqual([finding?.severity, finding?.command, others], ["notice", "samsa truncated-records /data", []]);
+    assert.deepEqual([finding?.severity, finding?.command, others], ["warning", "samsa truncated-records /data", []]);
     for (const path of scene.files) await scene.cluster.simulation.world(simulatedHostName(1)).files.remove(path);
     await scene.pass(5100);
     assert.deepEqual(await scene.findings(), []);

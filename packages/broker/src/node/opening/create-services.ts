@@ -99,6 +99,7 @@ export function createNodeServices(startup: NodeStartupContext, parts: NodeServi
       ...parts.health(),
       clientState: limits.map(({ usage }) => usage),
       endedTransactions: hangingTransactions.recentlyEnded,
+      missingInternalTopics: [groups, transactions, shareCoordinator].flatMap(({ topic }) => topic.missing ?? []),
     }),
     groups,
     transactions,

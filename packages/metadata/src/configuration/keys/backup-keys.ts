@@ -2,6 +2,9 @@
 
 /** A cluster-wide broker setting: the time of the last backup, in milliseconds since 1970. */
 export const lastBackupKey = "samsa.backup.last.timestamp";
+/** A cluster-wide broker setting until the first backup has succeeded: the time of its first start, or `failedBackupValue`. */
+export const firstBackupKey = "samsa.backup.first.attempt";
+export const failedBackupValue = "failed";
 /** A topic setting: the id of the backup from which the topic is being restored. */
 export const unfinishedRestoreKey = "samsa.restore.unfinished";
 /** A topic setting: the time before which `retention.ms` deletes nothing. */
