@@ -4,6 +4,7 @@ import { checkLastBackup } from "./checks/backup.ts";
 import { checkBrokerHealthReports } from "./checks/brokers.ts";
 import { checkClientState } from "./checks/client-state.ts";
 import { checkCores } from "./checks/cores.ts";
+import { checkCorruptLogs } from "./checks/corrupt-logs.ts";
 import { checkDeadLetters } from "./checks/dead-letters.ts";
 import { checkDisks } from "./checks/disks.ts";
 import { checkWaitingElections } from "./checks/elections.ts";
@@ -37,6 +38,7 @@ const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkCores,
   checkLinks,
   checkDisks,
+  checkCorruptLogs,
   checkPartitions,
   checkInternalTopics,
   checkWaitingElections,

@@ -59,6 +59,8 @@ import { LogStoreLoader } from "./opening/open-log-store.ts";
 import { openPartitions } from "./opening/open-partitions.ts";
 import { drainListeners, stopServingClients } from "./stop-serving.ts";
 
+const corruptLogsReportedMax = 20;
+
 export interface NodeComponents {
   readonly listeners: readonly RequestListener[];
   /** The address that each listener advertises. */
@@ -208,6 +210,7 @@ async function openParts(startup: NodeStartupContext, configuration: EffectiveCo
     certificates: tls.expiries,
     remoteStorage: remoteStorage?.health ?? null,
     truncatedRecords: truncatedRecords.report,
+    corruptLogs: logs.damagedLogs.slice(0, corruptLogsReportedMax),
     journalProblem: world.journal?.problem,
     ineffectiveSettings: ineffectiveSettings.current,
     processor: config.describeProcessor?.(),

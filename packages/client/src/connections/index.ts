@@ -22,6 +22,7 @@ export {
   type BrokerServersReport,
   type ClientStateKind,
   type ClientStateUsage,
+  type CorruptLog,
   type DescribeServersRequest,
   type DescribeServersResponse,
   type DiskHealth,

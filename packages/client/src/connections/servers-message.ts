@@ -85,6 +85,16 @@ export interface TruncatedRecordsReport {
   readonly ranges: readonly TruncatedRange[];
 }
 
+/** The last batch of a replica that the background check has found to be corrupt. */
+export interface CorruptLog {
+  readonly topic: string;
+  readonly partition: number;
+  readonly file: string;
+  readonly offset: number;
+  /** Where the segment of the batch ends. */
+  readonly endOffset: number;
+}
+
 /** The topic of a coordinator that cannot be created. */
 export interface MissingInternalTopic {
   readonly topic: string;
@@ -137,6 +147,8 @@ export interface BrokerHealth {
   /** Those of the last day. */
   readonly endedTransactions: readonly EndedTransaction[];
   readonly ineffectiveSettings: readonly IneffectiveSetting[];
+  /** Undefined up to 0.13. */
+  readonly corruptLogs?: readonly CorruptLog[];
   /** Undefined up to 0.13. */
   readonly missingInternalTopics?: readonly MissingInternalTopic[];
 }

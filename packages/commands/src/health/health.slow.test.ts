@@ -433,3 +433,19 @@ fault(
     await fail();
   },
 );
+
+fault("samsa health fails for a corrupt batch, until the printed command has removed it", async (cluster) => {
+  await create(cluster, "alone", [2]);
+  for (const [topic, options, others] of [
+    ["alone", [], ["single-replicas"]],
+    ["orders", ["--yes"], ["no-spare-replica"]],
+  ] as const) {
+    await produce(cluster, topic, 1);
+    await cluster.pause(10_000);
+    cluster.filesOf(2).flipBit(`/data/${topic}-0/${"0".repeat(20)}.log`, 1000);
+    const [finding] = await cluster.findings("records-corrupt", ...(topic === "alone" ? others : []));
+    await cluster.follow(finding, ...options);
+    await cluster.findings(...others);
+    await succeed(cluster, `topics delete ${topic}`);
+  }
+});

@@ -20,6 +20,7 @@ const clusterFindingCodes = [
   "election-waiting",
   "replicas-out-of-sync",
   "records-truncated",
+  "records-corrupt",
   "single-replicas",
   "replicas-on-one-node",
   "no-spare-replica",

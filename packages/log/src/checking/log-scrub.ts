@@ -37,6 +37,12 @@ export interface ScrubRoundStatistics {
   readonly damaged: readonly DamagedBatch[];
 }
 
+/** The last corrupt batch of a log. */
+export interface DamagedLog extends Pick<DamagedBatch, "topic" | "partition" | "file" | "offset"> {
+  /** Where the segment of the batch ends. */
+  readonly endOffset: number;
+}
+
 const noRound: ScrubRoundStatistics = { partitions: 0, batches: 0, bytes: 0, damagedBatches: 0, damaged: [] };
 
 export class LogScrubber {
@@ -52,6 +58,7 @@ export class LogScrubber {
   #running: Promise<void> | undefined;
   #rounds = 0;
   #last = noRound;
+  readonly #damagedLogs = new WeakMap<PartitionLog, DamagedLog>();
 
   constructor(
     world: World,
@@ -80,6 +87,16 @@ export class LogScrubber {
     return this.#last;
   }
 
+  /** Leaves out damage that was deleted or truncated since it was found. */
+  get damagedLogs(): DamagedLog[] {
+    return this.#logs().flatMap((log) => {
+      const found = this.#damagedLogs.get(log);
+      return found !== undefined && found.endOffset > log.localStartOffset && found.endOffset <= log.logEndOffset
+        ? found
+        : [];
+    });
+  }
+
   #schedule(delayMs: number): void {
     const begin = (): void => {
       this.#running = this.#round().finally(() => {
@@ -103,6 +120,7 @@ export class LogScrubber {
     for (const log of this.#logs()) {
       if (this.#isStopped) return;
       counts.partitions++;
+      const damagedBefore = counts.damagedBatches;
       await log.scrub({
         wait: (bytes) => this.#wait(bytes),
         isStopped: () => this.#isStopped,
@@ -110,7 +128,9 @@ export class LogScrubber {
           counts.batches += batches;
           counts.bytes += bytes;
         },
-        found: (damage) => {
+        found: (damage, endOffset) => {
+          const { topic, partition, file, offset } = damage;
+          this.#damagedLogs.set(log, { topic, partition, file, offset, endOffset });
           const location = `${damage.file} ${damage.position}`;
           if (damaged.has(location)) return;
           counts.damagedBatches++;
@@ -118,6 +138,7 @@ export class LogScrubber {
           this.#report(damage);
         },
       });
+      if (counts.damagedBatches === damagedBefore) this.#damagedLogs.delete(log);
     }
     if (this.#isStopped) return;
     this.#rounds++;

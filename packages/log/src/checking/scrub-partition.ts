@@ -46,7 +46,8 @@ export interface ScrubContext {
   readonly wait: (bytes: number) => Promise<void>;
   readonly isStopped: () => boolean;
   readonly read: (batches: number, bytes: number) => void;
-  readonly found: (damage: DamagedBatch) => void;
+  /** `segmentEndOffset`: where the segment of the batch ends. */
+  readonly found: (damage: DamagedBatch, segmentEndOffset: number) => void;
 }
 
 /** Does not reject on disk errors; they take the log directory offline, as for any other read. */
@@ -194,7 +195,7 @@ class SegmentScrub {
 
   #report(bytes: number): void {
     this.#tools.read(this.#batches, bytes);
-    for (const damage of this.#damaged) this.#tools.found(damage);
+    for (const damage of this.#damaged) this.#tools.found(damage, offsetAfterSegment(this.#state, this.#segment));
     this.#damaged = [];
     this.#batches = 0;
   }

@@ -327,6 +327,10 @@ export class LogStore {
     return { rounds: this.#scrub.rounds, lastRound: this.#scrub.lastRound };
   }
 
+  get damagedLogs(): LogScrubber["damagedLogs"] {
+    return this.#scrub.damagedLogs;
+  }
+
   /** The broker epoch from the last shutdown if that was clean in every directory, and no log is damaged or gone; else -1. */
   get previousBrokerEpoch(): number {
     return sameEpoch(this.#directories.map((directory) => directory.previousBrokerEpoch));

@@ -57,6 +57,10 @@ export class LogStoreLoader {
   }
 
   /** Empty until the logs are loaded. */
+  get damagedLogs(): LogStore["damagedLogs"] {
+    return this.#current?.damagedLogs ?? [];
+  }
+
   get disks(): LogStore["disks"] {
     return this.#current?.disks ?? [];
   }
