@@ -127,3 +127,8 @@ function valueOfSetting(
 export function formatSettingError({ setting, message }: SettingError): string {
   return `The '${setting}' value is invalid: ${message}`;
 }
+
+/** An error in an entry of a list. It does not count if the stored connector has that entry, whose table may have been dropped since. */
+export interface EntryError extends SettingError {
+  readonly entry: string;
+}

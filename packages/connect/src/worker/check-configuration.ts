@@ -1,7 +1,8 @@
 /** Checks a connector's name and configuration before they are stored, also at the other system. */
 import { KafkaError } from "@samsa/client";
+import { splitCommaList } from "@samsa/env";
 import type { ConnectorConfiguration } from "../configuration/connector-configuration.ts";
-import { formatSettingError } from "../configuration/describe-settings.ts";
+import { type EntryError, formatSettingError } from "../configuration/describe-settings.ts";
 import { checkDeadLetterTopicLoop, checkNegatedTransforms } from "../configuration/new-connectors.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import type { SettingError, SinkConnector } from "../connector/index.ts";
@@ -39,7 +40,9 @@ export async function validateConfiguration(
   try {
     const timeoutError = `The connector has not checked its settings within ${validationTimeoutMs / 1000} s.`;
     const found = await raceWithAbort(late.signal, check(createConnectorContext(own)), timeoutError);
-    return found.map(({ setting, message }) => ({ setting, message: hide(message) }));
+    const isStored = ({ setting, entry }: SettingError & Partial<EntryError>): boolean =>
+      entry !== undefined && splitCommaList(stored?.[setting] ?? "").includes(entry);
+    return found.filter((each) => !isStored(each)).map(({ setting, message }) => ({ setting, message: hide(message) }));
   } catch (error) {
     return [{ setting: settingOfFailure(error, configuration.own), message: hide(messageWithCauses(error)) }];
   } finally {

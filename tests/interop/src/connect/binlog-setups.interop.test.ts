@@ -369,7 +369,8 @@ const cases: Cases = {
     services,
   ) {
     const shop = await Shop.create(services, "early", "DO 1");
-    await shop.add({ "table.include.list": "early.t" });
+    await assert.rejects(shop.add({ "table.include.list": "t" }), /t matches nothing.*DATABASE.TABLE/);
+    await shop.add({ "table.include.list": "early.t", "optional.inclusions": "early.t" });
     await shop.untilStatus(/^RUNNING No table matches/);
     await shop.sql.query(keyed("t", 1));
     await eventuallyEquals(await shop.follow("t"), ["c(id)1"]);

@@ -9,7 +9,11 @@ const partitioned = (name: string): string => `CREATE TABLE ${name} (id int PRIM
   CREATE TABLE ${name}_rest PARTITION OF ${name} DEFAULT; INSERT INTO ${name} VALUES (1);`;
 const marks = "CREATE TABLE marks (id int PRIMARY KEY); INSERT INTO marks VALUES (0);";
 const whole = "CREATE PUBLICATION whole FOR ALL TABLES";
-const settings = { "publication.name": "whole", "table.include.list": "public.items,public.marks" };
+const settings = {
+  "publication.name": "whole",
+  "table.include.list": "public.items,public.marks",
+  "optional.inclusions": "public.items",
+};
 
 cases.set("changes of partitions follow their root when it is renamed to a table that is read", async (create) => {
   const shop = await create(`${partitioned("staged")} ${marks} ${whole}`);

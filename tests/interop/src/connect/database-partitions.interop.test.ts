@@ -266,7 +266,11 @@ cases.set(
   "a table that is filled under another name and then renamed gets a snapshot, and no warning",
   async (create) => {
     const shop = await create(`${items}; CREATE PUBLICATION whole FOR ALL TABLES`);
-    await shop.configure({ "publication.name": "whole", "table.include.list": "public.items,public.late" });
+    await shop.configure({
+      "publication.name": "whole",
+      "table.include.list": "public.items,public.late",
+      "optional.inclusions": "public.late",
+    });
     await shop.operations("items", "r2");
     await shop.stop();
     await shop.sql.unsafe("CREATE TABLE staged (id int PRIMARY KEY); INSERT INTO staged VALUES (1)");

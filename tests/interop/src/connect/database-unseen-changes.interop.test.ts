@@ -139,7 +139,10 @@ cases.set("the status names a column of message.key.columns that its table lacks
 });
 
 cases.set("the status names a listed partition and a listed table without a WAL", async (create) => {
-  const shop = await start(create, { "table.include.list": "public.marks,public.la.*,public.low,public\\.cache" });
+  const shop = await start(create, {
+    "table.include.list": "public.marks,public.la.*,public.low,public\\.cache",
+    "optional.inclusions": "public.la.*,public\\.cache",
+  });
   await runAndResume(shop, ["CREATE UNLOGGED TABLE cache (id int); CREATE VIEW latest AS SELECT 1"]);
   assert.match(await shop.status(), /"public.cache is not read[^\\]*\\npublic.low is a partition/);
   assert.doesNotMatch(await shop.status(), /latest/);

@@ -23,6 +23,13 @@ export const optionalExclusionsSetting = {
   doc: "The entries of the exclude lists that may match nothing, such as one for a table that comes later. Any other such entry is refused.",
 } as const;
 
+export const optionalInclusionsSetting = {
+  type: "list",
+  default: [],
+  group: "Tables",
+  doc: "The entries of the include lists that may match nothing, such as one for a table that comes later. Any other new entry of that kind is refused.",
+} as const;
+
 export const profileSetting = {
   type: "string",
   default: "default",

@@ -10,6 +10,7 @@ import {
 } from "../debezium/exclusions/unmatched-exclusions.ts";
 import { planTruncateRecord, snapshotRequestProblem } from "../debezium/requested-snapshots.ts";
 import { parseMessageKeyColumns } from "../debezium/table-names.ts";
+import { unmatchedInclusionErrors } from "../debezium/unmatched-inclusions.ts";
 import {
   fullTableName,
   readCatalogColumns,
@@ -40,12 +41,13 @@ export async function validateMysqlSettings(
   trustedEngineFilter(config);
   const setting = config.url === undefined ? "database.hostname" : "url";
   const ofServer = (await serverErrors(server, config)).map((message) => ({ setting, message }));
-  return [...ofServer, ...(await tableErrors(server, config)), ...(await exclusionErrors(server, config))];
+  return [...ofServer, ...(await tableErrors(server, config)), ...(await listErrors(server, config))];
 }
 
-async function exclusionErrors(server: MysqlDatabase, config: MysqlSettings): Promise<SettingError[]> {
+async function listErrors(server: MysqlDatabase, config: MysqlSettings): Promise<SettingError[]> {
   const lists = ["database.exclude.list", "table.exclude.list", "column.exclude.list"] as const;
-  if (lists.every((setting) => requiredExclusionsOf(config, setting).length === 0)) return [];
+  const hasInclusions = config["database.include.list"].length + config["table.include.list"].length > 0;
+  if (!hasInclusions && lists.every((setting) => requiredExclusionsOf(config, setting).length === 0)) return [];
   const tables = await readCatalogTables(server);
   const databases = (await server.query("SHOW DATABASES")).map((row) => String(row.Database));
   const customKeyOf = parseMessageKeyColumns(config["message.key.columns"]);
@@ -56,12 +58,12 @@ async function exclusionErrors(server: MysqlDatabase, config: MysqlSettings): Pr
       isKey: customKeyOf(table)?.includes(name) ?? keyPosition >= 0,
     })),
   );
+  const ofTables = { form: "DATABASE.TABLE", names: tables.map(fullTableName) };
   return [
+    ...unmatchedInclusionErrors(config, "database.include.list", { form: "DATABASE", names: databases }),
+    ...unmatchedInclusionErrors(config, "table.include.list", ofTables),
     ...unmatchedExclusionErrors(config, "database.exclude.list", { form: "DATABASE", names: databases }),
-    ...unmatchedExclusionErrors(config, "table.exclude.list", {
-      form: "DATABASE.TABLE",
-      names: tables.map(fullTableName),
-    }),
+    ...unmatchedExclusionErrors(config, "table.exclude.list", ofTables),
     ...unmatchedExclusionErrors(config, "column.exclude.list", excludableColumnsOf("DATABASE.TABLE.COLUMN", columns)),
   ];
 }

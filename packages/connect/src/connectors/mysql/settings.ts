@@ -8,6 +8,7 @@ import {
   icebergTablesSetting,
   maxBatchSizeSetting,
   optionalExclusionsSetting,
+  optionalInclusionsSetting,
   profileSetting,
   propagateSourceTypeSetting,
   skippedOperationsSetting,
@@ -101,6 +102,7 @@ export const mysqlSettingDefinitions = {
   "column.include.list": tables("Regular expressions for the columns to read, as database.table.column. All if empty."),
   "column.exclude.list": tables("Regular expressions for the columns to exclude."),
   "optional.exclusions": optionalExclusionsSetting,
+  "optional.inclusions": optionalInclusionsSetting,
   "message.key.columns": {
     type: "string",
     default: "",

@@ -3,6 +3,7 @@ import { formatCommaList } from "@samsa/env";
 import type { SettingError } from "../../connector/index.ts";
 import { excludableColumnsOf, unmatchedExclusionErrors } from "../debezium/exclusions/unmatched-exclusions.ts";
 import { parseMessageKeyColumns } from "../debezium/table-names.ts";
+import { unmatchedInclusionErrors } from "../debezium/unmatched-inclusions.ts";
 import { listOtherRelations } from "./catalog/other-relations.ts";
 import {
   formatTableName,
@@ -88,11 +89,11 @@ export async function validatePostgresSettings(
           },
         ]),
     ...tableErrorsOf(tables, publisher, needsOwnPublication),
-    ...(await exclusionErrorsOf(database, all, settings)),
+    ...(await listErrorsOf(database, all, settings)),
   ];
 }
 
-async function exclusionErrorsOf(
+async function listErrorsOf(
   database: PostgresSession,
   tables: readonly PostgresTableInfo[],
   settings: PostgresSettings,
@@ -107,11 +108,17 @@ async function exclusionErrorsOf(
   const schemas = await database.query<{ name: string }>("SELECT nspname AS name FROM pg_namespace");
   // Views are not read anyway, but an entry for one ends the warning of an import.
   const others = (await listOtherRelations(database)).map(formatTableName);
+  const ofSchemas = { form: "SCHEMA", names: schemas.map(({ name }) => name) };
+  const partitions = tables.flatMap((table) => table.partitions).map(formatTableName);
   return [
-    ...unmatchedExclusionErrors(settings, "schema.exclude.list", {
-      form: "SCHEMA",
-      names: schemas.map(({ name }) => name),
+    // In development, the first migration may create the schema.
+    ...(settings["slot.temporary"] ? [] : unmatchedInclusionErrors(settings, "schema.include.list", ofSchemas)),
+    // The status explains why a partition or a view is not read.
+    ...unmatchedInclusionErrors(settings, "table.include.list", {
+      form: "SCHEMA.TABLE",
+      names: [...names.values(), ...partitions, ...others],
     }),
+    ...unmatchedExclusionErrors(settings, "schema.exclude.list", ofSchemas),
     ...unmatchedExclusionErrors(settings, "table.exclude.list", {
       form: "SCHEMA.TABLE",
       names: [...names.values(), ...others],

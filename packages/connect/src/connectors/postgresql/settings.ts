@@ -8,6 +8,7 @@ import {
   icebergTablesSetting,
   maxBatchSizeSetting,
   optionalExclusionsSetting,
+  optionalInclusionsSetting,
   profileSetting,
   propagateSourceTypeSetting,
   skippedOperationsSetting,
@@ -130,6 +131,7 @@ export const postgresSettingDefinitions = {
     doc: "Regular expressions for the columns to exclude.",
   },
   "optional.exclusions": optionalExclusionsSetting,
+  "optional.inclusions": optionalInclusionsSetting,
   "message.key.columns": {
     type: "string",
     default: "",

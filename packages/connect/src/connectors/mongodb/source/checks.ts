@@ -1,4 +1,5 @@
 /** Finds what would keep documents or changes from the connector, before it is created. */
+import type { EntryError } from "../../../configuration/describe-settings.ts";
 import type { SettingError } from "../../../connector/index.ts";
 import {
   requiredExclusionsOf,
@@ -53,12 +54,24 @@ export async function checkMongoSource(
       setting: "capture.mode.full.update.type",
       message: `${formatMongoNamespace(each)} does not store post-images of updates. To enable them: ${enablePreAndPostImagesCommand(each)}`,
     }));
-    return [...errors, ...(await exclusionErrors(connection, config))];
+    return [...errors, ...inclusionErrors(config), ...(await exclusionErrors(connection, config))];
   } catch (error) {
     if (mongoErrorCodeOf(error) !== mongoUnauthorizedCode) throw error;
     const grant = await grantRoleCommand(connection, database ? "read" : "readAnyDatabase", database ?? "admin");
     return [{ setting, message: `The user may not read ${database ?? "all databases"}. ${grant}` }];
   }
+}
+
+/** A collection exists only after its first write, so only an entry that can never match is refused. */
+function inclusionErrors(config: MongoSourceSettings): EntryError[] {
+  const setting = "collection.include.list";
+  return config[setting]
+    .filter((entry) => /^[\w-]+$/.test(entry))
+    .map((entry) => ({
+      setting,
+      entry,
+      message: `${entry} can match nothing, so it would copy nothing. Write it as DATABASE.COLLECTION.`,
+    }));
 }
 
 async function exclusionErrors(connection: MongoConnection, config: MongoSourceSettings): Promise<SettingError[]> {
