@@ -104,3 +104,38 @@ test("deleting a PostgreSQL connector names its slot and what will stop", async 
   await pasteCommand(page.getByRole("dialog"));
   await t.waitFor(async () => assert.deepEqual(await slots(), []), { timeout: 30_000 });
 });
+
+test("a source that has lost its position has a button for its repair, and can be deleted without its slot", async (t) => {
+  await page.goto(`${address}/connectors/add`);
+  await page.getByLabel("Connector").selectOption("postgresql");
+  await page.getByLabel("Name", { exact: true }).fill("shop");
+  await page.getByLabel("url", { exact: true }).fill(postgres.url("postgres"));
+  await buttonOf("Create the connector").click();
+  await t.waitFor(async () => assert.equal((await database`SELECT FROM pg_stat_replication`).length, 1), {
+    timeout: 30_000,
+  });
+  // Until the source has a position of its own, it would copy the tables again by itself.
+  const [inserted] =
+    await database`INSERT INTO orders VALUES (41, 'Oslo') RETURNING pg_current_wal_insert_lsn()::text AS lsn`;
+  const confirmed = () =>
+    database`SELECT FROM pg_replication_slots WHERE confirmed_flush_lsn > ${inserted?.lsn}::pg_lsn`;
+  await t.waitFor(async () => assert.equal((await confirmed()).length, 1), { timeout: 30_000 });
+  await buttonOf("Stop shop").click();
+  await buttonOf("Stop the connector").click();
+  await t.waitFor(() => database`SELECT pg_drop_replication_slot('samsa_shop')`, { timeout: 30_000 });
+  await database`DROP PUBLICATION samsa_shop`;
+  await buttonOf("Resume shop").click();
+  await buttonOf("Resume the connector").click();
+  await buttonOf("Repair shop").click();
+  await buttonOf("Repair the connector").click();
+  await buttonOf("Repair shop").waitFor({ state: "detached" });
+  await buttonOf("Delete shop").click();
+  await page.getByLabel("Keep the replication slot").check();
+  assert(await buttonOf("Delete the connector").isDisabled());
+  await page.getByLabel("Type the slot's name").fill("samsa_shop");
+  await buttonOf("Delete the connector").click();
+  await page.getByText("SELECT pg_drop_replication_slot('samsa_shop')").waitFor();
+  await checkAccessibility(page);
+  await buttonOf("Done").click();
+  await page.getByText("There is no such connector").waitFor();
+});

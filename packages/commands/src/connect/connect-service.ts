@@ -138,6 +138,20 @@ function jsonIn(responseBody: string): unknown {
   }
 }
 
+/** Returns a sentence for all that stays in the other system. Kafka's workers ignore the parameters, and tell nothing. */
+export async function removeConnector(
+  service: ConnectRestClient,
+  name: string,
+  keptSlot: string | undefined,
+): Promise<readonly string[]> {
+  const query = new URLSearchParams({ expand: "warnings", ...(keptSlot !== undefined && { keep_slot: keptSlot }) });
+  const response = await service.request<{ readonly warnings?: readonly string[] } | undefined>(
+    "DELETE",
+    `${connectorPath(name)}?${query}`,
+  );
+  return response?.warnings ?? [];
+}
+
 /** Finds the worker that the options of a command name. */
 export type WorkerOpener = (
   called: Command,

@@ -16,6 +16,7 @@ import {
   type ListedConnector,
   type PluginSetting,
   pluginConfigPath,
+  removeConnector,
 } from "./connect-service.ts";
 import { parseConnectorArguments, parseJsonArgument } from "./connector-file.ts";
 import { mostSevereConnectorState } from "./connector-state.ts";
@@ -94,15 +95,6 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       .action(async (names: string[], _: unknown, called: Command) => {
         await using worker = await opened(called, terminal);
         const { options, service } = worker;
-        if (options.dryRun) {
-          for (const name of names) await service.request("GET", connectorPath(name));
-          return printDryRun(
-            terminal,
-            options,
-            names,
-            names.map((name) => `${word} ${name}`),
-          );
-        }
         const lines: string[] = [];
         for (const name of names) {
           const response = await service.request<Partial<ConnectorStatus> | undefined>(
@@ -120,9 +112,39 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   change("resume", "resume paused and stopped connectors", "PUT", "/resume", "is resumed");
   change("stop", "stop connectors, so that their offsets can be changed", "PUT", "/stop", "is stopped");
   change("restart", "restart connectors", "POST", "/restart?includeTasks=true", "is restarted");
-  change("remove", "delete connectors, but not the data that they have written", "DELETE", "", "is removed").addOption(
-    dryRunOption(),
-  );
+  action("remove", "lines")
+    .description("delete connectors and their replication slots, but not the data that they have written")
+    .argument("<name...>", "the connector names")
+    .option(
+      "--keep-slot <slot>",
+      "leave this replication slot in PostgreSQL, where it fills the disk until you drop it",
+    )
+    .addOption(dryRunOption())
+    .action(async (names: string[], { keepSlot }: { readonly keepSlot?: string }, called: Command) => {
+      if (keepSlot !== undefined && names.length > 1) throw new StartError("--keep-slot takes only one connector.");
+      await using worker = await opened(called, terminal);
+      const { options, service } = worker;
+      if (options.dryRun) {
+        for (const name of names) await service.request("GET", connectorPath(name));
+        return printDryRun(
+          terminal,
+          options,
+          names,
+          names.map((name) => `remove ${name}`),
+        );
+      }
+      const removed: string[] = [];
+      try {
+        for (const name of names) {
+          for (const warning of await removeConnector(service, name, keepSlot))
+            terminal.writeMessage(`Warning: ${warning}`);
+          removed.push(name);
+        }
+      } finally {
+        if (removed.length > 0)
+          printResult(terminal, options, removed, () => removed.map((name) => `${name} is removed.\n`).join(""));
+      }
+    });
   action("offsets", "lines", ({ reset, set }) => (reset ?? set) !== undefined)
     .description("show, reset or set the offsets of a connector")
     .argument("<name>", "the connector name")

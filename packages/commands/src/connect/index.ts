@@ -8,6 +8,7 @@ export {
   type ListedConnector,
   type PluginSetting,
   pluginConfigPath,
+  removeConnector,
   WorkerResponseError,
 } from "./connect-service.ts";
 export {
@@ -18,5 +19,6 @@ export {
 } from "./connector-state.ts";
 export { formatSnapshotProgress } from "./connector-table.ts";
 export { planCopy } from "./copy-plan.ts";
+export { repairSource } from "./repair.ts";
 export { connectorsNamed } from "./snapshot-wait.ts";
 export { validateConnector } from "./validate-connector.ts";

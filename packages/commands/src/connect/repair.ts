@@ -32,21 +32,14 @@ export function defineRepairCommand(command: Command, terminal: Terminal, open: 
       await using worker = await open(called, terminal);
       const { options, service } = worker;
       const actions: string[] = [];
-      const perform = async (planned: readonly Action[]): Promise<void> => {
-        for (const { text, requests } of planned) {
+      const statements = await repairSource(service, name, {
+        dryRun,
+        announce(text) {
           actions.push(text);
           terminal.writeMessage(dryRun ? `Would ${text}.` : `${text[0]?.toUpperCase()}${text.slice(1)}.`);
-          for (const [method, path, body] of dryRun ? [] : requests)
-            await service.request(method, connectorPath(name) + path, body);
-        }
-      };
-      const repairs = await service.request<SourceRepairs>("GET", `${connectorPath(name)}/repairs`);
-      const { statements } = repairs;
-      const state = await stateOf(service, name);
-      await perform(planStart(name, state, repairs));
-      if (!dryRun && !repairs.is_blocked) await waitForStart(service, name);
-      if (!dryRun && statements.length === 0) await requireSnapshot(service, name, terminal);
-      if (statements.length === 0) await perform(await planSnapshots(service, name));
+        },
+        started: () => requireSnapshot(service, name, terminal),
+      });
       if (statements.length > 0)
         terminal.writeMessage(
           `The role of ${name} may not run these statements. Run them as a superuser, or as a role that owns the tables and the publication, and then ${commandLinePrefix()} connect repair ${name} again:`,
@@ -56,6 +49,35 @@ export function defineRepairCommand(command: Command, terminal: Terminal, open: 
       else if (statements.length > 0) process.exitCode = 1;
       else terminal.writeMessage(`${name} follows its database.`);
     });
+}
+
+interface RepairOptions {
+  readonly dryRun?: true | undefined;
+  readonly announce?: (action: string) => void;
+  /** Awaited before outdated tables are read again. By default it only checks that the source runs. */
+  readonly started?: () => Promise<void>;
+}
+
+/** Returns the statements that the user must run first. Rejects with `StartError` if the source still fails. */
+export async function repairSource(
+  service: ConnectRestClient,
+  name: string,
+  { dryRun, announce, started }: RepairOptions = {},
+): Promise<readonly string[]> {
+  const perform = async (planned: readonly Action[]): Promise<void> => {
+    for (const { text, requests } of planned) {
+      announce?.(text);
+      for (const [method, path, body] of dryRun ? [] : requests)
+        await service.request(method, connectorPath(name) + path, body);
+    }
+  };
+  const repairs = await service.request<SourceRepairs>("GET", `${connectorPath(name)}/repairs`);
+  await perform(planStart(name, await stateOf(service, name), repairs));
+  if (!dryRun && !repairs.is_blocked) await waitForStart(service, name);
+  if (repairs.statements.length > 0) return repairs.statements;
+  if (!dryRun) await (started ?? (() => requireRunning(service, name)))();
+  await perform(await planSnapshots(service, name));
+  return [];
 }
 
 async function stateOf(service: ConnectRestClient, name: string): Promise<string | undefined> {
@@ -88,7 +110,14 @@ async function waitForStart(service: ConnectRestClient, name: string): Promise<v
 }
 
 async function requireSnapshot(service: ConnectRestClient, name: string, terminal: Terminal): Promise<void> {
-  if ((await waitForSnapshot(service, name, terminal)) !== undefined) return;
+  if ((await waitForSnapshot(service, name, terminal)) === undefined) await failWithReasons(service, name);
+}
+
+async function requireRunning(service: ConnectRestClient, name: string): Promise<void> {
+  if ((await stateOf(service, name)) !== "RUNNING") await failWithReasons(service, name);
+}
+
+async function failWithReasons(service: ConnectRestClient, name: string): Promise<never> {
   const reasons = (await connectorsNamed(service, [name])).flatMap(connectorFailureReasons);
   throw new StartError([`${name} does not run.`, ...reasons].join(" "));
 }

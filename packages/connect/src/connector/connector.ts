@@ -24,7 +24,7 @@ interface Described<Definitions extends SettingDefinitions> {
    * fix. Called when the configuration is valid otherwise.
    */
   check?(context: ConnectorContext<Definitions>): readonly SettingError[] | Promise<readonly SettingError[]>;
-  /** Cleans up in the other system when the connector is deleted, but not when it is stopped. */
+  /** Cleans up in the other system when the connector is deleted, but not when it is stopped. The user gets its error as a warning. */
   remove?(context: ConnectorContext<Definitions> & Pick<SourceContext<Definitions>, "offsetOf">): void | Promise<void>;
 }
 

@@ -5,7 +5,12 @@ import { readConnectorConfiguration } from "../configuration/connector-configura
 import { resolveSecrets } from "../configuration/secrets.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
 import { definitionNoteKind } from "../connector/rows/table-definition.ts";
-import { isExclusionList, knownTablesKind, tablesBeforeResetKind } from "../connector/rows/table-lists.ts";
+import {
+  inheritedPositionKind,
+  isExclusionList,
+  knownTablesKind,
+  tablesBeforeResetKind,
+} from "../connector/rows/table-lists.ts";
 import { fetchGroupOffsets } from "../connector/topics/group-offsets.ts";
 import type { ConfiguredConnector, StringMap } from "../storage/configurations.ts";
 import { asJsonObject, type JsonObject } from "../storage/json-objects.ts";
@@ -52,6 +57,20 @@ export class ConnectorOffsets {
       partition: { kafka_partition: partition, kafka_topic: topic },
       offset: { kafka_offset: offset },
     }));
+  }
+
+  /** For a new connector. A position of Debezium has no list of tables, and is not marked: its loss means a wrong setting. */
+  async markInherited(name: string): Promise<void> {
+    const { offsets, ofSources } = this.#storage;
+    if (!offsets.of(name).some(({ partition }) => partition.samsa === knownTablesKind)) return;
+    await ofSources.caughtUp();
+    const positions = offsets.of(name).filter(({ partition }) => partition.samsa === undefined);
+    if (positions.length === 0) return;
+    await this.#storage.storeOffsets(
+      positions.flatMap(({ partition, offset }) =>
+        offsets.recordsForAllKeys(name, { ...partition, samsa: inheritedPositionKind }, offset),
+      ),
+    );
   }
 
   /** Rejects if the lag of the sink is unknown. */

@@ -1,13 +1,12 @@
 /**
  * What the leader does for a connector: checks its configuration, divides its work into tasks, fences earlier ones, and
- * cleans up when it is deleted.
+ * removes its states when it is deleted.
  */
 
 import type { Clock, Logger } from "@samsa/env";
 import { type ConnectorConfiguration, readConnectorConfiguration } from "../configuration/connector-configuration.ts";
 import { formatSettingError } from "../configuration/describe-settings.ts";
 import { ConnectError, messageWithCauses } from "../connect-error.ts";
-import type { SourcePartition } from "../connector/index.ts";
 import { ConfigurationRefused } from "../connector/index.ts";
 import { isClearedByRestart } from "../problems/cleared-by-restart.ts";
 import {
@@ -97,7 +96,7 @@ export class ConnectorRunner {
   async close(): Promise<void> {
     this.#closing.abort(new Error("The worker is no longer the leader."));
     this.#replace(async () => {});
-    // A deleted connector may still clean up, or wait for brokers that are away.
+    // A deleted connector may still remove its states, or wait for brokers that are away.
     await waitForWorkOrTimeout(this.#clock, removalMsMax, this.#last);
   }
 
@@ -206,11 +205,10 @@ export class ConnectorRunner {
     }
   }
 
-  /** The connector was deleted: it cleans up in the other system, and its states disappear. */
+  /** The connector was deleted: its states disappear. */
   async #remove(): Promise<void> {
     const { storage } = this.#setup;
     const configuration = this.#configuration;
-    const late = new AbortController();
     try {
       await this.#ended(0, this.#closing.signal);
       if (configuration) await deleteNotes(this.#setup, this.#name, (note) => isClearedByRestart(configuration, note));
@@ -229,21 +227,6 @@ export class ConnectorRunner {
       await removeProgressTopics(this.#setup.kafka, transactionalIdOf(this.#setup, this.#name, 0)).catch((error) =>
         this.#logger.warn(`The progress topic of the deleted connector is left: ${messageWithCauses(error)}`),
       );
-    if (configuration?.connector.remove === undefined) return;
-    const timer = this.#clock.setTimer(removalMsMax, () => late.abort());
-    const context = createConnectorContext({ ...this.#setup, ...this.#own(configuration, late.signal) });
-    try {
-      const noEnd = `it has not ended within ${removalMsMax / 1000} s`;
-      await raceWithAbort(late.signal, storage.ofSources.caughtUp(), noEnd);
-      const offsetOf = (partition: SourcePartition) => storage.offsets.get(this.#name, partition);
-      await raceWithAbort(late.signal, configuration.connector.remove({ ...context, offsetOf }), noEnd);
-    } catch (error) {
-      this.#logger.warn(
-        `The connector was deleted, but its cleanup failed: ${configuration.hide(messageWithCauses(error))}`,
-      );
-    } finally {
-      timer.cancel();
-    }
   }
 
   #own(configuration: ConnectorConfiguration, signal: AbortSignal) {

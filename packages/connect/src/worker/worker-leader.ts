@@ -40,7 +40,7 @@ export class WorkerLeader {
     lead.refresh();
   }
 
-  /** Unlike a deletion, it leaves what the connector has in the other system, such as a replication slot. */
+  /** Unlike a deletion, it leaves the connector's notes and its progress topic. */
   forget(name: string): void {
     void this.#leads.get(name)?.close();
     this.#leads.delete(name);

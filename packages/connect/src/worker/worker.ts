@@ -38,6 +38,7 @@ import { type StorageTopics, WorkerStorage } from "../storage/storage.ts";
 import type { TaskMetrics } from "../tasks/task-context.ts";
 import { checkConnectorName, formatConfigurationErrors, validateConfiguration } from "./check-configuration.ts";
 import { ConnectorOffsets } from "./connector-offsets.ts";
+import { cleanUpForRemoval } from "./connector-removal.ts";
 import type { WorkerContext } from "./connector-setup.ts";
 import { ConnectorTasks } from "./connector-tasks.ts";
 import { Verifications } from "./copies/verifications.ts";
@@ -231,6 +232,7 @@ export class Worker {
     const configuration = await readConnectorConfiguration(complete, this.#setup);
     const errors = await validateConfiguration(this.#setup, name, configuration);
     if (errors.length > 0) throw new ConnectError(400, formatConfigurationErrors(errors));
+    if (replaced === undefined) await this.offsets.markInherited(name);
     const isCreated = await this.storage.configure(async (write) => {
       const stored = this.storage.configurations.get(name);
       const isNew = stored === undefined;
@@ -276,11 +278,21 @@ export class Worker {
     });
   }
 
-  delete(name: string): Promise<void> {
-    return this.storage.configure(async (write) => {
+  /** Returns a sentence for all that stays in the other system. Rejects with ConnectError if a slot other than `keptSlot` would. */
+  async delete(name: string, keptSlot?: string): Promise<string[]> {
+    await this.group.requireLeader();
+    const warnings = await cleanUpForRemoval(this.#setup, {
+      connector: this.connector(name),
+      keptSlot,
+      setTarget: (target) => this.setTarget(name, target),
+      ended: (type) => this.#leading.ended(name, type),
+    });
+    await this.storage.configure(async (write) => {
       this.connector(name);
       await write([connectorConfigRecord(name, undefined), targetStateRecord(name, undefined)]);
     });
+    for (const warning of warnings) this.#logger.warn(`The connector ${name} is deleted. ${warning}`);
+    return warnings;
   }
 
   restart(request: RestartRequest): Promise<void> {

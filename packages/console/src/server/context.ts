@@ -140,7 +140,7 @@ export interface ReplicationSlot {
   readonly isDroppedWithConnector: boolean;
 }
 
-export type ConnectorAction = "resume" | "stop" | "restart" | "remove";
+export type ConnectorAction = "resume" | "stop" | "restart" | "remove" | "repair";
 
 /** A Connect worker. Its functions reject with an error for the user. */
 export interface ConnectWorker {
@@ -148,7 +148,8 @@ export interface ConnectWorker {
   /** The URL for the commands on the page, without a login. */
   readonly address: string;
   list(): Promise<readonly ConnectorSummary[]>;
-  change(connector: string, action: ConnectorAction): Promise<void>;
+  /** Resolves to what is left for the user to do. `keptSlot` is for `remove`. */
+  change(connector: string, action: ConnectorAction, keptSlot?: string): Promise<readonly string[]>;
   plugins(): Promise<readonly ConnectorPlugin[]>;
   /** Returns all settings, with what is wrong with them. */
   check(requested: NewConnector | EditedConnector): Promise<readonly ConnectorSetting[]>;

@@ -1,5 +1,6 @@
 /** Hanging and long transactions, stalled streams applications, and the connectors, queries and tables on the servers. */
 import { readableDuration } from "@samsa/env";
+import { advisesRepair } from "../finding-command.ts";
 import { type ProblemCode, problemKinds } from "../problems/catalogue.ts";
 import { canAcknowledge, mergeProblems } from "../problems/problem.ts";
 import { type OwnedProblem, ownedBy } from "../problems/problem-source.ts";
@@ -52,8 +53,10 @@ export function checkConnectorsQueriesAndTables({
   const connectors = failedConnectors.map(({ name, reason }) =>
     createFinding("connector-failed", "critical", {
       cause: `The connector ${name} has failed: ${firstLine(reason)}`,
-      advice: "Fix the cause, and restart the connector:",
-      command: `samsa connect restart ${quoteShellArgument(name)}`,
+      advice: advisesRepair(reason)
+        ? "Check that it reads the right database. This reads all tables again, and deletes the rows that only the copies have:"
+        : "Fix the cause, and restart the connector:",
+      command: `samsa connect ${advisesRepair(reason) ? "repair" : "restart"} ${quoteShellArgument(name)}`,
     }),
   );
   const queries = failedQueries.map(({ id, reason }) =>

@@ -124,6 +124,7 @@ export const connectSuites: readonly Suite[] = [
       { name: "database-setups", needs: ["postgres-server", "redis", "search"] },
       { name: "database-events", needs: ["postgres-server"] },
       { name: "database-partitions", needs: ["postgres-server"] },
+      { name: "removed-sources", needs: ["postgres-server"], core: true },
       { name: "database-repairs", needs: ["postgres-server"], core: true },
       { name: "outbox", needs: ["postgres-server", "builders", "orms"], core: true },
       {

@@ -1,4 +1,5 @@
 /** What sources and targets provide for a verification. It is not public. */
+
 import type { SourceRepairs } from "@samsa/health/verification";
 import { type SourceConnector, type SourceDefinition, source } from "../connector.ts";
 import type {
@@ -9,6 +10,7 @@ import type {
   SourceContext,
   SourceRecord,
 } from "../index.ts";
+import type { SlotSource } from "./slot-source.ts";
 import type { SourceTable } from "./source-table.ts";
 
 export type OffsetReader = SourceContext<SettingDefinitions>["offsetOf"];
@@ -204,7 +206,7 @@ export const rowFieldsOf = (envelope: Schema): readonly SchemaField[] =>
   envelope.fields?.find(({ field }) => field === "after")?.fields ?? [];
 
 export function databaseSource<const Definitions extends SettingDefinitions>(
-  definition: SourceDefinition<Definitions> & ComparableSource<Definitions>,
+  definition: SourceDefinition<Definitions> & ComparableSource<Definitions> & Partial<SlotSource<Definitions>>,
 ): SourceConnector<Definitions> {
   return source(definition);
 }

@@ -6,6 +6,9 @@ export const tablesBeforeResetKind = "tables before reset";
 /** The tables whose snapshot replaces earlier records, with the ends of these. */
 export const replacedTablesKind = "replaced tables";
 
+/** A copy of the position that a deleted source has left to the new one with its name. */
+export const inheritedPositionKind = "inherited position";
+
 /** The names that excluded columns and tables have had. */
 export const excludedColumnsKind = "excluded columns";
 export const excludedTableIdsKind = "excluded table ids";

@@ -1,9 +1,20 @@
 /** A source whose position is lost begins again, as after a reset of its offsets. */
 import { createProblem } from "@samsa/health/problems";
-import { ConfigurationRefused, type SourceBatch, type SourceContext } from "../../connector/index.ts";
+import {
+  ConfigurationRefused,
+  type SourceBatch,
+  type SourceContext,
+  type SourcePartition,
+} from "../../connector/index.ts";
 import type { InternalSourceContext } from "../../connector/internal-source-context.ts";
-import { isExclusionList, knownTablesKind, tablesBeforeResetKind } from "../../connector/rows/table-lists.ts";
+import {
+  inheritedPositionKind,
+  isExclusionList,
+  knownTablesKind,
+  tablesBeforeResetKind,
+} from "../../connector/rows/table-lists.ts";
 import { problemReporterOf, repairable } from "../../problems/problem-reporter.ts";
+import { canonicalJson } from "../../storage/json-objects.ts";
 import type { snapshotOnLostPositionSetting } from "./common-settings.ts";
 
 /** The database no longer has the changes after the stored position. */
@@ -26,16 +37,27 @@ type Context = Pick<
 > &
   InternalSourceContext;
 
+/** Whether the source is new, and has only the position of a deleted one. The user then expects a new copy. */
+function isInherited({ offsetOf }: Context, position: SourcePartition): boolean {
+  const inherited = offsetOf({ ...position, samsa: inheritedPositionKind });
+  return inherited !== undefined && canonicalJson(inherited) === canonicalJson(offsetOf(position));
+}
+
 /** A second loss in one run is final, because a log that is too short for a snapshot would cause endless snapshots. */
 export async function* readAgainIfPositionLost<Given extends Context>(
   context: Given,
   read: (context: Given) => AsyncIterable<SourceBatch>,
 ): AsyncGenerator<SourceBatch> {
+  let position: SourcePartition | undefined;
+  const notingOffsetOf: Context["offsetOf"] = (partition) => {
+    if (partition.samsa === undefined) position = partition;
+    return context.offsetOf(partition);
+  };
   try {
-    return yield* read(context);
+    return yield* read({ ...context, offsetOf: notingOffsetOf });
   } catch (error) {
     if (!(error instanceof PositionLost)) throw error;
-    if (!context.config["snapshot.on.lost.position"]) {
+    if (!context.config["snapshot.on.lost.position"] && !(position && isInherited(context, position))) {
       if (!(error instanceof PositionExpired) || context.offerRepairs === undefined) throw error;
       // All tables wait for the new snapshot.
       context.offerRepairs(() => []);

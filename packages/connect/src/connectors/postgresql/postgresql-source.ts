@@ -15,7 +15,7 @@ import { type PostgresAddress, withCertificates } from "./connections/address.ts
 import { findReplicationProxyProblem } from "./connections/replication-connection.ts";
 import { openSourceSession } from "./connections/source-session.ts";
 import { PostgresSourceRun } from "./reading/source-run.ts";
-import { dropSlotAndPublication } from "./replication/clean-up.ts";
+import { describeSlot, dropSlotAndPublication } from "./replication/clean-up.ts";
 import { Publication } from "./replication/publication.ts";
 import { withServerAdvice } from "./server-checks.ts";
 import {
@@ -26,6 +26,8 @@ import {
   topicPrefixOf,
 } from "./settings.ts";
 import { missingReadPrivilegeProblem } from "./table-problems.ts";
+
+const unknownDatabase = "3D000";
 
 const addressIn = (context: ConnectorContext<typeof postgresSettingDefinitions>): Promise<PostgresAddress> =>
   withCertificates(postgresAddressOf(context.config), context);
@@ -80,9 +82,15 @@ export const postgresqlSource = (version: string) =>
       const [granted = table] = withColumnGrants([table], { settings: config, publication });
       return { problem: missingReadPrivilegeProblem(granted, address.user), warning };
     },
-    /** A slot that nobody reads would keep the database's log until its disk is full. */
-    async remove(context) {
-      await using database = await openSourceSession(await addressIn(context), context.name);
-      await dropSlotAndPublication(database, context);
+    slotOf: describeSlot,
+    async dropSlot(context) {
+      try {
+        await using database = await openSourceSession(await addressIn(context), context.name);
+        return await dropSlotAndPublication(database, context);
+      } catch (error) {
+        // PostgreSQL drops the slots of a database with it.
+        if ((error as { readonly code?: unknown }).code === unknownDatabase) return [];
+        throw error;
+      }
     },
   });

@@ -64,9 +64,10 @@ export const serveConnectors: ConnectRouteRegistration = (route) => {
     };
   });
   route("GET", "/connectors/:name", async ({ worker, name }) => okResponse(buildConnectorInfo(worker, name)));
-  route("DELETE", "/connectors/:name", async ({ worker, name }) => {
-    await worker.delete(name);
-    return noContentResponse;
+  route("DELETE", "/connectors/:name", async (call) => {
+    const warnings = await call.worker.delete(call.name, call.query("keep_slot")[0]);
+    // Kafka's clients expect no body.
+    return call.query("expand").includes("warnings") ? okResponse({ warnings }) : noContentResponse;
   });
   route("GET", "/connectors/:name/config", async ({ worker, name }) => okResponse(worker.connector(name).config));
   route("PUT", "/connectors/:name/config", async (call) => {

@@ -14,6 +14,8 @@ import {
   oldestUnwrittenRecordAgeMs,
   type PluginSetting,
   pluginConfigPath,
+  removeConnector,
+  repairSource,
   type ServerAccess,
   serverUrl,
   WorkerResponseError,
@@ -61,11 +63,10 @@ const stalledMs = 15_000;
 /** These sinks collect records for minutes by design. */
 const batchingSinks = /s3/i;
 
-const requests: Readonly<Record<Action, readonly [method: string, path: string]>> = {
+const requests: Readonly<Record<Exclude<Action, "remove" | "repair">, readonly [method: string, path: string]>> = {
   resume: ["PUT", "/resume"],
   stop: ["PUT", "/stop"],
   restart: ["POST", "/restart?includeTasks=true"],
-  remove: ["DELETE", ""],
 };
 
 /**
@@ -135,10 +136,13 @@ function workerAt(
         const topics = await connectorTopics.of(configured, performance.now());
         return connectors.map((connector) => shownConnector(connector, topics.get(connector.status.name) ?? [], nowMs));
       }),
-    change: (connector, action) =>
+    change: (connector, action, keptSlot) =>
       permitted("ALTER", async () => {
+        if (action === "remove") return removeConnector(service, connector, keptSlot);
+        if (action === "repair") return repairSource(service, connector);
         const [method, path] = requests[action];
         await service.request(method, `${connectorPath(connector)}${path}`);
+        return [];
       }),
     plugins: () =>
       permitted("DESCRIBE", async () => {

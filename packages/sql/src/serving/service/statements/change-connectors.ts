@@ -26,7 +26,7 @@ export async function createConnector(
 export async function dropConnector(
   statement: DropConnector,
   send: ConnectRequestSender | undefined,
-): Promise<DroppedConnector | WarningEntity> {
+): Promise<(DroppedConnector & { readonly remarks: readonly string[] }) | WarningEntity> {
   const { isIfExists } = statement;
   const api = new ConnectApi(statement, send);
   const names = await api.names();
@@ -36,6 +36,5 @@ export async function dropConnector(
     if (!isIfExists) throw new StatementError(statement.name, message);
     return { "@type": "warning_entity", message };
   }
-  await api.delete(name);
-  return { "@type": "drop_connector", connectorName: name };
+  return { "@type": "drop_connector", connectorName: name, remarks: await api.delete(name) };
 }

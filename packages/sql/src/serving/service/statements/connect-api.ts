@@ -139,8 +139,10 @@ export class ConnectApi {
     await this.#send("PUT", `${pathOf(name)}/config`, config);
   }
 
-  async delete(name: string): Promise<void> {
-    await this.#send("DELETE", pathOf(name));
+  /** Returns what stays in the other system. Kafka Connect does not tell. */
+  async delete(name: string): Promise<readonly string[]> {
+    const response = await this.#send("DELETE", `${pathOf(name)}?expand=warnings`);
+    return (response as { readonly warnings?: readonly string[] } | undefined)?.warnings ?? [];
   }
 
   /** Kafka Connect lacks the route. */

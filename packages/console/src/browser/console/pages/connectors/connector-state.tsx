@@ -1,6 +1,6 @@
 /** The status of a connector, and if something is wrong, the reason and what helps. */
 import { needsAttention, StatusBadge } from "../../parts/status.tsx";
-import { type Connector, extractTraceMessages, isConnectorIdle } from "./format-connector.ts";
+import { type Connector, extractTraceMessages, isConnectorIdle, needsRepair } from "./format-connector.ts";
 
 interface ConnectorStateProps {
   readonly connector: Connector;
@@ -20,7 +20,9 @@ export function ConnectorStateBadge({ connector, isDetailed = false }: Connector
             {extractTraceMessages(reason)}
           </p>
         ))}
-      {state === "FAILED" && <p className="quiet small">Correct this, then restart the connector.</p>}
+      {state === "FAILED" && !needsRepair(connector) && (
+        <p className="quiet small">Correct this, then restart the connector.</p>
+      )}
     </>
   );
 }

@@ -14,7 +14,7 @@ import { EmptyState, ReadingNotice } from "../../parts/notices.tsx";
 import { severityOf } from "../../parts/status.tsx";
 import { type ConnectorAction, ConnectorActionDialog, connectorActionLabels } from "./change-connector.tsx";
 import { ConnectorStateBadge } from "./connector-state.tsx";
-import { type Connector, formatConnectorLag, isConnectorIdle } from "./format-connector.ts";
+import { type Connector, formatConnectorLag, isConnectorIdle, needsRepair } from "./format-connector.ts";
 import { useConnectors } from "./use-connectors.ts";
 import "./connectors.css";
 
@@ -185,9 +185,15 @@ interface ConnectorActionsProps {
 }
 
 export function ConnectorActions({ connector, choose, isSmall = false }: ConnectorActionsProps) {
+  // A row of the list has room for three buttons.
+  const remedies: readonly ConnectorAction[] = !needsRepair(connector)
+    ? ["restart"]
+    : isSmall
+      ? ["repair"]
+      : ["repair", "restart"];
   const possible: readonly ConnectorAction[] = isConnectorIdle(connector)
     ? ["resume", "remove"]
-    : ["restart", "stop", "remove"];
+    : [...remedies, "stop", "remove"];
   const className = isSmall ? "button small" : "button";
   return (
     <div className="actions">

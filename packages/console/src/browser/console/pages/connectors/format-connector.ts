@@ -1,4 +1,5 @@
 /** The page's texts for connectors. */
+import { advisesRepair } from "@samsa/health/finding-command";
 import { formatBytes, formatCount, formatDuration, formatRecordCount } from "../../../look/format.ts";
 import type { ApiResult } from "../../api.ts";
 
@@ -34,4 +35,8 @@ export function formatConnectorLag({ progress, state, status }: Connector): stri
       ? behindBytes !== null && formatBytes(behindBytes)
       : `${formatCount(behindRecords)} record${behindRecords === 1 ? "" : "s"}`;
   return [amount, waitingMs !== null && formatDuration(waitingMs)].filter(Boolean).join(", ");
+}
+
+export function needsRepair({ status, reasons }: Connector): boolean {
+  return [...status.reasons, ...reasons].some(advisesRepair);
 }

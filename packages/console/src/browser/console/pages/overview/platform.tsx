@@ -1,5 +1,6 @@
 /** The findings of `samsa health`, the moves of the balancer, and the servers beside the brokers. */
 
+import { connectorToRepair } from "@samsa/health/finding-command";
 import { canAcknowledge, type OwnedProblem, referencePageOf } from "@samsa/health/problems";
 import { useState } from "react";
 import { Link } from "wouter";
@@ -9,6 +10,7 @@ import { ClusterCommandSnippet } from "../../parts/cluster-command.tsx";
 import { ManualLink } from "../../parts/manual-link.tsx";
 import { useRefresh } from "../../reading.ts";
 import { ScrollableTable } from "../cluster/section.tsx";
+import { ConnectorActionDialog } from "../connectors/change-connector.tsx";
 
 export type PlatformHealth = ApiResult<"readHealth">;
 
@@ -55,9 +57,33 @@ function Entry({ finding, others }: { readonly finding: Finding; readonly others
             </ManualLink>
           </p>
         ))}
+        <RepairButton finding={finding} />
         {problem !== undefined && canAcknowledge(problem) && <AcknowledgeButton problem={problem} />}
       </details>
     </li>
+  );
+}
+
+function RepairButton({ finding }: { readonly finding: Finding }) {
+  const [isOpen, setOpen] = useState(false);
+  const refresh = useRefresh();
+  const connector = connectorToRepair(finding);
+  if (!useCanModifyCluster() || connector === undefined) return null;
+  const done = (): void => {
+    setOpen(false);
+    void refresh("readHealth");
+  };
+  return (
+    <>
+      <p>
+        <button type="button" className="button" onClick={() => setOpen(true)}>
+          Repair
+        </button>
+      </p>
+      {isOpen && (
+        <ConnectorActionDialog connector={connector} action="repair" done={done} close={() => setOpen(false)} />
+      )}
+    </>
   );
 }
 
