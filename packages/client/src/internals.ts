@@ -156,6 +156,7 @@ export {
 } from "./progress/topic-ends.ts";
 export {
   decodeViewProgress,
+  type ErrorScope,
   encodeViewProgress,
   type FailedRows,
   progressKeys,

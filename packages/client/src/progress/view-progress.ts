@@ -5,7 +5,17 @@
 import { murmur2 } from "@samsa/protocol";
 import type { TopicEnds } from "./followed-source.ts";
 
-/** The rows for which one expression or source fails. The view has NULL for them, or lacks them. */
+/** The part of a view's result that an error can make wrong. */
+export interface ErrorScope {
+  /** The topic of the view. */
+  readonly of: string;
+  /** By column, the encoded value that each wrong or missing row has. */
+  readonly where: Readonly<Record<string, string>>;
+  /** Set if the view has all these rows, and only these columns of them are wrong. */
+  readonly columns?: readonly string[] | undefined;
+}
+
+/** The rows of one scope for which one expression or source fails. The view has NULL for them, or lacks them. */
 export interface FailedRows {
   /** What was attempted. */
   readonly doing: string;
@@ -14,6 +24,10 @@ export interface FailedRows {
   readonly condition: string;
   /** When the last of them failed. An acknowledgement covers the rows up to this time. */
   readonly raisedMs: number;
+  /** Undefined if any row of the view can be wrong. */
+  readonly scope?: ErrorScope | undefined;
+  /** Set for the unreadable records of a stream: the offset of the last one in each partition. */
+  readonly events?: { readonly topic: string; readonly offsets: Readonly<Record<string, number>> } | undefined;
 }
 
 export interface ViewProgress {

@@ -303,7 +303,7 @@ export const problemKinds = {
   "rows-failed": {
     severity: "warning",
     ends: "rows",
-    text: "Reads of a view or a stored table fail, because some of its rows cannot be computed or read.",
+    text: "Some rows of a view or a stored table cannot be computed or read, so the reads that may need them fail.",
     remedy:
       "Change or delete those rows, or replace the view. Acknowledge it to read the result with NULL for them, or without them.",
   },

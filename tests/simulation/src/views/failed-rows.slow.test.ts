@@ -2,16 +2,6 @@
 import assert from "node:assert/strict";
 import { type TableServers, tableScenario } from "./table-servers.ts";
 
-/** Collects the changes of a live query: its rows, or its error. */
-function follow(sql: TableServers, host: string, query: string) {
-  const states: string[] = [];
-  sql.on(host).live.follow({ sql: [query], values: [] }, (update) => {
-    const state = "error" in update ? update.error : update.rows.join();
-    if (states.at(-1) !== state) states.push(state);
-  });
-  return { states, reaches: (state: string) => sql.node.until(`${query} is ${state}`, () => states.at(-1) === state) };
-}
-
 const acknowledge = (sql: TableServers, id: string) => sql.on("one").problems.acknowledge(id, { code: "rows-failed" });
 const idOf = (sql: TableServers, name: string): string =>
   [...sql.on("one").runningQueries.values()].find(({ query }) => query.into === name)?.query.id ?? assert.fail(name);
@@ -26,7 +16,7 @@ for (const property of ["SHARED = true", "SHARED = false", "TASKS = 2"])
         CREATE MATERIALIZED VIEW other AS SELECT count(*) FROM t;
         CREATE TABLE kept (n int PRIMARY KEY)`);
       await sql.start("two");
-      const live = follow(sql, "two", "SELECT n FROM above");
+      const live = sql.follow("two", "SELECT n FROM above");
       await live.reaches("[0]");
       await sql.run("INSERT INTO t VALUES (2, 0), (3, 0)");
       await live.reaches("invalid");
@@ -56,7 +46,7 @@ tableScenario("a view has the failed rows of its input until it has taken their 
   await sql.run(`PAUSE ${idOf(sql, "ABOVE")}; UPDATE t SET n = 2`);
   assert.equal(await sql.fresh("SELECT x FROM v"), "5");
   await assert.rejects(sql.read("SELECT * FROM above"), /view v has rows with errors/);
-  await follow(sql, "one", "SELECT * FROM above").reaches("invalid");
+  await sql.follow("one", "SELECT * FROM above").reaches("invalid");
   await sql.run(`RESUME ${idOf(sql, "ABOVE")}`);
   assert.equal(await sql.fresh("SELECT * FROM above"), "5");
 });
@@ -146,7 +136,7 @@ for (const isStored of [true, false])
 tableScenario("a live query that only filters a view fails at an expression of its own", async (sql) => {
   await sql.run(`CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 1);
     CREATE MATERIALIZED VIEW v AS SELECT * FROM t`);
-  const live = follow(sql, "one", "SELECT id FROM v WHERE 1 / n IS NULL");
+  const live = sql.follow("one", "SELECT id FROM v WHERE 1 / n IS NULL");
   await live.reaches("");
   await sql.run("UPDATE t SET n = 0");
   await live.reaches("invalid");

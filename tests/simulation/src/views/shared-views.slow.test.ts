@@ -207,7 +207,7 @@ tableScenario(
     await sql.put("t", 1, { n: 1, note: "bad" });
     assert.equal(await sql.fresh("SELECT * FROM v"), "20,90");
     await sql.put("t", 2, { n: "bad" });
-    await assert.rejects(sql.fresh("SELECT * FROM v"), /A value does not fit the column t.n/);
+    await assert.rejects(sql.fresh("SELECT * FROM v"), /t.n has a value that is no integer, in the row with id = 2/);
     assert.match(JSON.stringify(runningOf(sql, "V").listProblems()), /rows-failed/);
     await sql.put("t", 2, { n: 2 });
     assert.equal(await sql.fresh("SELECT * FROM v"), "20,90");
@@ -274,7 +274,7 @@ tableScenario(
     await declare(sql, 20);
     await sql.put("u", 0, { n: "bad" });
     await sql.run(`CREATE MATERIALIZED VIEW v AS ${join}; CREATE MATERIALIZED VIEW w AS SELECT count(*) FROM t`);
-    await assert.rejects(sql.fresh("SELECT count(*) FROM v"), /A value does not fit the column u.n/);
+    await assert.rejects(sql.fresh("SELECT count(*) FROM v"), /u.n has a value that is no integer/);
     assert.equal(await sql.fresh("SELECT * FROM w"), "20");
     await sql.put("t", "no number", { n: 1 });
     await assert.rejects(sql.fresh("SELECT * FROM w"), /The table t has rows with errors/);

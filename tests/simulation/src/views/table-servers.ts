@@ -87,6 +87,16 @@ export class TableServers extends SqlServers {
     return this.read(query, { "samsa.fresh": "on", "samsa.wait.timeout.ms": "120000" }, host);
   }
 
+  /** Collects the changes of a live query: its rows, or its error. */
+  follow(host: string, query: string): { readonly states: string[]; reaches(state: string): Promise<unknown> } {
+    const states: string[] = [];
+    this.on(host).live.follow({ sql: [query], values: [] }, (update) => {
+      const state = "error" in update ? update.error : update.rows.join();
+      if (states.at(-1) !== state) states.push(state);
+    });
+    return { states, reaches: (state) => this.node.until(`${query} is ${state}`, () => states.at(-1) === state) };
+  }
+
   put(topic: string, key: unknown, value: unknown, partition = 0): Promise<unknown> {
     const record = { partition, key: JSON.stringify(key), value: value === null ? null : JSON.stringify(value) };
     return this.#producer.send(topic, record);

@@ -40,7 +40,11 @@ export function aggregateFlow(node: Aggregate & RelationFacts, demand: Demand, c
   const layout = [...groupBy, ...results];
   const options = {
     keyCount: groupBy.length,
-    calls: calls.map(({ column, accumulator }) => ({ text: column.name, accumulator })),
+    calls: calls.map(({ column, accumulator }) => ({
+      text: column.name,
+      accumulator,
+      site: { subject: column, layout: groupBy },
+    })),
     isInputAppendOnly: node.input.isAppendOnly,
     closing: closing && timeIndex({ layout }, node, closing),
   };

@@ -9,6 +9,7 @@
 
 import { Backlog, type TransactionBudget } from "../../storage/stores/backlog.ts";
 import type { OperatorStore } from "../../storage/stores/operator-store.ts";
+import type { FailedRow } from "../records/error-scopes.ts";
 import { ErrorCounts, type RowErrors } from "./error-counts.ts";
 import type { DataflowNode, OperatorContext, OperatorNode } from "./nodes.ts";
 import type { ChangeOperator, Emit, RowOrigin, Work } from "./operators/operator.ts";
@@ -25,6 +26,8 @@ export interface CircuitHost
   readonly observers?: ReadonlyMap<DataflowNode, readonly Emit[]> | undefined;
   /** Returns what takes the place of an input of the operator. */
   readonly wrapInput?: (node: OperatorNode, emit: Emit) => Emit;
+  /** Gets each error at once, with its row. `takeErrors` only has the sums. */
+  readonly onError?: (doing: string, weight: number, cause: unknown, failed: FailedRow | undefined) => void;
   /** The buffered bytes above which a flush is due. */
   readonly bufferBytesMax: () => number;
   /** Set if a flush may leave work to the next one. */
@@ -188,7 +191,10 @@ export class Circuit {
     return this.#errors.take();
   }
 
-  readonly report: OperatorContext["report"] = this.#errors.report;
+  readonly report: OperatorContext["report"] = (doing, reason, weight, cause, failed) => {
+    this.#errors.report(doing, reason, weight, cause);
+    if (cause !== undefined && weight !== 0) this.#host.onError?.(doing, weight, cause, failed);
+  };
 
   readonly #buffer = (bytes: number): void => {
     this.bufferedBytes += bytes;

@@ -14,6 +14,7 @@ import {
   isSubset,
   labelOf,
   type Scalar,
+  withoutRow,
 } from "../../language/postgresql/relations/scalar.ts";
 import { keyOfColumns } from "../../storage/stores/sort-keys.ts";
 import { layoutSignature, timeSignature } from "./fingerprint.ts";
@@ -76,7 +77,7 @@ export class Flow {
   /** Adds an operator that takes one change at a time. EXPLAIN leaves out one without a text. */
   withRowNode(
     layout: readonly Column[],
-    description: Pick<OperatorNode, "text" | "signature" | "origins">,
+    description: Pick<OperatorNode, "text" | "signature" | "origins" | "canFail">,
     create: (context: OperatorContext) => Emit,
   ): Flow {
     return this.withOperator(layout, { ...description, create: (context) => ({ inputs: [create(context)] }) });
@@ -152,7 +153,7 @@ export function evaluator(
   flow: Pick<Flow, "layout">,
   context: Pick<ChangeContext, "report">,
 ): Evaluate {
-  return reportingErrors(scalar, scalar.compile(indexIn(flow)).evaluate, context);
+  return reportingErrors(scalar, scalar.compile(indexIn(flow)).evaluate, context, flow.layout);
 }
 
 /** Wraps `evaluate`, the compiled scalar, so that an error is reported and gives NULL. */
@@ -160,6 +161,7 @@ export function reportingErrors(
   scalar: Scalar,
   evaluate: (row: Row) => SqlValue,
   { report }: Pick<ChangeContext, "report">,
+  layout: readonly Column[] = [],
 ): Evaluate {
   if (scalar.column !== undefined) return evaluate;
   const doing = `evaluating ${scalar.text}`;
@@ -171,10 +173,18 @@ export function reportingErrors(
       if (losses.length > 0) for (const loss of losses) report(doing, loss, weight);
       return value;
     } catch (error) {
-      report(doing, messageOf(error), weight, error);
+      report(doing, messageOf(error), weight, error, { subject: scalar, layout, row });
       return null;
     }
   };
+}
+
+/** False only for a comparison of columns and literals. Sorting a label that an enum lacks is an error. */
+export function canFail({ comparison }: Scalar): boolean {
+  const isPlain = (each: Scalar): boolean =>
+    each.type.variant !== "enum" &&
+    (each.column !== undefined || (each.inputs.length === 0 && withoutRow(each).isLiteral === true));
+  return comparison === undefined || !isPlain(comparison.left) || !isPlain(comparison.right);
 }
 
 export function isSameList<Item>(one: readonly Item[], other: readonly Item[]): boolean {

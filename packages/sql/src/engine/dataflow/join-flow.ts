@@ -23,7 +23,7 @@ import {
   labelOf,
 } from "../../language/postgresql/relations/scalar.ts";
 import { scalarSignature, timeSignature } from "./fingerprint.ts";
-import { type Demand, evaluator, Flow, type FlowContext, indexIn, isSameList } from "./flow.ts";
+import { canFail, type Demand, evaluator, Flow, type FlowContext, indexIn, isSameList } from "./flow.ts";
 import type { OperatorContext, OperatorNode, Signature } from "./nodes.ts";
 import { type JoinBound, type JoinInput, JoinOperator, type JoinOptions, type ReleaseUnit } from "./operators/join.ts";
 import { smallJoin } from "./operators/small-state.ts";
@@ -70,6 +70,7 @@ export function joinFlow(join: Join, demand: Demand, context: FlowContext): Flow
       withSharedWindow(inputs).map(inputSignature),
       conditions.map((each) => scalarSignature(each, indexIn(joined))),
     ],
+    canFail: join.conditions.some(canFail),
     join: { kind, sides: inputs, conditionsFor },
     create: (own) => new JoinOperator(optionsOf(own), own),
     // The in-memory join of a small SELECT cannot search by an inequality. Only the stored rows are sorted.

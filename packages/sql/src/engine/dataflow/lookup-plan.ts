@@ -56,6 +56,19 @@ export function tableUsesOf(node: LookupNode): TableUse[] {
   return node.type === "row" ? tableUsesOf(node.input) : node.inputs.flatMap(tableUsesOf);
 }
 
+/** Returns the largest subtree of `node` whose leftmost table is `use`, which must be below `node`. */
+export function subtreeOf(node: LookupNode, use: TableUse): LookupNode {
+  if (node.type === "table" || tableUsesOf(node)[0] === use) return node;
+  if (node.type === "row") return subtreeOf(node.input, use);
+  return subtreeOf(node.inputs[tableUsesOf(node.inputs[0]).includes(use) ? 0 : 1], use);
+}
+
+/** Whether an expression can fail on the way from the leftmost table up to `node`. */
+export function canFailAboveLeftmost(node: LookupNode): boolean {
+  if (node.type === "table") return false;
+  return node.flowNode.canFail === true || canFailAboveLeftmost(node.type === "row" ? node.input : node.inputs[0]);
+}
+
 export function columnNamesOf({ source, columns }: ScanNode): string[] {
   const layout = relationOfSource(source, source.name).columns;
   return columns.map((at) => layout[at]?.name ?? "");

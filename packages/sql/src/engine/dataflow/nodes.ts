@@ -64,6 +64,8 @@ export interface OperatorNode extends Described {
    * the input of each output column, or -1 for a computed column.
    */
   readonly origins?: readonly number[];
+  /** Set if an expression of an operator with `origins` or `join` can fail. */
+  readonly canFail?: boolean;
   /** The input columns by which this operator, or the next operator, stores the rows. */
   readonly storedBy?: readonly number[];
   /** Set for an aggregate that can take its input in the order of these columns, and defers no work. */

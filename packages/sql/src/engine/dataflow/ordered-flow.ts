@@ -41,6 +41,7 @@ export function orderedFlow(node: Ordered & RelationFacts, demand: Demand, conte
     })),
     calls: calls.map(({ column, create, limit }) => ({
       text: column.name,
+      site: { subject: column, layout: flow.layout },
       function: create(indexOf),
       limit,
       isEmitted: demand.columns.includes(column),

@@ -21,7 +21,7 @@ import type {
 import { type Column, labelOf, type Scalar } from "../../language/postgresql/relations/scalar.ts";
 import { sortKey } from "../../storage/stores/sort-keys.ts";
 import { layoutSignature, scalarSignature } from "./fingerprint.ts";
-import { type Demand, evaluator, Flow, type FlowContext, indexIn, namesOf } from "./flow.ts";
+import { canFail, type Demand, evaluator, Flow, type FlowContext, indexIn, namesOf } from "./flow.ts";
 import type { ScanNode } from "./nodes.ts";
 import { ExpandOperator } from "./operators/expand.ts";
 import { latestRowsOperator, type TableRecord } from "./operators/latest-rows.ts";
@@ -76,7 +76,7 @@ export function extendFlow({ input, column, definition }: Extend, demand: Demand
   const flow = flowOf(input, { columns: [...demand.columns, ...definition.inputs], times });
   const signature = scalarSignature(definition, indexIn(flow));
   const origins = [...flow.layout.keys(), -1];
-  return flow.withRowNode([...flow.layout, column], { text: "", signature, origins }, (context) => {
+  return flow.withRowNode([...flow.layout, column], { text: "", signature, origins, canFail: true }, (context) => {
     const evaluate = evaluator(definition, flow, context);
     return (row, weight) => {
       const extended = concatRows(row, oneColumn);
@@ -104,6 +104,7 @@ export function filterFlow({ input, conditions }: Filter, { columns, times }: De
       text: `FILTER ${[...new Set(conditions.map(labelOf))].join(" AND ")}`,
       signature: conditions.map((condition) => scalarSignature(condition, indexIn(flow))),
       origins: [...flow.layout.keys()],
+      canFail: conditions.some(canFail),
     },
     (own) => {
       const evaluators = conditions.map((condition) => evaluator(condition, flow, own));

@@ -472,7 +472,7 @@ export class TrackedView implements BarrierSource {
       .filter(({ outdatedColumns }) => !this.#readsAny(outdatedColumns))
       .flatMap((epoch) => {
         const inputs = inputViews.map((view) => (this.#usesLastRowsOf(view) ? pausedViewAt(epoch, view) : view));
-        return barrierAt(epoch, sourceTopics, inputs, this.#hasClock) ?? [];
+        return barrierAt(epoch, sourceTopics, inputs, this.#hasClock, this.graph.view.scopes) ?? [];
       })
       .filter((barrier) => this.#takesLastRows || !this.#hasLastRows(barrier));
   }

@@ -13,6 +13,7 @@ import { nullOperandError } from "../../language/expressions/compiled.ts";
 import type { PlannedExpression } from "../../language/planning/plan-nodes.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { FormatSettings } from "../../storage/formats/format-settings.ts";
+import type { KnownValues } from "./error-scopes.ts";
 import type { PartitionSample } from "./partition-samples.ts";
 
 export interface TopologyContext {
@@ -66,6 +67,10 @@ export interface ProcessingError {
   readonly cause?: unknown;
   /** Set for the error of a record. */
   readonly topic?: string;
+  /** Where that record is, if it comes from the topic. */
+  readonly position?: { readonly partition: number; readonly offset: number } | undefined;
+  /** What could be read of that record. */
+  readonly values?: KnownValues | undefined;
 }
 
 export function processorNameGenerator(): TopologyContext["nameOf"] {

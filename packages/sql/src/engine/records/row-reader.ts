@@ -50,6 +50,7 @@ import {
   fieldNameOf,
   type RowFormat,
 } from "../../storage/formats/row-format.ts";
+import { createSalvage } from "./bad-columns.ts";
 import type { SerializedKey } from "./flow.ts";
 import { nullDocumentsReader } from "./null-documents.ts";
 import { createKeyQuoter } from "./plain-keys.ts";
@@ -83,8 +84,17 @@ export interface RowReader {
   readonly timeAt: number;
 }
 
-/** Columns whose positions are not among the `needed` ones may be NULL. With `isWatched`, the notes have their `fits`. */
-export function createRowReader(source: DataSource, needed?: readonly number[], isWatched = false): RowReader {
+/**
+ * Columns whose positions are not among the `needed` ones may be NULL. With `isWatched`, the notes have their `fits`.
+ * With `salvaging`, a bad value costs only its column, which the notes list as `failed`. They can list any column that
+ * is not among `salvaging.needed` too.
+ */
+export function createRowReader(
+  source: DataSource,
+  needed?: readonly number[],
+  isWatched = false,
+  salvaging?: { readonly needed: readonly number[] | undefined },
+): RowReader {
   const hasComputed = source.columns.some(({ role }) => role === "computed");
   const used = hasComputed ? undefined : needed;
   const headerColumns = source.columns.filter(({ role }) => role !== "key" && role !== "value");
@@ -111,6 +121,11 @@ export function createRowReader(source: DataSource, needed?: readonly number[], 
     source.valueFormat.name.startsWith("JSON") &&
     hasWrappedColumns(source.valueFormat, valueColumns, "value");
   const readNullDocuments = nullDocumentsReader(valueColumns);
+  // A change event has its errors by column anyway.
+  const salvage =
+    salvaging && source.envelope === undefined
+      ? createSalvage(source, hasComputed ? undefined : salvaging.needed, valueReaderOf)
+      : undefined;
   return {
     keysAt,
     timeAt,
@@ -129,7 +144,15 @@ export function createRowReader(source: DataSource, needed?: readonly number[], 
       if (key !== null)
         decoders.key?.(toBufferView(keyWithoutWindow(key)), row, keysAt, recordOriginFromHeaders("key", headers));
       if (value !== undefined && !notes.isTombstone) {
-        decoders.value(toBufferView(value), row, 0, recordOriginFromHeaders("value", headers));
+        try {
+          decoders.value(toBufferView(value), row, 0, recordOriginFromHeaders("value", headers));
+        } catch (error) {
+          const salvaged = key === null && source.kind === "TABLE" ? undefined : salvage?.({ value, headers });
+          if (salvaged === undefined) throw error;
+          for (let at = 0; at < headersAt; at++) row[at] = salvaged.row[at] ?? null;
+          notes.failed.push(...salvaged.failed);
+          for (const reason of salvaged.reasons) notes.losses.add(reason);
+        }
         readNullDocuments?.(row, headers);
       }
       // A table without a key has got one later. But a deletion also lacks its key if the replica identity does.
@@ -154,6 +177,13 @@ export function createRowReader(source: DataSource, needed?: readonly number[], 
   };
 }
 
+function valueReaderOf(
+  source: DataSource,
+): (record: { readonly value: Uint8Array; readonly headers: readonly RecordHeader[] }) => SqlValue[] {
+  const reader = createRowReader(source);
+  return ({ value, headers }) => reader.read(null, value, headers);
+}
+
 /** Computed columns are placed among the header columns. A failure is noted like a value that cannot be read. */
 function computeColumns(
   row: SqlValue[],
@@ -163,11 +193,22 @@ function computeColumns(
 ): void {
   for (const [index, { name, compute }] of columns.entries())
     try {
-      if (compute !== undefined) row[at + index] = compute(row);
+      if (compute !== undefined)
+        row[at + index] = compute(notes.failed.length === 0 ? row : guarded(row, notes.failed));
     } catch (error) {
       notes.losses.add(`${name} is NULL: ${messageOf(error)}`);
       notes.failed.push(at + index);
     }
+}
+
+/** Returns a copy of the row that throws when a failed value is read. */
+function guarded(row: readonly SqlValue[], failed: readonly number[]): SqlValue[] {
+  const get = (): never => {
+    throw new Error("It depends on a value that cannot be read.");
+  };
+  const copy = [...row];
+  for (const at of failed) Object.defineProperty(copy, at, { get });
+  return copy;
 }
 
 const noHeaders: readonly RecordHeader[] = [];

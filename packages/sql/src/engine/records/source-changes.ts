@@ -18,6 +18,7 @@ import type { ChangeEventMetadata } from "../../storage/formats/database-format.
 import type { FormatColumn } from "../../storage/formats/row-format.ts";
 import { isTypeChangeWarning } from "../../storage/formats/typed/changed-types.ts";
 import { isBlankText } from "../../storage/formats/utf8-text.ts";
+import type { KnownValues } from "./error-scopes.ts";
 import type { SerializedKey } from "./flow.ts";
 import { logValueLosses, type ProcessingError, type ProcessingLog } from "./graph-context.ts";
 import { createKeyWriter } from "./key-writer.ts";
@@ -96,13 +97,17 @@ export function unreadableRecordError(
   const place =
     origin === undefined ? "A record" : `The record at offset ${origin.offset} in partition ${origin.partition}`;
   const cause = conditionError("data_exception", `${place} of ${topic} cannot be read: ${reason}`);
-  return { code: "records-skipped", doing: `reading a record of ${topic}`, reason, cause, topic };
+  const { partition, offset } = origin ?? {};
+  const position = partition === undefined || offset === undefined ? undefined : { partition, offset };
+  return { code: "records-skipped", doing: `reading a record of ${topic}`, reason, cause, topic, position };
 }
 
-interface DecodedSource extends Pick<ReadNode, "source" | "time" | "needed"> {
+interface DecodedSource extends Pick<ReadNode, "source" | "time" | "needed" | "mayNeedRow"> {
   /** The positions of the columns that are read; all by default. */
   readonly used?: readonly number[];
   readonly isWatched?: boolean;
+  /** A bad value costs only its column, as in the dialect `postgresql`. In ksqlDB it costs the whole record. */
+  readonly salvages?: boolean | undefined;
   /** The caller only asks whether the key of a change is null, so it is not converted. */
   readonly ignoresKeyBytes?: boolean;
 }
@@ -121,10 +126,13 @@ export class SourceChangeDecoder {
   readonly #source: DataSource;
   readonly #time: ReadNode["time"];
   readonly #needed: readonly number[];
+  readonly #mayNeedRow: ReadNode["mayNeedRow"];
   readonly #log: ProcessingLog;
   readonly #reader: RowReader;
   /** Times are read ahead of the rows. With one reader, losses that are reported only once would be lost. */
   readonly #timeReader: RowReader;
+  /** Reads the key of a record whose value is unreadable, without changing `notes`. */
+  #keyReader: RowReader | undefined;
   readonly #columns: readonly FormatColumn[];
   readonly #keyCount: number;
   readonly #ignoresKeyBytes: boolean;
@@ -138,7 +146,7 @@ export class SourceChangeDecoder {
 
   /** With `hasRawKeys`, keys are not normalized. */
   constructor(
-    { source, time, used, needed = used, isWatched, ignoresKeyBytes = false }: DecodedSource,
+    { source, time, used, needed = used, mayNeedRow, isWatched, salvages, ignoresKeyBytes = false }: DecodedSource,
     log: ProcessingLog,
     hasRawKeys = false,
   ) {
@@ -148,9 +156,10 @@ export class SourceChangeDecoder {
     this.#time = time;
     this.#needed = needed ?? [];
     this.#ignoresKeyBytes = ignoresKeyBytes;
+    this.#mayNeedRow = mayNeedRow;
     this.#log = log;
     this.#ofOtherKeys = isWatched && source.envelope ? { skipped: 0, changed: 0 } : undefined;
-    this.#reader = createRowReader(source, used, isWatched);
+    this.#reader = createRowReader(source, used, isWatched, salvages ? { needed } : undefined);
     this.notes = this.#reader.notes;
     this.#timeReader = time === undefined ? this.#reader : createRowReader(source, timeColumnsOf(source));
     this.#columns = columnsWithRole(source, "value");
@@ -191,8 +200,9 @@ export class SourceChangeDecoder {
   ): RowChange | undefined {
     const { key, value, headers } = record;
     let change: RowChange | undefined;
+    let row: SqlValue[] | undefined;
     try {
-      const row = this.#reader.read(key, value ?? undefined, headers);
+      row = this.#reader.read(key, value ?? undefined, headers);
       this.lastRow = row;
       this.complete(row, record, origin);
       if (this.#source.envelope !== undefined) change = this.#ofDatabase(record, row, previous);
@@ -200,14 +210,41 @@ export class SourceChangeDecoder {
     } catch (error) {
       if (this.#isBlankLine(key, value) || this.#isFormerKey(key)) return undefined;
       this.#reportLosses();
-      this.#reportUnreadable(messageOf(error), "skipped", origin);
+      this.#reportUnreadable(messageOf(error), "skipped", origin, row ? undefined : this.#valuesOfKey(record));
       return undefined;
     }
     if (typeof change !== "object" || change.row === null) return change;
     if (change.key === null && this.#source.kind === "TABLE")
       this.#reportUnreadable(keylessRowWarning, "changed", origin);
-    else if (this.#lacksNeededValue) this.#reportUnreadable([...this.notes.losses].join(" "), "changed", origin);
+    else if (this.#lacksNeededValue) {
+      const { losses, failed } = this.notes;
+      const isSkipped = this.#source.envelope === undefined && failed.some((at) => at < this.#columns.length);
+      this.#reportUnreadable([...losses].join(" "), isSkipped ? "skipped" : "changed", origin, this.#valuesOf(row));
+      // The key's former row must go too, because the error's scope has the values of the new row.
+      if (isSkipped) return this.#source.kind === "TABLE" ? { key: change.key, row: null } : undefined;
+    }
     return change;
+  }
+
+  /** The pseudocolumns are left out, because the row can still lack them. */
+  #valuesOf(row: Row): KnownValues {
+    const { failed, unchanged } = this.notes;
+    const { timeAt, keysAt } = this.#reader;
+    const isKnown = (at: number): boolean =>
+      at < timeAt ? !failed.includes(at) && !unchanged.includes(at) : at >= keysAt && at < row.length;
+    return new Map(this.#needed.filter(isKnown).map((at) => [at, row[at] ?? null]));
+  }
+
+  #valuesOfKey({ key, headers }: SourceRecord): KnownValues | undefined {
+    if (key === null || this.#keyCount === 0) return undefined;
+    this.#keyReader ??= createRowReader(this.#source);
+    const { keysAt } = this.#keyReader;
+    try {
+      const values = this.#keyReader.read(key, undefined, headers).slice(keysAt, keysAt + this.#keyCount);
+      return values.includes(null) ? undefined : new Map(values.map((value, at) => [keysAt + at, value]));
+    } catch {
+      return undefined;
+    }
   }
 
   /** Sets the columns for the timestamp, headers, partition and offset. */
@@ -303,8 +340,9 @@ export class SourceChangeDecoder {
   }
 
   /** The rows of a former key fail no read, because the connector replaces them. */
-  #reportUnreadable(reason: string, outcome: Outcome, origin: RecordPosition | undefined): void {
-    const error = unreadableRecordError(this.#source.topic, reason, origin);
+  #reportUnreadable(reason: string, outcome: Outcome, origin: RecordPosition | undefined, values?: KnownValues): void {
+    if (values !== undefined && this.#mayNeedRow?.(values) === false) return;
+    const error = { ...unreadableRecordError(this.#source.topic, reason, origin), values };
     if (this.notes.hasOtherKey) this.#report(reason, outcome);
     else this.#log(outcome === "skipped" ? error : { ...error, code: "row-errors" });
   }

@@ -33,6 +33,9 @@ export function widerValueReasonOf(source: DataSource, { column, type }: Retyped
   return `The column ${columnNameOf({ source, name: column.name })} ${cause}. ${remedy}`;
 }
 
-export function failedRowsReasonOf({ doing, reason }: FailedRows, queryId: string): string {
-  return `The last error occurred while ${doing}: ${reason.replace(/\.?$/, ".")} Reads work again when those rows have changed. To accept the result as it is, run samsa health acknowledge query ${queryId}`;
+export function failedRowsReasonOf({ doing, reason, events }: FailedRows, queryId: string): string {
+  const remedy = events
+    ? "To skip this event and earlier unreadable ones in all views of the stream"
+    : "Reads work again when those rows have changed. To accept the result as it is";
+  return `The last error occurred while ${doing}: ${reason.replace(/\.?$/, ".")} ${remedy}, run samsa health acknowledge query ${queryId}`;
 }

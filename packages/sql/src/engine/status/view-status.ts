@@ -2,12 +2,17 @@
  * One view's entries in the status topic, which all servers follow. They say why the view is stopped, why it is *in
  * doubt* (it continues, but may be wrong), and which of its failed rows a user has acknowledged. They also have what
  * the view's checks must remember across restarts. The entries end with the view's query.
+ *
+ * The events that a user has skipped are entries of the whole service, so they also apply to views that are behind, and
+ * to later views.
  */
+
 import type { FailedRows } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { canAcknowledge, createProblem, type Problem, type ProblemFilter } from "@samsa/health/problems";
 import type { Row } from "../../common/values/sql-value.ts";
 import type { TrackedQuery } from "../epochs/tracked-query.ts";
+import { mergeEvents } from "../records/failure-parts.ts";
 import { type FailureStore, failuresName, parseFailures } from "../records/row-failures.ts";
 import { failedRowsReasonOf } from "./remedies.ts";
 import type { StatusTopic } from "./status-topic.ts";
@@ -32,6 +37,10 @@ interface Entries {
   [ofColumn: `seen:${string}`]: number;
 }
 
+/** The unreadable events of a topic up to these offsets are left out of all views. */
+type SkippedEvents = NonNullable<FailedRows["events"]> & { readonly topicId: string };
+
+const skippedPrefix = "skipped:";
 const doubtPrefix = "doubt:";
 const failedPrefix = "failed:";
 
@@ -77,13 +86,17 @@ export class ViewStatus {
 
   /** The problems of the failed rows. Their details can quote a record. */
   get rowProblems(): Problem[] {
-    return this.failedRows.map((failed) =>
+    const byAge = this.failedRows.sort((one, other) => one.raisedMs - other.raisedMs);
+    return Array.from(new Map(byAge.map((failed) => [failed.doing, failed])).values(), (failed) =>
       createProblem("rows-failed", failed.doing, failedRowsReasonOf(failed, this.#queryId)),
     );
   }
 
-  isAcknowledged({ doing, raisedMs }: FailedRows): boolean {
-    return raisedMs <= (this.get(`acknowledged:${doing}`) ?? -1);
+  isAcknowledged({ doing, raisedMs, events }: FailedRows): boolean {
+    if (raisedMs <= (this.get(`acknowledged:${doing}`) ?? -1)) return true;
+    const skipped = events && this.#skippedIn(events.topic)?.offsets;
+    if (events === undefined || skipped === undefined) return false;
+    return Object.entries(events.offsets).every(([partition, offset]) => offset <= (skipped[partition] ?? -1));
   }
 
   /**
@@ -116,15 +129,35 @@ export class ViewStatus {
     this.set(name, reason);
   }
 
-  async acknowledge(filter: ProblemFilter): Promise<Problem[]> {
+  /** `maySkip` says whether the user may skip a topic's events for the other views too. */
+  async acknowledge(filter: ProblemFilter, maySkip: (topic: string) => Promise<boolean>): Promise<Problem[]> {
     const ended = [...this.problems, ...this.rowProblems].filter((problem) => canAcknowledge(problem, filter));
-    for (const { code, subject } of ended)
-      if (code !== "rows-failed") this.set(`${doubtPrefix}${subject}`, undefined);
-      else
-        for (const failed of this.failedRows)
-          if (failed.doing === subject && !this.isAcknowledged(failed))
-            this.set(`acknowledged:${subject}`, failed.raisedMs);
+    const subjects = ended.flatMap(({ code, subject }) => (code === "rows-failed" ? subject : []));
+    const failures = this.failedRows.filter(({ doing }) => subjects.includes(doing));
+    for (const { code, subject } of ended) if (code !== "rows-failed") this.set(`${doubtPrefix}${subject}`, undefined);
+    for (const [doing, parts] of Map.groupBy(failures, ({ doing }) => doing)) {
+      const events = parts.map((failed) => failed.events).reduce(mergeEvents);
+      if (events !== undefined && (await maySkip(events.topic))) this.#skip(events);
+      this.set(`acknowledged:${doing}`, Math.max(...parts.map(({ raisedMs }) => raisedMs)));
+    }
     if (ended.length > 0) await this.topic.stored();
     return ended;
+  }
+
+  #skip(events: NonNullable<FailedRows["events"]>): void {
+    const topicId = this.#idOf(events.topic);
+    if (topicId === undefined) return;
+    const all = mergeEvents(this.#skippedIn(events.topic), events) ?? events;
+    this.topic.set("", skippedPrefix + events.topic, { ...all, topicId } satisfies SkippedEvents);
+  }
+
+  /** The offsets mean nothing in another topic with the same name. */
+  #skippedIn(topic: string): SkippedEvents | undefined {
+    const skipped = this.topic.entriesOf("").get(skippedPrefix + topic) as SkippedEvents | undefined;
+    return skipped?.topicId === this.#idOf(topic) ? skipped : undefined;
+  }
+
+  #idOf(topic: string): string | undefined {
+    return this.get("checkpoint")?.topicIds?.[topic] ?? this.#running.query.topicIds?.get(topic);
   }
 }

@@ -80,16 +80,22 @@ export function scansBySource({ inlets, origin }: Circuit): Map<DataSource, Scan
   return Map.groupBy(scans, ({ node }) => node.source);
 }
 
+interface DecoderLog {
+  readonly log: ProcessingLog;
+  /** Whether an unreadable record fails reads. A bad value then counts only in a column that the scans read. */
+  readonly isStrict?: boolean | undefined;
+}
+
 function decoderOf(
   source: DataSource,
   scans: readonly ScanNode[],
-  log: ProcessingLog,
+  { log, isStrict }: DecoderLog,
   isWatched = true,
 ): SourceChangeDecoder {
   const used = [...scans.flatMap(({ columns }) => columns), ...timeColumnsOf(source)];
   // Keys are compared by their values, so only a table's need the checks that come with normalizing.
   return new SourceChangeDecoder(
-    { source, used, isWatched, ignoresKeyBytes: true },
+    { source, used, isWatched, salvages: isStrict, ignoresKeyBytes: true },
     log,
     source.kind === "STREAM" || source.view !== undefined,
   );
@@ -103,13 +109,14 @@ export function createTimeExtractor(
   source: DataSource,
   scans: readonly ScanNode[],
   time: PlannedExpression,
-  log: ProcessingLog,
+  { log, isStrict }: DecoderLog,
 ): (record: ExtractedRecord, partitionTimeMs: number) => number {
   let error: ProcessingError | undefined;
-  const decoder = decoderOf(source, scans, (each) => {
+  const keep: ProcessingLog = (each) => {
     if (each.cause === undefined) log(each);
     else error = each;
-  });
+  };
+  const decoder = decoderOf(source, scans, { log: keep, isStrict });
   const timeOf = (row: Row): number => {
     try {
       return Number(time.evaluate(row));
@@ -133,15 +140,15 @@ export function createSourceDecoder(
   source: DataSource,
   scans: readonly ScanInlet[],
   log: ProcessingLog,
-  guard?: MigrationGuard,
+  { guard, isStrict }: Pick<DecoderLog, "isStrict"> & { readonly guard?: MigrationGuard | undefined } = {},
 ): SourceDecoder {
   const nodes = scans.map(({ node }) => node);
   const width = relationOfSource(source, source.name).columns.length;
   const readsScales = nodes.some(({ columns }) => columns.some((at) => at >= width));
   const observed = readsScales ? observeScales(source) : undefined;
   const withScales = (row: Row): Row => (observed === undefined ? row : [...row, ...observed.scales]);
-  const planned = decoderOf(observed?.source ?? source, nodes, log, guard !== undefined);
-  const wideningNow = followWidening(source, observed?.source ?? source, nodes, log, guard);
+  const planned = decoderOf(observed?.source ?? source, nodes, { log, isStrict }, guard !== undefined);
+  const wideningNow = followWidening(source, observed?.source ?? source, nodes, { log, isStrict }, guard);
   const stopsAt = (fits: DecodedRecord["fits"], { partition, offset }: DecoderOrigin, timestamp: number): boolean => {
     if (fits === undefined || guard === undefined) return false;
     guard.observe(source, fits, { partition, offset, timestamp });
@@ -183,7 +190,10 @@ export function createSourceDecoder(
     observed?.begin(record.value);
     if (origin.decoded?.source !== source) return decodeAndEmit(record, origin);
     const { row, fits, error, timestamp } = origin.decoded;
-    if (error !== undefined) log(error);
+    if (error !== undefined) {
+      const { cause, position } = unreadableRecordError(source.topic, error.reason, origin);
+      log({ ...error, cause, position });
+    }
     if (stopsAt(fits, origin, timestamp) || row === null) return;
     planned.complete(row, record, origin);
     const whole = withScales(row);
@@ -206,7 +216,7 @@ function followWidening(
   source: DataSource,
   observed: DataSource,
   scans: readonly ScanNode[],
-  log: ProcessingLog,
+  log: DecoderLog,
   guard: MigrationGuard | undefined,
 ): () => Widening | undefined {
   if (guard === undefined || source.kind !== "TABLE" || !(source.ownsTopic || source.envelope)) return () => undefined;
@@ -216,7 +226,7 @@ function followWidening(
     if (all.length === 0) return undefined;
     const read = all.filter(({ at }) => positions.includes(at));
     const unread = all.filter((each) => !read.includes(each));
-    const wide = decoderOf(withTypes(source, all), scans, () => {}, false);
+    const wide = decoderOf(withTypes(source, all), scans, { ...log, log: () => {} }, false);
     return {
       decoder: unread.length === 0 ? undefined : decoderOf(withTypes(observed, unread), scans, log),
       check(record, origin, row) {

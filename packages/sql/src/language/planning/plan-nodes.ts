@@ -32,6 +32,11 @@ export interface ReadNode {
   readonly time?: PlannedExpression;
   /** The positions of the columns in which a value that cannot be read fails its record. */
   readonly needed?: readonly number[];
+  /**
+   * Set for a SELECT that fails at an unreadable record. Gets the values that could be read, by their positions, and
+   * says whether the result may depend on the record.
+   */
+  readonly mayNeedRow?: ((values: ReadonlyMap<number, SqlValue>) => boolean) | undefined;
 }
 
 /** The columns of a row: those of the left side, those of the right side, and the key if `hasKeyColumn`. */

@@ -27,6 +27,8 @@ export async function fetchViewChanges(
   if (from.step === to.step) return "none";
   // An index hides the rows with a bad value in its columns, so a SELECT then reads other ranges.
   if (String(from.badValues?.map(([name]) => name)) !== String(to.badValues?.map(([name]) => name))) return "unknown";
+  // A row can fail or be repaired without a change of the view's rows.
+  if (failuresTextOf(from) !== failuresTextOf(to)) return "unknown";
   if (isLogOfRows(view.running.target)) return areSameEnds(from.ends, to.ends) ? "none" : "unknown";
   const [deadline, ending] = [new Deadline(clock, timeoutMs), new AbortController()];
   const { task } = view;
@@ -42,6 +44,9 @@ export async function fetchViewChanges(
   }
   return changes === undefined ? "unknown" : { ...changes, keys: changes.keys.toSorted() };
 }
+
+const failuresTextOf = ({ failedRows, failedInputs }: StepProgress): string =>
+  JSON.stringify([failedRows, failedInputs]);
 
 export function touches(changes: ViewChanges, { ranges, indexes }: ReadSet): boolean {
   if (typeof changes === "string") return changes === "unknown";

@@ -69,6 +69,12 @@ export function planLiveQuery(statement: StandardSelect, context: SelectContext,
   };
 }
 
+/** Whether the equalities let rows with these values pass. A column without a value can have any. */
+export function mayMatch({ columns, keys }: Equalities, values: ReadonlyMap<number, SqlValue>): boolean {
+  if (!columns.every((at) => values.has(at))) return true;
+  return keys.includes(columns.map((at) => sortKey(values.get(at) ?? null)).join(""));
+}
+
 /** Returns the filters and computed columns at the top of the plan, lowest first, preceded by their input. */
 function rowNodesOf(relation: Relation): [Relation, ...(Filter | Extend)[]] {
   return relation.type === "filter" || relation.type === "extend"

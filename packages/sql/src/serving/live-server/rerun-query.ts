@@ -104,9 +104,9 @@ export class RerunQuery extends GroupQuery implements PacedRun<ReadPoint> {
     let rowsReturned: number | undefined;
     this.#running = running;
     try {
-      const batches = withScanReader(select, options, (plan, read) => {
+      const batches = withScanReader(select, options, pullBatches, (read) => {
         run.recorder = new ReadRecorder(read, meter, (source) => group.lookupsOf(this, run.steps, positionOf(source)));
-        return pullBatches(plan, run.recorder.reader, options);
+        return run.recorder.reader;
       });
       for await (const batch of batches) {
         for (const row of batch.map(encode)) {

@@ -23,6 +23,7 @@ import { sortAtOnce } from "../../../storage/stores/incremental-sort.ts";
 import { groupPrefix } from "../../../storage/stores/operator-store.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
 import { rowId } from "../../../storage/stores/sort-keys.ts";
+import type { FailedRow } from "../../records/error-scopes.ts";
 import { countValue, type ValueCounts } from "./combine.ts";
 import { DeferredChanges } from "./deferred-changes.ts";
 import {
@@ -39,7 +40,11 @@ import { clearClosedGroups, groupPrefixFunction } from "./window-groups.ts";
 
 export interface AggregateOptions {
   readonly keyCount: number;
-  readonly calls: readonly { readonly text: string; readonly accumulator: Accumulator }[];
+  readonly calls: readonly {
+    readonly text: string;
+    readonly accumulator: Accumulator;
+    readonly site?: Omit<FailedRow, "row">;
+  }[];
   /** Without retractions, DISTINCT needs no counts of its values. */
   readonly isInputAppendOnly: boolean;
   /** The time column of the result that closes a group: once the watermark has passed it, the group is deleted. */
@@ -129,9 +134,10 @@ export class AggregateOperator implements ChangeOperator {
       return this.#updateValues(`${prefix}${index}:`, accumulator, state, parts as (readonly CountedValue[])[]);
     });
     const keys = (old?.[2] ?? partials[0]?.row ?? []).slice(0, keyCount);
-    for (const index of old?.[3] ?? []) this.#context.report(`evaluating ${calls[index]?.text}`, "", -1, formerError);
+    for (const index of old?.[3] ?? []) this.#report(index, keys, -1, formerError);
     const failed: number[] = [];
-    const result = count === 0 && keyCount > 0 ? undefined : concatRows(keys, this.#resultsOf(prefix, states, failed));
+    const result =
+      count === 0 && keyCount > 0 ? undefined : concatRows(keys, this.#resultsOf(prefix, keys, states, failed));
     if (!isFinal) store.put(prefix, result && [count, states, result, failed]);
     this.#replace(prefix, old?.[2], result);
   }
@@ -165,19 +171,24 @@ export class AggregateOperator implements ChangeOperator {
     return first?.[1][0] ?? null;
   }
 
-  #resultsOf(prefix: string, states: Row, failed: number[]): Row {
-    return this.#options.calls.map(({ text, accumulator }, index) => {
+  #resultsOf(prefix: string, keys: Row, states: Row, failed: number[]): Row {
+    return this.#options.calls.map(({ accumulator }, index) => {
       const state = states[index] ?? null;
       try {
         if (accumulator.kind === "list")
           return accumulator.result({ [Symbol.iterator]: () => this.#values(`${prefix}${index}:`) });
         return accumulator.kind === "first" ? state : foldOf(accumulator).result(state);
       } catch (error) {
-        this.#context.report(`evaluating ${text}`, messageOf(error), 1, error);
+        this.#report(index, keys, 1, error);
         failed.push(index);
         return null;
       }
     });
+  }
+
+  #report(index: number, keys: Row, weight: number, error: unknown): void {
+    const { text, site } = this.#options.calls[index] ?? {};
+    this.#context.report(`evaluating ${text}`, messageOf(error), weight, error, site && { ...site, row: keys });
   }
 
   *#values(prefix: string): Generator<CountedValue, void, undefined> {

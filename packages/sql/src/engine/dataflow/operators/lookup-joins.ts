@@ -34,11 +34,6 @@ export interface TimedChange extends Change {
 
 export interface LookupHost extends Pick<OperatorContext, "report"> {
   readonly open: (lookup: TableLookup) => TableFinder;
-  /**
-   * Whether the view is in its first load, which sees most rows only in lookups and so counts their errors there. Later
-   * lookups must not count those errors again.
-   */
-  readonly isLoading: () => boolean;
 }
 
 interface KeyGroup {
@@ -47,6 +42,8 @@ interface KeyGroup {
   readonly changes: readonly Change[];
 }
 
+/** The weight of a row that is looked up. Its errors are counted once, when the row itself is loaded or changes. */
+const lookedUp = 0;
 const batchLength = 4096;
 const workPerYield = 256;
 const none: readonly never[] = [];
@@ -176,10 +173,9 @@ export class LookupJoins {
   #createFinder(lookup: Lookup, operators: readonly Emit[]): TableFinder {
     if (lookup.type === "row") return this.#createFinder(lookup.input, [this.#operatorOf(lookup.node), ...operators]);
     const applyAll = (found: Row): Row | undefined => {
-      const weight = Number(this.#host.isLoading());
       let row: Row | undefined = found;
       for (let at = 0; at < operators.length && row !== undefined; at++)
-        row = this.#apply(operators[at] as Emit, row, weight);
+        row = this.#apply(operators[at] as Emit, row, lookedUp);
       return row;
     };
     if (lookup.type === "join") {
@@ -196,7 +192,6 @@ export class LookupJoins {
 
   *#findJoined(node: LookupJoinNode, side: Side, input: Rows): Generator<Row[]> {
     const { kind } = node.join;
-    const weight = Number(this.#host.isLoading());
     const [find, conditions] = [this.#finderOf(node.lookups[1 - side] as Lookup), this.#conditionsOf(node)];
     for (const rows of input) {
       yield [];
@@ -205,7 +200,7 @@ export class LookupJoins {
         let hasMatch = false;
         for (const others of key === undefined ? none : find(key)) {
           const joined = mapBatch(others, row, (other) =>
-            side === 0 ? this.#pair(conditions, row, other, weight) : this.#pair(conditions, other, row, weight),
+            side === 0 ? this.#pair(conditions, row, other, lookedUp) : this.#pair(conditions, other, row, lookedUp),
           );
           hasMatch ||= joined.length > 0;
           if (kind === "mark" && hasMatch) break;

@@ -11,6 +11,7 @@ import { newRow } from "../../../common/values/new-row.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import type { Backlog } from "../../../storage/stores/backlog.ts";
 import type { OperatorStore } from "../../../storage/stores/operator-store.ts";
+import type { FailedRow } from "../../records/error-scopes.ts";
 
 export type Emit = (row: Row, weight: number) => void;
 
@@ -70,7 +71,7 @@ export interface ChangeContext {
   /** The same for an operator that stores its deferred work itself. Undefined unless the view shares its task. */
   readonly openSharedBacklog: () => Backlog | undefined;
   /** Reports an error in a row. The row's retraction has the same error with a negative weight, which withdraws it. */
-  readonly report: (doing: string, reason: string, weight: number, cause?: unknown) => void;
+  readonly report: (doing: string, reason: string, weight: number, cause?: unknown, failed?: FailedRow) => void;
 }
 
 /** A column whose values follow the watermark: no row changes once the watermark is above its value plus `lagMs`. */

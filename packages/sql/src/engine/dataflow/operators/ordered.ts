@@ -17,6 +17,7 @@ import { sortIncrementally } from "../../../storage/stores/incremental-sort.ts";
 import { groupPrefixOf } from "../../../storage/stores/operator-store.ts";
 import { isIdentical } from "../../../storage/stores/row-map.ts";
 import { orderedKeyOfColumns, rowId, type SortIndex } from "../../../storage/stores/sort-keys.ts";
+import type { FailedRow } from "../../records/error-scopes.ts";
 import { DeferredChanges, type PartitionChanges } from "./deferred-changes.ts";
 import {
   type ChangeContext,
@@ -32,6 +33,7 @@ import { type KeyedChange, PartitionCursor, type PartitionEntry, type StoredEntr
 
 export interface OrderedCall {
   readonly text: string;
+  readonly site?: Omit<FailedRow, "row">;
   readonly function: WindowFunction;
   /** Rows with a greater result are left out. */
   readonly limit: number | undefined;
@@ -214,19 +216,25 @@ export class OrderedOperator implements ChangeOperator {
     const isKept = weight > 0 && (states !== null || this.#options.changes === "any");
     if (hasChanged || weight !== stored?.[0]) store.put(key, isKept ? [weight, states, row] : undefined);
     if (!hasChanged) return false;
-    const [before, after] = [old && this.#resultsOf(old, -1), states && this.#resultsOf(states, 1)];
+    const [before, after] = [old && this.#resultsOf(row, old, -1), states && this.#resultsOf(row, states, 1)];
     if (isIdentical(before, after)) return true;
     if (before !== null) emit(concatRows(row, before), -1);
     if (after !== null) emit(concatRows(row, after), 1);
     return true;
   }
 
-  #resultsOf(states: Row, weight: number): Row {
+  #resultsOf(row: Row, states: Row, weight: number): Row {
     return this.#options.calls.map((call, index) => {
       try {
         return call.isEmitted ? call.function.result(states[index] ?? null) : null;
       } catch (error) {
-        this.#context.report(`evaluating ${call.text}`, messageOf(error), weight, error);
+        this.#context.report(
+          `evaluating ${call.text}`,
+          messageOf(error),
+          weight,
+          error,
+          call.site && { ...call.site, row },
+        );
         return null;
       }
     });

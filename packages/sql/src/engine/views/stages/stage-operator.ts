@@ -105,7 +105,14 @@ export class StageOperator implements Operator {
       }
     }
     this.#decoders = Array.from(scansBySource(circuit), ([source, scans]) =>
-      withFailures(source, createSourceDecoder(source, scans, this.#log, this.#parts.guard), this.#failures),
+      withFailures(
+        source,
+        createSourceDecoder(source, scans, this.#log, {
+          guard: this.#parts.guard,
+          isStrict: this.#failures !== undefined,
+        }),
+        this.#failures,
+      ),
     );
     this.#inlets = inletsOf(stage).map((node) => circuit.inlets.get(node) as Emit);
   }

@@ -56,7 +56,7 @@ export function buildViewTopology(
   const topology = builder.topologyBuilder;
   for (const stage of stages) {
     const source = `${stage.name}-input`;
-    if (scansOf(stage).length > 0) addSourceTopic(builder, source, stage, plan, log);
+    if (scansOf(stage).length > 0) addSourceTopic(builder, source, stage, plan, parts);
     else {
       topology.repartitionTopics.add(stage.topic);
       topology.repartitionPartitions.set(stage.topic, inletsOf(stage)[0]?.partitions ?? 1);
@@ -90,7 +90,7 @@ function addSourceTopic(
   name: string,
   stage: Stage,
   { eventTimes }: PlannedView,
-  log: ProcessingLog,
+  { log, failuresOf }: ViewParts,
 ): void {
   const sources = scansOf(stage).map(({ source }) => source);
   const keyFormat = sources.find(
@@ -106,7 +106,7 @@ function addSourceTopic(
   if (source === undefined) topology.untimedSources.add(name);
   else if (time !== undefined) {
     const scans = scansOf(stage).filter((scan) => scan.source === source);
-    topology.times.set(name, createTimeExtractor(source, scans, time, log));
+    topology.times.set(name, createTimeExtractor(source, scans, time, { log, isStrict: failuresOf !== undefined }));
   }
 }
 

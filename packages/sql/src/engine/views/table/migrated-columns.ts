@@ -1,7 +1,7 @@
 /**
  * Tells whether a migration explains the *bad values* in a stored table's copy. A bad value did not fit its column, and
  * is stored as NULL. If the column has changed in the database or was widened by ALTER, a view that reads it stops.
- * With any other bad value, the view only leaves out the row.
+ * With any other bad value, such as the numeric NaN, the view only leaves out the row.
  */
 
 import { columnNameIn } from "../../../language/sources/record-fields.ts";
@@ -15,25 +15,26 @@ import type { BadValues } from "../task/barriers.ts";
 export class WiderValueError extends Error {}
 
 /**
- * Returns the columns with bad values that the scans read. They have the copy's names, which can be from before a
+ * Returns the bad values of the columns that the scans read. They have the copy's names, which can be from before a
  * rename.
  */
-export function badColumnsReadBy(scans: readonly ScanNode[], copy: DataSource, badValues: BadValues = []): string[] {
+export function badColumnsReadBy(scans: readonly ScanNode[], copy: DataSource, badValues: BadValues = []): BadValues {
   const isRead = (name: string): boolean =>
     scans.some(
       (scan) =>
         scan.source.stored?.id === copy.stored?.id &&
         columnNamesOf(scan).includes(columnNameIn(scan.source, name, asInCopy(copy)) ?? name),
     );
-  return badValues.map(([name]) => name).filter(isRead);
+  return badValues.filter(([name]) => isRead(name));
 }
 
 /** `current` is the table as the catalogue has it now. Only a database's column has no `retyped`. */
 export function findMigratedColumn(
-  bad: readonly string[],
+  badValues: BadValues,
   copy: DataSource,
   current: DataSource | undefined,
 ): { readonly name: string; readonly retyped?: RetypedColumn } | undefined {
+  const bad = badValues.flatMap(([name, rows, unsupported = 0]) => (rows > unsupported ? name : []));
   const [name] = bad;
   if (name === undefined) return undefined;
   if (copy.envelope === "DEBEZIUM") return { name };

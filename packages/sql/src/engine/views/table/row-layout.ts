@@ -18,6 +18,9 @@ import { createFieldReader, type FieldValue, type KeptField } from "./kept-field
 
 export type RowNote = number | KeptField;
 
+/** Listed like a position if the row's bad values are all *unsupported*: no type here has them, as the numeric NaN. */
+export const unsupportedMark = -1;
+
 interface AddedColumn {
   readonly position: number;
   readonly scaleAt: number | undefined;

@@ -6,7 +6,6 @@
  * `row-layout.ts` describes the emitted rows.
  */
 
-import { BoundedMap } from "@samsa/env";
 import { newRow } from "../../../common/values/new-row.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
 import { rowLayoutOf } from "../../../language/planning/read-source.ts";
@@ -20,7 +19,7 @@ import { keepsValue, type RetypedColumn, retypedColumnsOf, withTypes } from "../
 import { type RowChange, SourceChangeDecoder } from "../../records/source-changes.ts";
 import { type DecoderOrigin, type DecoderRecord, type SourceDecoder, unchanged } from "../source-decoder.ts";
 import { createFieldKeeper } from "./kept-fields.ts";
-import { layoutOf, type RowNote } from "./row-layout.ts";
+import { layoutOf, type RowNote, unsupportedMark } from "./row-layout.ts";
 import type { SeenColumns } from "./seen-columns.ts";
 
 interface DecodedRecord {
@@ -30,6 +29,8 @@ interface DecodedRecord {
   readonly bad: readonly string[];
   /** Set if the row of a database lacks the field of a column. */
   readonly lacksColumn?: boolean | undefined;
+  /** Set if no type here has the bad values, so that they show no migration of the database. */
+  readonly isUnsupported?: boolean | undefined;
 }
 
 const none: readonly never[] = [];
@@ -99,7 +100,8 @@ function compileTableDecoder(
     const fields = keep ? keep(record) : none;
     let omitted: readonly number[] = row.includes(unchanged) ? positions.filter((at) => row[at] === unchanged) : none;
     if (bad.length + fields.length > 0 || isOutdated) {
-      const marks = bad.length > 0 ? positionsOf(bad, copy) : none;
+      const marks =
+        bad.length > 0 ? [...positionsOf(bad, copy), ...(decoded.isUnsupported ? [unsupportedMark] : none)] : none;
       row[row.length - 1] = [...marks, ...(isOutdated ? [outdatedAt] : none), ...fields] satisfies RowNote[];
       if (fields.some(([, , , isUnchanged]) => isUnchanged)) omitted = [...omitted, noColumn];
     }
@@ -133,7 +135,7 @@ function createDecoder(
 ): (record: DecoderRecord, origin: DecoderOrigin) => DecodedRecord | undefined {
   const decoderOf = (wider: readonly RetypedColumn[], own: ProcessingLog): SourceChangeDecoder => {
     const read = withCurrentNames(withTypes(source, wider), table);
-    return new SourceChangeDecoder({ source: read, isWatched: true, ignoresKeyBytes: true }, own);
+    return new SourceChangeDecoder({ source: read, isWatched: true, salvages: true, ignoresKeyBytes: true }, own);
   };
   const all = retypedColumnsOf(source, table);
   // This copy is read until the next one is built, so it must take the wider integers that are written meanwhile.
@@ -146,10 +148,9 @@ function createDecoder(
   const others = source.columns.filter(({ role }) => role !== "key" && role !== "value");
   const namesInRow = [...names, ...others.map(({ name }) => name)];
   const previous = (): Row => source.columns.map(() => unchanged);
-  const salvage = createSalvage(source, names);
   const decode = (record: DecoderRecord, origin: DecoderOrigin): DecodedRecord | undefined => {
     const change = decoder.changeOf(record, origin, previous);
-    if (change === undefined) return source.envelope === undefined ? salvage(record, origin) : undefined;
+    if (change === undefined) return undefined;
     const { fits, failed: failedColumns } = decoder.notes;
     const row = decoder.lastRow;
     if (change === "truncate" || change.row === null) return { change, row, bad: none };
@@ -158,7 +159,9 @@ function createDecoder(
       return { change, row, bad: lost, lacksColumn: fits?.some(({ state, isKey }) => state === "missing" && !isKey) };
     const unfit = fits?.flatMap(({ name, isKey, state }) => (state === "unfit" && !isKey ? name : [])) ?? [];
     const failed = failedColumns.map((index) => namesInRow[index] as string);
-    return { change, row, bad: [...lost, ...unfit, ...failed] };
+    const bad = [...lost, ...unfit, ...failed];
+    const isUnsupported = bad.every((name) => fits?.some((fit) => fit.name === name && fit.isUnsupported));
+    return { change, row, bad, isUnsupported };
   };
   return (record, origin) => {
     const decoded = decode(record, origin);
@@ -166,42 +169,5 @@ function createDecoder(
     // The earlier type would change a value of the wider type, as 0.5 to 0.
     const changed = checked.filter((each) => !keepsValue(each, decoded.row, wide.lastRow));
     return { ...decoded, bad: [...decoded.bad, ...changed.map(({ column }) => column.name)] };
-  };
-}
-
-/**
- * Finds the bad columns of a record that is no change event. Its format refuses the whole record for one bad value. So
- * the record is read again for each column, with all other columns hidden under names that no field has. The function
- * returns undefined if the record is invalid even without any value column.
- */
-function createSalvage(
-  source: DataSource,
-  names: readonly string[],
-): (record: DecoderRecord, origin: DecoderOrigin) => DecodedRecord | undefined {
-  const decoders = new BoundedMap<string, SourceChangeDecoder>(2 * names.length + 2);
-  const decodeWithout = (
-    bad: readonly string[],
-    record: DecoderRecord,
-    origin: DecoderOrigin,
-  ): DecodedRecord | undefined => {
-    const id = JSON.stringify(bad);
-    let decoder = decoders.get(id);
-    if (decoder === undefined) {
-      const columns = source.columns.map((each, index) =>
-        bad.includes(each.name)
-          ? { ...each, name: `__SAMSA_UNREAD_${index}`, field: undefined, formerFields: undefined }
-          : each,
-      );
-      decoder = new SourceChangeDecoder({ source: { ...source, columns }, ignoresKeyBytes: true }, () => {});
-      decoders.set(id, decoder);
-    }
-    const change = decoder.changeOf(record, origin);
-    return change && { change, row: decoder.lastRow, bad };
-  };
-  return (record, origin) => {
-    if (record.key === null || decodeWithout(names, record, origin) === undefined) return undefined;
-    const othersOf = (name: string): string[] => names.filter((each) => each !== name);
-    const bad = names.filter((name) => decodeWithout(othersOf(name), record, origin) === undefined);
-    return decodeWithout(bad, record, origin);
   };
 }

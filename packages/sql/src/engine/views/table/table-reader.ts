@@ -9,7 +9,8 @@
  *     earlier uses: `to`     the current use: `to` before the cursor, `from` after it     later uses: `from`
  *
  * The first passage is the load. All uses are at `to` then, and only the leftmost table of each tree of joins is
- * scanned. A changed row is emitted as a retraction (weight -1) and an insertion (weight 1).
+ * scanned for results. Another table is only scanned to count its errors, because lookups can miss or repeat a row.
+ * A changed row is emitted as a retraction (weight -1) and an insertion (weight 1).
  */
 
 import assert from "node:assert";
@@ -25,7 +26,13 @@ import { isIdentical } from "../../../storage/stores/row-map.ts";
 import { afterAllKeys, orderedKeyOfColumns } from "../../../storage/stores/sort-keys.ts";
 import type { Circuit } from "../../dataflow/circuit.ts";
 import type { LookupNode, TableLookup, TableUse } from "../../dataflow/lookup-nodes.ts";
-import { columnNamesOf, tableLookupsOf, tableUsesOf } from "../../dataflow/lookup-plan.ts";
+import {
+  canFailAboveLeftmost,
+  columnNamesOf,
+  subtreeOf,
+  tableLookupsOf,
+  tableUsesOf,
+} from "../../dataflow/lookup-plan.ts";
 import type { LookupInputNode } from "../../dataflow/nodes.ts";
 import {
   LookupJoins,
@@ -36,10 +43,12 @@ import {
   type TimedChange,
 } from "../../dataflow/operators/lookup-joins.ts";
 import type { Emit, Work } from "../../dataflow/operators/operator.ts";
+import type { KnownValues } from "../../records/error-scopes.ts";
 import type { RowFailures } from "../../records/row-failures.ts";
 import type { BadValues, Barrier } from "../task/barriers.ts";
 import { indexPrefix, rowsPrefix } from "../task/result-indexes.ts";
 import type { StoredPositions } from "../task/stored-positions.ts";
+import { badValueError } from "./bad-value-error.ts";
 import { badColumnsReadBy, findMigratedColumn, WiderValueError } from "./migrated-columns.ts";
 import { badPositionsOf, countAddedColumns, layoutOf, valueAt } from "./row-layout.ts";
 import type { KeyPath, TableHistory, TableStep } from "./table-history.ts";
@@ -71,6 +80,8 @@ interface Use {
   readonly loadPrefix: string | undefined;
   /** Returns undefined if a column has a bad value. */
   readonly rowOf: (entry: Row) => Row | undefined;
+  /** For an entry without a row: the position of a bad value, and the values that are not bad. */
+  readonly badRowOf: (entry: Row) => { readonly position: number; readonly values: KnownValues };
   /** Decodes only the columns that this use reads, so the entry may only be passed to `rowOf`. */
   readonly decode: DecodeValue;
   /** A step must have this many of the columns that the copy has got in place. */
@@ -119,8 +130,7 @@ export class TableReader {
     this.#shared = shared;
     this.#positions = positions;
     this.#failures = failures;
-    const isLoading = (): boolean => this.#passage?.from === null;
-    this.#joins = new LookupJoins({ open: this.#open, report: circuit.report, isLoading });
+    this.#joins = new LookupJoins({ open: this.#open, report: circuit.report });
     for (const [node, emit] of circuit.inlets) if (node.type === "lookup") this.#addTree(node, emit);
     // A stored row can have a note before the passage, so the passage is its last value.
     const stored = positions.get(passageKey)?.at(-1);
@@ -242,7 +252,7 @@ export class TableReader {
     return this.#lookups.every(({ use, index }) => index === undefined || !isOwn(use) || ready.includes(index.id));
   }
 
-  #badColumnsOf(table: StoredTable, badValues: BadValues | undefined): string[] {
+  #badColumnsOf(table: StoredTable, badValues: BadValues | undefined): BadValues {
     if (badValues === undefined) return [];
     const scans = Array.from(this.#uses.keys(), ({ scan }) => scan);
     return badColumnsReadBy(scans, table, badValues);
@@ -251,10 +261,10 @@ export class TableReader {
   /** The view lacks the rows with a bad value in a column that it reads. */
   #countBadRows(table: StoredTable, { badValues }: TableStep): void {
     const bad = this.#badColumnsOf(table, badValues);
-    const rows = (badValues ?? []).reduce((sum, [name, count]) => sum + (bad.includes(name) ? count : 0), 0);
+    const rows = bad.reduce((sum, [, count]) => sum + count, 0);
     const name = defaultSpelling(table.name);
-    const reason = `A value does not fit the column ${name}.${defaultSpelling(bad[0] ?? "")}. A SELECT of that column names its row.`;
-    this.#failures.setRows({ doing: `reading ${name}`, cause: rows && conditionError("data_exception", reason) }, rows);
+    const reason = `A value does not fit the column ${name}.${defaultSpelling(bad[0]?.[0] ?? "")}. A SELECT of that column names its row.`;
+    this.#failures.setRows({ doing: readingOf(table), cause: rows && conditionError("data_exception", reason) }, rows);
   }
 
   /** Returns false if there is nothing to read. */
@@ -274,18 +284,25 @@ export class TableReader {
     for (const use of [...this.#uses.values()].slice(passage.use)) {
       const { from, to } = passage;
       const isChanged = from?.[use.table] !== to[use.table]?.[0];
-      const prefix = from === null ? use.loadPrefix : isChanged ? rowsPrefix : undefined;
+      const prefix = from === null ? this.#loadPrefixOf(use) : isChanged ? rowsPrefix : undefined;
       passage.cursor ||= prefix ?? "";
       assert(passage.cursor.startsWith(prefix ?? ""), "The view's load has begun in another order. REFRESH the view.");
       while (prefix !== undefined && passage.cursor < prefix + afterAllKeys) {
         const changes = this.#readChunk(use, passage, prefix + afterAllKeys);
         yield* this.#emitResults(use, passage, changes);
         Object.assign(passage, { cursor: passage.chunkEnd, chunkEnd: null, emitted: 0 });
-        passage.readRows += changes.length;
+        if (from !== null || use.loadPrefix !== undefined) passage.readRows += changes.length;
         if (passage.cursor < prefix + afterAllKeys) yield;
       }
       Object.assign(passage, { use: use.number + 1, cursor: "" });
     }
+  }
+
+  /** Returns undefined if the load need not scan the use. */
+  #loadPrefixOf({ root, node, table, loadPrefix }: Use): string | undefined {
+    const mayHaveErrors =
+      this.#failures.has(readingOf(this.#tables[table] as StoredTable)) || canFailAboveLeftmost(subtreeOf(root, node));
+    return loadPrefix ?? (mayHaveErrors ? rowsPrefix : undefined);
   }
 
   /** Reads the next chunk and fixes its end in the passage, so that a restart reads the same changes again. */
@@ -295,9 +312,16 @@ export class TableReader {
     const { chunkRows } = tableReading;
     const changes: TimedChange[] = [];
     let [next, rows] = [passage.cursor, 0];
+    // A chunk that a restart repeats has counted its bad rows already.
+    const isNew = passage.chunkEnd === null;
     const add = (before: Row | undefined, after: Row | undefined): void => {
       rows++;
-      this.#addChange(use, before, after, changes);
+      const [old, row] = [before && use.rowOf(before), after && use.rowOf(after)];
+      if (isNew && before !== undefined && old === undefined) this.#countBadRow(use, before, -1);
+      if (isNew && after !== undefined && row === undefined) this.#countBadRow(use, after, 1);
+      if (old !== undefined && row !== undefined && isIdentical(old, row)) return;
+      if (old !== undefined) changes.push({ row: old, weight: -1, timestamp: -1 });
+      if (row !== undefined) changes.push({ row, weight: 1, timestamp: (after as TableEntry)[0] });
     };
     const visit = (entry: Row): void => add(undefined, entry);
     const last = passage.chunkEnd ?? end;
@@ -317,14 +341,17 @@ export class TableReader {
     return changes;
   }
 
-  #addChange({ rowOf }: Use, before: Row | undefined, after: Row | undefined, changes: TimedChange[]): void {
-    const [old, row] = [before && rowOf(before), after && rowOf(after)];
-    if (old !== undefined && row !== undefined && isIdentical(old, row)) return;
-    if (old !== undefined) changes.push({ row: old, weight: -1, timestamp: -1 });
-    if (row !== undefined) changes.push({ row, weight: 1, timestamp: (after as TableEntry)[0] });
+  #countBadRow({ node: { scan }, badRowOf }: Use, entry: Row, rows: 1 | -1): void {
+    const { position, values } = badRowOf(entry);
+    const cause = badValueError(scan.source, position, (entry as TableEntry)[3]);
+    this.#failures.countSourceRow(scan.source, { doing: readingOf(scan.source), cause, values, rows });
   }
 
-  *#emitResults({ root, node, emit }: Use, passage: Passage, changes: readonly TimedChange[]): Work {
+  *#emitResults({ root, node, emit, loadPrefix }: Use, passage: Passage, changes: readonly TimedChange[]): Work {
+    if (passage.from === null && loadPrefix === undefined) {
+      for (const _ of this.#joins.changesOf(subtreeOf(root, node), node, changes) ?? []);
+      return;
+    }
     const { origin } = this.#circuit;
     let [count, isFirst] = [0, true];
     for (const batch of this.#joins.changesOf(root, node, changes) ?? []) {
@@ -402,10 +429,12 @@ export class TableReader {
   }
 }
 
+const readingOf = ({ name }: DataSource): string => `reading ${defaultSpelling(name)}`;
+
 const prefixOf = (lookup: TableLookup | undefined): string =>
   lookup?.index ? indexPrefix(lookup.index.id) : rowsPrefix;
 
-function readerOf({ scan }: TableUse): Pick<Use, "rowOf" | "decode" | "addedColumns"> {
+function readerOf({ scan }: TableUse): Pick<Use, "rowOf" | "badRowOf" | "decode" | "addedColumns"> {
   const { missing, ...layout } = layoutOf(scan.source);
   const names = columnNamesOf(scan);
   const indexes = names.map((name) => scan.source.columns.findIndex((column) => column.name === name));
@@ -434,5 +463,22 @@ function readerOf({ scan }: TableUse): Pick<Use, "rowOf" | "decode" | "addedColu
         );
     return row;
   };
-  return { rowOf, decode: decoderOfColumns(positions), addedColumns: countAddedColumns(scan.source, ofColumns) };
+  const badRowOf: Use["badRowOf"] = (entry) => {
+    const row = (entry as TableEntry)[3];
+    const bad = badPositionsOf(row) ?? [];
+    const good = positions.flatMap((position, at) =>
+      ofColumns.includes(position) && !bad.includes(position)
+        ? [[scan.columns[at] as number, valueAt(row, position, missing)] as const]
+        : [],
+    );
+    return { position: bad.find((position) => ofColumns.includes(position)) as number, values: new Map(good) };
+  };
+  // The error of a bad value names the row's key.
+  const keys = layout.positions.filter((_, at) => scan.source.columns[at]?.role === "key");
+  return {
+    rowOf,
+    badRowOf,
+    decode: decoderOfColumns([...positions, ...keys]),
+    addedColumns: countAddedColumns(scan.source, ofColumns),
+  };
 }

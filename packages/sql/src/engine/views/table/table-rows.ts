@@ -20,7 +20,7 @@ import { sortKey } from "../../../storage/stores/sort-keys.ts";
 import type { StoreLayout } from "../../../storage/stores/store-layout.ts";
 import type { Version, VersionStore } from "../../dataflow/operators/latest-rows.ts";
 import { rowsPrefix } from "../task/result-indexes.ts";
-import { badPositionsOf, keptFieldsOf } from "./row-layout.ts";
+import { badPositionsOf, keptFieldsOf, unsupportedMark } from "./row-layout.ts";
 
 /** Like the entry of a view, it begins with the timestamp and ends with the row, which `row-layout.ts` describes. */
 export type TableEntry = readonly [timestamp: number, partition: number, older: readonly Version[] | null, row: Row];
@@ -28,10 +28,13 @@ export type TableEntry = readonly [timestamp: number, partition: number, older: 
 const deletionsPrefix = "\x03";
 const badCountsKey = "\x04";
 const keptPrefix = "\x05";
+const unsupportedCountsKey = "\x06";
 
-/** The number of bad values, by their position in the rows. */
-export const badCountsIn = (store: Pick<OperatorStore, "get">): readonly number[] =>
-  (store.get(badCountsKey) ?? []) as readonly number[];
+/** The number of bad values, or of those that are unsupported, by their position in the rows. */
+export const badCountsIn = (
+  store: Pick<OperatorStore, "get">,
+  kind: "all" | "unsupported" = "all",
+): readonly number[] => (store.get(kind === "all" ? badCountsKey : unsupportedCountsKey) ?? []) as readonly number[];
 
 /**
  * Decodes only these positions and the notes, and no older versions. An entry is valid until the next call.
@@ -115,10 +118,12 @@ export class TableRows implements VersionStore {
   #countBadValues(row: Row, change: 1 | -1): void {
     const bad = badPositionsOf(row);
     if (!bad?.length) return;
-    const before = badCountsIn(this.#store);
-    const length = Math.max(before.length, row.length);
-    const counts = Array.from({ length }, (_, at) => (before[at] ?? 0) + (bad.includes(at) ? change : 0));
-    this.#store.write(badCountsKey, counts.some(Boolean) ? counts : undefined);
+    for (const key of bad.includes(unsupportedMark) ? [badCountsKey, unsupportedCountsKey] : [badCountsKey]) {
+      const before = (this.#store.get(key) ?? []) as readonly number[];
+      const length = Math.max(before.length, row.length);
+      const counts = Array.from({ length }, (_, at) => (before[at] ?? 0) + (bad.includes(at) ? change : 0));
+      this.#store.write(key, counts.some(Boolean) ? counts : undefined);
+    }
   }
 }
 

@@ -10,6 +10,7 @@ import { type DataSource, sortedKeyOf } from "../../../language/sources/source.t
 import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
 import type { OperatorNode, ScanNode } from "../../dataflow/nodes.ts";
 import { latestRowsOperator } from "../../dataflow/operators/latest-rows.ts";
+import { ErrorScopes } from "../../records/error-scopes.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import { viewTopologyOf } from "../../topology/query-topology.ts";
 import { memberStoreDefinition, sharedStoreName, smallSegments } from "../task/shared-store.ts";
@@ -73,6 +74,7 @@ export function buildTableTopology(
     target,
     format: undefined,
     log,
+    scopes: new ErrorScopes(query.plan as PlannedView, target),
     isStrict: true,
     widestTable,
   };

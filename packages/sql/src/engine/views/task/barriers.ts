@@ -10,8 +10,11 @@
  *     view b            ●────●──────────────●
  *     a JOIN b          ●───────────────────●
  */
+
 import { areSameEnds, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
+import { memoize } from "../../../common/memoize.ts";
 import { addedColumnsOf, type DataSource } from "../../../language/sources/source.ts";
+import type { ErrorScopes } from "../../records/error-scopes.ts";
 
 export type OutdatedColumns = ReadonlyMap<string, readonly string[]>;
 
@@ -41,7 +44,7 @@ export interface Epoch {
 /** The part of an epoch that is needed to find its steps. */
 export type EpochEnds = Pick<Epoch, "number" | "clockMs" | "ends">;
 
-export type BadValues = readonly (readonly [column: string, rows: number])[];
+export type BadValues = readonly (readonly [column: string, rows: number, unsupported?: number])[];
 
 /** A step as its progress record describes it. The `ends` of a stored table are the ends of the table's own topic. */
 export interface StepProgress extends ViewProgress {
@@ -79,12 +82,13 @@ export function barrierAt(
   topics: readonly string[],
   views: readonly InputView[],
   followsClock: boolean,
+  scopes?: ErrorScopes,
 ): Barrier | undefined {
   const steps = topics.every((topic) => epoch.ends.has(topic)) ? stepsAt(epoch, views) : undefined;
   if (steps === undefined) return undefined;
   const all = [...topics, ...steps.flatMap(({ sources }) => [...sources.keys()])];
   const untilMs = Math.min(Number.MAX_SAFE_INTEGER, ...steps.flatMap(({ clock }) => clock?.[1] ?? []));
-  const failed = steps.flatMap((step, index) => failuresAt(step, (views[index] as InputView).queryId));
+  const failed = steps.flatMap((step, index) => inheritedFailuresOf(step, views[index] as InputView, scopes));
   // Two inputs can read the same view.
   const failedInputs = [...new Map(failed.map((each) => [JSON.stringify(each), each])).values()];
   return {
@@ -99,6 +103,23 @@ export function barrierAt(
     views: new Map(steps.flatMap((step, index) => viewEndsOf(views[index] as PublishedView, step))),
     ...(steps.some(({ hasPausedInput }) => hasPausedInput) && { hasPausedInput: true }),
   };
+}
+
+/** By the reading view and the input's step. Each new epoch asks again. */
+const inheritedFailures = memoize((_: ErrorScopes) => new WeakMap<ViewProgress, ReturnType<typeof failuresAt>>());
+
+/** The failures of an input's step, with the scopes that they have in the view that reads the input. */
+function inheritedFailuresOf(
+  step: ViewProgress,
+  { topic, queryId }: InputView,
+  scopes: ErrorScopes | undefined,
+): ReturnType<typeof failuresAt> {
+  const all = failuresAt(step, queryId);
+  if (scopes === undefined || all.length === 0) return all;
+  const known = inheritedFailures(scopes);
+  const own = known.get(step) ?? all.map((failed) => ({ ...failed, scope: scopes.ofInput(topic, failed.scope) }));
+  known.set(step, own);
+  return own;
 }
 
 /** The failed rows of the query's step and of its inputs. */

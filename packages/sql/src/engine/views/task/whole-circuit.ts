@@ -25,6 +25,7 @@ import { Circuit } from "../../dataflow/circuit.ts";
 import { storeNames } from "../../dataflow/nodes.ts";
 import { type Emit, timestampOfRow, type Work } from "../../dataflow/operators/operator.ts";
 import { currentResult } from "../../dataflow/operators/result-rows.ts";
+import type { ErrorScopes } from "../../records/error-scopes.ts";
 import type { ProcessingError, ProcessingLog } from "../../records/graph-context.ts";
 import { RowFailures } from "../../records/row-failures.ts";
 import { loadRecordSchemas } from "../../records/row-reader.ts";
@@ -65,6 +66,7 @@ export interface ViewDefinition extends Pick<ViewHost, "closing" | "guard"> {
   readonly log: ProcessingLog;
   /** Whether a row with an error fails its reads. */
   readonly isStrict: boolean;
+  readonly scopes: ErrorScopes;
   /** For a copy: its table as the catalogue has it now. */
   readonly currentTable?: () => DataSource | undefined;
   /** For a copy: `target` with the columns that the copy has got in place. */
@@ -160,6 +162,7 @@ export class WholeCircuit {
     this.#circuit = new Circuit({
       budget: this.#budget,
       isWhole: true,
+      onError: (...error) => this.failures?.countRow(...error),
       wrapInput: (node, emit) => (node === groupLoad?.aggregate ? groupLoad.wrapInput(emit) : emit),
       bufferBytesMax: () => (view.target.stored || view.shared ? memberBufferBytesMax : bufferBytesMax),
       partitionCount: () => context.inputs.partitionCount,
@@ -178,10 +181,15 @@ export class WholeCircuit {
       else this.divert(row, weight, timestamp);
     });
     const positions = new StoredPositions(openSection(shared, sections.positions));
-    const failures = new RowFailures(view.log, () => context.kafka.cluster.world.clock.nowMs(), {
-      get: (name) => positions.get(name),
-      set: (name, row) => positions.write(name, row, this.timestamp),
-    });
+    const failures = new RowFailures(
+      view.log,
+      () => context.kafka.cluster.world.clock.nowMs(),
+      {
+        get: (name) => positions.get(name),
+        set: (name, row) => positions.write(name, row, this.timestamp),
+      },
+      view.scopes,
+    );
     if (view.isStrict) this.failures = failures;
     if (view.shared) this.tables = new TableReader(this.#circuit, view.shared, positions, failures);
     if ((this.tables?.hasBegun && !this.tables.isInPassage) || this.#circuit.canDefer) groupLoad?.end();
@@ -223,7 +231,11 @@ export class WholeCircuit {
     const table = this.#view.widestTable?.();
     if (table === undefined || this.result === undefined) return undefined;
     const [counts, { positions }] = [badCountsIn(this.result), layoutOf(table)];
-    const all = table.columns.map(({ name }, index) => [name, counts[positions[index] as number] ?? 0] as const);
+    const unsupported = counts.length === 0 ? counts : badCountsIn(this.result, "unsupported");
+    const all = table.columns.map(({ name }, index) => {
+      const position = positions[index] as number;
+      return [name, counts[position] ?? 0, unsupported[position] ?? 0] as const;
+    });
     const entries = all.filter(([, count]) => count > 0);
     return entries.length === 0 ? undefined : entries;
   }
@@ -382,7 +394,7 @@ export class WholeCircuit {
             copy: () => this.fill?.decodedTable ?? source,
             currentTable,
           })
-        : createSourceDecoder(source, scans, log, this.#view.guard);
+        : createSourceDecoder(source, scans, log, this.#view);
     const decoders = sources.map(([source, scans]) => withFailures(source, decoderOf(source, scans), this.failures));
     const [timed, scans = []] = sources.find(([, all]) => all.some(({ node }) => node.isTimed)) ?? [];
     const time = timed && plan.eventTimes.get(timed);
@@ -398,7 +410,7 @@ export class WholeCircuit {
               timed,
               scans.map(({ node }) => node),
               time,
-              log,
+              { log, isStrict: this.#view.isStrict },
             )
           : ({ timestamp }) => timestamp),
       prepare: withSchemas.length === 0 ? undefined : (record) => loadSchemas(withSchemas, record as DecoderRecord),

@@ -11,6 +11,7 @@ import type { DataSource } from "../../../language/sources/source.ts";
 import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
 import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
 import { allScans } from "../../dataflow/nodes.ts";
+import { ErrorScopes } from "../../records/error-scopes.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import { type QueryTopology, viewTopologyOf } from "../../topology/query-topology.ts";
 import { materializedRows } from "../stages/view-graph.ts";
@@ -48,6 +49,14 @@ export function buildWholeTopology(
   const rows = dataflow.storedBy && materializedRows(target, dataflow.storedBy, sharedStoreName, format);
   return {
     ...viewTopologyOf(builder, rows),
-    view: { plan, dataflow, target, format, log, isStrict: dialectOf(query).hasStrictReads },
+    view: {
+      plan,
+      dataflow,
+      target,
+      format,
+      log,
+      scopes: new ErrorScopes(plan, target),
+      isStrict: dialectOf(query).hasStrictReads,
+    },
   };
 }

@@ -86,7 +86,11 @@ function changeReader(
 ) => Promise<void> {
   const { source, scales, begin } = observeScales(node.source);
   // `collectLatestRecords` has checked the keys of a table.
-  const changes = new SourceChangeDecoder({ ...node, source }, log, node.source.kind === "TABLE");
+  const changes = new SourceChangeDecoder(
+    { ...node, source, salvages: node.mayNeedRow !== undefined },
+    log,
+    node.source.kind === "TABLE",
+  );
   const keys = serializedKeyType(node.source.window);
   return async (batch, apply) => {
     for (const stored of batch) {

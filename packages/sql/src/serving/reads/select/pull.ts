@@ -43,6 +43,32 @@ export function pullBatches(plan: PlannedStandardSelect, read: ScanReader, conte
   return context.log.failsAtErrors ? withNeededErrors(plan, run, context) : run(plan, context);
 }
 
+/** Resolves to false only if the plan has no rows, and no error that could have hidden a row. */
+export async function mayHaveRows(
+  plan: PlannedStandardSelect,
+  read: ScanReader,
+  context: LocalQueryContext,
+): Promise<boolean> {
+  let [hasFailed, bytes] = [false, 0];
+  const log: LocalQueryContext["log"] = ({ cause }) => {
+    hasFailed ||= cause !== undefined;
+  };
+  const memory: LocalQueryContext["memory"] = {
+    add(more) {
+      bytes += more;
+      context.memory.add(more);
+    },
+    close: () => context.memory.add(-bytes),
+  };
+  try {
+    for await (const _ of runPlan(plan, read, { ...context, log, memory })) return true;
+  } finally {
+    memory.close();
+  }
+  context.signal.throwIfAborted();
+  return hasFailed;
+}
+
 function runPlan(plan: PlannedStandardSelect, read: ScanReader, context: LocalQueryContext): RowBatches {
   const runOperators = (): RowBatches => runOnOperators(plan, read, context);
   if (plan.limit === 0 || context.needsOperators) return runOperators();

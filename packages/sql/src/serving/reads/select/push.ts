@@ -66,7 +66,11 @@ async function* changesOf(
   const local = new LocalCircuit(root, isAppendOnly, { ...options, log, clock: kafka.cluster.world.clock });
   const decoders = Array.from(scansBySource(local.circuit), ([source, scans]) => ({
     source,
-    feed: withFailures(source, createSourceDecoder(source, scans, log), failures),
+    feed: withFailures(
+      source,
+      createSourceDecoder(source, scans, log, { isStrict: options.log.failsAtErrors }),
+      failures,
+    ),
   }));
   const takeResults = (): readonly Change[] => {
     failures.report();

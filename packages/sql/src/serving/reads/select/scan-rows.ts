@@ -8,7 +8,8 @@
 import { printIdentifier, printTextLiteral } from "../../../common/parser/names.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { formatSqlValue } from "../../../common/values/value-text.ts";
-import { allScans, type ScanNode } from "../../../engine/dataflow/nodes.ts";
+import { allScans, hasClock, type ScanNode } from "../../../engine/dataflow/nodes.ts";
+import type { KnownValues } from "../../../engine/records/error-scopes.ts";
 import { ViewTaskMoved } from "../../../engine/views/task/result-snapshot.ts";
 import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
 import { relationOfSource } from "../../../language/planning/read-source.ts";
@@ -21,18 +22,23 @@ import { withEventLoopYields } from "../pull/time-slices.ts";
 import { type EpochReadOptions, type OwnStore, pinCommonEpoch } from "../views/common-epoch.ts";
 import { awaitStoredColumns, needsExtendedRead, TableColumns } from "../views/table-columns.ts";
 import { type NeedsOfViews, type ViewNeeds, ViewRead } from "../views/view-read.ts";
+import { findNeededFailure, mayNeedRow } from "./needed-failures.ts";
 import type { PlannedStandardSelect } from "./plan-select.ts";
-import type { ScanReader } from "./pull.ts";
+import { mayHaveRows, type ScanReader } from "./pull.ts";
 import { withCurrentVersions } from "./replaced-views.ts";
 
 /** A query starts again if the task of a view moves before its first row. The last try asks no other server. */
 const triesMax = 3;
 
-/** Runs the query with a reader that has all its consistent views at one epoch. */
+/**
+ * Runs the query with a reader that has all its consistent views at one epoch. `wrapReader` sees all reads,
+ * including those that decide whether the query needs a failed row.
+ */
 export async function* withScanReader<Item, Options extends EpochReadOptions>(
   given: PlannedStandardSelect,
   asked: Options,
   run: (plan: PlannedStandardSelect, read: ScanReader, options: Options) => AsyncIterable<Item>,
+  wrapReader: (read: ScanReader) => ScanReader = (read) => read,
 ): AsyncGenerator<Item, void, undefined> {
   for (let tries = 1, hasBegun = false; ; tries++) {
     const plan = withCurrentVersions(given, asked.epochs);
@@ -52,13 +58,21 @@ export async function* withScanReader<Item, Options extends EpochReadOptions>(
       if (committing !== undefined) await committing;
       const pinning = views.size > 0 ? pinCommonEpoch([...views.values()], options) : undefined;
       if (pinning !== undefined) await pinning;
-      const failing = options.checkResult?.(views.values());
-      if (failing !== undefined) await failing;
       const ownReads = current.length === 0 ? [] : all.filter(([source]) => current.includes(source));
       const ownEnds = ownReads.length === 0 ? undefined : await ownTables?.fetchEnds(ownReads, options);
       for (const [source, { keys }] of ownReads)
         own.set(source, await ownTables?.open(source, keys, { ...reading, ownEnds }));
-      const read = createScanReader(views, own, ownEnds ? { ...options, ownEnds } : options);
+      const read = wrapReader(createScanReader(plan, views, own, ownEnds ? { ...options, ownEnds } : options));
+      const checking = options.checkResult?.({
+        reads: [...views.values()],
+        findNeeded(failures) {
+          // The rows that are rebuilt from a view's topic can be read only once.
+          const canProbe = [...views.values()].every(({ store }) => store !== undefined);
+          const context = { ...options, clock: options.kafka.cluster.world.clock };
+          return findNeededFailure(plan, failures, async (probe) => !canProbe || mayHaveRows(probe, read, context));
+        },
+      });
+      if (checking !== undefined) await checking;
       for await (const item of run(plan, read, options)) {
         hasBegun = true;
         yield item;
@@ -93,14 +107,18 @@ const knownNeeds = new WeakMap<PlannedStandardSelect, NeedsOfViews>();
 function needsOfViews(plan: PlannedStandardSelect): NeedsOfViews {
   const known = knownNeeds.get(plan);
   if (known !== undefined) return known;
+  // A temporary view keeps its rows, and can need one of them when time has passed.
+  const testOf = (source: DataSource) => (values: KnownValues) =>
+    hasClock(plan.root) || mayNeedRow(plan, source, values);
   const needs = [...scansOf(plan)].flatMap(([source, scans]) =>
-    source.view || source.stored ? [[source, needsOf(source, scans)] as const] : [],
+    source.view || source.stored ? [[source, needsOf(source, scans, testOf(source))] as const] : [],
   );
   knownNeeds.set(plan, needs);
   return needs;
 }
 
 function createScanReader(
+  plan: PlannedStandardSelect,
   views: ReadonlyMap<DataSource, ViewRead>,
   own: ReadonlyMap<DataSource, OwnStore | undefined>,
   options: EpochReadOptions,
@@ -111,6 +129,7 @@ function createScanReader(
       type: "read",
       source: isLogOfRows(source) ? { ...source, kind: "STREAM" } : source,
       needed: scans.flatMap(({ columns }) => columns),
+      mayNeedRow: options.log.failsAtErrors ? (values) => mayNeedRow(plan, source, values) : undefined,
     };
     const rows =
       views.get(source)?.rows() ??
@@ -127,11 +146,11 @@ function scansOf({ root }: PlannedStandardSelect): Map<DataSource, ScanNode[]> {
   return Map.groupBy(allScans(root), ({ source }) => source);
 }
 
-function needsOf(source: DataSource, scans: readonly ScanNode[]): ViewNeeds {
+function needsOf(source: DataSource, scans: readonly ScanNode[], test?: (values: KnownValues) => boolean): ViewNeeds {
   const { columns } = relationOfSource(source, source.name);
   const names = new Set(scans.flatMap((scan) => scan.columns.map((index) => columns[index]?.name ?? "")));
   return {
-    table: source.stored && new TableColumns(source, names),
+    table: source.stored && new TableColumns(source, names, test),
     get keys() {
       return scans.length === 1 ? lookupKeysOf(scans[0] as ScanNode) : undefined;
     },

@@ -10,6 +10,7 @@
 import { Deadline, type TopicEnds, type ViewProgress } from "@samsa/client/internals";
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
+import type { SourceFailure } from "../../../engine/records/error-scopes.ts";
 import { type EpochEnds, fitsEpoch } from "../../../engine/views/task/barriers.ts";
 import { sessionDialectOf, waitTimeoutOf } from "../../../language/settings/settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
@@ -46,13 +47,19 @@ export interface EpochReadOptions extends SourceRowsOptions {
   readonly onPinned?: ((steps: Steps, views: readonly TrackedView[]) => void) | undefined;
   /** Returns steps of one epoch, which are read instead of the newest steps if the views still have them. */
   readonly preferredSteps?: ((views: readonly TrackedView[]) => Steps | undefined) | undefined;
-  /** Unset for a live query, which checks each result instead. */
+  /** A live query only checks for failed rows here, and for all else with each result. */
   readonly checkResult?: ResultCheck | undefined;
   readonly properties: ReadonlyMap<string, string>;
 }
 
-/** Returns a rejecting promise if the sources, or the steps that are read, are known to be wrong. */
-export type ResultCheck = (reads?: Iterable<Pick<ViewRead, "view" | "step">>) => Promise<never> | undefined;
+/** Rejects if the sources, or the rows that are read, are known to be wrong. Returns undefined if all is well. */
+export type ResultCheck = (pinned?: PinnedReads) => Promise<void> | undefined;
+
+export interface PinnedReads {
+  readonly reads: readonly Pick<ViewRead, "view" | "step">[];
+  /** Returns one of these failures of the steps, unless the query needs none of them. */
+  findNeeded<Failure extends SourceFailure>(failures: readonly Failure[]): Promise<Failure | undefined>;
+}
 
 export interface OwnTables {
   /** Returns the sources that the statement does not read at an epoch. */

@@ -4,17 +4,15 @@
  * writes: it takes the former copy's rows with the new column's default, and the topic's records since the ALTER TABLE.
  */
 
-import { defaultSpelling } from "../../../common/parser/names.ts";
-import { conditionError } from "../../../common/parser/sql-state.ts";
 import { newRow } from "../../../common/values/new-row.ts";
 import { formatPostgresqlType } from "../../../common/values/postgresql-types.ts";
 import { isSameType, type SqlType } from "../../../common/values/sql-type.ts";
 import type { Row } from "../../../common/values/sql-value.ts";
-import { formatSqlValue } from "../../../common/values/value-text.ts";
 import { isText } from "../../../engine/catalogue/wider-types.ts";
 import { isSameList } from "../../../engine/dataflow/flow.ts";
 import { type ServiceEpochs, viewReplacedError } from "../../../engine/epochs/service-epochs.ts";
-import { columnNameOf, missingColumnCause } from "../../../engine/status/remedies.ts";
+import type { KnownValues } from "../../../engine/records/error-scopes.ts";
+import { badValueError, lostColumnError } from "../../../engine/views/table/bad-value-error.ts";
 import { badPositionsOf, countAddedColumns, layoutOf, valueAt } from "../../../engine/views/table/row-layout.ts";
 import type { TableEntry } from "../../../engine/views/table/table-rows.ts";
 import type { StepProgress } from "../../../engine/views/task/barriers.ts";
@@ -57,9 +55,16 @@ export class TableColumns {
   /** The table as the SELECT was planned with it. */
   readonly source: DataSource;
   readonly #names: ReadonlySet<string>;
+  readonly #mayNeedRow: (values: KnownValues) => boolean;
   #last: { readonly copy: DataSource; readonly reader: CopyReader | undefined } | undefined;
 
-  constructor(source: DataSource, names: ReadonlySet<string>) {
+  /** A row with a bad value fails the read, unless `mayNeedRow` rules out the row by its other values. */
+  constructor(
+    source: DataSource,
+    names: ReadonlySet<string>,
+    mayNeedRow: (values: KnownValues) => boolean = () => true,
+  ) {
+    this.#mayNeedRow = mayNeedRow;
     this.source = source;
     this.#names = names;
   }
@@ -115,8 +120,6 @@ export class TableColumns {
     const rowOf: RowOf = ([, entry]) => {
       // An entry is [timestamp, partition, older versions, row].
       const stored = (entry as TableEntry)[3];
-      const bad = badPositionsOf(stored)?.find((position) => read.includes(position));
-      if (bad !== undefined) throw badValueError(copy, bad, stored);
       const row = newRow(positions.length);
       for (let at = 0; at < positions.length; at++) {
         const position = positions[at] as number;
@@ -124,6 +127,11 @@ export class TableColumns {
       }
       row[timeAt] = (entry as TableEntry)[0];
       row[timeAt + 1] = (entry as TableEntry)[1];
+      const allBad = badPositionsOf(stored);
+      const bad = allBad?.find((position) => read.includes(position));
+      if (bad === undefined) return row;
+      const good = [...layout.keys()].filter((at) => isRead(at) && !allBad?.includes(positions[at] as number));
+      if (this.#mayNeedRow(new Map(good.map((at) => [at, row[at] ?? null])))) throw badValueError(copy, bad, stored);
       return row;
     };
     // Each run of the plan asks for the same few decoders.
@@ -151,27 +159,6 @@ function canReadAs(stored: SqlType, declared: SqlType): boolean {
 
 function definitionOf({ declaration }: DataSource, name: string): string | undefined {
   return declaration?.columns.find((each) => each.name.name === name)?.computed?.text;
-}
-
-function lostColumnError(source: DataSource, name: string): Error {
-  const message = `The column ${columnNameOf({ source, name })} ${missingColumnCause}. Import the table again.`;
-  return conditionError("undefined_column", message);
-}
-
-function badValueError(source: DataSource, position: number, row: Row): Error {
-  const { positions, outdatedAt } = layoutOf(source);
-  const { name, type } = source.columns[positions.indexOf(position)] as DataSource["columns"][number];
-  if (badPositionsOf(row)?.includes(outdatedAt)) return lostColumnError(source, name);
-  const key = source.columns.flatMap((each, at) =>
-    each.role === "key" ? `${defaultSpelling(each.name)} = ${formatSqlValue(row[at] ?? null, each.type)}` : [],
-  );
-  const remedy = source.envelope
-    ? "Change that value in the database. If the column's type has changed, import the table again."
-    : "Write that row again.";
-  return conditionError(
-    "data_exception",
-    `The column ${columnNameOf({ source, name })} has a value that is no ${formatPostgresqlType(type)}, in the row with ${key.join(", ")}. ${remedy}`,
-  );
 }
 
 /** `*` leaves out a new column that cannot be read yet, so the query need not wait. A fresh read waits. */

@@ -9,6 +9,7 @@
  */
 
 import type { SourceFault } from "@samsa/client/internals";
+import { permittedTopics } from "@samsa/client/internals";
 import {
   canAcknowledge,
   createProblem,
@@ -78,7 +79,10 @@ export function createQueryProblemSource(
       // The same users may terminate it.
       if (user !== undefined && user.principal !== query.author?.principal)
         await requirePermissions(user, { writes: [target.topic] });
-      const doubts = (await running.watch?.status.acknowledge(filter)) ?? [];
+      // Whoever may write a stream can change the results of all its views anyway.
+      const maySkip = async (topic: string): Promise<boolean> =>
+        user === undefined || (await permittedTopics(user.kafka, [topic], "WRITE")).has(topic);
+      const doubts = (await running.watch?.status.acknowledge(filter, maySkip)) ?? [];
       return shown(state, query.id, [...doubts, ...problems.acknowledge(filter)]);
     },
   };

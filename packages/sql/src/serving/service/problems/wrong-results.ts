@@ -1,5 +1,6 @@
 /**
- * Keeps reads from results that are known to be wrong. A view is wrong if it is stopped, is in doubt or has failed rows.
+ * Keeps reads from results that are known to be wrong. A view is wrong if it is stopped or in doubt. Its failed rows
+ * count only for a read that may need them, if that read has a step of the view, whose record says where they are.
  * A view is also wrong if it will not catch up by itself, because a query on the way is paused, terminated or keeps
  * failing. Each read looks again, so reads work as soon as the cause is gone. Rows that are only behind are served.
  */
@@ -12,6 +13,7 @@ import type { PersistentQuery } from "../../../engine/catalogue/persistent-query
 import type { ServiceEpochs } from "../../../engine/epochs/service-epochs.ts";
 import type { TrackedQuery } from "../../../engine/epochs/tracked-query.ts";
 import type { TrackedView } from "../../../engine/epochs/tracked-view.ts";
+import type { SourceFailure } from "../../../engine/records/error-scopes.ts";
 import type { RunningQuery } from "../../../engine/running/running-query.ts";
 import {
   changedDescendantsReasonOf,
@@ -21,7 +23,7 @@ import {
 import { failedRowsReasonOf } from "../../../engine/status/remedies.ts";
 import { failuresAt } from "../../../engine/views/task/barriers.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
-import type { ResultCheck } from "../../reads/views/common-epoch.ts";
+import type { PinnedReads, ResultCheck } from "../../reads/views/common-epoch.ts";
 import type { SqlServiceDependencies } from "../dependencies.ts";
 import type { SqlServiceState } from "../service-state.ts";
 import { type CatalogueAndQueries, stateVisibleToUser } from "../visible-state.ts";
@@ -49,13 +51,30 @@ export function createResultCheck(
   sources: readonly DataSource[],
   { state, user }: Pick<SqlServiceDependencies, "state" | "user">,
 ): ResultCheck {
-  return (reads = []) => {
-    let wrong = findWrongResult(sources, state);
-    for (const { view, step } of reads)
-      if (step && sources.some(({ name }) => name === view.running.target.name)) wrong ??= failureAt(step, view, state);
-    const found = wrong;
-    return found && stateVisibleToUser(state, user).then((visible) => Promise.reject(wrongResultError(found, visible)));
+  const refuse = async (wrong: WrongResult | undefined): Promise<void> => {
+    if (wrong !== undefined) throw wrongResultError(wrong, await stateVisibleToUser(state, user));
   };
+  return (pinned) => {
+    const reads = (pinned?.reads ?? []).filter(
+      ({ view, step }) => step && sources.some(({ name }) => name === view.running.target.name),
+    );
+    const wrong = findWrongResult(sources, state, ({ name }) =>
+      reads.some(({ view }) => view.running.target.name === name),
+    );
+    if (wrong !== undefined) return refuse(wrong);
+    return pinned && findNeededRows({ ...pinned, reads }, state)?.then(refuse);
+  };
+}
+
+/** Looks for failed rows in the pinned steps that the query needs. Returns no promise if the steps have none. */
+export function findNeededRows(
+  { reads, findNeeded }: PinnedReads,
+  state: State,
+): Promise<WrongResult | undefined> | undefined {
+  const failures = reads.flatMap(({ view, step }) => (step ? openFailuresAt(step, view, state) : []));
+  return failures.length === 0
+    ? undefined
+    : findNeeded(failures).then((failed) => failed && ofFailedRows(failed, state));
 }
 
 export function wrongResultError(
@@ -66,9 +85,21 @@ export function wrongResultError(
   return withCondition(wrong.condition, new WrongResultError(describeDoubt(wrong.query, wrong, state)));
 }
 
-/** Looks at the newest state of the sources, and of all that they are computed from. */
-export function findWrongResult(sources: readonly DataSource[], state: State): WrongResult | undefined {
+/**
+ * Looks at the newest state of the sources, and of all that they are computed from. `hasStep` says that the caller
+ * checks the failed rows in a step of this source.
+ */
+export function findWrongResult(
+  sources: readonly DataSource[],
+  state: State,
+  hasStep: (source: DataSource) => boolean = () => false,
+): WrongResult | undefined {
   const behind = queriesBehind(sources, state);
+  // A step also has the failed rows of the consistent views below it, but not those behind any other query.
+  const isUnchecked = (running: RunningQuery): boolean => {
+    const others = behind.filter(({ view }) => view === undefined).map(({ target }) => target);
+    return queriesBehind([...sources.filter((source) => !hasStep(source)), ...others], state).includes(running);
+  };
   for (const running of behind) {
     const { query, viewProblems, view } = running;
     const problem = viewProblems.find((each) => !isOnlyBehind(each, running, state.epochs));
@@ -76,7 +107,8 @@ export function findWrongResult(sources: readonly DataSource[], state: State): W
     for (const { query: own } of [running, ...(view?.copies ?? [])]) {
       const each = runningOf(own.id, state);
       const [failed] = each?.watch?.status.failedRows ?? [];
-      if (failed !== undefined) return ofFailedRows({ ...failed, queryId: own.id }, state);
+      if (failed !== undefined && (own.id !== query.id || isUnchecked(running)))
+        return ofFailedRows({ ...failed, queryId: own.id }, state);
       const halt = each && haltOf(each, sources, state);
       if (halt !== undefined) return { ...halt, query: own, condition };
     }
@@ -149,24 +181,22 @@ function findTerminatedView(
 }
 
 /** For the rows of this epoch. A later step can have repaired a row that they still lack. */
-export function findFailureSince(epoch: number, sources: readonly DataSource[], state: State): WrongResult | undefined {
-  for (const source of sources) {
-    const view = state.epochs.viewOf(source);
-    for (let at = (view?.steps.length ?? 0) - 1; view !== undefined && at >= 0; at--) {
-      const step = view.steps[at] as ViewProgress;
-      const wrong = failureAt(step, view, state);
-      if (wrong !== undefined) return wrong;
-      if (step.epoch <= epoch) break;
-    }
-  }
-  return undefined;
+export function failuresSince(epoch: number, source: DataSource, state: State): SourceFailure[] {
+  const view = state.epochs.viewOf(source);
+  const first = Math.max(0, view?.steps.findLastIndex((step) => step.epoch <= epoch) ?? 0);
+  return view?.steps.slice(first).flatMap((step) => openFailuresAt(step, view, state)) ?? [];
 }
 
-function failureAt(step: ViewProgress, { queryId }: TrackedView, state: State): WrongResult | undefined {
-  if ((step.failedRows ?? step.failedInputs) === undefined) return undefined;
+function openFailuresAt(
+  step: ViewProgress,
+  { queryId, running }: TrackedView,
+  state: State,
+): (FailedInput & SourceFailure)[] {
+  if ((step.failedRows ?? step.failedInputs) === undefined) return [];
   const isOpen = (each: FailedInput): boolean => !runningOf(each.queryId, state)?.watch?.status.isAcknowledged(each);
-  const failed = failuresAt(step, queryId).find(isOpen);
-  return failed && ofFailedRows(failed, state);
+  return failuresAt(step, queryId)
+    .filter(isOpen)
+    .map((failed) => ({ ...failed, topic: running.target.topic }));
 }
 
 function ofFailedRows(failed: FailedInput, state: State): WrongResult {

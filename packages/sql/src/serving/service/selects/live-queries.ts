@@ -6,6 +6,8 @@
  *     RerunPlan        it *runs* its SELECT again when a step changes what it has read
  *     temporary view   a run has read too much, so operators in memory keep the result instead
  *
+ * Only a SELECT can tell whether it needs a view's failed rows, so a `LivePlan` that may need some gives way to runs.
+ *
  * Equal queries share their work. A result's *frontier* is the advancing range of epochs at which its rows still hold.
  */
 
@@ -17,6 +19,7 @@ import { sqlStateOf } from "../../../common/parser/sql-state.ts";
 import { withSqlErrors } from "../../../common/statement-error.ts";
 import { entryBytes } from "../../../common/values/value-bytes.ts";
 import { type Catalogue, emptyCatalogue } from "../../../engine/catalogue/catalogue.ts";
+import { valuesOfScope } from "../../../engine/records/error-scopes.ts";
 import { QueryErrorLog } from "../../../engine/running/query-error-log.ts";
 import { requirePermissions } from "../../../engine/users/require-permissions.ts";
 import { dialectSetting } from "../../../language/settings/settings.ts";
@@ -37,7 +40,7 @@ import {
 } from "../../../live-client/protocol.ts";
 import { createRowEncoder } from "../../live-server/encode-rows.ts";
 import { type QueryRequest, staleAfterMs } from "../../live-server/group-query.ts";
-import { isLivePlan, type LivePlan, planLiveQuery } from "../../live-server/live-plan.ts";
+import { isLivePlan, type LivePlan, mayMatch, planLiveQuery } from "../../live-server/live-plan.ts";
 import { parseSelect, type WrittenSelect } from "../../live-server/parse-select.ts";
 import { CostlyQueryError, ReadLimitRefusal } from "../../live-server/refusals.ts";
 import { type PlanningContext, type RerunPlan, RerunPlans } from "../../live-server/rerun-plans.ts";
@@ -60,8 +63,9 @@ import type { SharedChanges } from "../../reads/select/push.ts";
 import type { SqlServiceDependencies } from "../dependencies.ts";
 import { findViewWarning } from "../problems/query-problems.ts";
 import {
+  failuresSince,
   findExposedTable,
-  findFailureSince,
+  findNeededRows,
   findWrongResult,
   inputNamesOf,
   type WrongResult,
@@ -95,11 +99,23 @@ const missingObjectStates: ReadonlySet<string> = new Set(["42P01", "42704"]);
 const statementCosts = new WeakMap<SqlServiceDependencies["state"], StatementCosts>();
 const temporaryViews = new WeakMap<SqlServiceDependencies["state"], TemporaryViews>();
 
+/** Ends a run that needs failed rows. Users can share a query, so each subscription writes its own message. */
+class NeededRowsError extends Error {
+  readonly wrong: WrongResult;
+
+  constructor(wrong: WrongResult) {
+    super("The query needs rows with errors.");
+    this.wrong = wrong;
+  }
+}
+
 export class LiveQueries implements LiveSource {
   readonly reports: LiveReports;
   readonly #parts: SqlServiceDependencies;
   /** An expression that fails ends a live query, as it ends a SELECT. */
   readonly #options: Omit<FollowOptions, "signal">;
+  /** For the queries that run their SELECT, or have a temporary view. */
+  readonly #runOptions: Omit<FollowOptions, "signal">;
   readonly #rerunOptions: Omit<FollowOptions, "signal">;
   readonly #closing = new AbortController();
   readonly #running = new Set<AbortController>();
@@ -111,6 +127,8 @@ export class LiveQueries implements LiveSource {
   readonly #reruns = new Map<string, RerunQuery>();
   readonly #subscribers = new Map<string, Subscriptions>();
   readonly #plans = new RerunPlans();
+  /** Replace a `LivePlan` that may need failed rows. They are kept apart, so that similar queries keep their own. */
+  readonly #checkingPlans = new RerunPlans();
   /** The last catalogue that a query was planned with, and its number. */
   #catalogue: { readonly value: Catalogue | undefined; readonly version: number } = { value: undefined, version: 0 };
   #lastPlanning: Promise<unknown> = Promise.resolve();
@@ -136,7 +154,15 @@ export class LiveQueries implements LiveSource {
       log: failingAtErrors(new QueryErrorLog("A live query", { clock, logger }).note),
       authorize: user && ((topic) => this.#check(`read ${topic}`, () => requirePermissions(user, { reads: [topic] }))),
     };
-    this.#rerunOptions = { ...this.#options, properties: rerunProperties };
+    this.#runOptions = {
+      ...this.#options,
+      checkResult: (pinned) =>
+        pinned &&
+        findNeededRows(pinned, state)?.then((wrong) => {
+          if (wrong !== undefined) throw new NeededRowsError(wrong);
+        }),
+    };
+    this.#rerunOptions = { ...this.#runOptions, properties: rerunProperties };
   }
 
   /** Aborts when the service closes, or the user's login ends. */
@@ -258,7 +284,7 @@ export class LiveQueries implements LiveSource {
         const names = sources.map(({ name }) => name);
         const [warningKey, wrongKey] = [`warning ${names}`, `wrong ${names}`];
         const findWarning = () => findViewWarning(sources, state.epochs);
-        const findWrong = () => findWrongResult(sources, state);
+        const findWrong = () => findWrongResult(sources, state, () => true);
         const inputs = inputNamesOf(sources, state);
         const atStart = findWrong();
         if (atStart !== undefined) refusal.abort(atStart);
@@ -271,9 +297,10 @@ export class LiveQueries implements LiveSource {
             const wrong =
               (this.#check(wrongKey, findWrong) && findWrong()) ??
               // A cached verdict would let the first hidden rows through.
-              findExposedTable(inputs, state) ??
-              findFailureSince(result.epochs?.[0] ?? Number.POSITIVE_INFINITY, sources, state);
+              findExposedTable(inputs, state);
             if (wrong !== undefined) return refusal.abort(wrong);
+            if (!("use" in planned.plan) && this.#mayNeedFailedRows(planned.plan, result.epochs?.[0]))
+              return refusal.abort(new Error("A view has rows with errors, so the query starts again."));
             failures = 0;
             use.noteResult();
             send({ ...result, warning: this.#check(warningKey, findWarning) ?? result.warning });
@@ -283,8 +310,10 @@ export class LiveQueries implements LiveSource {
           },
         });
       } catch (thrown) {
-        const isWrong = refusal.signal.aborted && thrown === refusal.signal.reason;
-        const error = isWrong ? await this.#errorOf(refusal.signal.reason) : thrown;
+        const isRefused = refusal.signal.aborted && thrown === refusal.signal.reason && !Error.isError(thrown);
+        const wrong =
+          thrown instanceof NeededRowsError ? thrown.wrong : isRefused ? (thrown as WrongResult) : undefined;
+        const error = wrong === undefined ? thrown : await this.#errorOf(wrong);
         const failure = this.#classify(error);
         const isPassing = failure.error === "unavailable";
         // The first retry is not worth a message: it usually finds a replaced view.
@@ -297,7 +326,7 @@ export class LiveQueries implements LiveSource {
         const isCostly = error instanceof CostlyQueryError;
         const delayMs = Math.min(
           (isCostly ? retryMs.costly : 0) + retryMs.first * 2 ** failures,
-          isWrong ? retryMs.wrong : isPassing && !isCostly ? retryMs.max : retryMs.refused,
+          wrong ? retryMs.wrong : isPassing && !isCostly ? retryMs.max : retryMs.refused,
         );
         await sleep(clock, delayMs, { signal });
       }
@@ -322,7 +351,7 @@ export class LiveQueries implements LiveSource {
     cost.subscribers++;
     try {
       if ("use" in plan)
-        return await this.#followRuns({ query, plan, statement: cost, options: this.#options }, options, listener);
+        return await this.#followRuns({ query, plan, statement: cost, options: this.#runOptions }, options, listener);
       const subscribe = () => this.#subscriptionsOf(query, plan, cost, catalogueVersion).add(listener);
       return await runSubscription(sources, options, subscribe);
     } catch (error) {
@@ -402,11 +431,20 @@ export class LiveQueries implements LiveSource {
     const { version } = this.#catalogue;
     const own = query.timeZone === undefined ? properties : propertiesOf(query);
     try {
-      return this.#plans.find(query, version) ?? this.#plan(written, visible, { ...this.#options, properties: own });
+      const plan =
+        this.#plans.find(query, version) ?? this.#plan(written, visible, { ...this.#options, properties: own });
+      if ("use" in plan || !this.#mayNeedFailedRows(plan)) return plan;
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
       return this.#plans.create(query, version, this.#contextOf(visible, own));
     }
+    const plans = this.#checkingPlans;
+    return plans.find(query, version) ?? plans.create(query, version, this.#contextOf(visible, own));
+  }
+
+  #mayNeedFailedRows({ source, equalities }: LivePlan, epoch = Number.POSITIVE_INFINITY): boolean {
+    const failures = failuresSince(epoch, source, this.#parts.state);
+    return failures.some(({ scope }) => mayMatch(equalities, valuesOfScope(source, scope)));
   }
 
   #plan(
