@@ -102,7 +102,7 @@ function comparable(result: unknown, given: Case): unknown {
 }
 
 /**
- * Each pattern is matched against the line of the vector. docs/reference/conversions.md lists the differences for
+ * Each pattern is matched against the line of the vector. docs/reference/conversions.md lists the common differences for
  * users.
  */
 const reasons: Readonly<Record<string, RegExp>> = {

@@ -238,7 +238,7 @@ const anyKey = { configOperation: 0, value: "1" };
  *
  * - Records that are not compressed as their batch says: Kafka returns an unknown server error.
  *
- * - An element that is repeated in a request: Kafka repeats it in the response (docs/reference/limits.md).
+ * - An element that is repeated in a request: Kafka repeats it in the response.
  *
  * - A request for too many partitions: Kafka refuses all its topics, Samsa only those above the limit.
  *
