@@ -1,4 +1,5 @@
 /** The `bootstrap.servers` in the file of `--command-config`. As in Kafka's tools, `--bootstrap-server` overrides it. */
+import { existsSync } from "node:fs";
 import { type Kafka, KafkaError } from "@samsa/client";
 import { silentLogger, splitCommaList } from "@samsa/env";
 import type { Command } from "commander";
@@ -20,7 +21,10 @@ export async function checkConfiguredAddress(called: Command, terminal: Terminal
   const { commandConfig: file, bootstrapServer: used = defaultBrokers } = options;
   const source = called.getOptionValueSourceWithGlobals("bootstrapServer");
   if (file === undefined || source === "cli" || namesItsServer(called)) return;
-  const configured = await resolveConfigProviders(readClientFile(resolveFromCallerDirectory(file)), bootstrapServersOf);
+  const path = resolveFromCallerDirectory(file);
+  // The connection reports a missing file, unless the action needs none.
+  if (!existsSync(path)) return;
+  const configured = await resolveConfigProviders(readClientFile(path), bootstrapServersOf);
   if (configured === "") return;
   if (source !== "env") {
     for (const each of [called, called.parent]) each?.setOptionValueWithSource("bootstrapServer", configured, "config");
