@@ -116,7 +116,7 @@ test("a source that has lost its position has a button for its repair, and can b
   });
   // Until the source has a position of its own, it would copy the tables again by itself.
   const [inserted] =
-    await database`INSERT INTO orders VALUES (41, 'Oslo') RETURNING pg_current_wal_insert_lsn()::text AS lsn`;
+    await database`INSERT INTO orders VALUES (1000, 'Oslo') RETURNING pg_current_wal_insert_lsn()::text AS lsn`;
   const confirmed = () =>
     database`SELECT FROM pg_replication_slots WHERE confirmed_flush_lsn > ${inserted?.lsn}::pg_lsn`;
   await t.waitFor(async () => assert.equal((await confirmed()).length, 1), { timeout: 30_000 });
