@@ -27,7 +27,7 @@ export interface LogConfig {
   readonly isBeingRestored: boolean;
   /** A restore that does not finish: clients can read the topic, and its start offset follows the source's. */
   readonly isStandby: boolean;
-  /** A segment also stays until the log is written `retentionMs` after it. */
+  /** A segment also stays until the log is written `retentionMs` after it, and again `retentionMs` after that write. */
   readonly agesByWrites?: true;
   /** A segment also stays for `retentionMs` after its last write. It is set while nobody has chosen the retention. */
   readonly agesFromArrival?: true;

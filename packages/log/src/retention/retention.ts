@@ -73,13 +73,22 @@ function countOverAge(state: PartitionLogState, from: number, nowMs: number, age
   const agesByWrites = state.config.agesByWrites === true && !state.isCopied;
   // A copied segment stays in remote storage, so its file may go early.
   const agesFromArrival = state.config.agesFromArrival === true && !state.isCopied;
-  const newest = agesByWrites ? all.findLast(({ sizeInBytes }) => sizeInBytes > 0) : undefined;
+  const writtenMs = agesByWrites ? lastSettledWriteMs(all, ageMsMax) : Number.POSITIVE_INFINITY;
   let count = from;
   // Segments without timestamps are as old as their file.
   for (let segment = all[count]; segment !== undefined && isReplicated(state, count); segment = all[++count]) {
     if (Number(segment.largestTimestamp) >= nowMs - ageMsMax) break;
     if (agesFromArrival && segment.modifiedMs >= nowMs - ageMsMax) break;
-    if (newest !== undefined && segment.modifiedMs >= newest.modifiedMs - ageMsMax) break;
+    if (segment.modifiedMs >= writtenMs - ageMsMax) break;
   }
   return count;
+}
+
+/**
+ * The last write that other writes have followed for a whole retention. The first writes after a long stop do not show
+ * that the writer has finished with its earlier records, because it may not have read its backlog yet.
+ */
+function lastSettledWriteMs(all: PartitionLogState["segments"]["all"], ageMsMax: number): number {
+  const newestMs = all.findLast(({ sizeInBytes }) => sizeInBytes > 0)?.modifiedMs ?? Number.NEGATIVE_INFINITY;
+  return all.findLast(({ modifiedMs }) => modifiedMs < newestMs - ageMsMax)?.modifiedMs ?? Number.NEGATIVE_INFINITY;
 }
