@@ -10,6 +10,7 @@ export { addLateRecordListener } from "./dsl/late-records.ts";
 export { changelogTopicName } from "./graph/internal-topics.ts";
 export { describeStreamsGroup } from "./group/describe-group.ts";
 export type { Operator, OperatorContext } from "./operators/operator.ts";
+export { withTimeRule } from "./operators/time-rule.ts";
 export type { StreamRecord } from "./records/stream-record.ts";
 export type { ExtractedRecord } from "./runtime/record-timestamp-extractor.ts";
 export { InMemoryStoreRows } from "./stores/memory/memory-rows.ts";
@@ -17,3 +18,4 @@ export { createMemoryStorage, InMemoryTaskState } from "./stores/memory/memory-s
 export type { StoreRows } from "./stores/rows.ts";
 export type { StoreContext, StoreDefinition } from "./stores/store-definition.ts";
 export type { StateStorage, TaskState, TemporaryFile } from "./stores/task-state.ts";
+export { TestDriver } from "./testing/test-driver.ts";

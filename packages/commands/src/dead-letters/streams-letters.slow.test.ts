@@ -142,6 +142,8 @@ test("a record that is redriven into a closed window is a dead letter again, and
       .rekey(() => "ann")
       .mapValues(Number),
   );
+  // A record without a key is not counted, but confirms the jump in time that closes the window.
+  await kafka.producer().send("hours", { value: "0", timestamp: monthAgoMs + 2 * hourMs });
   assert.match(await shop.redrive(), /^0 Redrove 1 .*Warning: a record whose window has closed/s);
   assert.deepEqual(await shop.results(), [500, 300]);
   assert.match(await shop.redrive(), /^1 Redrove 0 .*hours has closed its window/s);

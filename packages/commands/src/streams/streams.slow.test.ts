@@ -20,6 +20,8 @@ builder
   .count({ store: "hours" })
   .toStream()
   .to("hourly");
+// The record without a key confirms the jump in time.
+await kafka.producer().send("visits", { value: "x", timestamp: 7_200_000 });
 for (const timestamp of [7_200_000, 0]) await kafka.producer().send("visits", { key: "ann", value: "x", timestamp });
 const application = await run(builder, { applicationId: "shop", kafka });
 await kafka.admin().groups.caughtUp("shop");
@@ -50,12 +52,12 @@ test("the offsets of an application with a store go back only if the double coun
   const offset = async () => (await kafka.admin().groups.offsets("shop"))[0]?.offset;
   for (const line of [`${reset} --to-earliest`, "groups delete-offsets shop --topic visits"]) {
     assert.match(await samsa(line), /would count twice.*samsa streams rebuild shop/);
-    assert.equal(await offset(), 2);
+    assert.equal(await offset(), 3);
   }
   await samsa(`${reset} --to-earliest --accept-double-counting`);
   assert.equal(await offset(), 0);
   await samsa(`${reset} --to-latest`);
-  assert.equal(await offset(), 2);
+  assert.equal(await offset(), 3);
 });
 
 test("rebuild deletes a store only after a confirmation", async () => {

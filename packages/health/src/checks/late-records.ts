@@ -22,7 +22,7 @@ export function checkLateRecords({ applicationOffsets, nowMs }: ClusterState): H
       : "A longer graceMs accepts such records.";
     return createFinding("late-records", "notice", {
       cause: `The streams application ${id} has had ${count} late record${count === 1 ? "" : "s"}, the last one ${readableDuration(agoMs)} ago. Its windows or joins lack them.`,
-      advice: `${remedy} Its log has their offsets, and lateRecordsTopic keeps them.`,
+      advice: `${remedy} Its log has their offsets, and the topic ${id}-late-records keeps them, unless it has chosen another lateRecordsTopic.`,
       topics: [...new Set(late.map(({ topic }) => topic))],
     });
   });

@@ -276,7 +276,7 @@ export class TestService {
     const reads = new Set(sourcesReadByPlan(query.plan).map(({ topic }) => topic));
     const old = this.#queries.get(query.id)?.driver;
     const driver = test(builder, { applicationId: query.id, ...(old === undefined ? {} : { continues: old }) });
-    const running = { driver, reads, writes: [target.topic, builder.topology.lateRecordsTopic ?? []].flat() };
+    const running = { driver, reads, writes: [target.topic, builder.topology.lateRecordsTopic || []].flat() };
     this.#queries.set(query.id, running);
     if (target.view === undefined || old !== undefined) return;
     // A view reads its sources from their start, and can have a row without any input.

@@ -36,16 +36,17 @@ import type { StateStorage } from "../stores/task-state.ts";
 import { type ApplicationState, ApplicationStateTracker } from "./application-state.ts";
 import { AssignmentCompletenessCheck } from "./assignment-completeness-check.ts";
 import { type BadRecordContext, handleBadRecord, isStorageError } from "./bad-records.ts";
+import { ChangelogPurger } from "./changelog-purge.ts";
 import { CommitPacing } from "./commit-pacing.ts";
 import { GlobalTableFollower } from "./follow-global-tables.ts";
 import { ApplicationInstance } from "./instance.ts";
+import { disableRetention } from "./internal-retention.ts";
 import { parseEndpoint, type RunSettings } from "./options.ts";
 import { createAtLeastOnceProducer, createExactlyOnceProducer, type StreamsProducer } from "./output/output.ts";
 import { RefusedStateError } from "./output/refused-state.ts";
 import { RejectedOutputRecords } from "./output/rejected-output-records.ts";
 import { TopicLimits } from "./output/topic-limits.ts";
 import { type ProcessedOffset, RepartitionTopicPurger } from "./repartition-purge.ts";
-import { disableSizeRetention } from "./size-retention.ts";
 import { StartOffsets } from "./start-offsets.ts";
 import { type RestoreProgress, TaskOpener, type TaskOpenerOptions } from "./tasks/open-tasks.ts";
 import { PartitionTailers } from "./tasks/partition-tailers.ts";
@@ -259,10 +260,12 @@ export class Application implements AsyncDisposable {
     });
     this.#keyLocator = new KeyLocator(topology, applicationId, kafka.cluster);
     const committed = (): ProcessedOffset[] => this.#instance.tasks.flatMap((task) => task.committedOffsets);
+    const changelogPurger = new ChangelogPurger(kafka);
     this.#purge = new RepartitionTopicPurger({
       kafka,
       logger,
       committed: () => committed().filter(({ topic }) => repartitionTopics.has(topic)),
+      expired: () => changelogPurger.offsetsOf(this.#instance.tasks.flatMap((task) => task.neededChanges)),
     });
     this.#watermarkRounds =
       topology.watermarks &&
@@ -554,7 +557,7 @@ export class Application implements AsyncDisposable {
     const isReady = this.#instance.isComplete && (this.#instance.hasTasks || this.#statuses.isQuiet);
     if (this.#instance.hasTasks) {
       const { kafka, topology, settings, logger } = this.#parts;
-      this.#retentionCheck ??= disableSizeRetention(kafka, topology, settings.applicationId, logger);
+      this.#retentionCheck ??= disableRetention(kafka, topology, settings.applicationId, logger);
     }
     if (!isReady) this.#assignmentCheck.unsettle();
     else if (!this.#assignmentCheck.isSettled) void this.#assignmentCheck.check();

@@ -1,6 +1,6 @@
 /**
  * Repartition topics have no retention limit, so committed records are deleted from time to time. What another group or
- * a backup still needs is deleted later.
+ * a backup still needs is deleted later. The expired records of changelogs are deleted at the same times.
  */
 import type { Kafka } from "@samsa/client";
 import { ProcessedRecords } from "@samsa/client/internals";
@@ -19,6 +19,8 @@ export interface RepartitionTopicPurgerOptions {
   readonly logger: Logger;
   /** The committed offsets of the application's own repartition topics on this instance. */
   readonly committed: () => readonly ProcessedOffset[];
+  /** The offsets of its changelogs before which all records have expired. */
+  readonly expired: () => Promise<readonly ProcessedOffset[]>;
 }
 
 export class RepartitionTopicPurger {
@@ -47,7 +49,7 @@ export class RepartitionTopicPurger {
       () =>
         void this.purge()
           .catch((error: unknown) =>
-            logger.debug("Deleting records of repartition topics failed and will be retried", { error }),
+            logger.debug("Deleting records of internal topics failed and will be retried", { error }),
           )
           .finally(() => {
             if (!this.#isOver) this.#wait();
@@ -56,9 +58,13 @@ export class RepartitionTopicPurger {
   }
 
   async purge(): Promise<void> {
-    const { committed } = this.#options;
+    await this.#delete(this.#options.committed());
+    await this.#delete(await this.#options.expired());
+  }
+
+  async #delete(offsets: readonly ProcessedOffset[]): Promise<void> {
     const nameOf = ({ topic, partition }: ProcessedOffset): string => `${topic}-${partition}`;
-    const done = committed().filter((each) => each.offset > (this.#purged.get(nameOf(each)) ?? 0));
+    const done = offsets.filter((each) => each.offset > (this.#purged.get(nameOf(each)) ?? 0));
     for (const outcome of await this.#processed.delete(done))
       if (outcome.error === undefined) this.#purged.set(nameOf(outcome), outcome.lowWatermark);
   }

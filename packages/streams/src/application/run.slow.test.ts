@@ -210,7 +210,12 @@ test("records of repartition topics are deleted when their offsets are committed
   await createTopics("purged", 1);
   await send("purged-in", "a", "b", "c");
   const input = { topic: "purged-in", partition: 0 };
-  const purge = new RepartitionTopicPurger({ kafka, logger: silentLogger, committed: () => [{ ...input, offset: 2 }] });
+  const purge = new RepartitionTopicPurger({
+    kafka,
+    logger: silentLogger,
+    expired: async () => [],
+    committed: () => [{ ...input, offset: 2 }],
+  });
   await purge.purge();
   purge.stop();
   const [begin] = await kafka.admin().records.offsets([input], "earliest");

@@ -29,6 +29,7 @@ import { openDiskStorage } from "../state/disk-storage.ts";
 import { createMemoryStorage } from "../stores/memory/memory-storage.ts";
 import type { StateStorage } from "../stores/task-state.ts";
 import { Application } from "./application.ts";
+import { withLateRecordsTopic } from "./late-records-topic.ts";
 import {
   type InternalRunOptions,
   type RunOptions,
@@ -94,8 +95,8 @@ export async function runWithStateStorage(
   kept?: StateStorage,
 ): Promise<Application> {
   const settings = resolveRunSettings(options);
-  const { topology } = builder;
-  const [decider] = topology.deciders;
+  const built = builder.topology;
+  const [decider] = built.deciders;
   // Without exactly-once, a crash could lose the events of a command that the store already has as decided.
   const isExactlyOnce = settings.guarantee === "exactly-once";
   if (decider !== undefined && !isExactlyOnce)
@@ -114,8 +115,9 @@ export async function runWithStateStorage(
     await kafka
       .admin()
       .cluster.requireCapability("streams groups", `the application ${applicationId}`, deadline.remaining);
-    await createTopics(kafka, topology, deadline);
-    const topics = await checkTopics(kafka, topology, settings, deadline, logger);
+    await createTopics(kafka, built, deadline);
+    const topics = await checkTopics(kafka, built, settings, deadline, logger);
+    const topology = await withLateRecordsTopic(built, { kafka, applicationId, logger, deadline });
     if (kept === undefined)
       await removeDeadInstances(kafka, { applicationId, stateDirectory, isExactlyOnce, logger, deadline });
     const starting = { kafka, topology, applicationId, topics, logger, deadline };
@@ -167,14 +169,7 @@ export async function runWithStateStorage(
   }
 }
 
-async function createTopics(
-  kafka: Kafka,
-  { topicsToCreate, lateRecordsTopic }: Topology,
-  deadline: Deadline,
-): Promise<void> {
-  // A refusal is ignored, because the user of an existing topic needs no permission to create it.
-  if (lateRecordsTopic !== undefined)
-    await kafka.admin().topics.tryCreate([{ name: lateRecordsTopic }], deadline.remaining);
+async function createTopics(kafka: Kafka, { topicsToCreate }: Topology, deadline: Deadline): Promise<void> {
   if (topicsToCreate.length === 0) return;
   for (const { error } of await kafka
     .admin()

@@ -97,7 +97,7 @@ function describeOutputs(topology: Topology, { onBadRecord }: DescribedSettings)
   };
   for (const step of topology.steps) add(writesOf(step)[0], "results", topology.types.get(step.name)?.key);
   if (typeof onBadRecord === "object") add(onBadRecord?.deadLetterTopic, "dead letters");
-  add(topology.lateRecordsTopic, "late records");
+  add(topology.lateRecordsTopic || undefined, "late records");
   return [...outputs.values()];
 }
 

@@ -68,9 +68,9 @@ export interface BuilderOptions<Key = unknown, Value = unknown> {
   readonly watermarks?: boolean | WatermarkOptions;
   /**
    * Receives the records that are too late for a window or a join, with their origin in the headers `samsa.late.*`. By
-   * default they are only counted and logged.
+   * default `run` creates `APPLICATION_ID-late-records` for them. With `false` they are only counted and logged.
    */
-  readonly lateRecordsTopic?: string;
+  readonly lateRecordsTopic?: string | false;
   /**
    * The size of the record cache of an instance. With it, aggregations and stored tables emit one result for each key
    * and commit, or more if it is full. 0 by default: every update is emitted.
@@ -96,6 +96,7 @@ export class Builder<DefaultKey = unknown, DefaultValue = unknown> {
     this.#topology = new TopologyBuilder(types);
     this.#topology.watermarksOfTimedSteps = resolveWatermarkSettings(watermarks ?? true);
     if (watermarks !== undefined) this.#topology.watermarks = this.#topology.watermarksOfTimedSteps;
+    this.#topology.namesWriter = watermarks !== false;
     if (lateRecordsTopic === "") throw new KafkaError("BAD_OPTION", "lateRecordsTopic must not be empty");
     this.#topology.lateRecordsTopic = lateRecordsTopic;
     this.#topology.cacheBytes = cacheBytes;

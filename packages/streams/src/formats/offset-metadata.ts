@@ -64,6 +64,6 @@ const shortNameLength = 10;
  * tells the kind of an entry. Samsa's other entries are short or have a prefix with a colon, and keep their names.
  */
 export function shortEntryName(name: string): string {
-  if (name.length <= shortNameLength || name.indexOf(":") > 0) return name;
+  if (name.length <= shortNameLength || name.indexOf(":") > 0 || name.startsWith(":high:")) return name;
   return `${name[0]}#${murmur3(Buffer.from(name)).toString("base64")}`.slice(0, shortNameLength);
 }

@@ -20,7 +20,7 @@ export interface InternalTopics {
 }
 
 /** Added to the retention, because the clocks of brokers may be ahead of the records' timestamps. */
-const reserveMs = 24 * 60 * 60 * 1000;
+export const reserveMs: number = 24 * 60 * 60 * 1000;
 /** The highest value that brokers accept. */
 const forever = "9223372036854775807";
 const repartitionSettings = { "cleanup.policy": "delete", "retention.ms": "-1", "segment.bytes": "52428800" };
@@ -63,6 +63,23 @@ export function listInternalTopics(
       }),
     ),
   };
+}
+
+export interface ExpiringChangelog {
+  readonly store: string;
+  readonly topic: string;
+  /** The `retention.ms` that the topic is created with. */
+  readonly retention: string | undefined;
+}
+
+/** The changelogs of windows and joins, except those whose cleanup the application has chosen. */
+export function expiringChangelogsOf({ stores }: Topology, applicationId: string): ExpiringChangelog[] {
+  return [...stores].flatMap(([store, { changelog, neededFromMs }]) => {
+    if (changelog === false || neededFromMs === undefined) return [];
+    if ((changelog.settings?.["retention.ms"] ?? changelog.settings?.["cleanup.policy"]) !== undefined) return [];
+    const retention = cleanupSettings(changelog)["retention.ms"];
+    return [{ store, topic: changelogTopicName(applicationId, store), retention }];
+  });
 }
 
 function cleanupSettings(changelog: ChangelogCleanup): Record<string, string> {

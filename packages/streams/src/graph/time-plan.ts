@@ -3,6 +3,7 @@ import { type TimeRule, timeRuleOf } from "../operators/time-rule.ts";
 import { resolveTopicName } from "./internal-topics.ts";
 import { splitIntoSubTopologies } from "./sub-topologies.ts";
 import { stepsBefore, type Topology, type TopologyStep } from "./topology.ts";
+import { windowStepsOf } from "./window-grace.ts";
 
 export interface TimedSubTopology {
   readonly steps: readonly TopologyStep[];
@@ -25,10 +26,15 @@ export class TimePlan {
   constructor(topology: Topology, applicationId: string) {
     this.resolve = (topic) => resolveTopicName(topology, applicationId, topic);
     this.repartitionTopics = new Set(Array.from(topology.repartitionTopics, this.resolve));
+    // `suppress` emits a window once, so that window cannot be corrected either.
+    const finalSteps = [...topology.tableUses].flatMap(([step, use]) =>
+      use === "final-results" ? windowStepsOf(topology, step) : [],
+    );
     this.rules = new Map(
       topology.steps.flatMap(({ name }) => {
         const rule = timeRuleOf(topology.operators.get(name));
-        return rule === undefined ? [] : [[name, rule] as const];
+        if (rule === undefined) return [];
+        return [[name, finalSteps.includes(name) ? { ...rule, emitsUpdates: false } : rule] as const];
       }),
     );
     this.subTopologies = this.#timedSubTopologies(topology);
@@ -42,6 +48,12 @@ export class TimePlan {
 
   writersOf(topic: string): TimedSubTopology[] {
     return this.subTopologies.filter(({ outputs }) => outputs.includes(topic));
+  }
+
+  /** The inputs of a writer whose records can reach the repartition topic, without those that come from that topic. */
+  inputsBefore(topic: string, { inputs }: TimedSubTopology): string[] {
+    const later = downstreamOf([topic], this.subTopologies);
+    return inputs.filter((input) => !later.has(input));
   }
 
   /** The number of the sub-topology to which this one sends timed records. */

@@ -75,7 +75,9 @@ export class TopologyBuilder implements Topology {
   cacheBytes = 0;
   readonly tableUses: Map<string, TableUse> = new Map();
   readonly regroupSteps: Set<string> = new Set();
-  lateRecordsTopic: string | undefined;
+  namesWriter = false;
+  lateRecordsTopic: string | false | undefined;
+  mayHaveLateRecords = false;
   keepsOriginals = false;
   readonly lateListeners: ((reason: string) => void)[] = [];
   readonly topicsToCreate: TopicToCreate[] = [];
@@ -140,6 +142,7 @@ export class TopologyBuilder implements Topology {
     this.#add({ kind: "processor", name, parents: [...new Set(steps)], stores }, parents);
     this.operators.set(name, operator);
     if (timeRuleOf(operator) !== undefined) this.watermarks ??= this.watermarksOfTimedSteps;
+    if (timeRuleOf(operator)?.isLate !== undefined) this.mayHaveLateRecords = true;
   }
 
   /** Connects stores to an existing step. */
@@ -171,6 +174,7 @@ export class TopologyBuilder implements Topology {
   /** `settings` are the application's settings of the changelog. False: there is no changelog. */
   addStore(name: string, definition: StoreDefinition, { changelog: settings = {}, kind }: StoreSettings = {}): void {
     this.#checkNewStore(name);
+    if (definition.layout === "versions") this.mayHaveLateRecords = true;
     const changelog = settings !== false && definition.changelog !== false && { ...definition.changelog, settings };
     this.stores.set(name, { ...definition, changelog, ...(kind !== undefined && { kind }) });
   }

@@ -133,7 +133,11 @@ export interface Topology {
   readonly tableUses: ReadonlyMap<string, TableUse>;
   /** The steps of a table's `groupBy`. */
   readonly regroupSteps: ReadonlySet<string>;
-  readonly lateRecordsTopic: string | undefined;
+  /** Whether results that may be out of order name the application in a header; see `WritersHeader`. */
+  readonly namesWriter: boolean;
+  /** Undefined: the default topic, which `run` sets if `mayHaveLateRecords`. */
+  readonly lateRecordsTopic: string | false | undefined;
+  readonly mayHaveLateRecords: boolean;
   /** Whether that topic gets input records, because nobody else can read the format of the repartition topics. */
   readonly keepsOriginals: boolean;
   /** Called for records that arrive after a grace period. */

@@ -5,18 +5,23 @@ import { checkWholeNumbers } from "../checks/whole-numbers.ts";
 /** How event time advances in an application with watermarks. */
 export interface WatermarkOptions {
   /**
-   * A partition that is read to its end and gets no record for this long no longer holds time back; 5 seconds by
-   * default.
+   * A partition that is read to its end and gets no record for this long no longer holds final results back; 5
+   * seconds by default.
    */
   readonly idleMs?: number;
+  /**
+   * Windows and joins that emit updates still accept the records of an idle partition, until the others are this far
+   * ahead in event time; a day by default. That limits the state that a silent partition keeps.
+   */
+  readonly maxPauseMs?: number;
   /**
    * While all partitions are idle, time follows the clock at this distance, so that the last windows close. By default
    * it waits for the next record.
    */
   readonly clockLagMs?: number;
   /**
-   * A time from the `timestamp` function that is further ahead of the record's own timestamp closes no windows; 10
-   * minutes by default.
+   * A time from the `timestamp` function that is further ahead of the record's own timestamp closes no windows, and
+   * neither does any time that is further ahead of the clock; 10 minutes by default.
    */
   readonly maxAheadMs?: number;
   /**
@@ -31,14 +36,15 @@ export type WatermarkSettings = Required<WatermarkOptions>;
 export function resolveWatermarkSettings(options: boolean | WatermarkOptions): WatermarkSettings | undefined {
   if (options === false) return undefined;
   if (options !== true)
-    checkOptionNames("watermarks", options, ["idleMs", "clockLagMs", "maxAheadMs", "maxLeadRecords"]);
+    checkOptionNames("watermarks", options, ["idleMs", "maxPauseMs", "clockLagMs", "maxAheadMs", "maxLeadRecords"]);
   const {
     idleMs = 5000,
+    maxPauseMs = 24 * 60 * 60 * 1000,
     clockLagMs = Number.MAX_SAFE_INTEGER,
     maxAheadMs = 600_000,
     maxLeadRecords = 100_000,
   } = options === true ? {} : options;
-  checkWholeNumbers({ idleMs, clockLagMs, maxAheadMs }, 0);
+  checkWholeNumbers({ idleMs, maxPauseMs, clockLagMs, maxAheadMs }, 0);
   checkWholeNumbers({ maxLeadRecords }, 1);
-  return { idleMs, clockLagMs, maxAheadMs, maxLeadRecords };
+  return { idleMs, maxPauseMs, clockLagMs, maxAheadMs, maxLeadRecords };
 }

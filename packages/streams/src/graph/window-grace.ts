@@ -2,6 +2,12 @@
 import { timeRuleOf, type WindowClosing } from "../operators/time-rule.ts";
 import { stepsBefore, type Topology } from "./topology.ts";
 
+/** Returns the steps with the windows that the rows of a step come from. */
+export function windowStepsOf(topology: Topology, name: string): string[] {
+  if (timeRuleOf(topology.operators.get(name))?.windows !== undefined) return [name];
+  return stepsBefore(topology, name).flatMap((each) => windowStepsOf(topology, each));
+}
+
 /** Combines all windows that the rows of a step come from. Returns undefined if some rows come from no window. */
 export function windowClosingOf(topology: Topology, name: string): WindowClosing | undefined {
   const own = timeRuleOf(topology.operators.get(name))?.windows;

@@ -8,6 +8,11 @@ export interface TimeRule {
   readonly isLate?: (timestamp: number, timeMs: number) => boolean;
   /** The earliest timestamp of future results, if the step delays them. It is the watermark of its children. */
   readonly resultsFromMs?: ((watermarkMs: number) => number) | undefined;
+  /**
+   * Set if the step can correct its results, so that it need not trust that a partition is idle. It then gets the expiry
+   * time instead of the watermark; see `TaskWatermarks`.
+   */
+  readonly emitsUpdates?: boolean;
   readonly windows?: WindowClosing;
 }
 

@@ -40,7 +40,8 @@ export function windowTimeRule(
   isLate: NonNullable<TimeRule["isLate"]>,
 ): TimeRule {
   const resultsFromMs = (watermarkMs: number): number => windows.openFromMs(watermarkMs - windows.graceMs);
-  return { group: windows.store, windows, isLate, resultsFromMs: emit === "close" ? resultsFromMs : undefined };
+  const rule = { group: windows.store, windows, isLate };
+  return emit === "close" ? { ...rule, resultsFromMs } : { ...rule, emitsUpdates: true };
 }
 
 export function createWindowResultEmitter<Key, Total>(

@@ -16,6 +16,16 @@ interface RecordBytes {
  */
 export type RecordEffect = "counted" | "written" | "late";
 
+/** What the records of a partition have shown beyond its time; see `PartitionTime`. */
+export interface UnconfirmedTime {
+  /** The timestamp that waits for the next record to confirm it, or -1. */
+  readonly jumpMs: number;
+  /** The largest plausible timestamp, or -1. It can release final results, but makes no record late for an update. */
+  readonly highestMs: number;
+  /** The applications that have written to the partition, with commas between them. */
+  readonly writers: string | undefined;
+}
+
 /** A record that was read. */
 export interface TopicRecord extends RecordBytes {
   readonly partition: number;
@@ -25,6 +35,11 @@ export interface TopicRecord extends RecordBytes {
    * @internal
    */
   readonly inputTimeMs?: number;
+  /**
+   * With watermarks: what the input partition had shown beyond `inputTimeMs`.
+   * @internal
+   */
+  readonly unconfirmed?: UnconfirmedTime | undefined;
   /**
    * What the timestamp extractor has kept of the record, so that it is not decoded again.
    * @internal

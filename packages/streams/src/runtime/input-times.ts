@@ -1,13 +1,13 @@
 /**
- * Gives each record the time of its input partition: the largest timestamp up to it. That depends only on the
- * partition's content, so the same records are late in every run.
+ * Gives each record the time that its input partition had with it; see `PartitionTime`.
  *
  * In a repartition topic only late records carry this time, in a header with their origin.
  */
 import type { Logger } from "@samsa/env";
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import type { TimePlan } from "../graph/time-plan.ts";
-import type { TopicRecord } from "../records/topic-record.ts";
+import type { TopicRecord, UnconfirmedTime } from "../records/topic-record.ts";
+import { PartitionTime, type PartitionTimeLimits } from "./partition-time.ts";
 
 const headerName = "samsa.input";
 const headerPattern = /^(\d{1,16}) (\S{1,249}) (\d{1,10}) (\d{1,16})$/;
@@ -19,52 +19,67 @@ export function inputHeaderOf(record: TopicRecord): HeaderToWrite {
 
 export class InputTimes {
   readonly #plan: TimePlan;
-  readonly #maxAheadMs: number;
+  readonly #limits: PartitionTimeLimits;
   readonly #logger: Logger;
-  /** Of each timed topic. */
-  readonly #timesMs: Map<string, number>;
+  /** Of each timed topic, by partition. */
+  readonly #times: Map<string, PartitionTime[]>;
+  readonly #readsAllPartitions: boolean;
   #hasWarned = false;
 
-  constructor(plan: TimePlan, maxAheadMs: number, logger: Logger) {
+  constructor(plan: TimePlan, limits: PartitionTimeLimits, logger: Logger, readsAllPartitions: boolean) {
+    this.#readsAllPartitions = readsAllPartitions;
     this.#plan = plan;
-    this.#maxAheadMs = maxAheadMs;
+    this.#limits = limits;
     this.#logger = logger;
-    this.#timesMs = new Map(plan.domains.flat().map((topic) => [topic, -1]));
+    this.#times = new Map(plan.domains.flat().map((topic) => [topic, []]));
   }
 
-  startAt(topic: string, timeMs: number): void {
-    if (this.#timesMs.has(topic)) this.#timesMs.set(topic, timeMs);
+  startAt(topic: string, timeMs: number, unconfirmed: UnconfirmedTime | undefined): void {
+    if (this.#times.has(topic)) this.#times.set(topic, [new PartitionTime(this.#limits, timeMs, unconfirmed)]);
+  }
+
+  /** For a task that reads all partitions: the time of the slowest one. */
+  slowestOf(topic: string, partitionCount: number): number {
+    const times = this.#times.get(topic) ?? [];
+    let slowestMs = times[0]?.timeMs ?? -1;
+    for (let at = 1; at < partitionCount; at++) slowestMs = Math.min(slowestMs, times[at]?.timeMs ?? -1);
+    return slowestMs;
+  }
+
+  #timeOf({ topic, partition }: TopicRecord): PartitionTime | undefined {
+    const times = this.#times.get(topic);
+    if (times === undefined) return undefined;
+    const at = this.#readsAllPartitions ? partition : 0;
+    times[at] ??= new PartitionTime(this.#limits);
+    return times[at];
   }
 
   /** `ownMs` is the timestamp that the record has in its topic. */
   stamp(record: TopicRecord, ownMs: number): TopicRecord {
-    const { topic, partition, offset, timestamp, key, value } = record;
-    let inputTimeMs = this.#timesMs.get(topic);
-    if (inputTimeMs === undefined) return record;
+    const { topic, partition, offset, timestamp, key, value, decoded } = record;
+    const time = this.#timeOf(record);
+    if (time === undefined) return record;
     const header = record.headers.findLast(isInputHeader);
     const headers = header === undefined ? record.headers : record.headers.filter((each) => !isInputHeader(each));
     if (this.#plan.repartitionTopics.has(topic))
       return header === undefined ? record : { ...record, headers, ...decode(header) };
-    if (timestamp > inputTimeMs && this.#isPlausible(record, ownMs)) {
-      inputTimeMs = timestamp;
-      this.#timesMs.set(topic, timestamp);
-    }
-    return { topic, partition, offset, timestamp, key, value, headers, inputTimeMs, decoded: record.decoded };
+    if (!time.advance(timestamp, ownMs, headers)) this.#warnOfImplausible(record, ownMs);
+    const { timeMs: inputTimeMs, unconfirmed } = time;
+    return { topic, partition, offset, timestamp, key, value, headers, inputTimeMs, unconfirmed, decoded };
   }
 
   /** A record whose event time could not be read leaves the time as it is. Its error is found by its identity. */
   stampUnreadable(record: TopicRecord): TopicRecord {
-    return Object.assign(record, { inputTimeMs: this.#timesMs.get(record.topic) ?? -1 });
+    const time = this.#timeOf(record);
+    return Object.assign(record, { inputTimeMs: time?.timeMs ?? -1, unconfirmed: time?.unconfirmed });
   }
 
-  #isPlausible({ topic, partition, offset, timestamp }: TopicRecord, ownMs: number): boolean {
-    if (ownMs < 0 || timestamp - ownMs <= this.#maxAheadMs) return true;
+  #warnOfImplausible({ topic, partition, offset, timestamp }: TopicRecord, ownMs: number): void {
     if (!this.#hasWarned)
       this.#logger.warn(
-        `The time of the record at offset ${offset} of ${topic}-${partition} is ${timestamp - ownMs} ms ahead of its timestamp. Records beyond maxAheadMs (${this.#maxAheadMs}) are processed, but close no windows`,
+        `The time of the record at offset ${offset} of ${topic}-${partition} is ${timestamp - ownMs} ms ahead of its timestamp. Records beyond maxAheadMs (${this.#limits.maxAheadMs}) are processed, but close no windows`,
       );
     this.#hasWarned = true;
-    return false;
   }
 }
 

@@ -56,12 +56,13 @@ export class LateRecords {
     const { topic, partition, offset } = record.original ?? record.input ?? record;
     logger.warn(`The record at offset ${offset} of ${topic}-${partition} is too late for ${step}: ${reason}`, {
       timestamp,
+      ...(lateRecordsTopic && { keptIn: lateRecordsTopic }),
     });
     if (parseRedriveHeader(record.headers)?.group === applicationId) {
       const message = `the redriven record is too late: ${reason}. samsa streams rebuild ${applicationId} reads its original in time`;
       handleFailure?.(new StepError(step, record, new LateRedriveError(message)));
     }
-    if (lateRecordsTopic === undefined) return;
+    if (!lateRecordsTopic) return;
     const added = Object.entries({ topic, partition, offset, step, reason, timestamp });
     const headers = [
       ...record.headers,

@@ -4,7 +4,7 @@
  * Invariant: `done` never passes a held record. Asynchronous steps release held records in any order.
  */
 import { unknownTimeMs } from "../formats/index.ts";
-import type { TopicRecord } from "../records/topic-record.ts";
+import type { TopicRecord, UnconfirmedTime } from "../records/topic-record.ts";
 
 export interface TopicProgress {
   /** The offset after the last record that is completely processed. */
@@ -14,9 +14,14 @@ export interface TopicProgress {
    * late after a restart.
    */
   readonly timeMs: number;
+  /** With watermarks: what these records have shown beyond `timeMs`. */
+  readonly unconfirmed?: UnconfirmedTime;
 }
 
-interface Held extends TopicProgress {
+interface Held {
+  readonly offset: number;
+  readonly timeMs: number;
+  readonly unconfirmed: UnconfirmedTime | undefined;
   /** How often the record is held. */
   times: number;
 }
@@ -27,6 +32,8 @@ interface Partition {
   timeMs: number;
   /** The highest timestamp without the last taken record. */
   timeBeforeMs: number;
+  unconfirmed: UnconfirmedTime | undefined;
+  unconfirmedBefore: UnconfirmedTime | undefined;
   /** The held records by offset, in order, because a record is held before the next one is taken. */
   readonly held: Map<number, Held>;
 }
@@ -40,19 +47,23 @@ export class TaskProgress {
         nextOffset: undefined,
         timeMs: unknownTimeMs,
         timeBeforeMs: unknownTimeMs,
+        unconfirmed: undefined,
+        unconfirmedBefore: undefined,
         held: new Map(),
       });
   }
 
   /** `timeMs` is the committed time of the topic. */
-  startAt(topic: string, timeMs: number): void {
-    this.#partition(topic).timeMs = timeMs;
+  startAt(topic: string, timeMs: number, unconfirmed: UnconfirmedTime | undefined): void {
+    Object.assign(this.#partition(topic), { timeMs, unconfirmed });
   }
 
-  take({ topic, offset, timestamp, inputTimeMs = timestamp }: TopicRecord): void {
+  take({ topic, offset, timestamp, inputTimeMs = timestamp, unconfirmed }: TopicRecord): void {
     const partition = this.#partition(topic);
     partition.nextOffset = offset + 1;
     partition.timeBeforeMs = partition.timeMs;
+    partition.unconfirmedBefore = partition.unconfirmed;
+    partition.unconfirmed = unconfirmed;
     if (inputTimeMs > partition.timeMs) partition.timeMs = inputTimeMs;
   }
 
@@ -74,7 +85,8 @@ export class TaskProgress {
   hold({ topic, offset }: TopicRecord): void {
     const partition = this.#partition(topic);
     const held = partition.held.get(offset);
-    if (held === undefined) partition.held.set(offset, { offset, timeMs: partition.timeBeforeMs, times: 1 });
+    const { timeBeforeMs: timeMs, unconfirmedBefore: unconfirmed } = partition;
+    if (held === undefined) partition.held.set(offset, { offset, timeMs, unconfirmed, times: 1 });
     else held.times++;
   }
 
@@ -101,10 +113,12 @@ export class TaskProgress {
 
   get done(): ReadonlyMap<string, TopicProgress> {
     const done = new Map<string, TopicProgress>();
-    for (const [topic, { held, nextOffset, timeMs }] of this.#partitions) {
-      const [first] = held.values();
-      if (first !== undefined) done.set(topic, { offset: first.offset, timeMs: first.timeMs });
-      else if (nextOffset !== undefined) done.set(topic, { offset: nextOffset, timeMs });
+    for (const [topic, partition] of this.#partitions) {
+      const [first] = partition.held.values();
+      const offset = first?.offset ?? partition.nextOffset;
+      const { timeMs, unconfirmed } = first ?? partition;
+      if (offset === undefined) continue;
+      done.set(topic, unconfirmed === undefined ? { offset, timeMs } : { offset, timeMs, unconfirmed });
     }
     return done;
   }

@@ -14,6 +14,7 @@ import type { WaitingSteps } from "../operators/waiting-steps.ts";
 import { deserializeValue, serializeValue } from "../records/record-bytes.ts";
 import type { RecordTypes, StreamRecord } from "../records/stream-record.ts";
 import type { TopicRecord } from "../records/topic-record.ts";
+import { WritersHeader, writersOf } from "../records/writers-header.ts";
 import { inputHeaderOf } from "./input-times.ts";
 import { originalHeadersOf } from "./original-records.ts";
 import { RecordEffects } from "./record-effects.ts";
@@ -35,6 +36,8 @@ export interface TaskTopologyContext extends TaskStoresContext, TaskCacheContext
   readonly timePlan?: TimePlan;
   /** Called for a result that fails in a watermark's advance or a cache's flush. Throws if the application must end. */
   readonly handleFailure?: (error: StepError) => void;
+  /** Whether the application's results can be in another order than its input; undefined in the test driver. */
+  readonly mixesRecords?: boolean;
   /** Undefined if results need no limit. */
   readonly outputRoom?: OperatorContext["outputRoom"];
 }
@@ -55,6 +58,7 @@ export interface OperatorTaskContext {
 }
 
 type Process = (record: StreamRecord) => void;
+type Headers = StreamRecord["headers"];
 
 /** The time limit for closing the steps, because the next owner of the task waits for it. */
 const closeMsMax = 30_000;
@@ -375,13 +379,17 @@ export class TaskTopology {
     }
   }
 
-  #withInputHeader({ timestamp, headers }: StreamRecord): StreamRecord["headers"] {
+  #withInputHeader(sink: string, { timestamp, headers }: StreamRecord): StreamRecord["headers"] {
     const { record } = this.#task;
     if (record === undefined) return headers;
     const { watermarks, keepsOriginals } = this.#topology;
-    const kept = keepsOriginals ? [...headers, ...originalHeadersOf(record)] : headers;
-    const isLate = watermarks && this.#context.timePlan?.isLate(Math.max(0, timestamp), this.#inputTimeMs);
-    return isLate ? [...kept, inputHeaderOf(record)] : kept;
+    const isLateAt = (timeMs: number): boolean =>
+      this.#context.timePlan?.isLate(Math.max(0, timestamp), timeMs) === true;
+    // No later task has a watermark beyond that of the sink when it reads the record.
+    const needsOriginal =
+      keepsOriginals && (!watermarks || isLateAt(Math.max(this.#inputTimeMs, this.#task.watermarkOf(sink))));
+    const kept = needsOriginal ? [...headers, ...originalHeadersOf(record)] : headers;
+    return watermarks && isLateAt(this.#inputTimeMs) ? [...kept, inputHeaderOf(record)] : kept;
   }
 
   #forwardFrom(origin: Origin, record: StreamRecord, forward: Process): void {
@@ -405,6 +413,7 @@ export class TaskTopology {
     const partitionOf = this.#topology.partitioners.get(name);
     const completeHeaders = createTypeHeaderAppender<StreamRecord["headers"]>(types as never);
     const isRepartition = typeof to === "string" && this.#topology.repartitionTopics.has(to);
+    const addWriter = isRepartition ? undefined : this.#writerAdderOf(fixedTopic);
     const valueType = isRepartition ? stateTypeOf(types.value) : types.value;
     return (record) => {
       const { key, value, timestamp, headers } = record;
@@ -418,13 +427,26 @@ export class TaskTopology {
           key: key === null ? null : serializeValue(types.key, key, () => `a key for the topic ${topic}`),
           value: value === null ? null : serializeValue(valueType, value, () => `a value for the topic ${topic}`),
           timestamp,
-          headers: completeHeaders(isTimed ? this.#withInputHeader(record) : headers),
+          headers: completeHeaders(isTimed ? this.#withInputHeader(name, record) : (addWriter?.(headers) ?? headers)),
         };
         this.#context.send(result, name, this.#task.record);
         noteEffect?.();
       } catch (error) {
         throw this.#errorIn(name, error);
       }
+    };
+  }
+
+  /** The topics of a decider get no header, because each of their partitions has the order of its commands. */
+  #writerAdderOf(topic: string | undefined): ((headers: Headers) => Headers) | undefined {
+    const { namesWriter, topicsToCreate } = this.#topology;
+    const { mixesRecords, applicationId } = this.#context;
+    if (!namesWriter || mixesRecords === undefined || topicsToCreate.some(({ name }) => name === topic))
+      return undefined;
+    const header = new WritersHeader(applicationId);
+    return (headers) => {
+      const earlier = headers.length === 0 ? undefined : writersOf(headers);
+      return mixesRecords || earlier !== undefined ? header.addTo(headers, earlier) : headers;
     };
   }
 

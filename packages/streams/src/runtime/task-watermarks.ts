@@ -1,7 +1,10 @@
 /**
  * The watermarks of a task's inputs and steps. A step has the smallest watermark of its parents' results.
  *
- * Invariants: no watermark goes back; a step gets one only after all results that its parents had for it.
+ * A watermark also advances while a partition is idle, which is only a guess. The *expiry time* travels the same way
+ * without that guess, but stays at most `maxPauseMs` behind. A step that emits updates gets it instead of the watermark.
+ *
+ * Invariants: neither time goes back; a step gets a time only after all results that its parents had for it.
  */
 import type { TimePlan } from "../graph/time-plan.ts";
 import { parentStepNames, type TopologyStep } from "../graph/topology.ts";
@@ -12,6 +15,7 @@ import type { TimeRule } from "../operators/time-rule.ts";
 const untimedMs = Number.MAX_SAFE_INTEGER;
 
 export interface WatermarkedTask {
+  readonly maxPauseMs: number;
   readonly operatorOf: (step: string) => Operator | undefined;
   /** The time of a source topic before its first unfinished record. */
   readonly timeOf: (topic: string) => number;
@@ -21,6 +25,12 @@ export interface WatermarkedTask {
 
 interface Upstream {
   outputMs: number;
+  outputExpiryMs: number;
+}
+
+interface Input extends Upstream {
+  raisedMs: number;
+  raisedExpiryMs: number;
 }
 
 interface StepWatermark extends Upstream {
@@ -28,15 +38,18 @@ interface StepWatermark extends Upstream {
   readonly operator: Operator | undefined;
   readonly rule: TimeRule | undefined;
   readonly upstream: readonly Upstream[];
-  inputMs: number;
-  /** The last watermark that the operator was called with. */
+  /** The watermark, or the expiry time if the step emits updates. */
+  ownMs: number;
+  /** The last time that the operator was called with. */
   notifiedMs: number;
 }
+
+const unknown: Readonly<Upstream> = { outputMs: -1, outputExpiryMs: -1 };
 
 export class TaskWatermarks {
   readonly #plan: TimePlan;
   readonly #task: WatermarkedTask;
-  readonly #inputs = new Map<string, Upstream & { raisedMs: number }>();
+  readonly #inputs = new Map<string, Input>();
   /** Parents come first. */
   readonly #steps = new Map<string, StepWatermark>();
   /** The sinks of each repartition topic, and the operators that can hold its watermark back. */
@@ -49,7 +62,7 @@ export class TaskWatermarks {
     this.#task = task;
     const names = new Set(steps.map(({ name }) => name));
     for (const part of plan.subTopologies.filter((each) => each.steps.some(({ name }) => names.has(name)))) {
-      for (const topic of part.inputs) this.#inputs.set(topic, { outputMs: -1, raisedMs: -1 });
+      for (const topic of part.inputs) this.#inputs.set(topic, { ...unknown, raisedMs: -1, raisedExpiryMs: -1 });
       const shared = plan.independentInputsOf(part);
       for (const step of part.steps) this.#addStep(step, part.steps, shared);
       const holders = part.steps.flatMap(({ name }) => task.operatorOf(name) ?? []);
@@ -67,8 +80,15 @@ export class TaskWatermarks {
     return input && Math.max(input.outputMs, input.raisedMs);
   }
 
+  /** How far the expiry time of an input is behind its watermark. */
+  pauseOf(topic: string): number {
+    const input = this.#inputs.get(topic);
+    if (input === undefined) return 0;
+    return Math.max(input.outputMs, input.raisedMs) - Math.max(input.outputExpiryMs, input.raisedExpiryMs);
+  }
+
   ofStep(name: string): number {
-    const watermarkMs = this.#steps.get(name)?.inputMs ?? -1;
+    const watermarkMs = this.#steps.get(name)?.ownMs ?? -1;
     return watermarkMs === untimedMs ? -1 : watermarkMs;
   }
 
@@ -83,26 +103,33 @@ export class TaskWatermarks {
   }
 
   /** Sets a watermark that does not come from the topic's own records. Returns false if it already has that. */
-  raise(topic: string, watermarkMs: number): boolean {
+  raise(topic: string, watermarkMs: number, pauseMs: number = this.#task.maxPauseMs): boolean {
     const input = this.#inputs.get(topic);
-    if (input === undefined || watermarkMs <= Math.max(input.raisedMs, input.outputMs)) return false;
-    input.raisedMs = watermarkMs;
+    const expiryMs = watermarkMs - Math.min(pauseMs, this.#task.maxPauseMs);
+    if (input === undefined || !this.#isNews(input, watermarkMs, expiryMs)) return false;
+    input.raisedMs = Math.max(input.raisedMs, watermarkMs);
+    input.raisedExpiryMs = Math.max(input.raisedExpiryMs, expiryMs);
     return true;
   }
 
   /** For a topic that lacks the task's partition, and so must hold no step back. */
   leaveOut(topic: string): void {
-    this.raise(topic, untimedMs);
+    this.raise(topic, untimedMs, 0);
+  }
+
+  #isNews(input: Input, watermarkMs: number, expiryMs: number): boolean {
+    if (watermarkMs > Math.max(input.raisedMs, input.outputMs)) return true;
+    return expiryMs > Math.max(input.raisedExpiryMs, input.outputExpiryMs);
   }
 
   /** Computes the watermarks after a restart. The first `advance` passes them to the operators. */
   start(): void {
     this.#readInputs();
     for (const step of this.#steps.values()) {
-      step.inputMs = smallestOf(step.upstream);
-      step.outputMs = outputOf(step);
+      step.ownMs = ownTimeOf(step);
+      passOn(step);
     }
-    for (const step of this.#steps.values()) step.outputMs = -1;
+    for (const step of this.#steps.values()) Object.assign(step, unknown);
   }
 
   /** True while a watermark waits behind asynchronous work. */
@@ -113,13 +140,13 @@ export class TaskWatermarks {
   advance(): void {
     while (this.isAdvancing || this.#readInputs()) {
       for (let step = this.#remaining.at(-1); step !== undefined; step = this.#remaining.at(-1)) {
-        step.inputMs = smallestOf(step.upstream);
-        if (step.inputMs > step.notifiedMs && step.inputMs !== untimedMs) {
-          step.notifiedMs = step.inputMs;
-          step.operator?.advanceWatermark?.(step.inputMs);
+        step.ownMs = ownTimeOf(step);
+        if (step.ownMs > step.notifiedMs && step.ownMs !== untimedMs) {
+          step.notifiedMs = step.ownMs;
+          step.operator?.advanceWatermark?.(step.ownMs);
         }
         if (this.#task.isWaiting(step.name)) return;
-        step.outputMs = outputOf(step);
+        passOn(step);
         this.#remaining.pop();
       }
       for (const { operator, notifiedMs } of this.#steps.values()) operator?.expireState?.(notifiedMs);
@@ -131,8 +158,10 @@ export class TaskWatermarks {
     for (const [topic, input] of this.#inputs) {
       const ownMs = this.#plan.repartitionTopics.has(topic) ? -1 : this.#task.timeOf(topic);
       const watermarkMs = Math.max(ownMs, input.raisedMs);
-      if (watermarkMs <= input.outputMs) continue;
+      const expiryMs = Math.max(ownMs, input.raisedExpiryMs);
+      if (watermarkMs <= input.outputMs && expiryMs <= input.outputExpiryMs) continue;
       input.outputMs = watermarkMs;
+      input.outputExpiryMs = expiryMs;
       this.#remaining = [...this.#steps.values()].reverse();
     }
     return this.isAdvancing;
@@ -148,7 +177,7 @@ export class TaskWatermarks {
         ? [...step.topics.map(resolve), ...sharedTopics].flatMap((topic) => this.#inputs.get(topic) ?? [])
         : group.flatMap(parentStepNames).flatMap((parent) => this.#steps.get(parent) ?? []);
     const operator = this.#task.operatorOf(name);
-    this.#steps.set(name, { name, operator, rule, upstream, inputMs: -1, outputMs: -1, notifiedMs: -1 });
+    this.#steps.set(name, { name, operator, rule, upstream, ...unknown, ownMs: -1, notifiedMs: -1 });
   }
 }
 
@@ -158,7 +187,22 @@ function smallestOf(upstream: readonly Upstream[]): number {
   return smallestMs;
 }
 
-function outputOf({ rule, inputMs }: StepWatermark): number {
+function smallestExpiryOf(upstream: readonly Upstream[]): number {
+  let smallestMs = untimedMs;
+  for (const { outputExpiryMs } of upstream) smallestMs = Math.min(smallestMs, outputExpiryMs);
+  return smallestMs;
+}
+
+function ownTimeOf({ rule, upstream }: StepWatermark): number {
+  return rule?.emitsUpdates ? smallestExpiryOf(upstream) : smallestOf(upstream);
+}
+
+function passOn(step: StepWatermark): void {
+  step.outputMs = outputOf(step.rule, smallestOf(step.upstream));
+  step.outputExpiryMs = outputOf(step.rule, smallestExpiryOf(step.upstream));
+}
+
+function outputOf(rule: TimeRule | undefined, inputMs: number): number {
   if (rule?.resultsFromMs === undefined || inputMs === untimedMs) return inputMs;
   return Math.max(-1, Math.min(inputMs, rule.resultsFromMs(inputMs)));
 }

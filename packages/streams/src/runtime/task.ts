@@ -14,7 +14,7 @@ import { resolveTopicName } from "../graph/internal-topics.ts";
 import type { Topology, TopologyStep } from "../graph/topology.ts";
 import type { TimerOptions } from "../operators/operator.ts";
 import type { RecordTypes } from "../records/stream-record.ts";
-import type { TopicRecord } from "../records/topic-record.ts";
+import type { TopicRecord, UnconfirmedTime } from "../records/topic-record.ts";
 import { InputTimes } from "./input-times.ts";
 import { LateRecords } from "./late-records.ts";
 import { withOriginal } from "./original-records.ts";
@@ -35,6 +35,8 @@ export interface StreamTaskContext extends TaskTopologyContext {
   readonly aheadMsMax?: number;
   /** Returns the most records that may wait for asynchronous steps; by default only the steps limit them. */
   readonly unfinishedMax?: () => number;
+  /** Set if the task gets the records of all partitions, one at a time, as that of a push query does. */
+  readonly partitionCountOf?: ((topic: string) => number) | undefined;
 }
 
 export class StreamTask {
@@ -113,10 +115,21 @@ export class StreamTask {
     this.lateRecords = new LateRecords(topology, context);
     if (topology.watermarks === undefined) return;
     assert(context.timePlan !== undefined, "watermarks need a plan");
-    this.#inputTimes = new InputTimes(context.timePlan, topology.watermarks.maxAheadMs, context.logger);
+    const { maxAheadMs, maxPauseMs } = topology.watermarks;
+    const clock = context.aheadMsMax === undefined ? undefined : context.clock;
+    const { partitionCountOf } = context;
+    const times = new InputTimes(
+      context.timePlan,
+      { maxAheadMs, clock },
+      context.logger,
+      partitionCountOf !== undefined,
+    );
+    this.#inputTimes = times;
     this.watermarks = new TaskWatermarks(context.timePlan, steps, {
+      maxPauseMs,
       operatorOf: (step) => this.#steps.operatorOf(step),
-      timeOf: (topic) => this.#progress.timeOf(topic),
+      timeOf: (topic) =>
+        partitionCountOf ? times.slowestOf(topic, partitionCountOf(topic)) : this.#progress.timeOf(topic),
       isWaiting: (step) => this.#pendingWork.hasDetached(step),
     });
   }
@@ -132,11 +145,12 @@ export class StreamTask {
   }
 
   /** `timeMs` is the committed time of the topic, so that late records are still late after a restart. */
-  startAt(topic: string, timeMs: number): void {
-    this.#progress.startAt(topic, timeMs);
-    this.#times.get(topic)?.startAt(timeMs);
-    this.#inputTimes?.startAt(topic, timeMs);
-    this.#streamTimeMs = Math.max(this.#streamTimeMs, timeMs);
+  startAt(topic: string, timeMs: number, unconfirmed?: UnconfirmedTime): void {
+    const reachedMs = Math.max(timeMs, unconfirmed?.highestMs ?? -1);
+    this.#progress.startAt(topic, timeMs, unconfirmed);
+    this.#times.get(topic)?.startAt(reachedMs);
+    this.#inputTimes?.startAt(topic, timeMs, unconfirmed);
+    this.#streamTimeMs = Math.max(this.#streamTimeMs, reachedMs);
   }
 
   /** Returns undefined if the record can be added at once. If it returns a promise, it must be added after that. */
@@ -166,7 +180,7 @@ export class StreamTask {
   /** The time that the next record will bring. */
   get nextTimeMs(): number {
     const record = this.#queues.first;
-    return record?.inputTimeMs ?? record?.timestamp ?? -1;
+    return Math.max(record?.inputTimeMs ?? record?.timestamp ?? -1, record?.unconfirmed?.highestMs ?? -1);
   }
 
   /** Whether an asynchronous step has ended and its result can be processed. */
@@ -358,20 +372,23 @@ export class StreamTask {
     return true;
   }
 
-  /** Warns about timestamps in the future, because a single one can close all windows. */
+  /** Warns about timestamps in the future, because without watermarks a single one can close all windows. */
   #moveTimeTo(record: TopicRecord): void {
     const { timestamp } = record;
     if (timestamp > this.#plausibleMs) this.#warnIfAhead(record);
     this.#streamTimeMs = timestamp;
   }
 
-  #warnIfAhead({ topic, partition, offset, timestamp, inputTimeMs }: TopicRecord): void {
-    const closesWindows = this.watermarks === undefined || inputTimeMs === timestamp;
+  #warnIfAhead({ topic, partition, offset, timestamp }: TopicRecord): void {
+    const effect =
+      this.watermarks === undefined
+        ? "it closes windows, so current records are too late for them"
+        : "it is processed, but closes no windows";
     const { clock, aheadMsMax, logger } = this.#context;
     const latestMs = aheadMsMax === undefined ? timestamp : clock.nowMs() + aheadMsMax;
-    if (closesWindows && timestamp > latestMs && this.#streamTimeMs <= latestMs)
+    if (timestamp > latestMs && this.#streamTimeMs <= latestMs)
       logger.warn(
-        `The record at offset ${offset} of ${topic}-${partition} is ${timestamp - clock.nowMs()} ms ahead of the clock: it closes windows, so current records are too late for them`,
+        `The record at offset ${offset} of ${topic}-${partition} is ${timestamp - clock.nowMs()} ms ahead of the clock: ${effect}`,
       );
     this.#plausibleMs = latestMs;
   }

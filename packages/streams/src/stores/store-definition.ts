@@ -62,6 +62,11 @@ export interface StoreDefinition<Key = unknown, Value = unknown, Store = unknown
    * @internal
    */
   readonly layout?: "rows" | "versions";
+  /**
+   * For a store whose rows expire: returns the earliest event time that a row of the open store can still have.
+   * @internal
+   */
+  readonly neededFromMs?: (store: never) => number;
   readonly groupBytes: KeyPrefixLengthFunction;
   readonly open: (context: StoreContext) => Store;
   /**

@@ -12,6 +12,7 @@ import type { StoreRange, ValueAndTimestamp } from "./key-value-store.ts";
 import type { KeyRange } from "./rows.ts";
 import type { StoreContext, StoreDefinition } from "./store-definition.ts";
 import { StoreSerde } from "./store-serde.ts";
+import { sweepIntervalMs } from "./sweep-interval.ts";
 import { StoreWatchers } from "./watchers.ts";
 
 /** A key together with one of its windows. */
@@ -52,6 +53,7 @@ export class WindowStore<Key, Value> {
   readonly #bytes: StoreSerde<Windowed<Key>, Value>;
   readonly #context: StoreContext;
   #latestEndMs = 0;
+  #newestEndMs = 0;
   #sweptMs = 0;
   #followsWatermark = false;
 
@@ -166,6 +168,7 @@ export class WindowStore<Key, Value> {
    * @internal
    */
   advanceTo(endMs: number): void {
+    if (endMs > this.#newestEndMs) this.#newestEndMs = endMs;
     if (!this.#followsWatermark && endMs > this.#latestEndMs) this.#latestEndMs = endMs;
     this.#sweep();
   }
@@ -181,13 +184,21 @@ export class WindowStore<Key, Value> {
     this.#sweep();
   }
 
+  /**
+   * No window that is still stored has a record before this time, unless it is a long session.
+   * @internal
+   */
+  get keptFromMs(): number {
+    return this.#latestEndMs - this.#types.retentionMs - (this.#types.sizeMs ?? this.#types.retentionMs);
+  }
+
   #isExpired(endMs: number): boolean {
     return endMs <= this.#latestEndMs - this.#types.retentionMs;
   }
 
-  /** Scans all rows, so it runs only once per retention time. */
   #sweep(): void {
-    if (this.#latestEndMs < this.#sweptMs + this.#types.retentionMs) return;
+    const intervalMs = sweepIntervalMs(this.#types.retentionMs, this.#newestEndMs - this.#latestEndMs);
+    if (this.#latestEndMs < this.#sweptMs + intervalMs) return;
     this.#sweptMs = this.#latestEndMs;
     const { sizeMs, retentionMs } = this.#types;
     const bytes = sizeMs === undefined ? sessionBytes : windowBytes;
@@ -213,6 +224,7 @@ export function defineWindowStore<Key, Value>(
     changelog: { cleanup: "compact,delete", retentionMs: types.retentionMs },
     // A session is deleted before its successor is written.
     isWriteRefusable: types.sizeMs !== undefined,
+    neededFromMs: (store: WindowStore<Key, Value>) => store.keptFromMs,
     groupBytes: (key) => key.length - bytes,
     isOrderedByTime: true,
     open: (context) => new WindowStore(types, context),

@@ -114,6 +114,7 @@ export class TestDriver {
   constructor(
     topology: Topology,
     { applicationId = "app", startMs = 0, logger, keepsWritten = true, continues }: TestOptions,
+    partitionCountOf?: StreamTaskContext["partitionCountOf"],
   ) {
     this.#topology = topology;
     this.#applicationId = applicationId;
@@ -130,6 +131,7 @@ export class TestDriver {
     this.#watermarks = topology.watermarks && new TestWatermarks(timePlan, topology.watermarks, this.#clock);
     const context: StreamTaskContext = {
       timePlan,
+      partitionCountOf,
       handleFailure: (error) => void this.#failures.push(error),
       applicationId,
       logger: adaptLogger(logger ?? silentLogger),
@@ -239,10 +241,11 @@ export class TestDriver {
   #goOnBehind(last: TestDriver): void {
     for (const [topic, offset] of last.#offsets) this.#offsets.set(topic, offset);
     for (const [store, timeMs] of last.#task.processorTimesMs) this.#task.processorTimesMs.set(store, timeMs);
-    for (const [topic, { timeMs }] of last.#task.done)
-      if (this.#task.topics.includes(topic)) this.#task.startAt(topic, timeMs);
+    for (const [topic, { timeMs, unconfirmed }] of last.#task.done)
+      if (this.#task.topics.includes(topic)) this.#task.startAt(topic, timeMs, unconfirmed);
+    const { watermarks } = last.#task;
     for (const topic of this.#task.topics)
-      this.#task.watermarks?.raise(topic, last.#task.watermarks?.ofInput(topic) ?? -1);
+      this.#task.watermarks?.raise(topic, watermarks?.ofInput(topic) ?? -1, watermarks?.pauseOf(topic));
   }
 
   /** Returns false if there was nothing to do. */

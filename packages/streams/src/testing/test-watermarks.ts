@@ -23,10 +23,17 @@ export class TestWatermarks {
   }
 
   /** Returns true if an input of the task has a new watermark. */
-  raise({ watermarks, waiting }: StreamTask): boolean {
+  raise({ watermarks, waiting, done }: StreamTask): boolean {
     if (watermarks === undefined || waiting > 0) return false;
     const nowMs = this.#clock.nowMs();
-    const next = watermarks.ofOutputs();
+    const raised = Array.from(watermarks.ofOutputs(), ([topic, watermarkMs]) => {
+      const inputs = this.#plan.writersOf(topic).flatMap((writer) => this.#plan.inputsBefore(topic, writer));
+      return watermarks.raise(topic, watermarkMs, Math.max(0, ...inputs.map((input) => watermarks.pauseOf(input))));
+    });
+    // A test lets no time pass between its records, so a jump releases final results without waiting for idleness.
+    for (const [topic, { timeMs, unconfirmed }] of done)
+      if (!this.#plan.repartitionTopics.has(topic))
+        raised.push(watermarks.raise(topic, Math.max(timeMs, unconfirmed?.highestMs ?? -1)));
     for (const domain of this.#plan.domains) {
       const sources = domain
         .filter((topic) => !this.#plan.repartitionTopics.has(topic))
@@ -36,8 +43,8 @@ export class TestWatermarks {
           isIdle: nowMs - (this.#quietSinceMs.get(topic) ?? nowMs) >= this.#settings.idleMs,
         }));
       const timeMs = timeOfIdleSources(sources, this.#settings, nowMs);
-      for (const { topic, isIdle } of sources) if (isIdle) next.set(topic, timeMs);
+      for (const { topic, isIdle } of sources) if (isIdle) raised.push(watermarks.raise(topic, timeMs));
     }
-    return Array.from(next, ([topic, watermarkMs]) => watermarks.raise(topic, watermarkMs)).includes(true);
+    return raised.includes(true);
   }
 }

@@ -54,6 +54,47 @@ test("a window closes when the slowest input has passed it, or has become idle",
   assert.deepEqual(send(driver, "a"), []);
 });
 
+/** Counts the values of `a` and `b` in windows of 10 ms that emit updates. */
+function updating(watermarks?: BuilderOptions["watermarks"], isSuppressed = false): Builder<string, string> {
+  const builder = newBuilder(watermarks);
+  const table = builder
+    .stream(["a", "b"])
+    .groupBy((value) => value)
+    .window(tumbling({ sizeMs: 10, graceMs: 0 }))
+    .count();
+  (isSuppressed ? table.suppress({ untilWindowCloses: true }) : table)
+    .toStream()
+    .map((count, { key, startMs }) => [key, `${key}@${startMs}=${count}`])
+    .to("out");
+  return builder;
+}
+
+test("a window that emits updates accepts the records of an idle input, also after a restart, up to maxPauseMs", () => {
+  const driver = drive(updating({ maxPauseMs: 100 }));
+  send(driver, "a", 1, 11, 110);
+  driver.advance(5000);
+  const next = drive(updating({ maxPauseMs: 100 }), { continues: driver });
+  assert.deepEqual(send(next, "b", 2, 12), ["v@10=2"]);
+  assert.equal(next.read("late").length, 1);
+});
+
+test("a silent input limits the state of updating windows to maxPauseMs", () => {
+  const driver = drive(updating({ idleMs: 0, maxPauseMs: 100 }));
+  const bytes = [0, 1].map((round) => {
+    send(driver, "a", ...Array.from({ length: 100 }, (_, index) => 1000 * round + 10 * index));
+    return driver.storedBytes;
+  });
+  assert((bytes[1] as number) < 1.5 * (bytes[0] as number), `${bytes}`);
+});
+
+test("a window that suppress has emitted is not emitted again for an idle input", () => {
+  const driver = drive(updating(undefined, true));
+  send(driver, "a", 1, 11);
+  driver.advance(5000);
+  assert.deepEqual([send(driver, "a"), send(driver, "b", 2)], [["v@0=1"], []]);
+  assert.equal(driver.read("late").length, 1);
+});
+
 test("with clockLagMs the clock closes the last window, which stays closed after a restart", () => {
   const driver = drive(counting(["a"], { idleMs: 50, clockLagMs: 100 }));
   send(driver, "a", 1);

@@ -13,7 +13,8 @@ const flush = "flush";
 const ints = { key: text, value: int32 };
 const longs = { key: text, value: int64 };
 
-const builder = new Builder();
+// The driver closes the windows with a timestamp from the future, which watermarks would not trust.
+const builder = new Builder({ watermarks: false });
 const source = builder.stream("data", ints);
 withoutFlush(source).to("echo");
 const grouped = source.filter((value) => value !== intMax).groupByKey();

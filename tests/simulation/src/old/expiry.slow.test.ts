@@ -131,21 +131,42 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
           await application.close();
           await start(node, build);
           await feed(node, timeMs + laterMs, topic);
+          // A single jump in time closes the window when its partition is idle.
+          await node.untilWatermark(timeMs + laterMs);
           assert.deepEqual(await node.values("out"), [result]);
         });
     });
 }
 
-test("the changelog of windows deletes old segments once it is written again, and a topic with a similar name by the clock", () =>
+test("an open window keeps its count through several long stops, and its changelog is deleted when it has expired", () =>
+  withNode(async (node, passDays) => {
+    const timeMs = node.nowMs;
+    for (const key of ["a", "b", "c", "d"]) {
+      const application = await node.run("instance", countByHour);
+      await node.kafka.producer().send("in", { key, value: "", timestamp: timeMs });
+      await node.kafka.admin().groups.caughtUp(applicationId);
+      await application.close();
+      await passDays(10);
+    }
+    await node.run("instance", countByHour);
+    for (let records = 0; records < 2; records++) await feed(node);
+    await node.sleep(35_000);
+    assert.deepEqual(await node.values("out"), ["1", "1", "1", "1"]);
+    assert.equal((await node.values("app-hours-changelog")).length, 2);
+  }));
+
+test("a changelog of windows with a retention outlasts the first writes after a stop, unlike a topic with a similar name", () =>
   withNode(async (node, passDays) => {
     const configs = { "cleanup.policy": "delete", "retention.ms": `${2 * dayMs}` };
     await node.createTopic("prices-changelog", 1, { configs });
-    await (await node.run("instance", countByHour)).running();
-    for (let week = 0; week < 3; week++) {
-      await feed(node);
-      await passDays(8);
+    await node.createTopic("joins-changelog", 0, { configs: { ...configs, "message.timestamp.type": "CreateTime" } });
+    const kept: string[] = [];
+    for (const value of ["1", "2", "3", "4"]) {
+      await node.kafka.producer().send("joins-changelog", { value });
+      await passDays(10);
+      kept.push((await node.values("joins-changelog")).join());
     }
-    assert.equal((await node.values("app-hours-changelog")).length, 1);
+    assert.deepEqual(kept, ["1", "1,2", "2,3", "3,4"]);
     assert.deepEqual(await node.values("prices-changelog"), []);
   }));
 

@@ -28,7 +28,7 @@ test("repartition topics and the changelogs of windows do not inherit a retentio
         .map(({ name }) => name)
         .filter((name) => name.startsWith("app-"));
       const limits = await Promise.all(names.map((name) => settingOf(node, name, "retention.bytes")));
-      assert.deepEqual(limits.sort(), ["-1", "-1", "5000000"]);
+      assert.deepEqual(limits.sort(), ["-1", "-1", "-1", "5000000"]);
       assert.equal(await settingOf(node, "clicks", "retention.bytes"), "1000000");
     },
     { "log.retention.bytes": "1000000" },

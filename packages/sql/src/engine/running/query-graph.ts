@@ -5,7 +5,7 @@
  */
 
 import { Builder } from "@samsa/streams";
-import { isTypesHeaderEnabled, lateRowsTopicOf, watermarksSetting } from "../../language/settings/settings.ts";
+import { isTypesHeaderEnabled, lateRowsOptionOf, watermarksSetting } from "../../language/settings/settings.ts";
 import { versionOf } from "../../language/settings/statement-version.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { formatHasSchema } from "../../storage/formats/create-format.ts";
@@ -35,14 +35,13 @@ export function buildQueryTopology(
   const { plan, time, properties, starts, isKeeper } = query;
   if ("relation" in plan) return buildViewTopology(query, plan, target, log, host);
   const { hasRawKeys, inheritsKeyFormat, writesTypesHeader } = versionOf(query);
-  const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
+  const late = lateRowsOptionOf(properties, target.topic);
   const builder = new Builder(
-    isKeeper
-      ? { watermarks: false }
-      : { watermarks: watermarksSetting(properties), ...(lateRecordsTopic !== undefined && { lateRecordsTopic }) },
+    isKeeper ? { watermarks: false } : { watermarks: watermarksSetting(properties), ...late },
   );
   builder.topologyBuilder.hasStrictGrace = true;
-  builder.topologyBuilder.keepsOriginals = lateRecordsTopic !== undefined;
+  // Without watermarks every repartitioned record would have to carry its original, so that is no default.
+  builder.topologyBuilder.keepsOriginals = Boolean(late.lateRecordsTopic ?? watermarksSetting(properties));
   const sources = sourcesReadByNode(plan.node);
   // A stream and a table over the same topic share one source, and the table needs all records.
   const isOfTable = (topic: string): boolean => sources.some((each) => each.kind === "TABLE" && each.topic === topic);

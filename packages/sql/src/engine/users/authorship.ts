@@ -5,7 +5,7 @@
  * statement.
  */
 
-import { lateRowsTopicOf } from "../../language/settings/settings.ts";
+import { lateRowsOptionOf } from "../../language/settings/settings.ts";
 import type { DataSource, StatementAuthor } from "../../language/sources/source.ts";
 import type { Catalogue } from "../catalogue/catalogue.ts";
 import { sourcesReadByPlan } from "../catalogue/new-query.ts";
@@ -75,6 +75,6 @@ export function topicsAccessedByQuery(
   target: DataSource,
 ): TopicAccess {
   const reads = [...new Set(sourcesReadByPlan(plan).map(({ topic }) => topic))];
-  const late = lateRowsTopicOf(properties, target.topic) ?? [];
+  const late = lateRowsOptionOf(properties, target.topic).lateRecordsTopic || [];
   return { reads, writes: isKeeper === true ? [] : [target.topic, late].flat() };
 }

@@ -60,9 +60,10 @@ export const sessionSettings: ReadonlyMap<string, Setting> = new Map<string, Set
   ["samsa.wait.timeout.ms", { default: undefined, ...milliseconds }],
   ["samsa.watermarks", { default: "true", ...oneOf("true", "false") }],
   ["samsa.watermarks.idle.ms", { default: "5000", ...milliseconds }],
+  ["samsa.watermarks.max.pause.ms", { default: "86400000", ...milliseconds }],
   ["samsa.watermarks.clock.lag.ms", { default: undefined, ...milliseconds }],
   ["samsa.watermarks.max.ahead.ms", { default: "600000", ...milliseconds }],
-  ["samsa.late.rows.keep", { default: "false", ...oneOf("true", "false") }],
+  ["samsa.late.rows.keep", { default: undefined, ...oneOf("true", "false") }],
 ]);
 
 /** Prefix of the settings of user-defined functions; any function name may follow. */
@@ -142,14 +143,22 @@ export function watermarkOptionsOf(properties: ReadonlyMap<string, string>): Wat
   const clockLag = settingValueOf(properties, "samsa.watermarks.clock.lag.ms");
   return {
     idleMs: Number(settingValueOf(properties, "samsa.watermarks.idle.ms")),
+    maxPauseMs: Number(settingValueOf(properties, "samsa.watermarks.max.pause.ms")),
     maxAheadMs: Number(settingValueOf(properties, "samsa.watermarks.max.ahead.ms")),
     ...(clockLag !== undefined && { clockLagMs: Number(clockLag) }),
   };
 }
 
-/** The topic for the late rows of a query; undefined if they are only reported. */
-export function lateRowsTopicOf(properties: ReadonlyMap<string, string>, resultTopic: string): string | undefined {
-  return settingValueOf(properties, "samsa.late.rows.keep") === "true" ? `${resultTopic}-late` : undefined;
+/**
+ * The builder's option for the late rows of a query. By default they go to an internal topic of the query, because its
+ * author may have no permission for a topic beside the result.
+ */
+export function lateRowsOptionOf(
+  properties: ReadonlyMap<string, string>,
+  resultTopic: string,
+): { readonly lateRecordsTopic?: string | false } {
+  const keeps = settingValueOf(properties, "samsa.late.rows.keep");
+  return keeps === undefined ? {} : { lateRecordsTopic: keeps === "true" && `${resultTopic}-late` };
 }
 
 /** Whether `${name}` in statements is replaced by a variable. */

@@ -4,7 +4,8 @@
  */
 
 import { messageOf } from "@samsa/env";
-import { Builder, bytes, test, type ValueType } from "@samsa/streams";
+import { Builder, bytes, type ValueType } from "@samsa/streams";
+import { TestDriver } from "@samsa/streams/internals";
 import { isSameValue } from "../../common/values/comparing.ts";
 import { sourcesReadByNode } from "../../engine/catalogue/new-query.ts";
 import { processorNameGenerator } from "../../engine/records/graph-context.ts";
@@ -45,7 +46,10 @@ export async function* runPushQuery(
   { kafka, from, limit = Number.POSITIVE_INFINITY, signal, log, memory }: PushQueryOptions,
 ): AsyncGenerator<ResultRow, void, undefined> {
   if (limit === 0) return;
-  const builder = new Builder({ watermarks: false });
+  const builder = new Builder();
+  // Nothing wakes the query when a partition becomes idle, so the fastest partition releases final results.
+  const { topologyBuilder } = builder;
+  topologyBuilder.watermarksOfTimedSteps &&= { ...topologyBuilder.watermarksOfTimedSteps, idleMs: 0 };
   const checkCompaction = createCompactionCheck(kafka, log);
   const topicsToCheck: string[] = [];
   const flow = buildTopologyOfNode(node, {
@@ -71,7 +75,8 @@ export async function* runPushQuery(
         log({ doing: "reading the key of a deleted row", reason: messageOf(error) });
       }
   });
-  const driver = test(builder, { keepsWritten: false });
+  const partitionCountOf = (topic: string): number => kafka.cluster.metadata.topics.get(topic)?.partitions.length ?? 1;
+  const driver = new TestDriver(builder.topology, { keepsWritten: false }, partitionCountOf);
   const sources = sourcesReadByNode(node);
   const starts = startsOf(sources, from);
   const envelopeTopics = new Set(sources.filter(({ envelope }) => envelope === "DEBEZIUM").map(({ topic }) => topic));

@@ -16,13 +16,14 @@ import { withOriginalTime } from "../../runtime/copied-times.ts";
 import type { StreamTask } from "../../runtime/task.ts";
 import type { TaskState } from "../../stores/task-state.ts";
 import { isKnownPartitionsName, knownPartitionsName } from "../added-partitions.ts";
+import type { NeededChanges } from "../changelog-purge.ts";
 import { encodeOffsetMetadataWithinLimit, tryDecodeOffsetMetadata } from "../offset-metadata-text.ts";
 import type { TaskRecordCollector } from "../output/task-output.ts";
 import type { ProcessedOffset } from "../repartition-purge.ts";
 import type { StartOffset, UncommittedProgress } from "../start-offsets.ts";
-import { eventTimeEntriesOf, isEventTimeName, restoreEventTime } from "../time/committed-times.ts";
+import { eventTimeEntriesOf, isEventTimeName, restoreEventTime, unconfirmedTimeOf } from "../time/committed-times.ts";
 import type { LeadLimit } from "../time/lead-limit.ts";
-import { PendingWatermarks } from "../time/pending-watermarks.ts";
+import { type PendingWatermark, PendingWatermarks } from "../time/pending-watermarks.ts";
 import { repeatsRereadRecord } from "./redriven-copies.ts";
 import { RepartitionedTableBarrier, type RepartitionedTableBarrierOptions } from "./repartitioned-table-barrier.ts";
 
@@ -50,6 +51,8 @@ export interface ActiveTaskDependencies {
   readonly sharesTurn?: boolean;
   /** Whether a topic that lacked the task's partition has gained that partition. The task must then be opened again. */
   readonly hasNewInput?: () => boolean;
+  /** Returns what the stores need of their changelogs now. */
+  readonly neededChanges?: () => NeededChanges[];
 }
 
 export class ActiveTask {
@@ -73,6 +76,8 @@ export class ActiveTask {
    * True if the starting offset must be committed before the first record, which may take longer than the group waits.
    */
   isAhead: boolean;
+  /** As of the last commit, because the next owner continues from there. */
+  neededChanges: readonly NeededChanges[] = [];
 
   /** `from` has the starting point in each topic that has the task's partition. */
   constructor(parts: ActiveTaskDependencies, from: readonly StartOffset[]) {
@@ -82,7 +87,7 @@ export class ActiveTask {
     this.#inputs = from.map((committed) => {
       if (!committed.mustBeCommitted) this.#noteCommit(committed);
       const { partitionTimeMs, processorTimesMs } = metadataOf(committed, parts.logger);
-      if (partitionTimeMs !== unknownTimeMs) parts.task.startAt(committed.topic, partitionTimeMs);
+      parts.task.startAt(committed.topic, partitionTimeMs, unconfirmedTimeOf(processorTimesMs));
       // The metadata of each topic's offset has these times, and some may be from an earlier commit.
       const known = parts.task.processorTimesMs;
       for (const [store, timeMs] of processorTimesMs)
@@ -199,12 +204,12 @@ export class ActiveTask {
   }
 
   /** The watermark applies when the topic is processed up to the offset. */
-  addWatermark(topic: string, offset: number, watermarkMs: number): void {
+  addWatermark(topic: string, added: PendingWatermark): void {
     const { task, wake } = this.#parts;
-    if (watermarkMs <= (task.watermarks?.ofInput(topic) ?? watermarkMs)) return;
+    if (added.watermarkMs <= (task.watermarks?.ofInput(topic) ?? added.watermarkMs)) return;
     const pending = this.#pendingWatermarks.get(topic) ?? new PendingWatermarks();
     this.#pendingWatermarks.set(topic, pending);
-    pending.add(offset, watermarkMs);
+    pending.add(added);
     wake();
   }
 
@@ -212,7 +217,8 @@ export class ActiveTask {
   runTimers(): number | undefined {
     const { task } = this.#parts;
     for (const [topic, pending] of this.#pendingWatermarks) {
-      task.watermarks?.raise(topic, pending.take(this.#processed(topic)));
+      const reached = pending.take(this.#processed(topic));
+      if (reached !== undefined) task.watermarks?.raise(topic, reached.watermarkMs, reached.pauseMs);
       if (!Number.isFinite(pending.nextOffset)) this.#pendingWatermarks.delete(topic);
     }
     return task.runTimers();
@@ -353,7 +359,7 @@ export class ActiveTask {
       if (isSame && task.watermarks?.ofInput(topic) === undefined) continue;
       const processorTimesMs = new Map([
         ...task.processorTimesMs,
-        ...eventTimeEntriesOf(task, topic),
+        ...eventTimeEntriesOf(task, topic, processed.unconfirmed),
         ...rereadEntriesOf(topic, this.#rereadRanges.get(topic)),
       ]);
       const count = this.#knownPartitions.get(topic);
@@ -386,6 +392,7 @@ export class ActiveTask {
   async committed(offsets: readonly OffsetWithTopicId[]): Promise<void> {
     for (const offset of offsets) this.#noteCommit(offset);
     this.isAhead = false;
+    this.neededChanges = this.#parts.neededChanges?.() ?? [];
     const { state, output } = this.#parts;
     state.commit(await output.takePositions());
     await state.room();

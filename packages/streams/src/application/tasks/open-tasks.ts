@@ -11,7 +11,7 @@ import type { Logger, Timer } from "@samsa/env";
 import { zeroUuid } from "@samsa/protocol";
 import { deletedEventsError } from "../../event-sourcing/event-replay.ts";
 import { deciderStepNames, deciderTopicNames } from "../../event-sourcing/topics.ts";
-import { changelogTopicName, resolveTopicName } from "../../graph/internal-topics.ts";
+import { changelogTopicName, expiringChangelogsOf, reserveMs, resolveTopicName } from "../../graph/internal-topics.ts";
 import { splitIntoSubTopologies } from "../../graph/sub-topologies.ts";
 import type { TimePlan } from "../../graph/time-plan.ts";
 import type { Topology, TopologyStep } from "../../graph/topology.ts";
@@ -22,6 +22,7 @@ import type { GlobalTables } from "../../runtime/global-tables.ts";
 import { StreamTask } from "../../runtime/task.ts";
 import { InMemoryTaskState } from "../../stores/memory/memory-storage.ts";
 import type { StateStorage, TaskState } from "../../stores/task-state.ts";
+import type { NeededChanges } from "../changelog-purge.ts";
 import type { StandbyTask } from "../instance.ts";
 import type { StreamsProducer } from "../output/output.ts";
 import { TaskRecordCollector, type TaskRecordCollectorOptions } from "../output/task-output.ts";
@@ -130,7 +131,8 @@ export class TaskOpener {
       const barrier = this.#barrierOf(topics, partition);
       const lead = this.#leadLimitOf(assigned, task);
       const sharesTurn = this.#options.timePlan.readerAfter(Number(assigned.subtopologyId)) !== undefined;
-      return new ActiveTask({ lead, sharesTurn, hasNewInput, ...parts, barrier }, from);
+      const neededChanges = this.#neededChangesOf(task, partition);
+      return new ActiveTask({ lead, sharesTurn, hasNewInput, neededChanges, ...parts, barrier }, from);
     } catch (error) {
       await state.close();
       throw error;
@@ -241,6 +243,19 @@ export class TaskOpener {
     }
   }
 
+  #neededChangesOf(task: StreamTask, partition: number): () => NeededChanges[] {
+    const { topology, applicationId } = this.#options;
+    // A session's last change can have the timestamp of a record that was as far behind as a pause allows.
+    const marginMs = reserveMs + (topology.watermarks?.maxPauseMs ?? 0);
+    const changelogs = expiringChangelogsOf(topology, applicationId);
+    return () =>
+      changelogs.flatMap(({ store: name, topic }) => {
+        const store = task.store(name);
+        const fromMs = store === undefined ? undefined : topology.stores.get(name)?.neededFromMs?.(store as never);
+        return fromMs === undefined ? [] : [{ topic, partition, fromMs: fromMs - marginMs }];
+      });
+  }
+
   #barrierOf(topics: readonly string[], partition: number): RepartitionedTableBarrierOptions | undefined {
     const { kafka, topology, applicationId } = this.#options;
     const tables = new Map<string, string>();
@@ -283,6 +298,13 @@ export class TaskOpener {
     });
   }
 
+  /** Only an application that reads a single partition, and holds no record back, keeps the order of its input. */
+  get #mixesRecords(): boolean {
+    const { kafka, topology } = this.#options;
+    if (topology.watermarks !== undefined || topology.repartitionTopics.size > 0 || this.#inputs.size > 1) return true;
+    return [...this.#inputs].some((topic) => (kafka.cluster.metadata.topics.get(topic)?.partitions.length ?? 0) > 1);
+  }
+
   #newTask(
     { partition }: AssignedTask,
     steps: readonly TopologyStep[],
@@ -304,6 +326,7 @@ export class TaskOpener {
       stopsAtBadRecord: this.#options.stopsAtBadRecord,
       limits: this.#options.limits,
       aheadMsMax,
+      mixesRecords: partition > 0 || this.#mixesRecords,
       timePlan: this.#options.timePlan,
       handleFailure: this.#options.handleFailure,
       openRows: (store, definition) => state.openRows(store, definition),

@@ -16,10 +16,12 @@ import {
 import { type Logger, messageOf, sleep } from "@samsa/env";
 import type { TimePlan } from "../../graph/time-plan.ts";
 import type { WatermarkSettings } from "../../graph/watermark-settings.ts";
-import { timeOfIdleSources } from "../../runtime/idle-time.ts";
+import { advanceOfTopic, type SourceTime, timeOfIdleSources } from "../../runtime/idle-time.ts";
 import { tryDecodeOffsetMetadata } from "../offset-metadata-text.ts";
 import type { ActiveTask } from "../tasks/active-task.ts";
-import { inputWatermarkOf, outputWatermarkOf } from "./committed-times.ts";
+import { inputWatermarkOf, outputWatermarkOf, pauseOf, unconfirmedTimeOf } from "./committed-times.ts";
+import type { PendingWatermark } from "./pending-watermarks.ts";
+import { WriterBarriers } from "./writer-barriers.ts";
 
 /** The pause between rounds. A round can cause a commit for each partition, so many partitions make it longer. */
 const pauseMs = { busy: 200, quiet: 1000, perPartition: 10 };
@@ -37,26 +39,26 @@ export interface WatermarkRoundsOptions {
   readonly failed: (error: unknown) => void;
 }
 
-interface PartitionProgress {
+interface PartitionProgress extends SourceTime {
   readonly topic: string;
   readonly partition: number;
   readonly end: number;
   readonly committed: number;
   readonly entries: ReadonlyMap<string, number>;
-  readonly watermarkMs: number;
   /** Since when the partition has had this end, by the monotonic clock. */
   readonly quietSinceMs: number;
-  readonly isIdle: boolean;
 }
 
 export class WatermarkRounds {
   readonly #options: WatermarkRoundsOptions;
   readonly #stopping = new AbortController();
+  readonly #barriers: WriterBarriers;
   /** The result of the last round, by topic and partition. */
   #last = new Map<string, PartitionProgress>();
 
   constructor(options: WatermarkRoundsOptions) {
     this.#options = options;
+    this.#barriers = new WriterBarriers({ ...options, idleMs: options.settings.idleMs, signal: this.#stopping.signal });
     this.#run().catch(options.failed);
   }
 
@@ -93,32 +95,54 @@ export class WatermarkRounds {
     const owners = new Map(
       tasks().flatMap((task) => task.task.topics.map((topic) => [nameOf({ topic, partition: task.partition }), task])),
     );
-    const raise = (partitions: readonly PartitionProgress[], watermarkMs: number): void => {
-      for (const each of partitions) owners.get(nameOf(each))?.addWatermark(each.topic, each.end, watermarkMs);
-    };
     for (const domain of plan.domains) {
       const partitions = all.filter(({ topic }) => domain.includes(topic));
       const sources = partitions.filter(({ topic }) => !plan.repartitionTopics.has(topic));
-      const idle = sources.filter(({ isIdle }) => isIdle);
-      raise(idle, timeOfIdleSources(sources, settings, nowMs));
+      const idleTimeMs = timeOfIdleSources(sources, settings, nowMs);
+      for (const [topic, ofTopic] of Map.groupBy(sources, (each) => each.topic)) {
+        const { idleMs, barrier } = advanceOfTopic(ofTopic, idleTimeMs, settings, nowMs);
+        for (const each of ofTopic.filter(({ isIdle }) => isIdle))
+          owners.get(nameOf(each))?.addWatermark(topic, { offset: each.end, watermarkMs: idleMs });
+        const own = [...(barrier?.targets ?? [])].filter(([each]) => owners.has(nameOf(each)));
+        if (barrier !== undefined && own.length > 0)
+          this.#passWriters(topic, barrier.writers, new Map(own.map(([each, timeMs]) => [each.partition, timeMs])));
+      }
       const behind = partitions.filter(({ end, committed }) => end - committed > settings.maxLeadRecords);
       const backlogTimeMs = Math.min(...behind.map(({ watermarkMs }) => watermarkMs));
       for (const each of sources) owners.get(nameOf(each))?.setBacklogTime(backlogTimeMs);
     }
-    for (const [topic, partitions] of Map.groupBy(all, (each) => each.topic))
-      if (plan.repartitionTopics.has(topic)) raise(partitions, this.#watermarkOfWriters(topic, all));
+    for (const [topic, partitions] of Map.groupBy(all, (each) => each.topic)) {
+      if (!plan.repartitionTopics.has(topic)) continue;
+      const times = this.#timesOfWriters(topic, all);
+      for (const each of partitions) owners.get(nameOf(each))?.addWatermark(topic, { offset: each.end, ...times });
+    }
     return all.some(({ isIdle }) => !isIdle);
   }
 
-  /** Each offset of a task has its watermark, but some may be from an earlier commit. */
-  #watermarkOfWriters(topic: string, all: readonly PartitionProgress[]): number {
-    const writers = this.#options.plan.writersOf(topic).flatMap(({ inputs }) => {
-      const offsets = all.filter((each) => inputs.includes(each.topic));
-      return [...Map.groupBy(offsets, ({ partition }) => partition).values()];
+  /** `targets` has the next watermark of each partition. */
+  #passWriters(topic: string, writers: string, targets: ReadonlyMap<number, number>): void {
+    this.#barriers.pass(topic, writers, (partition, offset) => {
+      const owner = this.#options
+        .tasks()
+        .find((each) => each.partition === partition && each.task.topics.includes(topic));
+      owner?.addWatermark(topic, { offset, watermarkMs: targets.get(partition) ?? -1 });
     });
-    return Math.min(
-      ...writers.map((task) => Math.max(...task.map(({ entries }) => outputWatermarkOf(entries, topic)))),
-    );
+  }
+
+  /** Each offset of a task has its watermark, but some may be from an earlier commit. */
+  #timesOfWriters(topic: string, all: readonly PartitionProgress[]): Omit<PendingWatermark, "offset"> {
+    const { plan } = this.#options;
+    const tasks = plan.writersOf(topic).flatMap((writer) => {
+      const offsets = all.filter((each) => writer.inputs.includes(each.topic));
+      const before = plan.inputsBefore(topic, writer);
+      return Array.from(Map.groupBy(offsets, ({ partition }) => partition).values(), (task) => {
+        const watermarkMs = Math.max(...task.map(({ entries }) => outputWatermarkOf(entries, topic)));
+        const pausesMs = task.map((each) => (before.includes(each.topic) ? pauseOf(each.entries) : 0));
+        return { watermarkMs, expiryMs: watermarkMs - Math.max(...pausesMs) };
+      });
+    });
+    const watermarkMs = Math.min(...tasks.map((each) => each.watermarkMs));
+    return { watermarkMs, pauseMs: watermarkMs - Math.min(...tasks.map((each) => each.expiryMs)) };
   }
 
   async #fetchProgress(): Promise<PartitionProgress[]> {
@@ -153,6 +177,7 @@ export class WatermarkRounds {
         committed,
         entries,
         watermarkMs: inputWatermarkOf(entries),
+        unconfirmed: unconfirmedTimeOf(entries),
         quietSinceMs,
         isIdle,
       };

@@ -11,8 +11,10 @@ import { encodeOffsetMetadata } from "../../formats/offset-metadata.ts";
 import type { TopicRecord } from "../../records/topic-record.ts";
 import { withOriginalTime } from "../../runtime/copied-times.ts";
 import type { LateCount } from "../../runtime/late-records.ts";
+import { PartitionTime, type PartitionTimeLimits } from "../../runtime/partition-time.ts";
 import type { ExtractedRecord } from "../../runtime/record-timestamp-extractor.ts";
 import type { StartOffset } from "../start-offsets.ts";
+import { PendingWatermarks } from "../time/pending-watermarks.ts";
 
 export interface WholeSource {
   readonly topic: string;
@@ -31,14 +33,15 @@ export type StoredInput = readonly [
   compactedBefore: number,
   timeMs: number,
   raisedMs: number,
+  ...unconfirmed: [] | [jumpMs: number, highestMs: number, writers: string | null],
 ];
 
 export class WholeInput extends StepCursor {
   readonly source: WholeSource;
-  /** The largest plausible time of its records. */
-  timeMs: number;
-  /** The watermark that it got while it was idle. */
+  readonly time: PartitionTime;
+  /** The watermark that it got while it was idle, or from its writers. */
   raisedMs: number;
+  readonly pendingWatermarks: PendingWatermarks = new PendingWatermarks();
   /** By the monotonic clock. */
   quietSinceMs = 0;
   isPreparing = false;
@@ -51,6 +54,7 @@ export class WholeInput extends StepCursor {
     reader: Pick<PartitionReader, "add" | "wake">,
     start: StartOffset,
     stored: StoredInput | undefined,
+    limits: PartitionTimeLimits,
   ) {
     const [topicId, position = 0, takenBefore = 0, compactedBefore = 0, timeMs = -1, raisedMs = -1] = stored ?? [];
     // In a restored copy of the topic, only the group's offset is valid.
@@ -58,7 +62,9 @@ export class WholeInput extends StepCursor {
     const offset = isSameTopic ? position : start.offset;
     super(reader.add({ ...start, offset }), () => reader.wake());
     this.source = source;
-    this.timeMs = timeMs;
+    const [, , , , , , jumpMs, highestMs = -1, writers] = stored ?? [];
+    const unconfirmed = jumpMs === undefined ? undefined : { jumpMs, highestMs, writers: writers ?? undefined };
+    this.time = new PartitionTime(limits, timeMs, unconfirmed);
     this.raisedMs = raisedMs;
     this.state.topicId = start.topicId;
     this.#positionTopicId = start.topicId;
@@ -70,7 +76,7 @@ export class WholeInput extends StepCursor {
   }
 
   get watermarkMs(): number {
-    return Math.max(this.timeMs, this.raisedMs);
+    return Math.max(this.time.timeMs, this.raisedMs);
   }
 
   /** That of the position. The reader has the id of a recreated topic before it has moved there. */
@@ -80,8 +86,10 @@ export class WholeInput extends StepCursor {
   }
 
   get stored(): StoredInput {
-    const { position, takenBefore, timeMs, raisedMs, state } = this;
-    return [this.#topicId, position, takenBefore, state.compactedBefore ?? 0, timeMs, raisedMs];
+    const { position, takenBefore, raisedMs, state } = this;
+    const { timeMs, unconfirmed } = this.time;
+    const stored = [this.#topicId, position, takenBefore, state.compactedBefore ?? 0, timeMs, raisedMs] as const;
+    return unconfirmed ? [...stored, unconfirmed.jumpMs, unconfirmed.highestMs, unconfirmed.writers ?? null] : stored;
   }
 
   recordOf({ offset, timestamp, key, value, headers }: RawRecord): TopicRecord {
@@ -105,7 +113,7 @@ export class WholeInput extends StepCursor {
     if (this.source.timeOf !== undefined) entries.set(eventTimeEntries.watermarkMs, this.watermarkMs);
     if (late !== undefined)
       entries.set(eventTimeEntries.lateRecords, late.count).set(eventTimeEntries.lastLateAtMs, late.lastAtMs);
-    const metadata = encodeOffsetMetadata({ partitionTimeMs: this.timeMs, processorTimesMs: entries });
+    const metadata = encodeOffsetMetadata({ partitionTimeMs: this.time.reachedMs, processorTimesMs: entries });
     return { topic, topicId: this.#topicId, partition, offset: this.position, leaderEpoch, metadata };
   }
 }

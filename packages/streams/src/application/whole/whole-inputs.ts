@@ -11,13 +11,16 @@ import {
   type WatermarkSettings,
 } from "../../graph/watermark-settings.ts";
 import type { TopicRecord } from "../../records/topic-record.ts";
-import { timeOfIdleSources } from "../../runtime/idle-time.ts";
+import { joinWriters } from "../../records/writers-header.ts";
+import { advanceOfTopic, timeOfIdleSources } from "../../runtime/idle-time.ts";
 import type { LateRecords } from "../../runtime/late-records.ts";
 import type { TaskOpenerOptions } from "../tasks/open-tasks.ts";
 import { outageMsMin } from "../time/watermark-rounds.ts";
+import { WriterBarriers } from "../time/writer-barriers.ts";
 import { type StoredInput, WholeInput, type WholeSource } from "./whole-input.ts";
 
-export interface WholeInputsDependencies extends Pick<TaskOpenerOptions, "kafka" | "reader" | "startOffsets" | "wake"> {
+export interface WholeInputsDependencies
+  extends Pick<TaskOpenerOptions, "kafka" | "logger" | "reader" | "startOffsets" | "wake"> {
   readonly lateRecords: LateRecords;
   /** Other inputs have the same reader. */
   readonly isShared?: boolean;
@@ -26,6 +29,8 @@ export interface WholeInputsDependencies extends Pick<TaskOpenerOptions, "kafka"
 export interface WholeInputsOptions {
   readonly sources: readonly WholeSource[];
   readonly watermarks: WatermarkOptions;
+  /** Whether the results can be corrected. Then an idle partition holds the watermark back for up to `maxPauseMs`. */
+  readonly emitsUpdates?: boolean;
   readonly load: (name: string) => StoredInput | undefined;
 }
 
@@ -37,6 +42,8 @@ export class WholeInputs {
   savedOffsets: readonly OffsetWithTopicId[] = [];
   /** The largest time of all records so far. */
   streamTimeMs = -1;
+  /** The applications that have written to the sources; see `WritersHeader`. */
+  writers: string | undefined;
   readonly #parts: WholeInputsDependencies;
   readonly #closing = new AbortController();
   readonly #inputs: WholeInput[] = [];
@@ -44,6 +51,7 @@ export class WholeInputs {
   readonly #partitionCounts = new Map<string, number>();
   #options: WholeInputsOptions = { sources: [], watermarks: {}, load: () => undefined };
   #settings = resolveWatermarkSettings(true) as WatermarkSettings;
+  #barriers: WriterBarriers | undefined;
   #ends: TopicEnds | undefined;
   #openingCount = 0;
   #input: WholeInput | undefined;
@@ -58,6 +66,8 @@ export class WholeInputs {
   async open(options: WholeInputsOptions): Promise<void> {
     this.#options = options;
     this.#settings = resolveWatermarkSettings(options.watermarks) as WatermarkSettings;
+    const [{ idleMs }, { signal }] = [this.#settings, this.#closing];
+    this.#barriers = new WriterBarriers({ ...this.#parts, idleMs, signal, failed: (error) => this.fail(error) });
     const names = options.sources.map(({ topic }) => topic);
     const topics = await this.#parts.kafka.admin().topics.describe(names, { signal: this.#closing.signal });
     for (const { error } of topics) if (error !== undefined) throw error;
@@ -92,12 +102,17 @@ export class WholeInputs {
   /** -1 if there is none. */
   get watermarkMs(): number {
     const timed = this.#inputs.filter(({ source }) => source.timeOf !== undefined);
-    return timed.length === 0 || this.#openingCount > 0 ? -1 : Math.min(...timed.map((input) => input.watermarkMs));
+    if (timed.length === 0 || this.#openingCount > 0) return -1;
+    return Math.min(...timed.map((input) => this.#watermarkOf(input)));
   }
 
   /** That of the current record's own partition, which is the same in every replay; -1 between records. */
   get recordWatermarkMs(): number {
-    return this.#input?.source.timeOf === undefined ? -1 : this.#input.watermarkMs;
+    return this.#input?.source.timeOf === undefined ? -1 : this.#watermarkOf(this.#input);
+  }
+
+  #watermarkOf({ time, raisedMs }: WholeInput): number {
+    return Math.max(time.timeMs, raisedMs - (this.#options.emitsUpdates ? this.#settings.maxPauseMs : 0));
   }
 
   get isAtEnd(): boolean {
@@ -164,11 +179,27 @@ export class WholeInputs {
       const partitionCount = Math.max(current?.partitions.length ?? 0, ends.get(topic)?.length ?? partition + 1);
       if (partition >= partitionCount) this.#remove(input, partitionCount);
     }
+    this.#raiseWatermarks();
+  }
+
+  #raiseWatermarks(): void {
+    const { clock } = this.#parts.kafka.cluster.world;
     const timed = this.#inputs.filter(({ source }) => source.timeOf !== undefined);
-    const isIdle = ({ quietSinceMs }: WholeInput): boolean => nowMs - quietSinceMs > this.#settings.idleMs;
-    const times = timed.map((input) => ({ watermarkMs: input.watermarkMs, isIdle: isIdle(input) }));
-    const timeMs = timeOfIdleSources(times, this.#settings, world.clock.nowMs());
-    for (const input of timed.filter(isIdle)) input.raisedMs = Math.max(input.raisedMs, timeMs);
+    const sources = timed.map((input) => {
+      input.raisedMs = Math.max(input.raisedMs, input.pendingWatermarks.take(input.position)?.watermarkMs ?? -1);
+      const isIdle = clock.monotonicMs() - input.quietSinceMs > this.#settings.idleMs;
+      return { input, isIdle, watermarkMs: input.watermarkMs, unconfirmed: input.time.unconfirmed };
+    });
+    const idleTimeMs = timeOfIdleSources(sources, this.#settings, clock.nowMs());
+    for (const [topic, partitions] of Map.groupBy(sources, ({ input }) => input.state.topic)) {
+      const { idleMs, barrier } = advanceOfTopic(partitions, idleTimeMs, this.#settings, clock.nowMs());
+      for (const { input, isIdle } of partitions) if (isIdle) input.raisedMs = Math.max(input.raisedMs, idleMs);
+      if (barrier === undefined) continue;
+      this.#barriers?.pass(topic, barrier.writers, (partition, offset) => {
+        for (const [{ input }, watermarkMs] of barrier.targets)
+          if (input.state.partition === partition) input.pendingWatermarks.add({ offset, watermarkMs });
+      });
+    }
   }
 
   /** Must be called before each commit. */
@@ -205,7 +236,7 @@ export class WholeInputs {
     let oldest: WholeInput | undefined;
     for (const input of this.#inputs) {
       if (input.isAtEnd || (input.source.timeOf === undefined && !isReady(input))) continue;
-      if (oldest === undefined || input.timeMs < oldest.timeMs) oldest = input;
+      if (oldest === undefined || input.time.reachedMs < oldest.time.reachedMs) oldest = input;
     }
     return oldest !== undefined && isReady(oldest) ? oldest : undefined;
   }
@@ -221,13 +252,18 @@ export class WholeInputs {
     }
     if (preparing !== undefined || input.take() === undefined) return false;
     const ownMs = record.timestamp;
-    const timestamp = source.timeOf?.(record, input.timeMs) ?? ownMs;
-    if (timestamp > input.timeMs && (ownMs < 0 || timestamp - ownMs <= this.#settings.maxAheadMs))
-      input.timeMs = timestamp;
+    const timestamp = source.timeOf?.(record, input.time.reachedMs) ?? ownMs;
+    const writersBefore = input.time.unconfirmed?.writers;
+    input.time.advance(timestamp, ownMs, record.headers);
+    if (input.time.unconfirmed?.writers !== writersBefore) this.#noteWriters(input);
     if (timestamp > this.streamTimeMs) this.streamTimeMs = timestamp;
     this.#record = timestamp === ownMs ? record : { ...record, timestamp };
     source.process(this.#record);
     return true;
+  }
+
+  #noteWriters({ time }: WholeInput): void {
+    if (time.unconfirmed?.writers !== undefined) this.writers = joinWriters(this.writers, time.unconfirmed.writers);
   }
 
   #setEnd(input: WholeInput): void {
@@ -263,11 +299,13 @@ export class WholeInputs {
     this.#openingCount++;
     for (const start of await startOffsets.of([source.topic], partition, signal)) {
       signal.throwIfAborted();
-      const input = new WholeInput(source, reader, start, this.#options.load(formatTopicPartition(start)));
+      const limits = { maxAheadMs: this.#settings.maxAheadMs, clock: kafka.cluster.world.clock };
+      const input = new WholeInput(source, reader, start, this.#options.load(formatTopicPartition(start)), limits);
+      this.#noteWriters(input);
       const { lateRecords: count, lastLateAtMs } = eventTimeOfOffset(start.metadata);
       if (count > 0) lateRecords.counts.set(source.topic, { count, lastAtMs: lastLateAtMs ?? 0 });
       input.quietSinceMs = kafka.cluster.world.clock.monotonicMs();
-      this.streamTimeMs = Math.max(this.streamTimeMs, input.timeMs);
+      this.streamTimeMs = Math.max(this.streamTimeMs, input.time.reachedMs);
       this.#setEnd(input);
       this.#inputs.push(input);
     }

@@ -8,6 +8,7 @@
 import { Deadline, formatTopicPartition, type OffsetWithTopicId } from "@samsa/client/internals";
 import { describeStreamsGroup } from "../../group/describe-group.ts";
 import type { OutgoingRecord } from "../../records/topic-record.ts";
+import { WritersHeader } from "../../records/writers-header.ts";
 import type { TemporaryFile } from "../../stores/task-state.ts";
 import type { StreamsProducer } from "../output/output.ts";
 import type { StartOffset } from "../start-offsets.ts";
@@ -98,6 +99,12 @@ export class WholeTask extends ActiveTask {
     const task = new WholeTask(parts, options, anchor);
     const ends = new OutputEnds(kafka.cluster);
     parts.output.onSent = ends.sent;
+    const header = new WritersHeader(options.applicationId);
+    const withWriter = (record: OutgoingRecord): OutgoingRecord => {
+      const { partitionCount, writers } = task.#inputs;
+      const isMixed = options.topology.namesWriter && (partitionCount > 1 || writers !== undefined);
+      return isMixed ? { ...record, headers: header.addTo(record.headers, writers) } : record;
+    };
     const close = (): void => task.#closeInputs();
     signal.throwIfAborted();
     signal.addEventListener("abort", close);
@@ -111,7 +118,7 @@ export class WholeTask extends ActiveTask {
         createInputs: (topics) => task.#separateInputs.create(topics),
         store: <Store>(name: string) => parts.task.store(name) as Store,
         openTemporaryFile: () => parts.state.openTemporaryFile?.(),
-        send: (record) => parts.output.send(record, `the topic ${record.topic}`, undefined),
+        send: (record) => parts.output.send(withWriter(record), `the topic ${record.topic}`, undefined),
         outputRoom: parts.output.room,
         endsOf: (topic) => output.flush().then(() => ends.of(topic)),
         forgetEnds: (topic) => ends.forget(topic),

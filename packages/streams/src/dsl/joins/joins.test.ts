@@ -149,7 +149,7 @@ test("a stream join without graceMs accepts records for a day", () => {
   send("left", "a", "1", 100);
   for (const topic of ["left", "right"]) send(topic, topic, "later", 100 + dayMs);
   assert.deepEqual(send("right", "a", "late", 105), ["a 1+late"]);
-  send("right", "b", "later", 200 + dayMs);
+  for (const key of ["b", "c"]) send("right", key, "later", 200 + dayMs);
   assert.deepEqual(send("right", "a", "too late", 105), []);
 });
 

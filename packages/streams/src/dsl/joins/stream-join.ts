@@ -64,8 +64,10 @@ export function addStreamJoin<Key, Left, Right, Result>(
   const [leftOpenMs, rightOpenMs] = [windows.afterMs, windows.beforeMs].map((ms) =>
     openFor(isSingleStore ? widerMs : ms),
   ) as [number, number];
-  const keepLeft = joinWindowWriteOperator(leftStore, merge, accepted, { own: leftOpenMs, other: rightOpenMs });
-  const keepRight = joinWindowWriteOperator(rightStore, merge, accepted, { own: rightOpenMs, other: leftOpenMs });
+  const waitsForMatch = kind !== "inner" && (windows.hasGrace || !topology.emitsUnmatchedAtOnce);
+  const rule = { group: merge, emitsUpdates: isSingleStore || !waitsForMatch };
+  const keepLeft = joinWindowWriteOperator(leftStore, rule, accepted, { own: leftOpenMs, other: rightOpenMs });
+  const keepRight = joinWindowWriteOperator(rightStore, rule, accepted, { own: rightOpenMs, other: leftOpenMs });
   topology.meet(merge, left.name, right.name);
   topology.addStore(leftStore, defineJoinWindowStore({ ...left, retentionMs }), options);
   topology.addProcessor(leftKeeper, [left.name], keepLeft, leftStore);
@@ -80,7 +82,6 @@ export function addStreamJoin<Key, Left, Right, Result>(
   }
   topology.addStore(rightStore, defineJoinWindowStore({ ...right, retentionMs }), options);
   topology.addProcessor(rightKeeper, [right.name], keepRight, rightStore);
-  const waitsForMatch = kind !== "inner" && (windows.hasGrace || !topology.emitsUnmatchedAtOnce);
   const unmatched = waitsForMatch ? [names.unmatched] : [];
   for (const store of unmatched)
     topology.addStore(store, defineUnmatchedRecordStore(left.key, { left: left.value, right: right.value }), options);

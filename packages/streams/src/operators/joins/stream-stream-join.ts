@@ -37,16 +37,17 @@ export interface StreamJoinSide<Key, Own, Other, Result> {
 
 /**
  * Forwards each record before storing it, so that in a self-join a record is joined with itself only once. `openMs` is
- * how long after its timestamp the grace period of a record begins.
+ * how long after its timestamp the grace period of a record begins. `emitsUpdates` is false if the join waits to emit
+ * unmatched records, because such a result is final.
  */
 export function joinWindowWriteOperator<Key, Value>(
   storeName: string,
-  join: string,
+  { group, emitsUpdates }: Required<Pick<TimeRule, "group" | "emitsUpdates">>,
   { beforeMs, afterMs, graceMs }: JoinWindows,
   openMs: { readonly own: number; readonly other: number },
 ): OperatorFactory<Key | null, Value | null> {
   const isLate = lateAfter(graceMs + openMs.own);
-  return withTimeRule({ group: join, isLate }, (context) => {
+  return withTimeRule({ group, isLate, emitsUpdates }, (context) => {
     const { forward, store, hasWatermarks } = context;
     const records = store<JoinWindowStore<Key, Value>>(storeName);
     const observed = new ObservedStreamTime(context, storeName);

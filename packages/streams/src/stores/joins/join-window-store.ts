@@ -13,6 +13,7 @@ import type { RecordTypes, StreamRecord } from "../../records/stream-record.ts";
 import type { ValueAndTimestamp } from "../key-value-store.ts";
 import type { StoreContext, StoreDefinition } from "../store-definition.ts";
 import { StoreSerde } from "../store-serde.ts";
+import { sweepIntervalMs } from "../sweep-interval.ts";
 
 /** The key as in the changelog. */
 export interface JoinWindowKey<Key> {
@@ -55,13 +56,13 @@ export class JoinWindowStore<Key, Value> {
     if (valueBytes !== null) {
       this.latestMs = Math.max(this.latestMs, timestamp);
       this.#sweep();
-      if (timestamp >= this.#firstKeptMs) rows.set(numbered, { value: valueBytes, timestamp });
+      if (timestamp >= this.firstKeptMs) rows.set(numbered, { value: valueBytes, timestamp });
     }
   }
 
   /** Returns the records of a key between two timestamps, both included, the earliest first. */
   between(key: Key, fromMs: number, toMs: number): ValueAndTimestamp<Value>[] {
-    const firstMs = Math.max(fromMs, this.#firstKeptMs);
+    const firstMs = Math.max(fromMs, this.firstKeptMs);
     if (toMs < firstMs) return [];
     const keyBytes = this.#bytes.ofKey(key);
     const first = encodeWindowStoreKey({ key: keyBytes, startMs: firstMs, sequence: 0 });
@@ -78,7 +79,7 @@ export class JoinWindowStore<Key, Value> {
     this.#sweep();
   }
 
-  get #firstKeptMs(): number {
+  get firstKeptMs(): number {
     return Math.max(0, this.#keptFromMs ?? this.latestMs - this.#types.retentionMs + 1);
   }
 
@@ -91,12 +92,11 @@ export class JoinWindowStore<Key, Value> {
     }
   }
 
-  /** Scans all rows, so it runs only once per retention time. */
   #sweep(): void {
     const timeMs = this.#keptFromMs ?? this.latestMs;
-    if (timeMs < this.#sweptMs + this.#types.retentionMs) return;
+    if (timeMs < this.#sweptMs + sweepIntervalMs(this.#types.retentionMs, this.latestMs - timeMs)) return;
     this.#sweptMs = timeMs;
-    const firstMs = this.#firstKeptMs;
+    const firstMs = this.firstKeptMs;
     this.#context.rows.removeWhere((key) => readTimeBeforeEnd(key, bytesBehindKey) < firstMs);
   }
 }
@@ -111,6 +111,7 @@ export function defineJoinWindowStore<Key, Value>(
     // Each record has its own key, so none replaces another.
     changelog: { cleanup: "delete", retentionMs: types.retentionMs },
     isWriteRefusable: true,
+    neededFromMs: (store: JoinWindowStore<Key, Value>) => store.firstKeptMs,
     groupBytes: (key) => key.length - bytesBehindKey,
     isOrderedByTime: true,
     open: (context) => new JoinWindowStore(types, context),

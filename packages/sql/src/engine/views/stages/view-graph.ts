@@ -6,18 +6,18 @@
  * partitions. That is why even a source with one partition is repartitioned: it may get more.
  */
 import { Builder, bytes, type ValueType } from "@samsa/streams";
-import { addLateRecordListener } from "@samsa/streams/internals";
+import { addLateRecordListener, type OperatorContext, withTimeRule } from "@samsa/streams/internals";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import {
   isTypesHeaderEnabled,
-  lateRowsTopicOf,
+  lateRowsOptionOf,
   viewTasksOf,
   watermarkOptionsOf,
 } from "../../../language/settings/settings.ts";
 import { type DataSource, generatedKeyName, scalePositionsOf } from "../../../language/sources/source.ts";
 import { keyBytes } from "../../../storage/stores/operator-store.ts";
 import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
-import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
+import { buildViewDataflow, storesResult } from "../../dataflow/build-dataflow.ts";
 import { storeNames } from "../../dataflow/nodes.ts";
 import { pickColumns } from "../../dataflow/operators/operator.ts";
 import { type ResultKey, resultStoreKey } from "../../dataflow/operators/result-rows.ts";
@@ -45,15 +45,16 @@ export function buildViewTopology(
   const stages = stagesOf(root);
   const format = viewRecordFormat(target, key, isTypesHeaderEnabled(properties), version);
   const parts: ViewParts = { ...host, stages, storeNames: storeNames(root), format, log };
-  const lateRecordsTopic = lateRowsTopicOf(properties, target.topic);
   const isTimed = stages.flatMap(scansOf).some((scan) => scan.isTimed);
   const builder = new Builder(
     isTimed
-      ? { watermarks: watermarkOptionsOf(properties), ...(lateRecordsTopic && { lateRecordsTopic }) }
+      ? { watermarks: watermarkOptionsOf(properties), ...lateRowsOptionOf(properties, target.topic) }
       : { watermarks: false },
   );
   addLateRecordListener(builder, (reason) => log({ doing: "leaving out a late row", reason }));
   const topology = builder.topologyBuilder;
+  topology.mayHaveLateRecords = isTimed;
+  topology.namesWriter = !storesResult(plan);
   for (const stage of stages) {
     const source = `${stage.name}-input`;
     if (scansOf(stage).length > 0) addSourceTopic(builder, source, stage, plan, parts);
@@ -64,7 +65,9 @@ export function buildViewTopology(
     }
     const stores = stage.nodes.flatMap((node) => parts.storeNames.get(node) ?? []);
     for (const store of stores) topology.addStore(store, viewStoreDefinition);
-    topology.addProcessor(stage.name, [source], (context) => new StageOperator(stage, parts, context), ...stores);
+    const rule = isTimed && plan.final === undefined ? { group: stage.name, emitsUpdates: true } : undefined;
+    const create = withTimeRule(rule, (context: OperatorContext) => new StageOperator(stage, parts, context));
+    topology.addProcessor(stage.name, [source], create, ...stores);
     for (const next of receiversOf(stage, stages)) {
       const sink = sinkName(stage, next);
       if (next === undefined) topology.addSink(sink, stage.name, target.topic, { key: bytes, value: bytes });

@@ -173,8 +173,9 @@ export class ViewTask implements WholeTaskProcessor {
     const task = new ViewTask(options, context);
     const load = (name: string): StoredInput | undefined => task.#positions.get(name) as StoredInput | undefined;
     if (task.#publishedUntilMs !== undefined) await options.barriers.awaitEpochs(context.signal);
+    const times = { watermarks: options.watermarks, emitsUpdates: options.plan.final === undefined };
     if (options.shared === undefined)
-      await context.inputs.open({ sources: task.circuit.createSources(), watermarks: options.watermarks, load });
+      await context.inputs.open({ sources: task.circuit.createSources(), ...times, load });
     if (task.#positions.get(phaseKey) === undefined) await options.handoverHost?.begin();
     return task;
   }

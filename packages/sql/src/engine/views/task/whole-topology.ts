@@ -5,11 +5,11 @@
 
 import { Builder, bytes } from "@samsa/streams";
 import { addLateRecordListener, type Operator } from "@samsa/streams/internals";
-import { isTypesHeaderEnabled, lateRowsTopicOf } from "../../../language/settings/settings.ts";
+import { isTypesHeaderEnabled, lateRowsOptionOf } from "../../../language/settings/settings.ts";
 import { dialectOf } from "../../../language/settings/statement-version.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import type { PersistentQuery, PlannedView } from "../../catalogue/persistent-query.ts";
-import { buildViewDataflow } from "../../dataflow/build-dataflow.ts";
+import { buildViewDataflow, storesResult } from "../../dataflow/build-dataflow.ts";
 import { allScans } from "../../dataflow/nodes.ts";
 import { ErrorScopes } from "../../records/error-scopes.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
@@ -37,10 +37,12 @@ export function buildWholeTopology(
   const dataflow = buildViewDataflow(plan, 1);
   const format = viewRecordFormat(target, dataflow.key, isTypesHeaderEnabled(properties), query.version);
   const scans = allScans(dataflow.root);
-  const lateRecordsTopic = scans.some(({ isTimed }) => isTimed) && lateRowsTopicOf(properties, target.topic);
-  const builder = new Builder({ watermarks: false, ...(lateRecordsTopic && { lateRecordsTopic }) });
+  const isTimed = scans.some((scan) => scan.isTimed);
+  const builder = new Builder({ watermarks: false, ...(isTimed && lateRowsOptionOf(properties, target.topic)) });
   addLateRecordListener(builder, (reason) => log({ doing: "leaving out a late row", reason }));
   const topology = builder.topologyBuilder;
+  topology.mayHaveLateRecords = isTimed;
+  topology.namesWriter = !storesResult(plan);
   topology.addSource("progress", [progressTopic], types);
   topology.addStore(sharedStoreName, sharedStoreDefinition, { changelog: smallSegments });
   topology.addProcessor("operators", ["progress"], unreachable, sharedStoreName);

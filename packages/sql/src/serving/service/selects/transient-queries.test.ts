@@ -85,6 +85,28 @@ test("a query returns a table's tombstone with its key and window", async () => 
   assert.deepEqual(await changes(sums), [{ columns: [7, 4, 1] }, { columns: [7, 4, null], isDeletion: true }]);
 });
 
+test("a window of a push query counts the rows of a partition that is behind the others", async () => {
+  await service.execute(
+    "CREATE STREAM tills (id INT KEY, ms BIGINT) WITH (KAFKA_TOPIC='tills', PARTITIONS=2, VALUE_FORMAT='JSON', TIMESTAMP='ms');",
+    session,
+  );
+  const sales = [
+    [0, 1],
+    [0, 25],
+    [0, 3],
+    [1, 2],
+  ] as const;
+  for (const [timestamp, [partition, ms]] of sales.entries())
+    await producer.send("tills", { key: Buffer.alloc(4), value: Buffer.from(`{"ms":${ms}}`), partition, timestamp });
+  const counts = await changes(
+    "SELECT WINDOWSTART, COUNT(*) FROM tills WINDOW TUMBLING (SIZE 10 MILLISECONDS, GRACE PERIOD 0 SECONDS) GROUP BY id EMIT CHANGES LIMIT 3;",
+  );
+  assert.deepEqual(
+    counts.map(({ columns }) => columns.join()),
+    ["0,1", "20,1", "0,2"],
+  );
+});
+
 test("a push query over change events returns each deletion once, with or without its tombstone", async () => {
   await service.execute(
     "CREATE TABLE db (id INT PRIMARY KEY, v INT) WITH (KAFKA_TOPIC='db', PARTITIONS=1, FORMAT='JSON', ENVELOPE='DEBEZIUM');",

@@ -109,7 +109,7 @@ export async function prepareStatement(
 /** The query would otherwise create the topic with the server's permissions. */
 async function ensureLateRowsTopic(user: AuthenticatedUser, query: PersistentQuery, target: DataSource): Promise<void> {
   const name = buildQueryTopology(query, target, () => {}).builder.topology.lateRecordsTopic;
-  if (name === undefined) return;
+  if (!name) return;
   const topic = { name, properties: {}, likeTopic: target.topic, isTable: false };
   await ensureTopic(user.kafka, topic).catch((error: unknown) => refuse(error, name, user));
 }
