@@ -20,7 +20,7 @@ export function sortInJavaHashOrder<Value>(
   hash: (value: Value) => number,
   table: JavaHashTableSizing = "filled",
   /** The number of entries that the table was created for. */
-  bucketsNeeded = bucketsMin,
+  bucketsNeeded: number = bucketsMin,
 ): Value[] {
   const entries = Array.from(values, (value) => ({ value, hash: spread(hash(value)) }));
   const room = entries.length + (table === "copied" ? 1 : 0);
