@@ -74,7 +74,7 @@ const published = {
 };
 
 const declarations = await bundledDeclarations(join(sources, "declarations.ts"));
-const pages = ["docs/develop/moving.md", "docs/reference/kafkajs.md"];
+const pages = ["docs/develop/from-kafkajs.md", "docs/reference/kafkajs.md"];
 const manual = pages.map((page) => readFileSync(join(root, page), "utf8")).join("\n");
 
 stageAndPackNpmPackage(published, process.argv[2] ?? ".", (staged) => {

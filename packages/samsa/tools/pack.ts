@@ -71,8 +71,8 @@ const clientGuides = [
   "no-records",
   "share-groups",
   "typed-events",
-  "client-in-pages",
-  "moving",
+  "web-pages",
+  "from-kafkajs",
   "other-clients",
 ];
 const clientPages: ReadonlyMap<string, string> = new Map([

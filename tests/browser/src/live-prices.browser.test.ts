@@ -1,4 +1,4 @@
-/** The live list in docs/develop/client-in-pages.md, with its server: it works unchanged, and its page loads little. */
+/** The live list in docs/develop/web-pages.md, with its server: it works unchanged, and its page loads little. */
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ import { launchBrowser } from "./browser.ts";
 /** What a page may load until its first record. */
 const gzipBytesMax = 68_000;
 const root = join(import.meta.dirname, "..", "..", "..");
-const manual = readFileSync(join(root, "docs/develop/client-in-pages.md"), "utf8");
+const manual = readFileSync(join(root, "docs/develop/web-pages.md"), "utf8");
 const [, html = ""] = /```html\n(.*?)```/s.exec(manual) ?? [];
 const [, server = ""] = /```js\n(.*?)```/s.exec(manual) ?? [];
 

@@ -48,11 +48,10 @@ test("docs/contents.md has a sentence for each guide", () => {
 test("each guide has tested steps, unless it is listed here", () => {
   const examplesInOtherTests = [
     ...guidesWithPrograms,
-    "client-in-pages",
     "event-sourcing",
     "events-and-jobs",
     "migrations",
-    "moving",
+    "from-kafkajs",
     "streams-examples",
     "testing",
   ];
