@@ -5,6 +5,8 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { countCalls } from "@samsa/env/count-calls";
+import { assertGrowth } from "@samsa/env/simulated";
 import * as fc from "fast-check";
 import {
   chainedOperatorsMax,
@@ -122,10 +124,15 @@ test("SQL statements at the length and depth limits are parsed and printed, and 
   assert.match(errorOf(" ".repeat(sqlTextLengthMax + 1))?.reason ?? "", /at most 4194304 characters/);
 });
 
-/** Any lookahead or backtracking for each token would take minutes here. */
-test("long inputs of brackets, quotes and comments are parsed in linear time", () => {
-  for (const piece of ["(", "((a,", "''", "--\n", "/**/", "/*", "a.", "NOT ", "- ", "(a, "]) {
-    errorOf(`SELECT ${piece.repeat(64 * 1024)}`);
-    errorOf(`SELECT a FROM t GROUP BY ${piece.repeat(64 * 1024)}`);
-  }
+test("long inputs of brackets, quotes and comments are parsed in linear time", async () => {
+  const parseAll = (size: number): void => {
+    for (const piece of ["(", "((a,", "''", "--\n", "/**/", "/*", "a.", "NOT ", "- ", "(a, "]) {
+      errorOf(`SELECT ${piece.repeat(size)}`);
+      errorOf(`SELECT a FROM t GROUP BY ${piece.repeat(size)}`);
+    }
+  };
+  const count = async (size: number) => ({ calls: await countCalls("/packages/sql/src/", () => parseAll(size)) });
+  await assertGrowth(400, count, { calls: "linear" });
+  // The counts lack the work of regular expressions. Their backtracking would exceed the test's timeout at this size.
+  parseAll(64 * 1024);
 });
