@@ -101,6 +101,34 @@ test("children wait neither for each other nor for an UPDATE of their parent, an
     assert.equal(await waiting, "ok");
   }));
 
+test("FOR UPDATE keeps new children out and waits for open ones, but FOR NO KEY UPDATE does neither", () =>
+  play(async (servers, one, two) => {
+    await servers.define("CREATE TABLE badges (team text REFERENCES teams (name))");
+    const lock = "SELECT size FROM teams AS t (n) WHERE n = 1 FOR UPDATE";
+    const [addMember, update] = ["INSERT INTO members VALUES (1, 1)", "UPDATE teams SET size = 1 WHERE id = 1"];
+    // The holder's second statement must not deadlock with the waiting one.
+    for (const [first, second, third] of [
+      [lock, addMember, update],
+      [lock, "INSERT INTO badges VALUES ('a')", update],
+      [addMember, lock, update],
+      [update, lock, addMember],
+    ] as const)
+      for (const [holder, waiter] of [
+        [one, two],
+        [two, one],
+      ] as const) {
+        await runAll(holder, "BEGIN", first);
+        await waiter("BEGIN");
+        const waiting = outcomeOf(waiter(second));
+        assert.equal(await Promise.race([waiting, sleep(servers.clock, 500)]), undefined, second);
+        await runAll(holder, third, "ROLLBACK");
+        assert.equal(await waiting, "ok");
+        await waiter("ROLLBACK");
+      }
+    await runAll(one, "BEGIN", lock.replace("UPDATE", "NO KEY UPDATE"), "SELECT id FROM teams WHERE id = 2 FOR UPDATE");
+    await runAll(two, "SET lock_timeout = 100", addMember);
+  }));
+
 test("of two transactions that have different owners, the one that would break a constraint fails at COMMIT", () =>
   play(async (servers) => {
     for (const host of ["a", "b"]) await servers.start(host, "program");

@@ -5,7 +5,6 @@
  */
 
 import { coversEnds, Deadline, type ViewProgress } from "@samsa/client/internals";
-import type { Row } from "../../common/values/sql-value.ts";
 import { viewReplacedError } from "../../engine/epochs/service-epochs.ts";
 import { missingScalesOf } from "../../engine/records/record-scales.ts";
 import { hasIrreproducibleKeyBytes } from "../../engine/records/source-keys.ts";
@@ -13,7 +12,6 @@ import { ViewTaskMoved } from "../../engine/views/task/result-snapshot.ts";
 import { rowLayoutOf } from "../../language/planning/read-source.ts";
 import { sameColumnIn } from "../../language/sources/record-fields.ts";
 import { type DataSource, extensionOffsetsOf, scaledColumnsOf } from "../../language/sources/source.ts";
-import { isUncommitted } from "../../language/sources/uncommitted-tables.ts";
 import { valueOfJson } from "../../storage/formats/json.ts";
 import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import type { StoreReader } from "../reads/access/store-reader.ts";
@@ -21,10 +19,9 @@ import { hasSmallTopic, restorePollIntervalMs, restoreWaitMsMax } from "../reads
 import type { EpochReadOptions } from "../reads/views/common-epoch.ts";
 import { TableColumns } from "../reads/views/table-columns.ts";
 import { ViewRead } from "../reads/views/view-read.ts";
-import { hasCaselessKey, idFolderOf, idOfKey } from "./caseless-keys.ts";
 import type { PendingWrites } from "./pending-writes.ts";
 import type { TableReader } from "./table-cache.ts";
-import { keyDecoderOf, type TableReadOptions } from "./table-records.ts";
+import type { TableReadOptions } from "./table-records.ts";
 import type { TailState } from "./table-tail.ts";
 
 export interface CurrentRowsOptions extends EpochReadOptions, TableReadOptions {
@@ -154,25 +151,4 @@ export async function withCurrentCopy<Taken, Result>(
     }
   }
   return undefined;
-}
-
-/** For a `citext` key, returns the keys in every spelling that a committed or pending row can have. */
-export async function withAllSpellings(
-  source: DataSource,
-  keys: readonly Row[],
-  options: CurrentRowsOptions,
-): Promise<readonly Row[]> {
-  if (!hasCaselessKey(source)) return keys;
-  const [read, fold] = [keyDecoderOf(source), idFolderOf(source)];
-  const folded = new Set(keys.map((key) => fold(idOfKey(key, source))));
-  const committed = isUncommitted(source) ? [] : await options.tables.spellings(source, folded, options);
-  const ids = new Set([...folded, ...committed]);
-  const own = options.pending?.sources.has(source.topic) ? options.pending.recordsOf(source.topic) : [];
-  for await (const records of own)
-    for (const { key } of records) {
-      const id = key?.toString("latin1") ?? "";
-      // Only a capital letter or a character beyond ASCII can have another lower case.
-      if (/[A-Z\\\x80-\xff]/.test(id) && folded.has(fold(id))) ids.add(id);
-    }
-  return Array.from(ids, (id) => read(id));
 }

@@ -70,8 +70,7 @@ export async function* readCurrentRows(
     if (cached !== undefined) yield* flatMapInBatches([...cached.values()], (packed) => [unpackRecord(packed)]);
     else yield* readTopicRecords(kafka, positions, { ...options, endsWithLast: true });
     if (pending === undefined) return;
-    if (readsLoadsApart)
-      yield pending.records.slice(truncation?.position).filter((record) => record.source.topic === source.topic);
+    if (readsLoadsApart) yield [...pending.currentRecordsOf(source.topic)];
     else yield* pending.recordsOf(source.topic);
   }
   yield* decodeRecordsToRows(node, withEventLoopYields(records(), clock), {

@@ -34,9 +34,27 @@ export interface PendingRecord extends TableRecord, StoredRecord {
   claims?: readonly Claim[];
 }
 
-type LoadedBatches = AsyncIterable<
-  readonly (Pick<TableRecord, "key" | "value"> & { readonly timestamp: number | undefined; readonly line: number })[]
->;
+type LoadedRecord = Pick<TableRecord, "key" | "value"> & {
+  readonly timestamp: number | undefined;
+  readonly line: number;
+};
+
+interface LoadSpool extends AsyncDisposable {
+  readonly sizeBytes: number;
+  readonly memoryBytes: number;
+  batches(): AsyncIterable<readonly LoadedRecord[]>;
+  /** Reads only the records of these keys, by their ids. */
+  find(ids: KeyIds): AsyncIterable<readonly LoadedRecord[]>;
+  /** Returns another spool, with what `convert` makes of each batch. */
+  map(convert: (batch: readonly LoadedRecord[]) => Promise<readonly LoadedRecord[]>): Promise<LoadSpool>;
+}
+
+/** Gives loaded records the texts by which they can be found. The texts are in Latin-1. */
+interface LoadIndex {
+  readonly id: string;
+  entriesOf(records: readonly StoredRecord[]): Promise<readonly { text: string; record: StoredRecord }[]>;
+}
+
 /** The partitions of the rows that are not where the hash of their key points, by the rows' names. */
 export type KeptPartitions = Pick<ReadonlyMap<string, number>, "get" | "size">;
 type KeyIds = ReadonlyMap<string, unknown>;
@@ -45,13 +63,7 @@ type OwnBatches = AsyncGenerator<readonly (TableRecord & StoredRecord)[]>;
 /** The records of a large COPY, or the tombstones of all rows. The transaction has the lock of their whole table. */
 export interface PendingLoad {
   readonly source: DataSource;
-  readonly spool: AsyncDisposable & {
-    readonly sizeBytes: number;
-    readonly memoryBytes: number;
-    batches(): LoadedBatches;
-    /** Reads only the records of these keys, by their ids. */
-    find(ids: KeyIds): LoadedBatches;
-  };
+  readonly spool: LoadSpool;
   /** The table's end offsets when the load's keys were checked or its serial numbers taken; otherwise undefined. */
   readonly ends: readonly number[] | undefined;
   /** The highest loaded value of each serial column, by the column's name. */
@@ -62,8 +74,14 @@ export interface PendingLoad {
   readonly timestamp: number;
 }
 
-/** `position` is the number of `records` that precede the load. */
-type PositionedLoad = PendingLoad & { position: number };
+interface PositionedLoad extends PendingLoad {
+  /** The number of `records` that precede the load. */
+  readonly position: number;
+  /** The records that a truncation has hidden, for its rollback. */
+  hidden?: PendingRecord[] | undefined;
+  /** The spools that lead from the texts of a `LoadIndex` to the keys of records, by its id. */
+  readonly indexes: Map<string, { readonly source: DataSource; readonly spool: LoadSpool }>;
+}
 
 export interface WriteMark {
   readonly records: number;
@@ -79,15 +97,33 @@ export const pendingBytesOf = ({ key, value, headers }: TableRecord): number =>
 /** The most loads of a transaction. Each load can have an open file. */
 const loadsMax = 1000;
 
-async function* recordsOfLoad(
-  { source, spool, position, truncation, timestamp: loadedMs }: PositionedLoad,
-  ids: KeyIds | undefined,
+function asRecords(load: PositionedLoad, batch: readonly LoadedRecord[]): (TableRecord & StoredRecord)[] {
+  const { source, position, truncation, timestamp: loadedMs } = load;
+  return batch.map(({ key, value, line, timestamp = loadedMs }) => {
+    const keptPartition = truncation !== undefined && line >= 0 ? line : undefined;
+    return { source, key, value, timestamp, keptPartition, headers: undefined, partition: -1, offset: position };
+  });
+}
+
+async function* recordsOfLoad(load: PositionedLoad, ids: KeyIds | undefined): OwnBatches {
+  for await (const batch of ids === undefined ? load.spool.batches() : load.spool.find(ids))
+    yield asRecords(load, batch);
+}
+
+/** Yields the records and the loads of one topic in the order of their statements. */
+async function* interleave(
+  records: readonly PendingRecord[],
+  loads: readonly PositionedLoad[],
+  ids?: KeyIds,
 ): OwnBatches {
-  for await (const batch of ids === undefined ? spool.batches() : spool.find(ids))
-    yield batch.map(({ key, value, line, timestamp = loadedMs }) => {
-      const keptPartition = truncation !== undefined && line >= 0 ? line : undefined;
-      return { source, key, value, timestamp, keptPartition, headers: undefined, partition: -1, offset: position };
-    });
+  let end = 0;
+  for (const load of loads) {
+    const start = end;
+    while ((records[end]?.offset ?? load.position) < load.position) end++;
+    yield records.slice(start, end);
+    yield* recordsOfLoad(load, ids);
+  }
+  yield records.slice(end);
 }
 
 export class PendingWrites {
@@ -104,6 +140,10 @@ export class PendingWrites {
   hasLostLease = false;
   /** The tables in which SELECT … FOR UPDATE has locked rows, by their topics. These locks end with the lease. */
   readonly locked: Map<string, DataSource> = new Map();
+  /** The records of each topic since its last truncation. */
+  readonly #current = new Map<string, PendingRecord[]>();
+  /** For each record, the record that it has replaced in `latest`, so that a rollback costs only what it removes. */
+  readonly #replaced: (PendingRecord | undefined)[] = [];
   readonly #memory: MemoryAccount;
 
   constructor(memory: MemoryAccount) {
@@ -136,31 +176,49 @@ export class PendingWrites {
     return this.loads.findLast(({ source, truncation }) => truncation !== undefined && source.topic === topic);
   }
 
+  /** Whether the topic has loaded rows that no truncation has deleted. */
+  hasLoadedRows(topic: string): boolean {
+    return this.#currentLoadsOf(topic).length > 0;
+  }
+
   /** The records and the loads of a topic, in the order of their statements. */
   allRecordsOf(topic: string): OwnBatches {
-    return this.#recordsAfter(topic, undefined, undefined);
+    const isOfTopic = ({ source }: { readonly source: DataSource }): boolean => source.topic === topic;
+    return interleave(this.records.filter(isOfTopic), this.loads.filter(isOfTopic));
   }
 
   /** The records and loads of a topic after its last truncation. `ids` selects among the loads' keys. */
   recordsOf(topic: string, ids?: KeyIds): OwnBatches {
-    return this.#recordsAfter(topic, this.truncationOf(topic), ids);
+    return interleave(this.currentRecordsOf(topic), this.#currentLoadsOf(topic), ids);
+  }
+
+  /** The records of a topic after its last truncation, without loads. Later statements change this list. */
+  currentRecordsOf(topic: string): readonly PendingRecord[] {
+    return this.#current.get(topic) ?? [];
   }
 
   /** The loaded records of a table, without those that a later statement has updated or deleted. */
   async *loadedRecordsOf({ topic }: DataSource, ids?: KeyIds): OwnBatches {
-    for (const load of this.#loadsAfter(topic, this.truncationOf(topic))) {
+    for (const load of this.#currentLoadsOf(topic)) {
       const isKept = ({ key }: TableRecord): boolean =>
         (this.latest.get(rowNameOf(load.source, key?.toString("latin1") ?? ""))?.offset ?? -1) < load.position;
       for await (const batch of recordsOfLoad(load, ids)) yield batch.filter(isKept);
     }
   }
 
+  /** Yields at least those of `loadedRecordsOf` that have one of the texts. The first call indexes each load. */
+  async *findLoadedRecords(source: DataSource, index: LoadIndex, texts: KeyIds): OwnBatches {
+    const ids = new Map<string, unknown>();
+    for (const load of this.#currentLoadsOf(source.topic))
+      for await (const entries of (await this.#indexOf(load, source, index)).find(texts))
+        for (const { value } of entries) ids.set(value?.toString("latin1") ?? "", true);
+    if (ids.size > 0) yield* this.loadedRecordsOf(source, ids);
+  }
+
   /** The spool is closed when the load is forgotten. */
   addLoad(load: PendingLoad): void {
     assert(load.truncation === undefined || load.source.kind === "TABLE", "only a table is truncated");
-    this.loads.push({ ...load, position: this.records.length });
-    this.sources.set(load.source.topic, load.source);
-    if (load.truncation !== undefined) this.#indexAll();
+    this.#appendLoad({ ...load, position: this.records.length, indexes: new Map() });
     this.#memory.add(load.spool.memoryBytes);
     if (this.loads.length > loadsMax)
       throw conditionError("program_limit_exceeded", `A transaction can have at most ${loadsMax} large loads.`);
@@ -169,21 +227,28 @@ export class PendingWrites {
   /** The load takes the place of all records of its table. No savepoint may be set, because the marks change. */
   replaceTable(load: PendingLoad): void {
     const isKept = ({ source }: { readonly source: DataSource }): boolean => source.topic !== load.source.topic;
-    for (const each of this.loads) each.position = this.records.slice(0, each.position).filter(isKept).length;
-    for (const each of this.loads.splice(0))
-      if (isKept(each)) this.loads.push(each);
+    const [records, loads] = [this.records.splice(0), this.loads.splice(0)];
+    for (const each of [this.latest, this.sources, this.#current]) each.clear();
+    this.#replaced.length = 0;
+    let next = 0;
+    const keepRecordsBefore = (end: number): void => {
+      for (const record of records.slice(next, end))
+        if (isKept(record)) this.#append({ ...record, offset: this.records.length });
+        else this.#memory.add(-pendingBytesOf(record));
+      next = end;
+    };
+    for (const each of loads) {
+      keepRecordsBefore(each.position);
+      if (isKept(each)) this.#appendLoad({ ...each, position: this.records.length });
       else this.#close(each);
-    for (const record of this.records.splice(0))
-      if (isKept(record)) this.records.push({ ...record, offset: this.records.length });
-      else this.#memory.add(-pendingBytesOf(record));
-    this.#indexAll();
+    }
+    keepRecordsBefore(records.length);
     this.addLoad(load);
   }
 
   add(record: PendingRecord): void {
     assert(record.offset === this.records.length, "the offset of a pending record is its position");
-    this.records.push(record);
-    this.#index(record);
+    this.#append(record);
     this.#memory.add(pendingBytesOf(record));
   }
 
@@ -201,49 +266,94 @@ export class PendingWrites {
   /** Keeps the first `records` and `loads`, and all locks. */
   dropRecords(records: number, loads = 0): void {
     if (records + loads === 0) this.hasLostLease = false;
-    if (records === this.records.length && loads === this.loads.length) return;
-    for (const load of this.loads.splice(loads)) this.#close(load);
-    for (const record of this.records.splice(records)) this.#memory.add(-pendingBytesOf(record));
-    this.#indexAll();
-  }
-
-  #loadsAfter(topic: string, last: PositionedLoad | undefined): PositionedLoad[] {
-    const first = last === undefined ? 0 : this.loads.indexOf(last) + 1;
-    return this.loads.slice(first).filter(({ source }) => source.topic === topic);
-  }
-
-  async *#recordsAfter(topic: string, last: PositionedLoad | undefined, ids: KeyIds | undefined): OwnBatches {
-    const between = (start: number, end?: number): PendingRecord[] =>
-      this.records.slice(start, end).filter(({ source }) => source.topic === topic);
-    let start = last?.position ?? 0;
-    for (const load of this.#loadsAfter(topic, last)) {
-      yield between(start, load.position);
-      start = load.position;
-      yield* recordsOfLoad(load, ids);
+    const topics = new Set<string>();
+    const dropAfter = (kept: number): void => {
+      while (this.records.length > kept) topics.add(this.#dropLastRecord().source.topic);
+    };
+    for (const load of this.loads.splice(loads).reverse()) {
+      assert(load.position >= records, "a rollback keeps no record that follows a dropped load");
+      dropAfter(load.position);
+      this.#dropLoad(load);
+      topics.add(load.source.topic);
     }
-    yield between(start);
+    dropAfter(records);
+    for (const topic of topics) {
+      const last = this.currentRecordsOf(topic).at(-1) ?? this.loadsOf(topic).at(-1);
+      if (last === undefined) this.sources.delete(topic);
+      else this.sources.set(topic, last.source);
+    }
   }
 
-  #close({ spool }: PendingLoad): void {
+  #append(record: PendingRecord): void {
+    const { source, row } = record;
+    this.records.push(record);
+    this.sources.set(source.topic, source);
+    this.#current.getOrInsert(source.topic, []).push(record);
+    this.#replaced.push(row === undefined ? undefined : this.latest.get(row));
+    if (row !== undefined) this.latest.set(row, record);
+  }
+
+  #dropLastRecord(): PendingRecord {
+    const [record, replaced] = [this.records.pop() as PendingRecord, this.#replaced.pop()];
+    const { source, row } = record;
+    const current = this.#current.get(source.topic);
+    assert(current?.pop() === record, "records are dropped in reverse order");
+    if (current.length === 0) this.#current.delete(source.topic);
+    if (row !== undefined && replaced !== undefined) this.latest.set(row, replaced);
+    else if (row !== undefined) this.latest.delete(row);
+    this.#memory.add(-pendingBytesOf(record));
+    return record;
+  }
+
+  #appendLoad(load: PositionedLoad): void {
+    const { topic } = load.source;
+    this.loads.push(load);
+    this.sources.set(topic, load.source);
+    if (load.truncation === undefined) return;
+    load.hidden = this.#current.get(topic);
+    this.#current.delete(topic);
+    for (const { row } of load.hidden ?? []) if (row !== undefined) this.latest.delete(row);
+  }
+
+  #dropLoad(load: PositionedLoad): void {
+    this.#close(load);
+    if (load.hidden === undefined) return;
+    this.#current.set(load.source.topic, load.hidden);
+    for (const record of load.hidden) if (record.row !== undefined) this.latest.set(record.row, record);
+  }
+
+  /** The loads of a topic after its last truncation. */
+  #currentLoadsOf(topic: string): PositionedLoad[] {
+    const all = this.loads.filter(({ source }) => source.topic === topic);
+    return all.slice(all.findLastIndex(({ truncation }) => truncation !== undefined) + 1);
+  }
+
+  async #indexOf(load: PositionedLoad, source: DataSource, { id, entriesOf }: LoadIndex): Promise<LoadSpool> {
+    const known = load.indexes.get(id);
+    if (known?.source === source) return known.spool;
+    const spool = await load.spool.map(async (batch) =>
+      (await entriesOf(asRecords(load, batch))).map(({ text, record }) => {
+        return { key: Buffer.from(text, "latin1"), value: record.key, line: 1, timestamp: undefined };
+      }),
+    );
+    // The session can have ended meanwhile.
+    if (!this.loads.includes(load)) {
+      await spool[Symbol.asyncDispose]();
+      throw conditionError("query_canceled", "The transaction has ended.");
+    }
+    if (known !== undefined) this.#closeSpool(known.spool);
+    load.indexes.set(id, { source, spool });
+    this.#memory.add(spool.memoryBytes);
+    return spool;
+  }
+
+  #close(load: PositionedLoad): void {
+    for (const { spool } of [load, ...load.indexes.values()]) this.#closeSpool(spool);
+  }
+
+  #closeSpool(spool: LoadSpool): void {
     this.#memory.add(-spool.memoryBytes);
     // The file has no name, so nothing is left to clean up after an error.
     spool[Symbol.asyncDispose]().then(undefined, () => {});
-  }
-
-  #indexAll(): void {
-    this.latest.clear();
-    this.sources.clear();
-    for (const { source } of this.loads) this.sources.set(source.topic, source);
-    for (const record of this.records) this.#index(record);
-    const truncated = new Map(
-      this.loads.flatMap((load) => (load.truncation ? [[load.source.topic, load.position]] : [])),
-    );
-    for (const [row, { source, offset }] of this.latest)
-      if (offset < (truncated.get(source.topic) ?? 0)) this.latest.delete(row);
-  }
-
-  #index(record: PendingRecord): void {
-    this.sources.set(record.source.topic, record.source);
-    if (record.row !== undefined) this.latest.set(record.row, record);
   }
 }

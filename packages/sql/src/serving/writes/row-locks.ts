@@ -10,6 +10,7 @@
  *     orders KEY          a row of the topic `orders`
  *     orders value V      a value of a constraint
  *     orders value V∩     the same value, shared among several transactions
+ *     orders value V∧     the same value, taken at the same moment as the next lock of the request
  *     orders ∀            the whole table, for a large COPY or a truncation
  *     ∀ KEY               an advisory lock
  *
@@ -23,11 +24,14 @@ import { conditionError } from "../../common/parser/sql-state.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 
 const sharedMark = "∩";
+const joinedMark = "∧";
 
 export class RowLocks {
   readonly #holders = new Map<string, LockHolder>();
   /** The holders of each shared lock, by the names from `sharedLockOf`. */
   readonly #sharers = new Map<string, Set<LockHolder>>();
+  /** For each topic, how many of its locks each transaction has. */
+  readonly #counts = new Map<string, Map<LockHolder, number>>();
   /** For each running statement, the rows that were released since it began. */
   readonly #watchers = new Map<LockHolder, Set<string>>();
 
@@ -43,9 +47,13 @@ export class RowLocks {
   /** Returns false if the statement must run again. With sorted rows, single statements do not deadlock. */
   async lock(rows: readonly string[], transaction: LockHolder, deadline: Deadline, clock: Clock): Promise<boolean> {
     const slice = new TimeSlice(clock, foregroundSliceMs);
-    for (const row of rows) {
+    const group: string[] = [];
+    for (const [at, row] of rows.entries()) {
+      const isJoined = row.endsWith(joinedMark);
+      group.push(isJoined ? row.slice(0, -1) : row);
+      if (isJoined && at < rows.length - 1) continue;
       const table = tableLockOf(topicOfRow(row));
-      await this.#lock(row, table, transaction, deadline);
+      await this.#lock(group.splice(0), table, transaction, deadline);
       if (row === table) await this.#awaitRows(table, transaction, deadline);
       if (slice.isOverAfterStep()) await slice.pause();
     }
@@ -57,6 +65,7 @@ export class RowLocks {
   release(transaction: LockHolder, kept: number): void {
     this.unwatch(transaction);
     for (const row of transaction.rows.splice(kept)) {
+      this.#count(row, transaction, -1);
       const sharers = this.#sharers.get(row);
       if (sharers?.delete(transaction)) {
         if (sharers.size === 0) this.#sharers.delete(row);
@@ -70,16 +79,31 @@ export class RowLocks {
     transaction.release = Promise.withResolvers();
   }
 
-  async #lock(row: string, table: string, transaction: LockHolder, deadline: Deadline): Promise<void> {
-    for (;;) {
-      if (this.#holders.get(row) === transaction || this.#sharers.get(row)?.has(transaction)) return;
-      if (this.#blockersOf(row, transaction).length > 0) await this.#awaitRelease(row, transaction, deadline);
+  /** Takes none of the locks until all of them are free. */
+  async #lock(group: readonly string[], table: string, transaction: LockHolder, deadline: Deadline): Promise<void> {
+    const missing = group.filter(
+      (row) => this.#holders.get(row) !== transaction && !this.#sharers.get(row)?.has(transaction),
+    );
+    while (missing.length > 0) {
+      const blocked = missing.find((row) => this.#blockersOf(row, transaction).length > 0);
+      if (blocked !== undefined) await this.#awaitRelease(blocked, transaction, deadline);
       else if (this.#isKeptOut(table, transaction)) await this.#awaitRelease(table, transaction, deadline);
       else break;
     }
-    if (row.endsWith(sharedMark)) this.#sharers.set(row, (this.#sharers.get(row) ?? new Set()).add(transaction));
-    else this.#holders.set(row, transaction);
-    transaction.rows.push(row);
+    for (const row of new Set(missing)) {
+      if (row.endsWith(sharedMark)) this.#sharers.set(row, (this.#sharers.get(row) ?? new Set()).add(transaction));
+      else this.#holders.set(row, transaction);
+      transaction.rows.push(row);
+      this.#count(row, transaction, 1);
+    }
+  }
+
+  #count(row: string, transaction: LockHolder, change: 1 | -1): void {
+    const topic = topicOfRow(row);
+    const counts = this.#counts.getOrInsertComputed(topic, () => new Map());
+    const count = (counts.get(transaction) ?? 0) + change;
+    if (count > 0) counts.set(transaction, count);
+    else if (counts.delete(transaction) && counts.size === 0) this.#counts.delete(topic);
   }
 
   /** The other transactions that keep this one from the lock. */
@@ -95,20 +119,20 @@ export class RowLocks {
    */
   #isKeptOut(table: string, transaction: LockHolder): boolean {
     if ((this.#holders.get(table) ?? transaction) === transaction) return false;
-    const topic = topicOfRow(table);
-    return transaction.rows.findLast((row) => topicOfRow(row) === topic) === undefined;
+    return !this.#counts.get(topicOfRow(table))?.has(transaction);
   }
 
+  /** Resolves when no other transaction has a lock in the table. */
   async #awaitRows(table: string, transaction: LockHolder, deadline: Deadline): Promise<void> {
-    const prefix = `${topicOfRow(table)} `;
-    const isHeld = (row: string): boolean => row.startsWith(prefix) && this.#blockersOf(row, transaction).length > 0;
+    const topic = topicOfRow(table);
     for (;;) {
-      // The iteration also reaches the locks that are taken meanwhile.
-      for (const row of this.#holders.keys()) while (isHeld(row)) await this.#awaitRelease(row, transaction, deadline);
-      // A sharer can take further locks of either kind.
-      const shared = Array.from(this.#sharers.keys(), (name) => name.slice(0, -1)).find(isHeld);
-      if (shared === undefined) return;
-      await this.#awaitRelease(shared, transaction, deadline);
+      const other = this.#counts
+        .get(topic)
+        ?.keys()
+        .find((each) => each !== transaction);
+      const row = other?.rows.find((each) => topicOfRow(each) === topic);
+      if (row === undefined) return;
+      await this.#awaitRelease(row.endsWith(sharedMark) ? row.slice(0, -1) : row, transaction, deadline);
     }
   }
 
@@ -160,3 +184,9 @@ export const advisoryLockOf = (key: string): string => `${advisoryTopic} ${key}`
 
 /** The shared form of a lock. It conflicts with the exclusive form, but not with other sharers. */
 export const sharedLockOf = (lock: string): string => lock + sharedMark;
+
+/**
+ * FOR UPDATE takes a row and its referenced values together. If it held one while it waited for the other, it would
+ * deadlock with each transaction that both updates the row and adds a child.
+ */
+export const joinedLockOf = (lock: string): string => lock + joinedMark;

@@ -16,15 +16,8 @@ import type { RangeRequest } from "../../engine/views/task/result-snapshot.ts";
 import { rowLayoutOf } from "../../language/planning/read-source.ts";
 import { columnsWithRole, type DataSource, sortedKeyOf } from "../../language/sources/source.ts";
 import { type KeyRange, mergeRanges } from "../../storage/stores/key-ranges.ts";
-import { lowerBound } from "../../storage/stores/lsm/layer.ts";
 import type { StoreEntry } from "../../storage/stores/operator-store.ts";
-import {
-  afterAllKeys,
-  compareKeys,
-  nonNullKeys,
-  orderedKeyOfColumns,
-  sortKey,
-} from "../../storage/stores/sort-keys.ts";
+import { afterAllKeys, nonNullKeys, sortKey } from "../../storage/stores/sort-keys.ts";
 import type { StoreReader } from "../reads/access/store-reader.ts";
 import { flatMapInBatches } from "../reads/pull/execute-node.ts";
 import { decodeRecordsToRows } from "../reads/pull/record-rows.ts";
@@ -32,7 +25,9 @@ import { withEventLoopYields } from "../reads/pull/time-slices.ts";
 import type { OwnStore } from "../reads/views/common-epoch.ts";
 import { type CurrentCopy, type CurrentRowsOptions, openCurrentCopy, withCurrentCopy } from "./current-copy.ts";
 import { encodeKey } from "./insert-values.ts";
-import { keyIdOfRow } from "./pending-writes.ts";
+import { NewerRows, overlay } from "./newer-rows.ts";
+import { LayerIndexes, layersOf } from "./pending-layers.ts";
+import { keyIdOfRow, type PendingRecord } from "./pending-writes.ts";
 import { rowNameOf } from "./row-locks.ts";
 import { counterOf, highestNumber, keyDecoderOf, keyIdentifier } from "./table-records.ts";
 import type { TailState } from "./table-tail.ts";
@@ -101,7 +96,7 @@ export async function* readPrefixes(
   }
 }
 
-/** Opens the merged layers as a store. The cost grows with the newer records, but not with the table. */
+/** Opens the merged layers as a store. The cost grows with the tail, but not with the table or the transaction. */
 export async function openCurrentStore(source: DataSource, options: CurrentRowsOptions): Promise<OwnStore | undefined> {
   const copy = await openCurrentCopy(source, options, ({ records, ends }) => ({ records: new Map(records), ends }));
   try {
@@ -127,53 +122,35 @@ export async function* readAllRows(
   }
 }
 
+/** The rows of a transaction's layers. */
+const ownRows = new LayerIndexes<NewerRows>();
+
 async function withNewerRows(
   source: DataSource,
   { store, taken }: CurrentCopy<{ readonly records: Map<string, StoredRecord>; readonly ends: readonly number[] }>,
   options: CurrentRowsOptions,
 ): Promise<StoreReader> {
-  for (const record of options.pending?.latest.values() ?? [])
-    if (record.source.topic === source.topic) taken.records.set(keyIdOfRow(record.row as string), record);
-  const hiding = mapIncrementally(taken.records.keys(), storeKeyReader(source));
-  const hidden = new Set(await runInSlices(hiding, options.kafka.cluster.world.clock));
-  const newer = await decode(source, [...taken.records.values()], taken.ends.length, options);
+  const { pending, kafka, signal } = options;
   const names = rowLayoutOf(source);
   const keyAt = sortedKeyOf(source).map((name) => names.indexOf(name));
   const keyOf = (row: Row): string => storeKeyOf(keyAt.map((at) => row[at] ?? null));
+  const rowsOf = async (ids: Iterable<string>, records: readonly StoredRecord[]): Promise<NewerRows> => {
+    const keys = await runInSlices(mapIncrementally(ids, storeKeyReader(source)), kafka.cluster.world.clock);
+    const rows = await decode(source, records, taken.ends.length, options);
+    // An aborted read ends early, without an error.
+    signal.throwIfAborted();
+    return new NewerRows(new Set(keys), rows, names, keyOf);
+  };
+  const isTruncated = pending?.truncationOf(source.topic) !== undefined;
+  const layers: NewerRows[] = [];
+  for (const layer of layersOf(source, pending)) {
+    const { records } = layer;
+    const idOf = ({ row }: PendingRecord): string => keyIdOfRow(row as string);
+    layers.push(await ownRows.get(layer, source, "rows", () => rowsOf(records.map(idOf), records)));
+  }
+  if (!isTruncated) layers.push(await rowsOf(taken.records.keys(), [...taken.records.values()]));
   const keep = partitionKeeper(source, taken.ends.length, options);
-  const sorted = new Map<number | undefined, { readonly entries: StoreEntry[]; readonly keys: string[] }>();
-  function newerIn({ index: id, ranges }: RangeRequest): StoreEntry[] {
-    let all = sorted.get(id);
-    if (all === undefined) {
-      const columns = store.indexes.find((index) => index.id === id)?.columns ?? [];
-      const order = columns.map((each) => ({ ...each, index: names.indexOf(each.name) }));
-      const prefix = id === undefined ? rowsPrefix : indexPrefix(id);
-      const entries = newer.map((row): StoreEntry => [prefix + orderedKeyOfColumns(row, order) + keyOf(row), row]);
-      all = { entries: entries.sort(byKey), keys: entries.map(([key]) => key) };
-      sorted.set(id, all);
-    }
-    const { entries, keys } = all;
-    return ranges.flatMap(([first, end]) => entries.slice(lowerBound(keys, first, 0), lowerBound(keys, end, 0)));
-  }
-  async function* read(request: RangeRequest): AsyncGenerator<readonly StoreEntry[], void, undefined> {
-    if (store.indexes.some(({ id, search }) => search && id === request.index)) return yield* store.read(request);
-    const sign = request.isBackward ? -1 : 1;
-    /** The newer entries that are not yielded yet, in reverse order. */
-    const waiting = request.isBackward ? newerIn(request) : newerIn(request).reverse();
-    for await (const entries of store.read(request)) {
-      const last = entries.at(-1)?.[0];
-      const merged = entries.flatMap((entry): StoreEntry[] => {
-        const row = store.rowOf(entry);
-        return hidden.has(keyOf(row)) ? [] : [[entry[0], keep(row)]];
-      });
-      while (last !== undefined && sign * compareKeys(waiting.at(-1)?.[0] ?? last, last) < 0)
-        merged.push(waiting.pop() as StoreEntry);
-      yield merged.sort((one, other) => sign * byKey(one, other));
-    }
-    yield waiting.reverse();
-  }
-  const unindexedKeys = (): string[] => newer.map(keyOf).sort();
-  return { indexes: store.indexes, prefetch: store.prefetch, read, unindexedKeys, rowOf: ([, row]) => row };
+  return overlay(layers, { store, isHidden: isTruncated, keyOf, keep });
 }
 
 /**
@@ -271,5 +248,3 @@ export function storeKeyReader(source: DataSource): (id: string) => string {
     }
   };
 }
-
-const byKey = (one: StoreEntry, other: StoreEntry): number => compareKeys(one[0], other[0]);

@@ -70,6 +70,8 @@ export interface WrittenRow {
   readonly record: RecordToInsert &
     RowChange & { readonly replaced?: ReplacedRecord } & Partial<Pick<StoredRecord, "headers">>;
   readonly row: Row;
+  /** Set by SELECT … FOR UPDATE: the locks on the row's values that foreign keys refer to. */
+  readonly valueLocks?: readonly string[];
 }
 
 /** A row's values by the names of their columns. A `numeric` has its trailing zeros. */

@@ -32,14 +32,14 @@ export function readLockingSelect(reader: TokenReader): WriteRows {
     const into = body.from.name;
     const alias = body.from.alias?.name ?? into;
     reader.expectWord("FOR");
-    reader.takePhrase("NO KEY");
+    const locksKeys = !reader.takePhrase("NO KEY");
     reader.expectWord("UPDATE");
     const locked = reader.takePhrase("OF") ? reader.readLabel() : alias;
     if (locked.name !== alias.name)
       reader.refuse(`FROM has no table ${locked.token}`, locked.at.start, "undefined_table");
     refuseUnsupported(reader, ["NOWAIT", "SKIP LOCKED"]);
     const limits = (query.limit ?? query.offset) === undefined ? readLimits(reader) : {};
-    return { into, alias, action: { command: "SELECT", query: { ...query, ...limits, body } } as const };
+    return { into, alias, action: { command: "SELECT", query: { ...query, ...limits, body }, locksKeys } as const };
   });
   return { type: "write rows", ...parts, with: [], returning: undefined, text, at: reader.since(start) };
 }

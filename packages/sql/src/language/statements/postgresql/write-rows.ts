@@ -75,6 +75,8 @@ export interface DeleteAction {
 export interface LockAction {
   readonly command: "SELECT";
   readonly query: Query & { readonly body: QuerySelect };
+  /** False for FOR NO KEY UPDATE, which lets other transactions add children to the rows. */
+  readonly locksKeys: boolean;
 }
 
 export function insertOfValues(into: Identifier, values: NonNullable<InsertAction["values"]>): WriteRows {

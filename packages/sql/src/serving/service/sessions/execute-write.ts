@@ -29,8 +29,8 @@ import { withScanReader } from "../../reads/select/scan-rows.ts";
 import { waitDeadlineOf } from "../../reads/views/common-epoch.ts";
 import { awaitFresh } from "../../reads/views/fresh-reads.ts";
 import { hasCaselessKey, lockNamerOf } from "../../writes/caseless-keys.ts";
-import { findMatches } from "../../writes/constraints/find-matches.ts";
-import { hasCurrentCopy, withAllSpellings } from "../../writes/current-copy.ts";
+import { findMatches, withAllSpellings } from "../../writes/constraints/find-matches.ts";
+import { hasCurrentCopy } from "../../writes/current-copy.ts";
 import { readCurrentRows } from "../../writes/current-rows.ts";
 import type { RecordToInsert } from "../../writes/insert-values.ts";
 import { findLiveRecords, type LiveRecord } from "../../writes/live-records.ts";
@@ -38,7 +38,7 @@ import { withOtherFields } from "../../writes/other-fields.ts";
 import { keyIdOfRow, PendingWrites, type WriteBasis } from "../../writes/pending-writes.ts";
 import type { PlannedWrite } from "../../writes/plan-write.ts";
 import { ReadOutdated } from "../../writes/retry-write.ts";
-import { rowNameOf } from "../../writes/row-locks.ts";
+import { joinedLockOf, rowNameOf } from "../../writes/row-locks.ts";
 import { reserveNumbers, retireNumbers } from "../../writes/serial-numbers.ts";
 import { tableChangedError } from "../../writes/served-leases.ts";
 import type { CachedTable, TableReader } from "../../writes/table-cache.ts";
@@ -164,11 +164,13 @@ async function addRecords(
   if (candidates !== undefined) candidates.rows ??= new Set(names);
   const lockOf = lockNamerOf(source);
   const locks = hasCaselessKey(source) ? written.map(({ record: { key } }) => lockOf(key as Uint8Array)) : names;
-  const sorting = sortIncrementally(
-    locks.filter((name) => name !== undefined).concat(lockValues ? await lockValues(written) : []),
-    (key) => ({ key }),
+  const wanted = locks.flatMap((key, at) => (key === undefined ? [] : { key, values: written[at]?.valueLocks }));
+  for (const key of (await lockValues?.(written)) ?? []) wanted.push({ key, values: undefined });
+  const sorted = await runInSlices(
+    sortIncrementally(wanted, (each) => each),
+    world.clock,
   );
-  const rows = (await runInSlices(sorting, world.clock)).map(({ key }) => key);
+  const rows = sorted.flatMap(({ key, values }) => (values ? [...values.map(joinedLockOf), key] : key));
   const uncommitted = uncommittedTableOf(source, session);
   if (uncommitted?.replacesReadRows && written.length > 0) throw refilledTableError(uncommitted);
   if (!uncommitted && !(await lease.lock(rows, lockWaitOf(session, signal)))) throw new ReadOutdated();

@@ -113,7 +113,7 @@ export function ownRowsOptions(
       return topics.length === 0 ? undefined : fetchStatementEnds([...new Set(topics)], currentOf(options));
     },
     open: async (source, lookups, options) =>
-      hasCurrentCopy(source) && (options.ownEnds || !keysOf(lookups)) && !pending?.loadsOf(source.topic).length
+      hasCurrentCopy(source) && (options.ownEnds || !keysOf(lookups)) && !pending?.hasLoadedRows(source.topic)
         ? openCurrentStore(source, currentOf(options))
         : undefined,
   };

@@ -93,9 +93,13 @@ export function* claimsOf(
  * other nor for an UPDATE of the parent's other columns.
  */
 export function locksOf(claim: Claim): string[] {
-  const { source, fields } = claim.kind === "unique" ? claim.key : claim.parent;
   const texts = [...claim.values.keys(), ...(claim.kind === "unique" ? claim.released : [])];
-  const prefix = hashKey(fields);
-  const locks = texts.map((text) => valueLockOf(source.topic, prefix + text));
+  const locks = texts.map(valueLockNamerOf(claim.kind === "unique" ? claim.key : claim.parent));
   return claim.kind === "parent" ? locks.map(sharedLockOf) : locks;
+}
+
+/** Returns a function from the text of the key's values to the name of their exclusive lock. */
+export function valueLockNamerOf({ source, fields }: RowKey): (text: string) => string {
+  const prefix = hashKey(fields);
+  return (text) => valueLockOf(source.topic, prefix + text);
 }

@@ -4,20 +4,23 @@
  */
 
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
+import { hasIrreproducibleKeyBytes } from "../../../engine/records/source-keys.ts";
 import { indexPrefix } from "../../../engine/views/task/result-indexes.ts";
 import { ViewTaskMoved } from "../../../engine/views/task/result-snapshot.ts";
-import { type RowKey, termOfText } from "../../../language/postgresql/constraints/row-keys.ts";
+import { keyOfColumns, type RowKey, termOfText } from "../../../language/postgresql/constraints/row-keys.ts";
 import { isCitext } from "../../../language/postgresql/expressions/types.ts";
-import { columnsWithRole, type IndexColumn, sortedKeyOf } from "../../../language/sources/source.ts";
+import { columnsWithRole, type DataSource, type IndexColumn, sortedKeyOf } from "../../../language/sources/source.ts";
+import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
 import type { StoreEntry } from "../../../storage/stores/operator-store.ts";
 import { ascending, orderedKey } from "../../../storage/stores/sort-keys.ts";
 import type { StoreReader } from "../../reads/access/store-reader.ts";
-import { hasCaselessKey, idOfKey } from "../caseless-keys.ts";
-import { type CurrentRowsOptions, hasCurrentCopy, withAllSpellings } from "../current-copy.ts";
+import { hasCaselessKey, idFolderOf, idOfKey } from "../caseless-keys.ts";
+import { type CurrentRowsOptions, hasCurrentCopy } from "../current-copy.ts";
 import { readCurrentRows } from "../current-rows.ts";
 import { ReadOutdated } from "../retry-write.ts";
 import { rowNameOf } from "../row-locks.ts";
 import { type KeyPrefixes, keyPickerOf, openCurrentStore, readPrefixes } from "../stored-rows.ts";
+import { keyDecoderOf } from "../table-records.ts";
 import { type KeyValues, type MatchesRequest, textOfRow } from "./claims.ts";
 import { findPendingMatches } from "./pending-matches.ts";
 
@@ -41,24 +44,52 @@ async function* readCandidates(
   const { pending } = options;
   const keys = primaryKeysOf(key, values);
   if (keys !== undefined) return yield* readCurrentRows(source, await withAllSpellings(source, keys, options), options);
-  // The transaction's rows are searched separately. Merging them into the store would make each statement cost as much
-  // as all statements before it.
-  const hasStore = hasCurrentCopy(source) && !pending?.loadsOf(source.topic).length;
-  const store = hasStore ? await openCurrentStore(source, { ...options, pending: undefined }) : undefined;
-  if (store === undefined) return yield* readCurrentRows(source, undefined, options);
+  if (hasIrreproducibleKeyBytes(source)) return yield* readCurrentRows(source, undefined, options);
+  // The transaction's rows are searched separately, because they have an index for each constraint.
   const own = pending?.sources.has(source.topic) ? pending : undefined;
   const pickKey = keyPickerOf(source);
   const isCurrent = (row: Row): boolean => !own?.latest.has(rowNameOf(source, idOfKey(pickKey(row), source)));
+  if (own?.truncationOf(source.topic) === undefined)
+    for await (const rows of readCommittedCandidates(key, values, { ...options, pending: undefined }))
+      yield rows.filter((row) => values.has(textOfRow(key, row) ?? "") && isCurrent(row));
+  if (own !== undefined) yield* findPendingMatches(key, values, own, options);
+}
+
+async function* readCommittedCandidates(
+  key: RowKey,
+  values: KeyValues,
+  options: CurrentRowsOptions,
+): AsyncGenerator<readonly Row[]> {
+  const { source } = key;
+  const store = hasCurrentCopy(source) ? await openCurrentStore(source, options) : undefined;
+  if (store === undefined) return yield* readCurrentRows(source, undefined, options);
   try {
     const chosen = (await findByTerms(key, values, store, options)) ?? choosePrefixes(key, values, store);
-    for await (const entries of readDistinct(store, chosen, options))
-      yield entries
-        .map((entry) => store.rowOf(entry))
-        .filter((row) => values.has(textOfRow(key, row) ?? "") && isCurrent(row));
+    for await (const entries of readDistinct(store, chosen, options)) yield entries.map((entry) => store.rowOf(entry));
   } finally {
     store.close();
   }
-  if (own !== undefined) yield await findPendingMatches(key, values, own, options);
+}
+
+/** For a `citext` key, returns the keys in every spelling that a committed or pending row can have. */
+export async function withAllSpellings(
+  source: DataSource,
+  keys: readonly Row[],
+  options: CurrentRowsOptions,
+): Promise<readonly Row[]> {
+  if (!hasCaselessKey(source)) return keys;
+  const { pending, tables } = options;
+  const [read, fold, pickKey] = [keyDecoderOf(source), idFolderOf(source), keyPickerOf(source)];
+  const folded = new Set(keys.map((key) => fold(idOfKey(key, source))));
+  const ids = new Set([...folded, ...(isUncommitted(source) ? [] : await tables.spellings(source, folded, options))]);
+  if (pending?.sources.has(source.topic)) {
+    const names = columnsWithRole(source, "key").map(({ name }) => name);
+    const key = keyOfColumns(source, names);
+    const values = new Map(keys.map((each) => [key.textOf(each), each]));
+    for await (const rows of findPendingMatches(key, values, pending, options))
+      for (const row of rows) ids.add(idOfKey(pickKey(row), source));
+  }
+  return Array.from(ids, (id) => read(id));
 }
 
 /** Reads each entry once, even if several values have the same prefix. */

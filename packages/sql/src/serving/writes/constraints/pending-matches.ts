@@ -1,70 +1,62 @@
 /**
- * Finds the uncommitted (pending) rows of a transaction that have given values of a constraint's columns. Each
- * transaction has an index of its records for each constraint, so that a record is not decoded again for each
- * statement.
+ * Finds the uncommitted (pending) rows of a transaction that have given values of a constraint's columns. Each *layer*
+ * of its records gets an index in memory, and each *load* (a large COPY) gets an index on disk, so that no statement
+ * decodes the rows of all statements before it.
  */
 
-import type { Row } from "../../../common/values/sql-value.ts";
+import type { StoredRecord } from "../../../engine/topics/topic-records.ts";
 import { rowLayoutOf } from "../../../language/planning/read-source.ts";
 import type { RowKey } from "../../../language/postgresql/constraints/row-keys.ts";
-import type { DataSource } from "../../../language/sources/source.ts";
+import type { RowBatches } from "../../reads/pull/execute-node.ts";
 import type { CurrentRowsOptions } from "../current-copy.ts";
+import { LayerIndexes, layersOf } from "../pending-layers.ts";
 import type { PendingRecord, PendingWrites } from "../pending-writes.ts";
 import { type KeyValues, textOfRow } from "./claims.ts";
 import { decodeEach } from "./scan-rows.ts";
 
-interface PendingIndex {
-  readonly source: DataSource;
-  /** The records by the text that encodes their values. It includes records that later records have replaced. */
-  readonly records: Map<string, PendingRecord[]>;
-  /**
-   * The transaction's last record, of any table, at the last update. If a rollback has removed it, the index is
-   * invalid.
-   */
-  last: PendingRecord | undefined;
-}
+/** A layer's records by the text that encodes their values. */
+const indexes = new LayerIndexes<ReadonlyMap<string, readonly { readonly record: PendingRecord }[]>>();
 
-const indexes = new WeakMap<PendingWrites, Map<string, PendingIndex>>();
-
-/** The transaction must have no load (a large COPY or a truncation) of the table, because loads are not indexed. */
-export async function findPendingMatches(
+export async function* findPendingMatches(
   key: RowKey,
   values: KeyValues,
   pending: PendingWrites,
   options: CurrentRowsOptions,
-): Promise<Row[]> {
-  const { records } = await updatedIndexOf(key, pending, options);
-  const found = [...values.keys()].flatMap((text) => {
-    const latest = records.get(text)?.filter((record) => pending.latest.get(record.row ?? "") === record) ?? [];
-    // Replaced records can be dropped. Only a rollback brings them back, and that invalidates the index.
-    if (records.has(text)) records.set(text, latest);
-    return latest;
-  });
-  const rows: Row[] = [];
-  for await (const batch of decodeEach(key.source, found, options)) rows.push(...batch);
-  return rows;
+): RowBatches {
+  const { source } = key;
+  const found: PendingRecord[] = [];
+  for (const layer of layersOf(source, pending)) {
+    const index = await indexes.get(layer, source, key.id, async () =>
+      Map.groupBy(await withTexts(key, layer.records, options), ({ text }) => text),
+    );
+    for (const text of values.keys())
+      for (const { record } of index.get(text) ?? [])
+        if (pending.latest.get(record.row ?? "") === record) found.push(record);
+  }
+  yield* decodeEach(source, found, options);
+  const loadIndex = {
+    id: key.id,
+    entriesOf: (records: readonly StoredRecord[]) => withTexts(key, records, options),
+  };
+  for await (const records of pending.findLoadedRecords(source, loadIndex, values))
+    yield* decodeEach(source, records, options);
 }
 
-async function updatedIndexOf(key: RowKey, pending: PendingWrites, options: CurrentRowsOptions): Promise<PendingIndex> {
-  const { source } = key;
-  const all = indexes.get(pending) ?? new Map<string, PendingIndex>();
-  const id = `${source.topic} ${key.id}`;
-  const known = all.get(id);
-  const isValid =
-    known?.source === source && known.last !== undefined && pending.records[known.last.offset] === known.last;
-  const index: PendingIndex = isValid ? known : { source, records: new Map(), last: undefined };
-  const added = pending.records
-    .slice((index.last?.offset ?? -1) + 1)
-    .filter((record) => record.source.topic === source.topic);
-  // The index is unregistered during the update, because a failure would leave it incomplete.
-  all.delete(id);
-  const offsetAt = rowLayoutOf(source).lastIndexOf("ROWOFFSET");
-  for await (const rows of decodeEach(source, added, options))
+/** Leaves out tombstones, and the rows that equal no other row. */
+async function withTexts<Record extends StoredRecord>(
+  key: RowKey,
+  records: readonly Record[],
+  options: CurrentRowsOptions,
+): Promise<{ text: string; record: Record }[]> {
+  const offsetAt = rowLayoutOf(key.source).lastIndexOf("ROWOFFSET");
+  const numbered = records.map((record, offset) => ({ ...record, offset }));
+  const entries: { text: string; record: Record }[] = [];
+  for await (const rows of decodeEach(key.source, numbered, options))
     for (const row of rows) {
-      const [text, record] = [textOfRow(key, row), pending.records[Number(row[offsetAt])] as PendingRecord];
-      if (text !== undefined) index.records.get(text)?.push(record) ?? index.records.set(text, [record]);
+      const text = textOfRow(key, row);
+      if (text !== undefined) entries.push({ text, record: records[Number(row[offsetAt])] as Record });
     }
-  index.last = pending.records.at(-1);
-  indexes.set(pending, all.set(id, index));
-  return index;
+  // An aborted read ends early, without an error.
+  options.signal.throwIfAborted();
+  return entries;
 }
