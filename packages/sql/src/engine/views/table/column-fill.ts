@@ -1,12 +1,22 @@
 /**
- * Widens a stored table's copy in place, when the table gets the columns that its database has added. Only the rows
- * that have kept a field for such a column are written again (`kept-fields.ts`). All other rows stay short.
+ * Gives a stored table's copy the columns that its database has added, without building the copy again.
  *
- *     complete ─▶ records are decoded with the new columns ─▶ filling: some rows in each step ─▶ filled ─▶ complete
+ * Say that the database adds `email` to `users (id, name)`, and a deploy tells SQL an hour later. During that hour, the
+ * copy has no column for the field `email` of a change event. So the row *keeps* that field in its last value, its
+ * *notes*. To *fill* the row is to move the field into the new column:
  *
- * Meanwhile the table takes its usual steps, for the readers of its other columns. Each step says how many added
- * columns it has, and nobody reads a further column at that step. Only this number is stored, so a restart looks
- * through the rows with kept fields again.
+ *     before   [7, "Ann", offset, [the kept field email]]
+ *     after    [7, "Ann", offset, "ann@example.com", null]
+ *
+ * A row without a kept field stays as short as it is. `row-layout.ts` has the positions. The states are:
+ *
+ *     complete   Readers have all columns. A further column of the table leads to `filling`.
+ *     filling    New records are decoded with that column, and each call of `advance` fills some older rows.
+ *     filled     No row is left to fill. `endStep` leads to `complete` once the connector has written all values.
+ *
+ * The task calls `advance` and then `endStep` for each *step*, the state that it publishes to readers. A step says how
+ * many added columns it has, and nobody reads a further column at that step. Only this number is stored, so a restart
+ * looks through the rows with kept fields again.
  *
  * Invariant: in a step that has an added column, no row still keeps a field for that column.
  */
@@ -19,18 +29,22 @@ import type { Version } from "../../dataflow/operators/latest-rows.ts";
 import type { Work } from "../../dataflow/operators/operator.ts";
 import type { ProcessingLog } from "../../records/graph-context.ts";
 import type { StoredPositions } from "../task/stored-positions.ts";
+import { type KeptField, namesOf, omitsValue } from "./kept-fields.ts";
 import { badPositionsOf, keptFieldsOf, layoutOf, notesOf, type RowNote, valueAt } from "./row-layout.ts";
 import { TableRows } from "./table-rows.ts";
 
 /** What one step fills. The table's readers wait for that step. Tests lower the limits. */
 export const filling = { rowsMax: 10_000, bytesMax: 4 * 1024 * 1024 };
+/** The name under which the number of complete added columns is stored. */
 const addedKey = "added columns";
+const firstKey = "";
 
 export class ColumnFill {
   /** The table with which records are decoded. */
   decodedTable: DataSource;
   readonly #store: OperatorStore;
   readonly #positions: StoredPositions;
+  /** Returns the newest definition of the table that this copy can serve. */
   readonly #widestTable: () => DataSource;
   /** The number of added columns in the last step. */
   #completeCount: number;
@@ -43,7 +57,7 @@ export class ColumnFill {
     this.#widestTable = widestTable;
     this.decodedTable = widestTable();
     this.#completeCount = Number(positions.get(addedKey)?.[0] ?? 0);
-    if (this.#completeCount < addedColumnsOf(this.decodedTable).length) this.#nextKey = "";
+    if (this.#completeCount < addedColumnsOf(this.decodedTable).length) this.#nextKey = firstKey;
   }
 
   get state(): "complete" | "filling" | "filled" {
@@ -54,17 +68,21 @@ export class ColumnFill {
   /** The store must have all records that were decoded so far, because the fill would miss their kept fields. */
   *advance(log: ProcessingLog): Work {
     if (this.state !== "filling") return;
-    if (this.decodedTable !== this.#widestTable()) [this.decodedTable, this.#nextKey] = [this.#widestTable(), ""];
-    const [rows, table] = [new TableRows(this.#store, () => false), this.decodedTable];
-    let [count, bytes] = [0, 0];
-    for (const key of rows.keysWithKeptFields(this.#nextKey ?? "")) {
+    const table = this.#widestTable();
+    if (this.decodedTable !== table) {
+      this.decodedTable = table;
+      this.#nextKey = firstKey;
+    }
+    const rows = new TableRows(this.#store, () => false);
+    let count = 0;
+    let bytes = 0;
+    for (const key of rows.keysWithKeptFields(this.#nextKey ?? firstKey)) {
       this.#nextKey = key;
       if (count++ >= filling.rowsMax || bytes > filling.bytesMax) return;
+      // A key has a version in each partition that has a record of it.
       const versions = (rows.get(key) ?? []) as readonly Version[];
-      const filled = versions.map(
-        ([partition, time, row]): Version => [partition, time, row && fillRow(table, row, log)],
-      );
-      if (filled.some(([, , row], at) => row !== versions[at]?.[2])) rows.put(key, filled);
+      const filled = versions.map((version) => fillVersion(table, version, log));
+      if (filled.some((version, at) => version !== versions[at])) rows.put(key, filled);
       bytes += estimateBytes(filled);
       yield;
     }
@@ -79,6 +97,13 @@ export class ColumnFill {
     }
     return this.#completeCount;
   }
+}
+
+/** Returns the same version if its row has nothing to fill. */
+function fillVersion(table: DataSource, version: Version, log: ProcessingLog): Version {
+  const [partition, timestamp, row] = version;
+  const filled = row && fillRow(table, row, log);
+  return filled === row ? version : [partition, timestamp, filled];
 }
 
 /** Moves the row's kept fields into the table's added columns. Returns the same row if it keeps none for them. */
@@ -98,8 +123,10 @@ function fillRow(table: DataSource, row: Row, log: ProcessingLog): Row {
       if (state === "bad") notes.add(position);
       else for (const reason of losses) log({ doing: `reading a record of ${table.topic}`, reason });
     }
-  return kept.every((field) => notes.has(field)) ? row : filled.with(-1, notes.size > 0 ? [...notes] : null);
+  return kept.every((field) => notes.has(field)) ? row : withNotes(filled, [...notes]);
 }
+
+const withNotes = (row: Row, notes: readonly RowNote[]): Row => row.with(-1, notes.length > 0 ? notes : null);
 
 /**
  * Gives a row the large values that its change event omits. `unchanged` has their positions. The previous row can still
@@ -111,13 +138,19 @@ export function withUnchangedValues(
   unchanged: readonly number[],
   previous: Row | null,
 ): Row {
-  const [before, { missing }] = [previous && fillRow(table, previous, () => {}), layoutOf(table)];
-  const notes = notesOf(row)?.map((note) => {
-    if (typeof note === "number" || previous === null) return note;
-    const [names, , , isUnchanged] = note;
-    return (isUnchanged && keptFieldsOf(previous)?.find(([[name = ""]]) => names.includes(name))) || note;
-  });
+  const { missing } = layoutOf(table);
+  const before = previous && fillRow(table, previous, () => {});
   const values = row.map((value, at) => (unchanged.includes(at) ? before && valueAt(before, at, missing) : value));
   const stillBad = (before && badPositionsOf(before)?.filter((at) => unchanged.includes(at))) ?? [];
-  return values.with(-1, stillBad.length > 0 ? [...stillBad, ...(notes ?? [])] : (notes ?? null));
+  const earlierFields = (previous && keptFieldsOf(previous)) ?? [];
+  const notes = (notesOf(row) ?? []).map((note) =>
+    typeof note === "number" ? note : withUnchangedField(note, earlierFields),
+  );
+  return withNotes(values, [...stillBad, ...notes]);
+}
+
+/** If the event of a kept field omits its value, returns the previous row's field, which can have a former name. */
+function withUnchangedField(field: KeptField, earlierFields: readonly KeptField[]): KeptField {
+  if (!omitsValue(field)) return field;
+  return earlierFields.find((earlier) => namesOf(field).includes(namesOf(earlier)[0] ?? "")) ?? field;
 }

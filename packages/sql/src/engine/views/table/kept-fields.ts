@@ -22,6 +22,7 @@ import { observeScales } from "../../records/record-scales.ts";
 import { createRowReader, memoizeByTypesHeader } from "../../records/row-reader.ts";
 import { hasChangedKey, type SourceRecord } from "../../records/source-changes.ts";
 
+/** A tuple, because it is stored as a value of its row. */
 export type KeptField = readonly [
   /** The field's name and its former names, in upper case. */
   names: readonly string[],
@@ -31,6 +32,9 @@ export type KeptField = readonly [
   /** The event omits a large value, which the key's previous row has. */
   isUnchanged: boolean,
 ];
+
+export const namesOf = ([names]: KeptField): readonly string[] => names;
+export const omitsValue = ([, , , isUnchanged]: KeptField): boolean => isUnchanged;
 
 export interface FieldValue {
   readonly value: SqlValue;

@@ -1,8 +1,18 @@
 /**
- * Refreshes a view or stored table by itself if it is *in doubt* (may be wrong) only because of its own state. The
- * owner checks every two seconds, and runs REFRESH in the name of the view's author. The sources must have all their
- * records, because the old state may be all that is left of lost ones. The statement checks that, as it does for a
- * user.
+ * Runs REFRESH by itself for a view or stored table that is *in doubt* (may be wrong) only because of its own state.
+ * Every two seconds, a server looks at the views and copies whose tasks it runs. Each is in one of these states:
+ *
+ *     sound      It has no doubt.
+ *     waiting    A rebuild would not end its doubts yet, it is paused, or its next version is being built.
+ *     due        A rebuild would end all its doubts. The server runs REFRESH in the name of its author.
+ *     tried      That REFRESH was refused or has failed. The next try is five minutes later.
+ *
+ * Say that the view `totals` runs in the task of the stored table `orders`, and the copy of `orders` is in doubt. The
+ * table is due, and gets a new copy. The view is waiting until that copy runs. The view is then due, and its next
+ * version reads the new copy.
+ *
+ * REFRESH is refused unless the sources have all their records, because the old state may be all that is left of lost
+ * records.
  */
 
 import { type Clock, type Logger, messageOf, sleep } from "@samsa/env";
@@ -17,12 +27,14 @@ import { dialectSetting } from "../../../language/settings/settings.ts";
 import type { StatementAuthor } from "../../../language/sources/source.ts";
 import { parseStatements } from "../../../language/statements/read-statements.ts";
 
+interface ServiceState {
+  readonly catalogue: Catalogue;
+  readonly queries: ReadonlyMap<string, RunningQuery>;
+  readonly tables: StoredTables;
+}
+
 interface RebuildOptions {
-  readonly state: {
-    readonly catalogue: Catalogue;
-    readonly queries: ReadonlyMap<string, RunningQuery>;
-    readonly tables: StoredTables;
-  };
+  readonly state: ServiceState;
   /** Runs the statement for the author of the query, unless `isDue` has become false at the end of the log. */
   readonly refresh: (
     statement: CatalogueStatement,
@@ -34,6 +46,7 @@ interface RebuildOptions {
   readonly signal: AbortSignal;
 }
 
+/** A REFRESH that the server runs by itself. */
 export interface Rebuild {
   readonly running: RunningQuery;
   readonly isDue: () => boolean;
@@ -65,32 +78,36 @@ export async function rebuildViews({ state, refresh, clock, logger, signal }: Re
   }
 }
 
-function needsRebuild(running: RunningQuery, { catalogue, queries, tables }: RebuildOptions["state"]): boolean {
-  const { query, target, watch } = running;
-  if (target.stored)
-    // REFRESH TABLE lets the rows of such a table expire without a check.
-    return (
-      watch?.status.needsRebuild === true &&
-      !target.hasStatedCleanup &&
-      catalogue.sources.get(target.name)?.stored?.id === query.id
-    );
-  const doubted = sharedTablesOf(query).filter(
+const needsRebuild = (running: RunningQuery, state: ServiceState): boolean =>
+  running.target.stored ? isCopyDue(running, state) : isViewDue(running, state);
+
+function isCopyDue({ query, target, watch }: RunningQuery, { catalogue }: ServiceState): boolean {
+  const isNewestCopy = catalogue.sources.get(target.name)?.stored?.id === query.id;
+  // With a stated cleanup policy, REFRESH TABLE would not check that the topic still has all rows.
+  return watch?.status.needsRebuild === true && isNewestCopy && !target.hasStatedCleanup;
+}
+
+function isViewDue({ query, target, watch }: RunningQuery, state: ServiceState): boolean {
+  const { catalogue, queries, tables } = state;
+  if (watch === undefined || query.isPaused || !queries.has(query.id)) return false;
+  const doubtedTables = sharedTablesOf(query).filter(
     ({ stored }) => tables.copies.get(stored.id)?.watch?.status.problems.length,
   );
-  if (watch === undefined || (doubted.length === 0 && watch.status.problems.length === 0)) return false;
-  if (query.isPaused || !queries.has(query.id) || versionsOfView(target.name, catalogue).next !== undefined)
-    return false;
-  // A view that shares a doubted copy moves to the table's next one.
-  const isReplaced = ({ name, stored }: (typeof doubted)[number]): boolean => {
-    const table = catalogue.sources.get(name);
-    const copy = table && tables.copyOf(table);
-    return (
-      tables.copies.get(stored.id)?.watch?.status.needsRebuild === true &&
-      copy?.query.id === table?.stored?.id &&
-      copy?.viewProblems.length === 0
-    );
-  };
-  return doubted.every(isReplaced) && (watch.status.problems.length === 0 || watch.status.needsRebuild);
+  const hasOwnDoubts = watch.status.problems.length > 0;
+  if (hasOwnDoubts ? !watch.status.needsRebuild : doubtedTables.length === 0) return false;
+  if (versionsOfView(target.name, catalogue).next !== undefined) return false;
+  return doubtedTables.every(({ name, stored }) => hasSoundSuccessor(name, stored.id, state));
+}
+
+/** Whether the table's newest copy runs without problems, and so ends the doubts of the copy with this id. */
+function hasSoundSuccessor(name: string, doubtedId: string, { catalogue, tables }: ServiceState): boolean {
+  const table = catalogue.sources.get(name);
+  const newest = table && tables.copyOf(table);
+  return (
+    tables.copies.get(doubtedId)?.watch?.status.needsRebuild === true &&
+    newest?.query.id === table?.stored?.id &&
+    newest?.viewProblems.length === 0
+  );
 }
 
 /** The new versions keep their author, whose permissions the server goes on checking. A statement has only one. */
