@@ -3,9 +3,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { applyStatement } from "../engine/catalogue/apply-statement.ts";
+import { emptyCatalogue } from "../engine/catalogue/catalogue.ts";
 import type { CatalogueStatement } from "../engine/catalogue/catalogue-statement.ts";
+import type { AuthenticatedUser } from "../engine/users/user.ts";
 import { printSourceDefinition } from "../language/statements/print-source.ts";
 import { parseStatements } from "../language/statements/read-statements.ts";
+import { requireNoEffect } from "../serving/service/statements/require-no-effect.ts";
 import { openTestService, runStatements } from "./open-test-service.ts";
 import type { TestService } from "./test-service.ts";
 
@@ -119,4 +122,29 @@ test("the constraints in the log of 0.12 stay without effect, until they are dec
   runStatements(service, `TRUNCATE p CASCADE; ALTER TABLE c DROP CONSTRAINT c_p_key; ${declarations.join(";")}`);
   assert.throws(() => runStatements(service, "INSERT INTO c VALUES (1, 9)"), /c_p_fkey/);
   assert.throws(() => runStatements(service, "INSERT INTO p VALUES (1, 1), (2, 1)"), /once/);
+});
+
+test("the log of 0.13 keeps its default names, and its statements without an effect", () => {
+  const service = open();
+  for (const [number, text] of [
+    'CREATE TABLE "FAQ" (id int PRIMARY KEY, "A" int UNIQUE, n int CHECK (n > 0) NOT ENFORCED)',
+    'CREATE INDEX ON "FAQ" (n)',
+    'ALTER TABLE "FAQ" DROP CONSTRAINT faq_a_key, DROP CONSTRAINT faq_pkey, VALIDATE CONSTRAINT faq_n_check',
+    "DROP INDEX faq_n_idx, missing",
+  ].entries()) {
+    const [statement] = parseStatements(text, { dialect: "postgresql" }) as [CatalogueStatement];
+    const options = { functions: service.context.functions, number, formats: {}, properties: new Map() };
+    const logged = { version: 6, isReplayed: true, foldsDefaultNames: true } as const;
+    service.catalogue = applyStatement(statement, service.catalogue, { ...options, ...logged }).catalogue;
+  }
+  assert.doesNotMatch(definitionOf(service, "FAQ"), /UNIQUE/);
+  assert.deepEqual(service.catalogue.sources.get("FAQ")?.stored?.indexes, []);
+});
+
+test("GRANT is skipped only while everybody has each permission", () => {
+  const [grant] = parseStatements("GRANT SELECT ON t TO reader", { dialect: "postgresql" });
+  assert(grant?.type === "without effect");
+  requireNoEffect(grant, emptyCatalogue, undefined);
+  const user = { principal: "User:ann" } as AuthenticatedUser;
+  assert.throws(() => requireNoEffect(grant, emptyCatalogue, user), /samsa acls.*--no-privileges/);
 });

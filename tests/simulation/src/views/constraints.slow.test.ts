@@ -31,22 +31,23 @@ async function runAll(sql: SqlConnection, ...texts: readonly string[]): Promise<
   for (const text of texts) await sql(text);
 }
 
-test("constraints give PostgreSQL's rows, error codes and names", () =>
-  new WritingServers(testSeed).play(async (servers) => {
-    const recorded = readFileSync(new URL("testdata/constraints.txt", import.meta.url), "utf8");
-    await servers.define("CREATE TABLE first (id int)", "INSERT INTO first VALUES (1)");
-    const sql = servers.connect("two");
-    const differences: string[] = [];
-    for (const [, line = "", expected] of recorded.matchAll(/^(.+)\n {2}(.+)$/gm)) {
-      const [text = "", data = ""] = line.split(" <<< ");
-      const running = sql(text, JSON.parse(`"${data}"`));
-      const found = await outcomeOf(running);
-      if (found !== expected)
-        differences.push(`${text}: ${await running.catch(String)} (${found}), but expected ${expected}`);
-    }
-    assert.deepEqual(differences, []);
-    assert.match(recorded, /^ {2}23503 billed$/m);
-  }));
+for (const subject of ["constraints", "migrations"])
+  test(`${subject} give PostgreSQL's rows, error codes and names`, () =>
+    new WritingServers(testSeed).play(async (servers) => {
+      const recorded = readFileSync(new URL(`testdata/${subject}.txt`, import.meta.url), "utf8");
+      await servers.define("CREATE TABLE first (id int)", "INSERT INTO first VALUES (1)");
+      const sql = servers.connect("two");
+      const differences: string[] = [];
+      for (const [, line = "", expected] of recorded.matchAll(/^(.+)\n {2}(.+)$/gm)) {
+        const [text = "", data = ""] = line.split(" <<< ");
+        const running = sql(text, JSON.parse(`"${data}"`));
+        const found = await outcomeOf(running);
+        if (found !== expected)
+          differences.push(`${text}: ${await running.catch(String)} (${found}), but expected ${expected}`);
+      }
+      assert.deepEqual(differences, []);
+      assert.match(recorded, /^ {2}23503 \w+$/m);
+    }));
 
 test("a write waits for the open transaction that has its value, and then has the result of that one's end", () =>
   play(async (servers, one, two) => {
@@ -129,6 +130,49 @@ test("FOR UPDATE keeps new children out and waits for open ones, but FOR NO KEY 
     await runAll(two, "SET lock_timeout = 100", addMember);
   }));
 
+test("a statement that could not have its effect is refused", () =>
+  play(async (servers, one) => {
+    await servers.define("CREATE TABLE fed (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 'fed', PARTITIONS = 1)");
+    const dropKey = "ALTER TABLE members DROP CONSTRAINT members_pkey";
+    for (const texts of [
+      [dropKey],
+      ["BEGIN", dropKey, "SAVEPOINT s", "ALTER TABLE members ADD PRIMARY KEY (id)", "ROLLBACK TO s", "COMMIT"],
+      ["ALTER TABLE members ADD code int PRIMARY KEY"],
+      ["CREATE TABLE few (id int GENERATED ALWAYS AS IDENTITY (MAXVALUE 9))"],
+      ["CREATE TABLE few (id int GENERATED ALWAYS AS IDENTITY (CYCLE))"],
+      ["ALTER SEQUENCE numbers RENAME TO others"],
+      ["ALTER TABLE fed ALTER n TYPE bigint USING n * 100"],
+      ["ALTER SYSTEM SET lock_timeout = 5"],
+      ["SET search_path = acme, public", "CREATE TABLE orders (id int)"],
+    ])
+      assert.equal(await outcomeOf(runAll(one, ...texts).then(() => [])), "0A000", texts.join("; "));
+  }));
+
+test("a change of an empty table waits for its first rows, and a waiting write gets the new columns", () =>
+  play(async (servers, one, two) => {
+    await servers.define("CREATE TYPE wide AS ENUM ('a', 'b')", "CREATE TYPE narrow AS ENUM ('a')");
+    for (const [at, [change, query, expected]] of (
+      [
+        ["ADD token uuid NOT NULL DEFAULT gen_random_uuid()", "count(token)", "1"],
+        ["DROP n, ADD n serial", "n", "1"],
+        ["ADD PRIMARY KEY (n)", "n", "7"],
+        ["ALTER label TYPE narrow USING label::text::narrow", "label", "22P02"],
+      ] as const
+    ).entries()) {
+      await servers.define(`CREATE TABLE t${at} (n int, label wide)`);
+      await runAll(one, "BEGIN", `INSERT INTO t${at} VALUES (7, 'b')`);
+      const waiting = outcomeOf(two(`ALTER TABLE t${at} ${change}`).then(() => two(`SELECT ${query} FROM t${at}`)));
+      assert.equal(await Promise.race([waiting, sleep(servers.clock, 500)]), undefined, change);
+      await one("COMMIT");
+      assert.equal(await waiting, expected, change);
+    }
+    await runAll(one, "BEGIN", "DELETE FROM t3", "ALTER TABLE t3 ALTER label TYPE narrow USING label::text::narrow");
+    const waiting = outcomeOf(two("INSERT INTO t3 VALUES (8, 'b')"));
+    await sleep(servers.clock, 500);
+    await one("COMMIT");
+    assert.equal(await waiting, "22P02");
+  }));
+
 test("of two transactions that have different owners, the one that would break a constraint fails at COMMIT", () =>
   play(async (servers) => {
     for (const host of ["a", "b"]) await servers.start(host, "program");
@@ -139,6 +183,7 @@ test("of two transactions that have different owners, the one that would break a
       ["INSERT INTO members VALUES (1, 1)", "DELETE FROM teams WHERE id = 1", "40001"],
       ["DELETE FROM teams WHERE id = 2", "INSERT INTO members VALUES (2, 2)", "40001"],
       ["INSERT INTO teams VALUES (7, 'f', -1)", "ALTER TABLE teams ADD CHECK (size > 0)", "40001"],
+      ["INSERT INTO members VALUES (8)", "ALTER TABLE members ADD token uuid DEFAULT gen_random_uuid()", "40001"],
     ] as const) {
       await runAll(a, "BEGIN", open);
       await b(other);

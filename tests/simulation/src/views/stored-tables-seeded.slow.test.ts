@@ -64,7 +64,8 @@ for (const seed of seedsOf(1))
             host,
           ),
         (host) => sql.run(`SET 'samsa.wait.timeout.ms' = '1'; REFRESH TABLE ${random.integer(2) ? "t" : "u"}`, host),
-        (host) => sql.run("SET 'samsa.wait.timeout.ms' = '1'; DROP INDEX t_n_idx; CREATE INDEX ON t (n)", host),
+        (host) =>
+          sql.run("SET 'samsa.wait.timeout.ms' = '1'; DROP INDEX IF EXISTS t_n_idx; CREATE INDEX ON t (n)", host),
       ];
       let seen = 0;
       const pickHost = (): string => hosts[random.integer(2)] as string;

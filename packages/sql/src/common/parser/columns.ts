@@ -28,6 +28,8 @@ export interface ColumnDefinition extends SyntaxNode {
   readonly restartNumber?: number | undefined;
   /** The name that the declaration gives the sequence, as PostgreSQL stores it. */
   readonly sequence?: string;
+  /** Set for an identity with a MAXVALUE or CYCLE. New statements cannot have one. */
+  readonly hasEnd?: true;
   /** The column's COLLATE, unless that is the order of code points. New statements cannot have one. */
   readonly collation?: Identifier;
   /** Set for the role COMPUTED. Without `hasType`, the column has the expression's type instead of `dataType`. */

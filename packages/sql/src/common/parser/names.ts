@@ -43,6 +43,11 @@ export function defaultSpelling(name: string): string {
   return name === name.toUpperCase() ? name.toLowerCase() : name;
 }
 
+/** Like `defaultSpelling`, but keeps the capitals of a quoted name such as "A", which the catalogue has for `a` too. */
+export function declaredSpelling({ name, written, token }: Omit<Identifier, "at">): string {
+  return token?.startsWith('"') && written !== undefined ? written : defaultSpelling(name);
+}
+
 /** A name of the catalogue, for a message in the dialect of the statement that has `identifier`. */
 export function spelledLike(identifier: Identifier, name: string = identifier.name): string {
   return identifier.token === undefined ? name : defaultSpelling(name);

@@ -50,6 +50,7 @@ const codes = {
   ambiguous_column: "42702",
   undefined_column: "42703",
   undefined_object: "42704",
+  invalid_table_definition: "42P16",
   duplicate_object: "42710",
   duplicate_alias: "42712",
   grouping_error: "42803",

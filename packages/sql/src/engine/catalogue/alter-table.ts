@@ -50,9 +50,15 @@ export function alterTable(statement: AlterTable, scope: StatementScope): Statem
     const { properties, ...others } = statement;
     return alterTable(others, { ...scope, catalogue: withStorageProperties(old, properties, name, catalogue) });
   }
-  // Prisma drops and adds the same key around each change of its type.
+  // Prisma drops and adds the same key around each change of its type, and Drizzle does so to rename it.
   const others = changes.filter((change) => !isPresentKey(change, old));
-  if (others.length > 0 && others.length < changes.length && others.every((each) => keepsKeyNames(each, old)))
+  const { readers, writers } = queriesUsingSource(old, catalogue);
+  const isUsed = scope.hasRecords || readers.length > 0;
+  if (
+    (others.length > 0 || isUsed) &&
+    others.length < changes.length &&
+    others.every((each) => keepsKeyNames(each, old))
+  )
     return alterTable({ ...statement, changes: others }, scope);
   if (changes.length === 0) return { catalogue, message };
   if (old.isReadOnly)
@@ -86,9 +92,7 @@ export function alterTable(statement: AlterTable, scope: StatementScope): Statem
   if (addsFirstKey(changes, old))
     return { catalogue: withSource(catalogue, { ...source, hadGeneratedKey: true }), message, rekeyedTable: old };
   const changesRecords = changes.some(changesMeaningOfRecords);
-  const { readers, writers } = queriesUsingSource(old, catalogue);
   const hasOnlyViews = writers.length === 0 && readers.every(({ plan }) => "relation" in plan);
-  const isUsed = scope.hasRecords || readers.length > 0;
   if (changesRecords && old.ownsTopic && hasJsonFields(old) && hasOnlyViews && isUsed) {
     const outcome = migrateTable(statement, old, source, scope);
     if (outcome !== undefined) return outcome;

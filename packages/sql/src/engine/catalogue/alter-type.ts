@@ -13,7 +13,7 @@ import type { DataSource } from "../../language/sources/source.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
 import type { AddedLabel, AlterType } from "../../language/statements/custom-types.ts";
 import { redefineSource, requireUnused } from "./alter-table.ts";
-import { type Catalogue, withoutMapEntry } from "./catalogue.ts";
+import { type Catalogue, queriesUsingSource, withoutMapEntry } from "./catalogue.ts";
 import type { StatementOutcome, StatementScope } from "./catalogue-statement.ts";
 import { withFormerColumns } from "./database-columns.ts";
 import { readersOfColumn } from "./replacement-checks.ts";
@@ -40,10 +40,11 @@ export function alterType({ name, change }: AlterType, scope: StatementScope): S
   const sources = new Map(catalogue.sources);
   const readers = new Set<string>();
   for (const source of sourcesDeclaredWith(name, catalogue)) {
-    if (next !== name) requireUnused(source, catalogue, name);
     const declaration = source.declaration as CreateSource;
     for (const column of declaration.columns.filter(({ dataType }) => usesType(dataType, name)))
       for (const reader of readersOfColumn(source, column.name.name, catalogue)) readers.add(reader);
+    if (next !== name && (readers.size > 0 || queriesUsingSource(source, catalogue).writers.length > 0))
+      requireUnused(source, catalogue, name);
     const columns = declaration.columns.map((column) => ({ ...column, dataType: renamed(column.dataType) }));
     const redefined = redefineSource(source, { ...declaration, columns }, name, { ...scope, context: changed });
     sources.set(source.name, withFormerColumns(redefined, source));

@@ -49,6 +49,7 @@ import { alterSource } from "./change-source.ts";
 import { withChangedConstraints } from "./constraints/change-constraints.ts";
 import { withDomain } from "./constraints/domains.ts";
 import { withEnforcedConstraints } from "./constraints/enforced-constraints.ts";
+import { renameIndex, requireIndexes } from "./constraints/index-names.ts";
 import { createUniqueIndex, dropAnyIndex } from "./constraints/unique-indexes.ts";
 import { createSource } from "./create-source.ts";
 import { createView } from "./create-view.ts";
@@ -73,6 +74,7 @@ const types: ReadonlySet<string> = new Set<CatalogueStatement["type"]>([
   "alter type",
   "create index",
   "drop index",
+  "alter index",
   "drop source",
   "create type",
   "drop type",
@@ -129,7 +131,7 @@ export function applyStatement(
   // Each further stage compares the outcome with `catalogue`, and updates what depends on the changed tables.
   let outcome = withKeptScales(applyByType(statement, scope), scope);
   const context = contextOfStatement(outcome.catalogue, options);
-  outcome = withChangedConstraints(outcome, catalogue, statement, context, options.foreignKeys);
+  outcome = withChangedConstraints(outcome, catalogue, statement, context, options);
   outcome = withKeptFields(outcome, catalogue);
   outcome = withAddedDefaults(outcome, catalogue, statement, options.missingFields, () => ({
     ...contextOfPlainViews(catalogue, options),
@@ -160,13 +162,14 @@ const contextOfPlainViews = (catalogue: Catalogue, { functions }: ApplyStatement
 
 function contextOfStatement(
   catalogue: Catalogue,
-  { functions, version, properties }: ApplyStatementOptions,
+  { functions, version, properties, foldsDefaultNames }: ApplyStatementOptions,
 ): PlanContext {
   return {
     ...createPlanContext(catalogue, functions, version),
     castZone: storedTimeZoneOf(properties),
     hasOwnZone: properties.has("timezone"),
     keepsFunctions: true,
+    foldsDefaultNames,
   };
 }
 
@@ -193,7 +196,10 @@ function applyByType(statement: CatalogueStatement, scope: StatementScope): Stat
         ? createUniqueIndex(statement, catalogue, context, scope)
         : createIndex(statement, catalogue, scope);
     case "drop index":
+      if (!statement.isIfExists && !scope.isReplayed) requireIndexes(statement.names, catalogue);
       return dropAnyIndex(statement, catalogue);
+    case "alter index":
+      return renameIndex(statement, catalogue);
     case "alter type":
       return alterType(statement, scope);
     case "drop source":

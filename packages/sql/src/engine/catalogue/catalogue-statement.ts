@@ -17,7 +17,7 @@ import type { CreateSource } from "../../language/statements/create-source.ts";
 import type { AlterType, CreateType, DropType } from "../../language/statements/custom-types.ts";
 import type { InsertSelect } from "../../language/statements/insert.ts";
 import type { AlterTable } from "../../language/statements/postgresql/alter-table.ts";
-import type { CreateIndex, DropIndex } from "../../language/statements/postgresql/indexes.ts";
+import type { CreateIndex, DropIndex, RenameIndex } from "../../language/statements/postgresql/indexes.ts";
 import type { QueryControlStatement } from "../../language/statements/running-queries.ts";
 import type { CreateView, RefreshView } from "../../language/statements/views.ts";
 import { type Catalogue, withMapEntry } from "./catalogue.ts";
@@ -34,6 +34,7 @@ export type CatalogueStatement =
   | AlterType
   | CreateIndex
   | DropIndex
+  | RenameIndex
   | DropSource
   | CreateType
   | DropType
@@ -67,6 +68,8 @@ export interface ApplyStatementOptions extends LoggedFacts {
   readonly version?: SqlSemanticsVersion;
   /** A view keeps the uncorrected results of functions. Computed columns always do, because views read them. */
   readonly keepsFunctions?: boolean | undefined;
+  /** The default names of constraints and indexes lose some capitals of quoted names, as later statements expect. */
+  readonly foldsDefaultNames?: boolean;
   /** The statement is from the log, so the server that wrote it has found it valid. */
   readonly isReplayed?: true;
   /** The sources before a view is replaced. The view keeps its key from there, if that key is still unique. */

@@ -28,6 +28,11 @@ export interface Catalogue {
   /** The principal that has created each type; undefined without logins. */
   readonly typeAuthors?: ReadonlyMap<string, string | undefined>;
   readonly queries: ReadonlyMap<string, PersistentQuery>;
+  /**
+   * The names of the indexes that a table has skipped, which a later migration may drop or rename. A name stays after
+   * its DROP, so that a rollback need not bring it back.
+   */
+  readonly skippedIndexes?: ReadonlySet<string>;
 }
 
 export const emptyCatalogue: Catalogue = { sources: new Map(), types: new Map(), queries: new Map() };

@@ -1,7 +1,10 @@
 /**
- * Decides whether ALTER COLUMN … TYPE is possible for a table with rows. The rows are neither checked nor rewritten, so
- * only a change that no value can fail is allowed. From `int` to `bigint`, the JSON in the topic stays valid. From
- * `date` to `timestamp`, readers must convert each old value. From `text` to `int`, the change is refused.
+ * Decides whether ALTER COLUMN … TYPE is possible for a table with rows. The rows are not rewritten, so only a change
+ * that no value can fail is allowed. From `int` to `bigint`, the JSON in the topic stays valid. From `date` to
+ * `timestamp`, readers must convert each old value. From `text` to `int`, the change is refused.
+ *
+ * The exception is a change from a text or an enum to an enum. Each old record stays readable, and `newRulesOf` has the
+ * labels of the present rows checked.
  */
 
 import type { Expression } from "../../common/parser/expression-tree.ts";
@@ -18,8 +21,11 @@ import { isInteger, type SqlType } from "../../common/values/sql-type.ts";
 import type { SqlValue } from "../../common/values/sql-value.ts";
 import type { PlanContext } from "../../language/planning/plan-context.ts";
 import { asAssigned } from "../../language/postgresql/binding/row-expressions.ts";
+import { findStandardCast } from "../../language/postgresql/expressions/casts.ts";
 import { withoutModifiers } from "../../language/postgresql/expressions/conversions.ts";
 import { refusingAt } from "../../language/postgresql/expressions/evaluation.ts";
+import { types } from "../../language/postgresql/expressions/types.ts";
+import { enumOf } from "../../language/sources/constraints.ts";
 import type { SourceColumn } from "../../language/sources/source.ts";
 import { hasAllValuesOf, isText, isWiderKey } from "./wider-types.ts";
 
@@ -28,6 +34,8 @@ export interface TypeChange {
   readonly to: SqlType;
   readonly using: Expression | undefined;
   readonly node: SyntaxNode;
+  /** False for a stream, whose rows cannot be locked and checked. */
+  readonly canCheckRows: boolean;
 }
 
 export type Conversion = (value: SqlValue) => SqlValue;
@@ -49,6 +57,12 @@ export function conversionOf(change: TypeChange, context: PlanContext): Conversi
   const timeZone =
     using.zone === undefined ? context.castZone : /^(etc\/)?utc$/i.test(using.zone) ? undefined : using.zone;
   if (column.role === "computed" || printPostgresqlType(from) === printPostgresqlType(to)) return undefined;
+  if (change.canCheckRows && enumOf(to) !== undefined) {
+    if (hasLabelsOf(to, from)) return undefined;
+    // Drizzle keeps an array of an enum in a text while it replaces the enum.
+    if (column.role === "value" && to.kind === "ARRAY" && isText(from))
+      return findStandardCast(from, { ...to, items: types.text });
+  }
   if (column.role === "key")
     return isWiderKey(to, from) || (isText(to) && from.kind === "VARCHAR" && sharesJson(from, to, false))
       ? undefined
@@ -62,15 +76,26 @@ export function conversionOf(change: TypeChange, context: PlanContext): Conversi
   return (value) => evaluate([value]);
 }
 
-/** USING may be the column, a cast to the new type, or AT TIME ZONE. Returns undefined for anything else. */
+/** Whether the JSON of `from` has a text wherever `to` has a label. */
+function hasLabelsOf(to: SqlType, from: SqlType): boolean {
+  if (to.kind === "ARRAY") return from.kind === "ARRAY" && hasLabelsOf(to.items, from.items);
+  return isText(from) || from.variant === "enum";
+}
+
+/**
+ * USING may be the column, a cast to the new type, or AT TIME ZONE. The cast to an enum may pass through a text.
+ * Returns undefined for anything else.
+ */
 function readUsing(change: TypeChange, context: PlanContext): { readonly zone?: string } | undefined {
   const { using, column, to } = change;
   if (using === undefined) return {};
   if (using.type === "column") return using.name.name === column.name ? {} : undefined;
   if (using.type === "cast") {
-    const cast = printPostgresqlType(context.resolveType(using.to));
-    const isNewType = [to, withoutModifiers(to)].map(printPostgresqlType).includes(cast);
-    return isNewType ? readUsing({ ...change, using: using.value }, context) : undefined;
+    const cast = context.resolveType(using.to);
+    const isNewType = [to, withoutModifiers(to)].map(printPostgresqlType).includes(printPostgresqlType(cast));
+    const item = cast.kind === "ARRAY" ? cast.items : cast;
+    const keepsLabels = enumOf(to) !== undefined && isText(item) && item.modifier === undefined;
+    return isNewType || keepsLabels ? readUsing({ ...change, using: using.value }, context) : undefined;
   }
   const [zone, value] =
     using.type === "call" && using.name.name === "TIMEZONE" && using.arguments !== "*" ? using.arguments : [];

@@ -4,7 +4,8 @@
  * or trigrams of texts. An index that a table cannot have is skipped with a warning, so that migrations still run.
  */
 
-import { defaultSpelling } from "../../common/parser/names.ts";
+import { declaredSpelling, defaultSpelling } from "../../common/parser/names.ts";
+import { quotedName } from "../../common/parser/qualified-names.ts";
 import type { Identifier } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
 import { formatPostgresqlType } from "../../common/values/postgresql-types.ts";
@@ -23,6 +24,7 @@ import {
 import type { CreateIndex, DropIndex } from "../../language/statements/postgresql/indexes.ts";
 import { type Catalogue, findSource, withSource } from "./catalogue.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
+import { columnSpellingOf } from "./constraints/define-constraint.ts";
 import { defineSearch, idOfSearchIndex } from "./search-indexes.ts";
 
 /** The maximum number of ordered indexes, each of which has a copy of all rows. Search indexes count separately. */
@@ -34,19 +36,19 @@ export const orderedOnlyReason = "an index takes only columns with an order, or 
 export function createIndex(
   create: CreateIndex,
   given: Catalogue,
-  { number, isReplayed }: Pick<ApplyStatementOptions, "number" | "isReplayed">,
+  { number, isReplayed, foldsDefaultNames }: Pick<ApplyStatementOptions, "number" | "isReplayed" | "foldsDefaultNames">,
 ): StatementOutcome {
   const catalogue = isReplayed ? withoutSearchIndexNamed(create, given) : given;
   const source = findSource(create.on, catalogue);
   if (source.view === undefined && source.stored === undefined) {
     const reason =
       "only a stored table or a materialized view has indexes. Run ALTER TABLE … SET (STORED = true) first";
-    return withoutEffect(create, catalogue, reason);
+    return withoutEffect(create, withSkippedIndex(catalogue, create.name), reason);
   }
   const { search, reasons, columns: read } = defineSearch(create.searched ?? [], source);
   // Migrations have such indexes, and must still run after a table is stored.
   if (source.stored !== undefined && search === undefined && !hasPlainColumns(create, source))
-    return withoutEffect(create, catalogue, reasons[0]?.[1] ?? orderedOnlyReason);
+    return withoutEffect(create, withSkippedIndex(catalogue, create.name), reasons[0]?.[1] ?? orderedOnlyReason);
   requireStored(create, source);
   if (search === undefined && reasons[0] !== undefined)
     throw new StatementError(create, `${reasons[0][0]} cannot be indexed: ${reasons[0][1]}.`);
@@ -58,7 +60,16 @@ export function createIndex(
   );
   // Ordered indexes have the same names and limit in a release that skips search indexes.
   const suffix = search?.slice(0, 1).map(({ kind }) => ({ name: kind })) ?? [];
-  const name = create.name?.name ?? same?.name ?? unusedName([source, ...columns, ...suffix], catalogue);
+  const parts = [...columns, ...suffix].map((part) => part.name);
+  // The indexes of an imported table must keep their names from one import to the next.
+  const stem =
+    source.ownsTopic && source.declaration && !foldsDefaultNames
+      ? spelledStemOf(
+          source.declaration.name,
+          parts.map((part) => columnSpellingOf(part, source)),
+        )
+      : [source.name, ...parts, "idx"].join("_").toUpperCase();
+  const name = create.name?.name ?? same?.name ?? unusedName(stem, catalogue);
   if (sourceOfIndex(name, catalogue) !== undefined) {
     const message = `The index ${defaultSpelling(name)} already exists.`;
     if (create.ifNotExists || create.name === undefined) return { catalogue, message };
@@ -97,7 +108,7 @@ export function requireOneTask(create: CreateIndex, catalogue: Catalogue): void 
     );
 }
 
-/** An unknown name is no error, because it can be that of a table's index. */
+/** It ignores unknown names, which `requireIndexes` refuses. */
 export function dropIndex(drop: DropIndex, before: Catalogue): StatementOutcome {
   let catalogue = before;
   for (const { name } of drop.names) {
@@ -107,7 +118,7 @@ export function dropIndex(drop: DropIndex, before: Catalogue): StatementOutcome 
     catalogue = withIndexes(catalogue, source, kept);
   }
   return catalogue === before
-    ? withoutEffect(drop, before, "no view has that index")
+    ? withoutEffect(drop, before, "the index was skipped, or does not exist")
     : { catalogue, message: "Index dropped" };
 }
 
@@ -143,14 +154,18 @@ function indexColumnsOf(create: CreateIndex, source: DataSource): IndexColumn[] 
   });
 }
 
-function unusedName(parts: readonly { readonly name: string }[], catalogue: Catalogue): string {
-  const stem = `${parts.map(({ name }) => name.toUpperCase()).join("_")}_IDX`;
+/** Returns the catalogue's name for PostgreSQL's default name of an index. */
+function spelledStemOf(table: Identifier, columns: readonly string[]): string {
+  return quotedName([declaredSpelling(table), ...columns, "idx"].join("_"), table.at).name;
+}
+
+function unusedName(stem: string, catalogue: Catalogue): string {
   let name = stem;
   for (let number = 1; sourceOfIndex(name, catalogue) !== undefined; number++) name = stem + number;
   return name;
 }
 
-function sourceOfIndex(name: string, { sources }: Catalogue): DataSource | undefined {
+export function sourceOfIndex(name: string, { sources }: Catalogue): DataSource | undefined {
   return [...sources.values()].find((source) => indexesOf(source).some((index) => index.name === name));
 }
 
@@ -172,6 +187,11 @@ export function withIndexes(catalogue: Catalogue, source: DataSource, indexes: r
     ...(stored && { stored: { ...stored, indexes } }),
   };
   return withSource(catalogue, changed);
+}
+
+export function withSkippedIndex(catalogue: Catalogue, name: Identifier | undefined): Catalogue {
+  if (name === undefined || catalogue.skippedIndexes?.has(name.name)) return catalogue;
+  return { ...catalogue, skippedIndexes: new Set(catalogue.skippedIndexes).add(name.name) };
 }
 
 function withoutEffect({ text }: CreateIndex | DropIndex, catalogue: Catalogue, reason: string): StatementOutcome {

@@ -63,7 +63,10 @@ export function migrateTable(
   const origins = next.columns.map((column, at): ColumnOrigin => {
     const { old: before, using } = changed[at] as ChangedColumn;
     if (before === undefined) return {};
-    const convert = conversionOf({ column: before, to: column.type, using, node }, context);
+    const convert = conversionOf(
+      { column: before, to: column.type, using, node, canCheckRows: old.kind === "TABLE" },
+      context,
+    );
     const [from, to] = [formatPostgresqlType(before.type), formatPostgresqlType(column.type)];
     if (convert !== undefined) requireUnread(before, `converted to ${to}`);
     const isRetyped = printPostgresqlType(before.type) !== printPostgresqlType(column.type);

@@ -45,10 +45,15 @@ export function requireQualifiedTables(
 ): void {
   if (!properties.has("search_path")) return;
   const [path, nodes] = [searchPathOf(properties), allNodes(statement)];
-  for (const { declaration } of catalogue.sources.values()) {
-    const schema = declaration?.connector === undefined ? declaration?.name.schema : undefined;
-    // The table that a statement changes could be one of these.
-    if (schema !== undefined && path.includes(schema))
+  // The table that a statement changes could be in one of these schemas.
+  const schemas = Array.from(catalogue.sources.values(), ({ declaration }) =>
+    declaration?.connector === undefined ? declaration?.name.schema : undefined,
+  );
+  // PostgreSQL creates a table in the first schema of the path.
+  if (statement.type === "create source" && statement.connector === undefined && statement.name.schema === undefined)
+    schemas.push(path.find((each) => each !== "$user" && each !== "pg_catalog"));
+  for (const schema of schemas) {
+    if (schema !== undefined && schema !== "public" && path.includes(schema))
       throw new StatementError(
         statement,
         `Only a SELECT follows search_path. Remove ${schema} from it, and write that schema before its tables.`,

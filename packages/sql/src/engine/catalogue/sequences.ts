@@ -6,7 +6,7 @@
  */
 
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
-import { defaultSpelling, printAsWritten, printIdentifier } from "../../common/parser/names.ts";
+import { declaredSpelling, defaultSpelling, printAsWritten, printIdentifier } from "../../common/parser/names.ts";
 import { matchingName } from "../../language/postgresql/binding/scope.ts";
 import type { DataSource, SerialCounter } from "../../language/sources/source.ts";
 import type { CreateSource } from "../../language/statements/create-source.ts";
@@ -20,7 +20,7 @@ import { type CatalogueStatement, type StatementOutcome, withChangedSources } fr
 /** Undefined unless the column is serial. */
 export function sequenceOf({ name }: Pick<DataSource, "name">, column: ColumnDefinition): string | undefined {
   if (column.default !== "identity") return undefined;
-  return column.sequence ?? `${defaultSpelling(name)}_${defaultSpelling(column.name.name)}_seq`;
+  return column.sequence ?? `${defaultSpelling(name)}_${declaredSpelling(column.name)}_seq`;
 }
 
 /** Returns a statement for each column of the sequence. A server without RESTART WITH can replay that form. */

@@ -105,7 +105,7 @@ function classNamed(text: string, objects: SystemObjects): Class | undefined {
 
 function serialSequenceOf({ objects }: SystemSession, table: string, name: string): string | undefined {
   const { source } = classNamed(table, objects) ?? {};
-  const column = source?.declaration?.columns.find((each) => defaultSpelling(each.name.name) === name);
+  const column = source?.declaration?.columns.find((each) => defaultSpelling(each.name.name) === defaultSpelling(name));
   const sequence = source && column && sequenceOf(source, column);
   return sequence && `public.${quoteName(sequence)}`;
 }

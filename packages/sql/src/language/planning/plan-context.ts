@@ -37,6 +37,8 @@ export interface PlanContext extends CompilerContext {
   /** For the next version of a view: the positions of its key's columns. They stay its key if they are unique. */
   readonly keptKey?: readonly number[];
   readonly version: SqlSemanticsVersion;
+  /** As in `ApplyStatementOptions`. */
+  readonly foldsDefaultNames?: boolean | undefined;
   /** The types whose SUM is wider than its argument. By default none is, as in ksqlDB. */
   readonly wideSums?: readonly ("INT" | "DECIMAL")[];
   /** Set for a stream's query with PostgreSQL's expressions. It replaces ksqlDB's compiler. */

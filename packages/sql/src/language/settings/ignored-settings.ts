@@ -102,3 +102,17 @@ export const ignoredSettings: ReadonlySet<string> = new Set([
   "session.timeout.ms",
   "transaction.timeout.ms",
 ]);
+
+const continuing = /\.Log(?:Metric)?AndContinueExceptionHandler$/;
+
+/** The ignored settings that would change results, with the only values that describe what happens here. */
+export const fixedSettings: ReadonlyMap<string, readonly [label: string, pattern: RegExp]> = new Map([
+  ["ksql.cast.strings.preserve.nulls", ["true", /^true$/i]],
+  ["ksql.fail.on.deserialization.error", ["false", /^false$/i]],
+  ["ksql.nested.error.set.null", ["true", /^true$/i]],
+  ["ksql.timestamp.throw.on.invalid", ["false", /^false$/i]],
+  ["default.deserialization.exception.handler", ["LogAndContinueExceptionHandler", continuing]],
+  ["deserialization.exception.handler", ["LogAndContinueExceptionHandler", continuing]],
+  ["default.timestamp.extractor", ["FailOnInvalidTimestamp", /\.FailOnInvalidTimestamp$/]],
+  ["isolation.level", ["read_committed", /^read_committed$/i]],
+]);

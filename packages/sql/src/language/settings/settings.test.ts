@@ -15,6 +15,8 @@ test("SET accepts the settings of ksqlDB, including those that have no effect", 
     assert.equal(settingValueError(name, value), undefined, name);
     assert.equal(isSettingEffective(name), isHeeded, name);
   }
+  assert.equal(settingValueError("ksql.streams.consumer.isolation.level", "read_committed"), undefined);
+  assert.match(settingValueError("ksql.fail.on.deserialization.error", "true") ?? "", /supports only false/);
   assert.match(settingValueError("ksql.service.id", "other") ?? "", /Unknown setting ksql.service.id/);
   assert.match(settingValueError("auto.ofset.reset", "earliest") ?? "", /Did you mean auto.offset.reset/);
 });

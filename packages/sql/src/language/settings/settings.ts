@@ -9,7 +9,7 @@ import { type Dialect, dialectNamed, dialectNames } from "../../common/dialects.
 import { findClosestName } from "../../common/parser/nearest-name.ts";
 import type { SchemaRegistry } from "../../storage/formats/registry/schema-registry.ts";
 import type { FormatName } from "../../storage/formats/row-format.ts";
-import { ignoredSettings } from "./ignored-settings.ts";
+import { fixedSettings, ignoredSettings } from "./ignored-settings.ts";
 
 /** Prefixes that a server configuration may put before the names. */
 const prefix = /^(?:ksql\.streams\.)?(?:consumer\.|producer\.)?/;
@@ -105,6 +105,8 @@ export function isCustomSetting(name: string): boolean {
 
 /** Returns why the value is invalid, as a sentence; undefined if it is valid. */
 export function settingValueError(name: string, value: string): string | undefined {
+  const [label, pattern] = fixedSettings.get(normalizeSettingName(name)) ?? [];
+  if (pattern?.test(value.trim()) === false) return `${name} supports only ${label}, not '${value}'.`;
   const setting = sessionSettings.get(normalizeSettingName(name));
   if (setting === undefined) return settingNameError(name);
   return setting.isValid(value.trim()) ? undefined : `${name} is ${setting.allowed}, not '${value}'.`;

@@ -5,6 +5,8 @@
  */
 
 import type { SyntaxNode } from "../../common/parser/tree.ts";
+import type { SqlType } from "../../common/values/sql-type.ts";
+import { type FormatColumn, fieldNameOf } from "../../storage/formats/row-format.ts";
 
 interface CommonParts extends SyntaxNode {
   /** As PostgreSQL spells it. The parser leaves it empty if the statement has none. */
@@ -67,6 +69,8 @@ export type RowRule =
   | CheckConstraint
   | ForeignKey
   | { readonly kind: "not null"; readonly column: string }
+  // Only for the existing rows of a column that becomes an enum. A write checks the label when it assigns the value.
+  | { readonly kind: "enum"; readonly column: string }
   | { readonly kind: "domain"; readonly column: string; readonly domain: Domain };
 
 /** What writes enforce, besides the PRIMARY KEY and the NOT NULL of stored columns. */
@@ -84,17 +88,50 @@ export function isGuarded({ constraints }: ConstrainedTable): boolean {
   return constraints.uniques.length + constraints.foreignKeys.length + constraints.references.length > 0;
 }
 
-interface ConstrainedTable {
-  readonly constraints?: EnforcedConstraints | undefined;
-  readonly columns: readonly { readonly name: string; readonly isNotNull?: boolean }[];
+interface ConstrainedColumn extends FormatColumn {
+  readonly role: unknown;
+  readonly isNotNull?: boolean;
+  readonly default?: unknown;
 }
 
-/** Whether rows that were checked for the old version of a table need no further check. */
+interface ConstrainedTable {
+  readonly constraints?: EnforcedConstraints | undefined;
+  readonly columns: readonly ConstrainedColumn[];
+  readonly missingFields?: ReadonlyMap<string, string> | undefined;
+}
+
+/** Whether rows that were computed and checked for the old version of a table are also right for the present one. */
 export function hasSameConstraints(now: ConstrainedTable, old: ConstrainedTable): boolean {
-  const wasNullable = (name: string): boolean => old.columns.some((each) => each.name === name && !each.isNotNull);
+  const asksMore = (column: ConstrainedColumn): boolean => {
+    const before = earlierColumnOf(column, old);
+    if ((column.role === "key") !== (before?.role === "key")) return true;
+    // The rows would lack a default such as `gen_random_uuid()`.
+    if (before === undefined) return column.default !== undefined && !now.missingFields?.has(fieldNameOf(column));
+    return (column.isNotNull === true && !before.isNotNull) || needsLabelCheck(before.type, column.type);
+  };
+  return now.constraints === old.constraints && (now.columns === old.columns || !now.columns.some(asksMore));
+}
+
+/** A renamed column keeps its field, and a converted column keeps its name. */
+export function earlierColumnOf<Column extends FormatColumn>(
+  column: FormatColumn,
+  { columns }: { readonly columns: readonly Column[] },
+): Column | undefined {
   return (
-    now.constraints === old.constraints && !now.columns.some(({ name, isNotNull }) => isNotNull && wasNullable(name))
+    columns.find((each) => fieldNameOf(each) === fieldNameOf(column)) ??
+    columns.find(({ name }) => name === column.name)
   );
+}
+
+/** Returns the type itself, or that of an array's items, if that is an enum. */
+export function enumOf(type: SqlType): SqlType | undefined {
+  return type.kind === "ARRAY" ? enumOf(type.items) : type.variant === "enum" ? type : undefined;
+}
+
+/** Whether the new type is an enum that may lack the label of an old value. */
+export function needsLabelCheck(from: SqlType, to: SqlType): boolean {
+  const [old, labels] = [enumOf(from)?.labels, enumOf(to)?.labels];
+  return labels !== undefined && old?.every((label) => labels.includes(label)) !== true;
 }
 
 export const isUniqueIndex = (constraint: Constraint): constraint is UniqueConstraint =>

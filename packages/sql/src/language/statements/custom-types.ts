@@ -1,7 +1,7 @@
 /**
  * Parses and prints the statements for named types. The last two are only in the dialect `postgresql`.
  *
- *     CREATE TYPE [IF NOT EXISTS] name AS type          DROP TYPE [IF EXISTS] name
+ *     CREATE TYPE [IF NOT EXISTS] name AS type          DROP TYPE [IF EXISTS] name [CASCADE | RESTRICT]
  *     CREATE DOMAIN name [AS] type [NOT NULL] [CHECK (…)]
  *     ALTER TYPE name RENAME TO name | ADD VALUE [IF NOT EXISTS] 'label' [BEFORE | AFTER 'label']
  */
@@ -14,7 +14,7 @@ import type { Identifier, SyntaxNode, TextLiteral, WithoutTextRange } from "../.
 import { refuseUnsupported } from "../postgresql/parser/words.ts";
 import type { CheckConstraint, Domain } from "../sources/constraints.ts";
 import { printConstraint, readConstraintName, tryReadConstraint } from "./postgresql/constraints.ts";
-import { isAtStatementEnd, readCatalogueName, readNewName } from "./postgresql/parts.ts";
+import { isAtStatementEnd, readCatalogueName, readNewName, takeCascade } from "./postgresql/parts.ts";
 
 export interface CreateType extends SyntaxNode {
   readonly type: "create type";
@@ -76,7 +76,10 @@ export function printCreateType({ isIfNotExists, isReplacing, name, dataType, do
 /** Parses what follows DROP TYPE. */
 export function readDropType(reader: TokenReader): WithoutTextRange<DropType> {
   const isIfExists = reader.takeWord("IF", "EXISTS");
-  return { type: "drop type", isIfExists, name: readCatalogueName(reader) };
+  const name = readCatalogueName(reader);
+  // A type that a column has is refused in either case, because CASCADE would drop that column.
+  if (reader.dialect.hasStandardDdl) takeCascade(reader);
+  return { type: "drop type", isIfExists, name };
 }
 
 export function printDropType({ isIfExists, name }: DropType): string {

@@ -35,6 +35,7 @@ const printers: Printers = {
   "alter table": ({ text }) => text,
   "create index": ({ text }) => text,
   "drop index": ({ text }) => text,
+  "alter index": ({ text }) => text,
   "alter type": ({ text }) => text,
   "import schema": ({ text }) => text,
   "session control": ({ text }) => text,

@@ -19,7 +19,7 @@ import type { InsertSelect, InsertValues } from "./insert.ts";
 import type { AlterTable } from "./postgresql/alter-table.ts";
 import type { CopyStatement } from "./postgresql/copy.ts";
 import type { ImportSchema } from "./postgresql/import-schema.ts";
-import type { CreateIndex, DropIndex } from "./postgresql/indexes.ts";
+import type { CreateIndex, DropIndex, RenameIndex } from "./postgresql/indexes.ts";
 import type { SessionControl, ShowSetting } from "./postgresql/session-control.ts";
 import type { StatementWithoutEffect } from "./postgresql/without-effect.ts";
 import type { WriteRows } from "./postgresql/write-rows.ts";
@@ -41,6 +41,7 @@ export type Statement =
   | AlterType
   | CreateIndex
   | DropIndex
+  | RenameIndex
   | ImportSchema
   | WriteRows
   | CopyStatement

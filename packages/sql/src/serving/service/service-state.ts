@@ -285,6 +285,7 @@ export class SqlServiceState {
         },
         ...(overloads.length > 0 && { overloads }),
         ...prepared,
+        spellsDefaultNames: true,
         ...(author && { author }),
         ...(hasRecords && { hasRecords }),
         ...(Object.keys(missingFields).length > 0 && { missingFields }),
@@ -381,6 +382,7 @@ export class SqlServiceState {
       endOffsets: logged.endOffsets,
       version: logged.version,
       keepsFunctions: !logged.hasCorrections,
+      foldsDefaultNames: !logged.spellsDefaultNames,
       isReplayed: true,
     };
     try {

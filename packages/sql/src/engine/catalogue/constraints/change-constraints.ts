@@ -1,11 +1,21 @@
 /**
  * Updates the constraints in a table's *declaration*, its stored CREATE statement, after a statement has been applied
- * to the columns. CREATE TABLE declares constraints, and ALTER TABLE adds, drops, renames or validates them. Any
- * statement can also break a foreign key of another table (the *child*) by changing the referenced table (the
- * *parent*).
+ * to the columns. A constraint is in one of three states:
  *
- * A statement whose version lacks `enforcesConstraints` adds none here, because rows may break them. Such a statement
- * has only logged its foreign keys, for TRUNCATE … CASCADE. These count as NOT ENFORCED.
+ *     valid          Writes enforce it, and all rows fulfil it.
+ *     not valid      Writes enforce it, but older rows may break it. VALIDATE CONSTRAINT makes it valid.
+ *     not enforced   It is only listed, and gives way to an enforced constraint with its name.
+ *
+ * Take `ALTER TABLE teams RENAME name TO label, DROP CONSTRAINT teams_code_key CASCADE, ADD CHECK (size > 0)`:
+ *
+ * 1. The existing constraints follow the columns, so `UNIQUE (name)` becomes `UNIQUE (label)`.
+ * 2. DROP, RENAME and VALIDATE CONSTRAINT run in their order, so `teams_code_key` ends.
+ * 3. The new constraints are added, here as `teams_size_check`. The caller checks the rows against them.
+ * 4. `broken-keys.ts` drops the foreign keys of other tables that have referred to `teams_code_key`.
+ *
+ * A logged statement whose version lacks `enforcesConstraints` skips the steps 2 and 3, because rows may break its
+ * constraints. It has only logged its foreign keys, for TRUNCATE … CASCADE, and these count as not enforced. Its table
+ * has `hasLostConstraints`, so a later migration may drop a constraint that the table does not list.
  */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
@@ -19,15 +29,20 @@ import type { CreateSource } from "../../../language/statements/create-source.ts
 import type { AlterTable, ConstraintChange } from "../../../language/statements/postgresql/alter-table.ts";
 import { plainConstraint } from "../../../language/statements/postgresql/constraints.ts";
 import { type Catalogue, tryFindSource, withSource } from "../catalogue.ts";
-import type { CatalogueStatement, LoggedForeignKey, StatementOutcome } from "../catalogue-statement.ts";
+import type {
+  ApplyStatementOptions,
+  CatalogueStatement,
+  LoggedForeignKey,
+  StatementOutcome,
+} from "../catalogue-statement.ts";
+import { withoutBrokenKeys } from "./broken-keys.ts";
 import { afterColumnChanges } from "./changed-columns.ts";
 import {
   constraintsOf,
   defaultKeyNameOf,
   defineConstraint,
-  findLinkProblem,
   isEnforced,
-  keyNameOf,
+  isKeyName,
   requireCompilable,
   withConstraintsOf,
   withErrorsAt,
@@ -36,40 +51,58 @@ import {
 /** The maximum number of unique constraints of a table. Each of them can need an index. */
 export const uniquesMax = 32;
 
-const withTable = (catalogue: Catalogue, table: DataSource): Catalogue =>
-  catalogue.sources.get(table.name) === table ? catalogue : withSource(catalogue, table);
+/** The catalogue and the warnings that the steps of one statement share. */
+interface Change {
+  /** It has the table with its new columns. */
+  readonly catalogue: Catalogue;
+  readonly context: PlanContext;
+  readonly warnings: string[];
+  readonly isReplayed?: true | undefined;
+}
 
+/** `outcome` has the statement's columns, and `before` is the catalogue without the statement. */
 export function withChangedConstraints(
   outcome: StatementOutcome,
   before: Catalogue,
   statement: CatalogueStatement,
   context: PlanContext,
-  logged: readonly LoggedForeignKey[] | undefined,
+  { foreignKeys, isReplayed }: Pick<ApplyStatementOptions, "foreignKeys" | "isReplayed">,
 ): StatementOutcome {
   const warnings = [...(outcome.warnings ?? [])];
-  let { catalogue } = outcome;
-  const isCreate = statement.type === "create source" && catalogue !== before;
-  const [old, given] = [before, catalogue].map((each) =>
-    isCreate || statement.type === "alter table" ? tryFindSource(statement.name, each) : undefined,
-  );
-  if (given !== undefined && (statement.type === "alter table" || statement.type === "create source")) {
-    if (statement.type === "alter table")
-      catalogue = afterColumnChanges(statement.changes, old as DataSource, catalogue);
-    const table = catalogue.sources.get(given.name) as DataSource;
-    const change = { catalogue, context, warnings };
-    const changed = !versionOf(context).enforcesConstraints
-      ? withLoggedKeys(table, old, statement, logged)
-      : statement.type === "alter table"
-        ? alterConstraints(statement, table, old as DataSource, change)
-        : declareConstraints(statement, table, old, change);
-    if (changed === undefined) return { catalogue: before, message: outcome.message };
-    catalogue = withTable(catalogue, changed);
-    if (given.columns !== old?.columns)
-      for (const each of constraintsOf(changed))
-        withErrorsAt(statement, () => requireCompilable(each, changed, context));
-  }
-  if (catalogue.sources !== before.sources) catalogue = withoutBrokenKeys(catalogue, before, statement, warnings);
+  const change = { catalogue: outcome.catalogue, context, warnings, isReplayed };
+  const definesTable =
+    statement.type === "alter table" || (statement.type === "create source" && outcome.catalogue !== before);
+  const changed = definesTable ? withOwnConstraints(statement, before, change, foreignKeys) : outcome.catalogue;
+  if (changed === "skipped") return { catalogue: before, message: outcome.message };
+  const catalogue =
+    changed.sources === before.sources ? changed : withoutBrokenKeys(changed, before, statement, warnings);
   return { ...outcome, catalogue, ...(warnings.length > 0 && { warnings }) };
+}
+
+/** The steps 1 to 3. An ALTER TABLE in a DO block is skipped as a whole if one of its constraints exists. */
+function withOwnConstraints(
+  statement: AlterTable | CreateSource,
+  before: Catalogue,
+  given: Change,
+  loggedKeys: readonly LoggedForeignKey[] | undefined,
+): Catalogue | "skipped" {
+  const { context } = given;
+  const [old, defined] = [tryFindSource(statement.name, before), tryFindSource(statement.name, given.catalogue)];
+  // ALTER TABLE IF EXISTS has found no table.
+  if (defined === undefined) return given.catalogue;
+  const isAlter = statement.type === "alter table";
+  const catalogue = isAlter
+    ? afterColumnChanges(statement.changes, old as DataSource, given.catalogue)
+    : given.catalogue;
+  const change = { ...given, catalogue };
+  let table = catalogue.sources.get(defined.name) as DataSource;
+  if (!versionOf(context).enforcesConstraints) table = withLoggedKeys(table, old, statement, loggedKeys);
+  else if (!isAlter) table = declareConstraints(statement, table, old, change);
+  else if (statement.skipsDuplicates && addsDuplicate(statement, old as DataSource)) return "skipped";
+  else table = alterConstraints(statement, table, old as DataSource, change);
+  if (defined.columns !== old?.columns)
+    for (const each of constraintsOf(table)) withErrorsAt(statement, () => requireCompilable(each, table, context));
+  return catalogue.sources.get(table.name) === table ? catalogue : withSource(catalogue, table);
 }
 
 function withLoggedKeys(
@@ -88,12 +121,6 @@ function withLoggedKeys(
   if (statement.type === "alter table") return withConstraintsOf(table, keys ?? constraintsOf(table));
   const declaration = table.declaration && { ...table.declaration, hasLostConstraints: true as const };
   return withConstraintsOf({ ...table, ...(declaration && { declaration }) }, keys ?? constraintsOf(old));
-}
-
-interface Change {
-  readonly catalogue: Catalogue;
-  readonly context: PlanContext;
-  readonly warnings: string[];
 }
 
 /** A foreign key can refer to a unique constraint of the same statement. */
@@ -125,7 +152,7 @@ const blocks = (existing: Constraint, added: Constraint): boolean =>
 export function withNewConstraint(
   table: DataSource,
   declared: Constraint,
-  { catalogue, context }: Omit<Change, "warnings">,
+  { catalogue, context }: Pick<Change, "catalogue" | "context">,
 ): DataSource {
   const subject = defaultSpelling(table.name);
   if (table.declaration === undefined)
@@ -151,107 +178,67 @@ export function withNewConstraint(
   return withConstraintsOf(table, inDefinitionOrder([...all.filter(({ name }) => name !== added.name), added]));
 }
 
-/** Returns undefined if the whole statement is skipped. */
-function alterConstraints(
-  statement: AlterTable,
-  given: DataSource,
-  old: DataSource,
-  change: Change,
-): DataSource | undefined {
-  const { constraints: changes = [], skipsDuplicates } = statement;
-  const added = changes.flatMap((each) =>
+/** Leaves out the constraints of an ADD COLUMN IF NOT EXISTS whose column exists. */
+function addedBy({ constraints = [] }: AlterTable, old: DataSource): Constraint[] {
+  return constraints.flatMap((each) =>
     each.type === "add" && !(each.ofNewColumn && matchingName(old.columns, each.ofNewColumn)[0]) ? each.constraint : [],
   );
-  if (skipsDuplicates && added.some((each) => constraintsOf(old).some((existing) => blocks(existing, each))))
-    return undefined;
-  const table = changes.reduce(
-    (before, each) => (each.type === "add" ? before : alterConstraint(before, each, { old, statement, ...change })),
-    given,
-  );
-  return inDefinitionOrder(added).reduce((before, each) => withNewConstraint(before, each, change), table);
 }
 
+const addsDuplicate = (statement: AlterTable, old: DataSource): boolean =>
+  addedBy(statement, old).some((added) => constraintsOf(old).some((existing) => blocks(existing, added)));
+
+/** The steps 2 and 3 of ALTER TABLE. */
+function alterConstraints(statement: AlterTable, given: DataSource, old: DataSource, change: Change): DataSource {
+  let table = given;
+  for (const each of statement.constraints ?? [])
+    if (each.type !== "add") table = alterConstraint(table, each, { old, statement, ...change });
+  for (const each of inDefinitionOrder(addedBy(statement, old))) table = withNewConstraint(table, each, change);
+  return table;
+}
+
+/** Drops, renames or validates one constraint. Dropping the PRIMARY KEY removes only its name; see `dropped-keys.ts`. */
 function alterConstraint(
   table: DataSource,
   change: Exclude<ConstraintChange, { type: "add" }>,
-  { old, statement, warnings }: Change & { readonly old: DataSource; readonly statement: AlterTable },
+  { old, statement, warnings, isReplayed }: Change & { readonly old: DataSource; readonly statement: AlterTable },
 ): DataSource {
   const { name } = change;
   const subject = defaultSpelling(table.name);
-  const key: Constraint = { ...plainConstraint(keyNameOf(table), statement), kind: "primary key" };
   const all = constraintsOf(table);
-  const found = [...all, key].find((each) => each.name === name && !isUniqueIndex(each));
+  const isNamed = (each: Constraint): boolean => each.name === name && !isUniqueIndex(each);
+  // The table does not list a PRIMARY KEY that has its default name.
+  const key: Constraint = { ...plainConstraint(name, statement), kind: "primary key" };
+  const found = all.find(isNamed) ?? (isKeyName(name, table) ? key : undefined);
   if (found === undefined) {
     // The constraint has ended with a column that this statement drops.
-    if (constraintsOf(old).some((each) => each.name === name && !isUniqueIndex(each))) return table;
+    if (constraintsOf(old).some(isNamed)) return table;
     const message = `${subject} has no constraint ${name}.`;
-    const isExcused = change.type === "drop" ? change.isIfExists : false;
-    if (!isExcused && table.declaration?.hasLostConstraints !== true)
+    const mayBeLost = table.declaration?.hasLostConstraints && (change.type !== "validate" || isReplayed);
+    if (!(change.type === "drop" && change.isIfExists) && !mayBeLost)
       throw new StatementError(statement.name, message, "undefined_object");
     warnings.push(message);
     return table;
   }
   const replacedBy = (...next: Constraint[]): DataSource =>
-    withConstraintsOf(
-      table,
-      all.includes(found) ? all.flatMap((each) => (each === found ? next : each)) : [...all, ...next],
-    );
-  if (change.type === "validate") return found.state === "not valid" ? replacedBy({ ...found, state: "valid" }) : table;
-  if (change.type === "rename") {
-    if (all.some((each) => each.name === change.to))
+    withConstraintsOf(table, found === key ? [...all, ...next] : all.flatMap((each) => (each === found ? next : each)));
+  switch (change.type) {
+    case "drop":
+      return replacedBy();
+    case "rename":
+      if (!all.some((each) => each.name === change.to)) return replacedBy({ ...found, name: change.to });
       throw new StatementError(
         statement.name,
         `${subject} already has the constraint ${change.to}.`,
         "duplicate_object",
       );
-    return replacedBy({ ...found, name: change.to });
-  }
-  // Migration tools add the next key in a statement of its own.
-  if (found.kind === "primary key" && !statement.changes.some(({ type }) => type === "key"))
-    warnings.push(`The PRIMARY KEY of ${subject} stays until another one is added, because its records need a key.`);
-  return replacedBy();
-}
-
-function isCascading(statement: CatalogueStatement): boolean {
-  const parts =
-    statement.type === "alter table" ? [...statement.changes, ...(statement.constraints ?? [])] : [statement];
-  return parts.some((each) => "isCascading" in each && each.isCascading === true);
-}
-
-/** Throws if a foreign key has lost its table or its unique constraint, unless the statement has CASCADE. */
-function withoutBrokenKeys(
-  given: Catalogue,
-  before: Catalogue,
-  statement: CatalogueStatement,
-  warnings: string[],
-): Catalogue {
-  let catalogue = given;
-  for (const child of given.sources.values()) {
-    const isKept = (key: Constraint): boolean => {
-      if (key.kind !== "foreign key") return true;
-      const [oldParent, parent] = [before.sources.get(key.parent), given.sources.get(key.parent)];
-      const oldChild = before.sources.get(child.name);
-      // A user's catalogue lacks the tables that they may not see.
-      if (oldParent === undefined || (oldParent === parent && oldChild === child)) return true;
-      if (!isEnforced(key)) return parent !== undefined;
-      const problem = parent && findLinkProblem(key, child, parent);
-      if (parent !== undefined && problem === undefined) return true;
-      // A plan of `samsa sql apply` first removes the indexes that it will create again.
-      if (parent && oldChild && constraintsOf(oldChild).includes(key) && findLinkProblem(key, oldChild, oldParent))
-        return true;
-      const subject = `The foreign key ${key.name} of ${defaultSpelling(child.name)}`;
-      if (problem?.[1] === "datatype_mismatch")
-        throw new StatementError(statement, `${subject} is in the way. ${problem[0]}`, problem[1]);
-      if (!isCascading(statement))
+    case "validate":
+      if (!isEnforced(found) && !isReplayed)
         throw new StatementError(
-          statement,
-          `${subject} depends on it. Drop that constraint first, or add CASCADE.`,
-          "dependent_objects_still_exist",
+          statement.name,
+          `${name} is NOT ENFORCED, so it cannot be validated. ADD it again without these words.`,
+          "object_not_in_prerequisite_state",
         );
-      warnings.push(`${subject} is dropped too.`);
-      return false;
-    };
-    catalogue = withTable(catalogue, withConstraintsOf(child, constraintsOf(child).filter(isKept)));
+      return found.state === "not valid" ? replacedBy({ ...found, state: "valid" }) : table;
   }
-  return catalogue;
 }

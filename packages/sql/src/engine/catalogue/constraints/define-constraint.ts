@@ -8,7 +8,7 @@
  */
 
 import { orderedKeyOf } from "../../../common/parser/columns.ts";
-import { defaultSpelling } from "../../../common/parser/names.ts";
+import { declaredSpelling, defaultSpelling } from "../../../common/parser/names.ts";
 import { withoutSchema } from "../../../common/parser/qualified-names.ts";
 import { SqlError } from "../../../common/parser/sql-error.ts";
 import { conditionOf, type SqlCondition } from "../../../common/parser/sql-state.ts";
@@ -50,16 +50,30 @@ export function withConstraintsOf(table: DataSource, all: readonly Constraint[])
 
 export const isEnforced = ({ state }: Constraint): boolean => state !== "not enforced";
 
-const visibleKeyOf = (table: DataSource): string[] =>
+export const visibleKeyOf = (table: DataSource): string[] =>
   declaredKeyOf(table).filter((name) => !isGeneratedKey(table, name));
 
 export const keyNameOf = (table: DataSource): string =>
   constraintsOf(table).find(({ kind }) => kind === "primary key")?.name ?? defaultKeyNameOf(table);
 
-export const defaultKeyNameOf = (table: DataSource): string => defaultNameOf(nameWithoutSchemaOf(table), [], "pkey");
+/** A logged statement can have the default name without the capitals of a quoted table. */
+export const isKeyName = (name: string, table: DataSource): boolean =>
+  name === keyNameOf(table) ||
+  (keyNameOf(table) === defaultKeyNameOf(table) && name === defaultKeyNameOf(table, { foldsDefaultNames: true }));
 
-const nameWithoutSchemaOf = ({ name, declaration }: DataSource): string =>
-  declaration?.name.schema === undefined ? name : withoutSchema(declaration.name).name;
+type Naming = Pick<PlanContext, "foldsDefaultNames">;
+
+export const defaultKeyNameOf = (table: DataSource, naming: Naming = {}): string =>
+  defaultNameOf(tableSpellingOf(table, naming), [], "pkey");
+
+function tableSpellingOf({ name, declaration }: DataSource, { foldsDefaultNames }: Naming): string {
+  const own = declaration === undefined ? { name } : withoutSchema(declaration.name);
+  return foldsDefaultNames ? defaultSpelling(own.name) : declaredSpelling(own);
+}
+
+export function columnSpellingOf(name: string, { declaration }: DataSource): string {
+  return declaredSpelling(declaration?.columns.find((each) => each.name.name === name)?.name ?? { name });
+}
 
 /** `table` has the constraints so far. */
 export function defineConstraint(
@@ -77,7 +91,7 @@ export function defineConstraint(
   return withErrorsAt(declared, () => {
     const resolved = { ...withColumns(declared, table, catalogue), timeZone: context.castZone };
     requireCompilable(resolved, table, context);
-    return { ...resolved, name: declared.name || unusedNameOf(resolved, table) };
+    return { ...resolved, name: declared.name || unusedNameOf(resolved, table, context) };
   });
 }
 
@@ -207,7 +221,7 @@ export function columnsOfConstraint(constraint: Constraint, columns: readonly { 
 }
 
 /** As in PostgreSQL. A constraint that is not enforced gives way to a new one with its name. */
-function unusedNameOf(constraint: Constraint, table: DataSource): string {
+function unusedNameOf(constraint: Constraint, table: DataSource, naming: Naming): string {
   const used = columnsOfConstraint(constraint, table.columns);
   const [columns, label] =
     constraint.kind === "unique"
@@ -216,7 +230,10 @@ function unusedNameOf(constraint: Constraint, table: DataSource): string {
         ? [used.length === 1 ? used : [], "check"]
         : [used, "fkey"];
   const taken = constraintsOf(table).filter((each) => isEnforced(each) || !isEnforced(constraint));
-  return unusedName(nameWithoutSchemaOf(table), columns, label, taken);
+  const spelled = columns.map((name) =>
+    naming.foldsDefaultNames ? defaultSpelling(name) : columnSpellingOf(name, table),
+  );
+  return unusedName(tableSpellingOf(table, naming), spelled, label, taken);
 }
 
 function nameOfItem(item: UniqueConstraint["items"][number]): string {
@@ -239,7 +256,7 @@ export function unusedName(
 
 /** Joins the table or domain, the columns and the label. The longer of the first two parts is cut until it fits. */
 function defaultNameOf(subject: string, columns: readonly string[], label: string): string {
-  let [first, second] = [defaultSpelling(subject), columns.map(defaultSpelling).join("_")];
+  let [first, second] = [subject, columns.join("_")];
   const join = (): string => [first, second, label].filter(Boolean).join("_");
   while (join().length > constraintNameLengthMax)
     if (first.length > second.length) first = first.slice(0, -1);

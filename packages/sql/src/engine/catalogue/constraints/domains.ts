@@ -43,7 +43,7 @@ export function withDomain(create: CreateType, catalogue: Catalogue, context: Pl
   const checks = [...(base?.checks ?? [])];
   for (const check of declared?.checks.filter(isEnforced) ?? []) {
     const own: CheckConstraint = { ...check, state: "valid", timeZone: context.castZone };
-    checks.push({ ...own, name: check.name || unusedName(name.name, [], "check", checks) });
+    checks.push({ ...own, name: check.name || unusedName(defaultSpelling(name.name), [], "check", checks) });
   }
   const isNotNull = base?.isNotNull === true || declared?.isNotNull === true;
   const domain = isNotNull || checks.length > 0 ? { name: defaultSpelling(name.name), isNotNull, checks } : undefined;

@@ -4,8 +4,13 @@
  * do.
  */
 
-import type { ForeignKey, RowRule, UniqueConstraint } from "../../../language/sources/constraints.ts";
-import { sameColumnIn } from "../../../language/sources/record-fields.ts";
+import {
+  earlierColumnOf,
+  type ForeignKey,
+  needsLabelCheck,
+  type RowRule,
+  type UniqueConstraint,
+} from "../../../language/sources/constraints.ts";
 import type { DataSource, SourceColumn } from "../../../language/sources/source.ts";
 import { printConstraintDefinition } from "../../../language/statements/postgresql/constraints.ts";
 import { fieldNameOf } from "../../../storage/formats/row-format.ts";
@@ -39,8 +44,13 @@ export function newRulesOf(statement: CatalogueStatement, outcome: StatementOutc
     const newAmong = <Rule extends RowRule | UniqueConstraint>(rules: readonly Rule[] = []): Rule[] =>
       rules.filter((rule) => !known.has(identityOf(rule, table)));
     const required = old ? table.columns.filter((column) => mayHaveNull(column, old, outcome)) : [];
+    const relabelled = table.columns.filter((column) => {
+      const earlier = old && earlierColumnOf(column, old);
+      return earlier !== undefined && needsLabelCheck(earlier.type, column.type);
+    });
     const rules = {
       rowRules: [
+        ...relabelled.map(({ name }): RowRule => ({ kind: "enum", column: name })),
         ...required.map(({ name }): RowRule => ({ kind: "not null", column: name })),
         ...newAmong(table.constraints?.rowRules),
       ],
@@ -54,7 +64,7 @@ export function newRulesOf(statement: CatalogueStatement, outcome: StatementOutc
 /** Whether the column has become NOT NULL, and existing rows can lack a value. */
 function mayHaveNull(column: SourceColumn, old: DataSource, { addedColumns }: StatementOutcome): boolean {
   if (column.role !== "value" || !column.isNotNull) return false;
-  const before = sameColumnIn(old, column) ?? old.columns.find(({ name }) => name === column.name);
+  const before = earlierColumnOf(column, old);
   const isFilled = addedColumns?.filledColumns.some((each) => each.column.name === column.name);
   return !before?.isNotNull && !isFilled && (addedColumns?.missingFields[fieldNameOf(column)] ?? "null") === "null";
 }

@@ -1,11 +1,12 @@
 /** Compiles what one row or value must fulfil: CHECK, NOT NULL, MATCH FULL and the constraints of domains. */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
+import { conditionError } from "../../../common/parser/sql-state.ts";
 import { violationError } from "../../../common/parser/violations.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import type { PlanContext } from "../../planning/plan-context.ts";
-import type { Domain, ForeignKey, RowRule } from "../../sources/constraints.ts";
+import { type Domain, enumOf, type ForeignKey, type RowRule } from "../../sources/constraints.ts";
 import type { DataSource } from "../../sources/source.ts";
 import type { Field } from "../binding/scope.ts";
 import { compileCondition, declaredFieldsOf } from "./stored-expressions.ts";
@@ -48,6 +49,19 @@ function compileRule(rule: RowRule, source: DataSource, context: PlanContext, ag
       return (row) => {
         if ((row[at] ?? null) === null) throw violationError("not_null_violation", { message, table, column });
       };
+    }
+    case "enum": {
+      const at = positionOf(rule.column);
+      const { name, labels = [] } = enumOf((fields[at] as Field).column.type) as SqlType;
+      const check = (value: SqlValue): void => {
+        if (Array.isArray(value)) value.forEach(check);
+        else if (value !== null && !labels.includes(value as string))
+          throw conditionError(
+            "invalid_text_representation",
+            `invalid input value for enum ${name}: "${value}". UPDATE or DELETE the rows with that value in ${table}.${defaultSpelling(rule.column)} first.`,
+          );
+      };
+      return (row) => check(row[at] ?? null);
     }
     case "domain": {
       const at = positionOf(rule.column);

@@ -4,6 +4,7 @@
  *     CREATE [UNIQUE] INDEX [CONCURRENTLY] [[IF NOT EXISTS] name] ON view [USING btree] (column [DESC] [NULLS LAST], …)
  *     CREATE INDEX … ON view USING gin (expression [gin_trgm_ops], …)
  *     DROP INDEX [CONCURRENTLY] [IF EXISTS] name, …
+ *     ALTER INDEX [IF EXISTS] name RENAME TO name
  */
 
 import { nameInSchema } from "../../../common/parser/qualified-names.ts";
@@ -40,13 +41,26 @@ interface IndexedColumn {
 export interface DropIndex extends SyntaxNode {
   readonly type: "drop index";
   readonly names: readonly Identifier[];
+  readonly isIfExists?: boolean;
   readonly isCascading?: boolean;
   readonly text: string;
 }
 
-export function tryReadIndexStatement(reader: TokenReader): WithoutTextRange<CreateIndex | DropIndex> | undefined {
+export interface RenameIndex extends SyntaxNode {
+  readonly type: "alter index";
+  readonly name: Identifier;
+  readonly isIfExists: boolean;
+  /** It has the schema of `name`. */
+  readonly to: Identifier;
+  readonly text: string;
+}
+
+export function tryReadIndexStatement(
+  reader: TokenReader,
+): WithoutTextRange<CreateIndex | DropIndex | RenameIndex> | undefined {
   const [parts, text] = reader.withText(() => {
     if (reader.takePhrase("DROP INDEX")) return readDrop(reader);
+    if (isRenameAhead(reader) && reader.takePhrase("ALTER INDEX")) return readRename(reader);
     const isUnique = reader.takePhrase("CREATE UNIQUE INDEX");
     return isUnique || reader.takePhrase("CREATE INDEX") ? readCreate(reader, isUnique) : undefined;
   });
@@ -54,9 +68,24 @@ export function tryReadIndexStatement(reader: TokenReader): WithoutTextRange<Cre
 }
 
 function readDrop(reader: TokenReader): Omit<DropIndex, "text" | "at"> {
-  for (const phrase of ["CONCURRENTLY", "IF EXISTS"]) reader.takePhrase(phrase);
+  reader.takePhrase("CONCURRENTLY");
+  const isIfExists = reader.takePhrase("IF EXISTS");
   const names = reader.list(() => readCatalogueName(reader));
-  return { type: "drop index", names, isCascading: takeCascade(reader) };
+  return { type: "drop index", names, isIfExists, isCascading: takeCascade(reader) };
+}
+
+/** The longest beginning is `ALTER INDEX IF EXISTS schema . name`. */
+const isRenameAhead = (reader: TokenReader): boolean =>
+  reader.wordAhead(0) === "ALTER" &&
+  [3, 5, 7].some((ahead) => reader.wordAhead(ahead) === "RENAME" && reader.wordAhead(ahead + 1) === "TO");
+
+function readRename(reader: TokenReader): Omit<RenameIndex, "text" | "at"> {
+  const isIfExists = reader.takePhrase("IF EXISTS");
+  const name = readCatalogueName(reader);
+  reader.expectWord("RENAME", "TO");
+  const given = readNewName(reader);
+  const to = name.schema ? nameInSchema(name.schema, given.written ?? given.name, given.at) : given;
+  return { type: "alter index", name, isIfExists, to };
 }
 
 function readCreate(reader: TokenReader, isUnique: boolean): Omit<CreateIndex, "text" | "at"> {
@@ -74,6 +103,7 @@ function readCreate(reader: TokenReader, isUnique: boolean): Omit<CreateIndex, "
   if (reader.takePhrase("INCLUDE")) skipParentheses(reader);
   const areNullsEqual = takeNullsNotDistinct(reader);
   if (reader.takePhrase("WITH")) skipParentheses(reader);
+  if (reader.takePhrase("TABLESPACE")) readCatalogueName(reader);
   const isPartial = reader.takePhrase("WHERE");
   const [, rest] = reader.withText(() => skipStatement(reader));
   const unique = { items: written.map(([, text]) => text), areNullsEqual, condition: isPartial ? rest : "" };

@@ -82,7 +82,10 @@ export function readSequenceOptions(reader: TokenReader): Partial<ColumnDefiniti
     else if (reader.takePhrase("START WITH") || reader.takePhrase("START")) first = readNumber(reader);
     else if (reader.takePhrase("INCREMENT BY") || reader.takePhrase("INCREMENT")) increment = readNumber(reader);
     else if (reader.takePhrase("MINVALUE")) lowest = readNumber(reader);
-    else if (!reader.takePhrase("NO MINVALUE")) reader.advance();
+    else if (reader.takePhrase("MAXVALUE")) {
+      if (!typeMaxima.includes(readNumber(reader))) options = { ...options, hasEnd: true };
+    } else if (reader.takePhrase("CYCLE")) options = { ...options, hasEnd: true };
+    else if (!["NO MINVALUE", "NO MAXVALUE", "NO CYCLE"].some((each) => reader.takePhrase(each))) reader.advance();
   const firstNumber = first ?? lowest;
   if (increment !== 1 || ![firstNumber, options.restartNumber ?? 1].every(isSerialNumber))
     reader.refuse("an identity column needs INCREMENT 1, and a START from 1 to 2^53", start);

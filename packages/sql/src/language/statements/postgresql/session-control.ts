@@ -135,9 +135,10 @@ export function onlyAdds(statement: Statement): boolean {
 
 /** Whether the statement removes something, such as a column's name or default, or can change stored values. */
 export function isDestructive(statement: Statement): boolean {
-  if (statement.type !== "alter table") return ["drop source", "drop type", "drop index"].includes(statement.type);
+  if (statement.type !== "alter table")
+    return ["drop source", "drop type", "drop index", "alter index"].includes(statement.type);
   return [...statement.changes, ...(statement.constraints ?? [])].some(
-    (each) => each.type === "drop" || (each.type === "change" && replacesPart(each.to)),
+    (each) => each.type === "drop" || each.type === "rename" || (each.type === "change" && replacesPart(each.to)),
   );
 }
 

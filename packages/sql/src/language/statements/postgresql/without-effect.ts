@@ -1,12 +1,14 @@
 /**
- * Parses the statements of migrations and dumps that have no effect here, such as GRANT or COMMENT ON. Each gives a
- * notice, so that a schema can be run as it is. IMPORT FOREIGN SCHEMA creates such nodes too, to report its results.
+ * Parses the statements of migrations and dumps that have no effect here, such as COMMENT ON. Each gives a notice, so
+ * that a schema can be run as it is. Only a statement that can never change a result belongs here, and
+ * `requireNoEffect` refuses those for which that depends on the service. IMPORT FOREIGN SCHEMA creates such nodes too,
+ * to report its results.
  */
 
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { SyntaxNode, WithoutTextRange } from "../../../common/parser/tree.ts";
 import { refuseUnsupported } from "../../postgresql/parser/words.ts";
-import { isAtStatementEnd } from "./parts.ts";
+import { isAtStatementEnd, takeCascade } from "./parts.ts";
 import {
   readRestartNumber,
   readSequenceName,
@@ -29,13 +31,16 @@ export interface StatementWithoutEffect extends SyntaxNode {
   readonly missingTables?: string | undefined;
   /** The RESTART of ALTER SEQUENCE. It fails unless a serial column has the sequence. */
   readonly restart?: SequenceRestart;
+  readonly droppedSequences?: readonly string[];
+  /** Set for GRANT and ALTER DEFAULT PRIVILEGES. */
+  readonly isGrant?: true;
 }
 
 export const storageReason = "the rows are in a topic";
 
 /** The first words of statements, and why these have no effect. */
 const reasons = Object.entries({
-  "ALTER INDEX": "an index can only be created and dropped",
+  "ALTER INDEX": "an index has no storage parameters",
   "CREATE EXTENSION": "there are no extensions",
   "CREATE SCHEMA": "a schema exists as soon as a table or a view names it",
   "CREATE SEQUENCE,ALTER SEQUENCE,DROP SEQUENCE": sequenceReason,
@@ -64,15 +69,12 @@ const statementWords: ReadonlySet<string> = new Set([
 ]);
 
 export function tryReadWithoutEffect(reader: TokenReader): WithoutTextRange<StatementWithoutEffect> | undefined {
-  let restart: SequenceRestart | undefined;
+  let details: Details = {};
   const [reason, text] = reader.withText(() => {
     const dumped = reasonOfDumped(reader);
     const match = dumped === undefined ? reasons.find(({ phrase }) => reader.takePhrase(phrase)) : undefined;
-    // These have words such as SELECT in them.
-    if (dumped !== undefined || /GRANT|PRIVILEGES/.test(match?.phrase ?? ""))
-      for (; !isAtStatementEnd(reader); reader.advance()) refuseUnsupported(reader, ["REVOKE"]);
-    else if (match?.phrase === "ALTER SEQUENCE" || match?.phrase === "CREATE SEQUENCE") restart = readSequence(reader);
-    else if (match) skipStatement(reader);
+    if (dumped !== undefined) skipWithAnyWords(reader);
+    else if (match !== undefined) details = readDetails(reader, match.phrase);
     return dumped ?? match?.reason;
   });
   if (reason === undefined) {
@@ -80,19 +82,42 @@ export function tryReadWithoutEffect(reader: TokenReader): WithoutTextRange<Stat
     return undefined;
   }
   const notice = `${text.replaceAll(/\s+/g, " ")} has no effect: ${reason}.`;
-  return { type: "without effect", text, notices: [notice], ...(restart && { restart }) };
+  return { type: "without effect", text, notices: [notice], ...details };
+}
+
+type Details = Pick<StatementWithoutEffect, "restart" | "droppedSequences" | "isGrant">;
+
+/** Parses what follows the first words. */
+function readDetails(reader: TokenReader, phrase: string): Details {
+  if (phrase === "ALTER SEQUENCE" || phrase === "CREATE SEQUENCE") return readSequence(reader);
+  if (phrase === "DROP SEQUENCE") {
+    reader.takePhrase("IF EXISTS");
+    const droppedSequences = reader.list(() => readSequenceName(reader));
+    takeCascade(reader);
+    return { droppedSequences };
+  }
+  const isGrant = /GRANT|PRIVILEGES/.test(phrase);
+  if (isGrant) skipWithAnyWords(reader);
+  else skipStatement(reader);
+  return isGrant ? { isGrant } : {};
+}
+
+/** For a statement that can have words such as SELECT in it. */
+function skipWithAnyWords(reader: TokenReader): void {
+  for (; !isAtStatementEnd(reader); reader.advance()) refuseUnsupported(reader, ["REVOKE"]);
 }
 
 /** Parses what follows CREATE SEQUENCE or ALTER SEQUENCE. */
-function readSequence(reader: TokenReader): SequenceRestart | undefined {
+function readSequence(reader: TokenReader): Details {
   const isIfExists = !reader.takePhrase("IF NOT EXISTS") && reader.takePhrase("IF EXISTS");
   const sequence = readSequenceName(reader);
   let restart: SequenceRestart | undefined;
   for (;;)
     if (reader.takePhrase("RESTART")) restart = { sequence, restartNumber: readRestartNumber(reader), isIfExists };
     else if (!takeSequenceOption(reader)) break;
-  skipStatement(reader);
-  return restart;
+  refuseUnsupported(reader, ["RENAME TO", "SET SCHEMA"], " of a sequence");
+  if (!reader.takePhrase("SET LOGGED")) reader.takePhrase("SET UNLOGGED");
+  return restart ? { restart } : {};
 }
 
 /** Statements of a dump whose first words are not enough. The patterns see each quoted name or text as `x`. */

@@ -23,6 +23,7 @@ import type { ApplyRequest } from "../engine.ts";
 import { declareConnectorTables } from "../schemas/connector-tables.ts";
 import { ConnectApi } from "../statements/connect-api.ts";
 import { executeStatement, type StatementContext } from "../statements/execute-statement.ts";
+import { requireNoEffect } from "../statements/require-no-effect.ts";
 import type { ApplyEvent } from "./changes.ts";
 import { changeOf, type InSession, isCreate, readDeclarations, withType } from "./declarations.ts";
 import { openMigrationsOf } from "./declared-migrations.ts";
@@ -82,6 +83,8 @@ async function* applyAll(statements: readonly Statement[], context: ApplyContext
     steps = [];
   }
   requireFreeNames(steps, context);
+  for (const { statement } of withType("without effect", all))
+    requireNoEffect(statement, state.catalogue, context.writing.user);
   const before = state.catalogue;
   // A view is only dropped when those that take its place have their rows and their sinks.
   const drops = steps.splice(lastDropsAt(steps));

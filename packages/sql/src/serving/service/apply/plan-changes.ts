@@ -274,6 +274,8 @@ function addInterimVersion(
 function declareIndex({ statement: given, properties }: InSession<CreateIndex>, plan: Plan): void {
   const own = { statement: { ...given, ifNotExists: true }, properties };
   const after = plan.after(own);
+  // The table has the index already, or skips it.
+  if (after.sources === plan.catalogue.sources) return;
   const known = createdIndexesOf(findSource(given.on, plan.catalogue));
   const added = createdIndexesOf(findSource(given.on, after)).find(
     (index) => !known.some((each) => each.name === index.name),
@@ -323,7 +325,9 @@ function addDrop(step: Step, plan: Plan): void {
 }
 
 function dropStep(kind: AppliedChange["kind"], name: string): Step {
-  const text = `DROP ${kind === "view" ? "MATERIALIZED VIEW" : kind.toUpperCase()} ${printIdentifier({ name })}`;
+  // An earlier step can have dropped an index with its column.
+  const words = kind === "view" ? "MATERIALIZED VIEW" : kind === "index" ? "INDEX IF EXISTS" : kind.toUpperCase();
+  const text = `DROP ${words} ${printIdentifier({ name })}`;
   const [statement] = parseStatements(text, { dialect: "postgresql" }) as [CatalogueStatement];
   const properties = new Map([[dialectSetting, "postgresql"]]);
   return { change: { action: "drop", kind, name: defaultSpelling(name) }, statement, properties };

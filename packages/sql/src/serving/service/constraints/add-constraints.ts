@@ -9,7 +9,9 @@
  * dropped.
  */
 
+import { printDataType } from "../../../common/parser/data-types.ts";
 import { printIdentifier } from "../../../common/parser/names.ts";
+import { conditionError } from "../../../common/parser/sql-state.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { applyStatement, createPlanContext } from "../../../engine/catalogue/apply-statement.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
@@ -159,7 +161,8 @@ function checkRows({ table, rowRules, uniques, foreignKeys }: TableRules, additi
   const context = createPlanContext(after, functions, postgresqlVersion);
   return withScans(addition, async (options) => {
     const check = compileRowRules(rowRules.filter(isValidated), table, context, "existing");
-    for await (const rows of rowRules.some(isValidated) ? scanRows(table, options) : []) rows.forEach(check);
+    const scanning = rowRules.some(({ kind }) => kind === "enum") ? { ...options, log: refuseUnreadable } : options;
+    for await (const rows of rowRules.some(isValidated) ? scanRows(table, scanning) : []) rows.forEach(check);
     for (const unique of uniques) await requireUniqueRows(unique.name, compileUnique(unique, table, context), options);
     for (const key of foreignKeys.filter(isValidated))
       await requireParents(
@@ -168,6 +171,11 @@ function checkRows({ table, rowRules, uniques, foreignKeys }: TableRules, additi
         options,
       );
   });
+}
+
+/** A text that is no array cannot be converted to an array of an enum. */
+function refuseUnreadable({ reason }: { readonly reason: string }): never {
+  throw conditionError("invalid_text_representation", `A row does not fit the new type: ${reason}`);
 }
 
 /** The statement is logged. Its constraints are dropped again unless the rows are known to fulfil them. */
@@ -189,6 +197,10 @@ function undoTextsOf({ table, rowRules, uniques, foreignKeys }: TableRules, befo
   return [...new Set([...foreignKeys, ...uniques, ...rowRules])].flatMap((rule) => {
     if (rule.kind === "not null")
       return `${alter} ALTER COLUMN ${printIdentifier({ name: rule.column })} DROP NOT NULL`;
+    if (rule.kind === "enum") {
+      const old = before.sources.get(table.name)?.declaration?.columns.find(({ name }) => name.name === rule.column);
+      return old ? `${alter} ALTER COLUMN ${printIdentifier(old.name)} TYPE ${printDataType(old.dataType)}` : [];
+    }
     if (rule.kind === "domain" || known.some(({ name }) => name === rule.name)) return [];
     return `${isUniqueIndex(rule) ? "DROP INDEX" : `${alter} DROP CONSTRAINT`} IF EXISTS ${quoteName(rule.name)}`;
   });

@@ -10,10 +10,11 @@ import type { DataSource } from "../../../language/sources/source.ts";
 import type { RowBatches } from "../../reads/pull/execute-node.ts";
 import { uniqueKeysOf } from "../../writes/constraints/changed-values.ts";
 import { decodeEach, requireParents, requireUniqueRows, type ScanOptions } from "../../writes/constraints/scan-rows.ts";
-import type { PendingWrites } from "../../writes/pending-writes.ts";
+import { PendingWrites } from "../../writes/pending-writes.ts";
 import { tableLockOf } from "../../writes/row-locks.ts";
-import { type TableAccess, withCurrentRows } from "../copy/whole-table.ts";
+import { fetchTableEnds, type TableAccess, withCurrentRows } from "../copy/whole-table.ts";
 import { requireUsableSources } from "../sessions/planned-catalogue.ts";
+import { stateOfSession } from "../sessions/session-state.ts";
 import { type LeasedContext, lockWaitOf, type WriteContext, withLease } from "../sessions/with-lease.ts";
 import { contextOfConstraints, guardTables } from "./enforce-constraints.ts";
 
@@ -29,6 +30,26 @@ export async function lockTables(tables: readonly DataSource[], leased: LeasedCo
   if (tables.length === 0) return;
   await guardTogether(tables, leased);
   await lease.lock([...new Set(tables.map(({ topic }) => tableLockOf(topic)))].sort(), lockWaitOf(session, signal));
+}
+
+/**
+ * Calls `work` when the table is locked, and all commits to it can be read. The lock lasts until the session's
+ * transaction ends, or else until `work` ends.
+ */
+export async function withTableLock<Result>(
+  access: TableAccess,
+  work: (heldLocks: PendingWrites) => Promise<Result>,
+): Promise<Result> {
+  const lasting = () => stateOfSession(access.session).transaction?.pending ?? access.heldLocks;
+  const pending = lasting() ?? new PendingWrites(access.memory.openAccount());
+  try {
+    await withLease(pending, true, access, (leased) => lockTables([access.source], leased));
+    await fetchTableEnds(access);
+    return await work(pending);
+  } finally {
+    // The session can also have ended meanwhile.
+    if (lasting() !== pending) pending.truncate();
+  }
 }
 
 export function withScans(

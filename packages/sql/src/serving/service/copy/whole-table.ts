@@ -76,14 +76,15 @@ export async function withWholeTable<Result>(
   work: (table: FencedTable) => Promise<Result>,
 ): Promise<Result> {
   // Another lease would wait for the locks that the open transaction has for constraints.
-  const pending = stateOfSession(access.session).transaction?.pending ?? new PendingWrites(access.memory.openAccount());
+  const lasting = () => stateOfSession(access.session).transaction?.pending ?? access.heldLocks;
+  const pending = lasting() ?? new PendingWrites(access.memory.openAccount());
   try {
     return await withOwnLease(access, async (lease) => {
       await withLease(pending, needsLease(access.source), access, lockTable);
       return work(await fenceTable(lease, access));
     });
   } finally {
-    if (stateOfSession(access.session).transaction?.pending !== pending) pending.truncate();
+    if (lasting() !== pending) pending.truncate();
   }
 }
 

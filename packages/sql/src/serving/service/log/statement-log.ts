@@ -42,6 +42,8 @@ export interface StatementToLog extends LoggedFacts {
   readonly fingerprint?: string | undefined;
   /** For a new view that calls a corrected function. A view without this flag keeps the uncorrected results. */
   readonly hasCorrections?: true;
+  /** Its constraints and indexes get PostgreSQL's default names. See `foldsDefaultNames` for one without this flag. */
+  readonly spellsDefaultNames?: true;
   /** For a stream or table with the columns of a database's table: its connector. */
   readonly connector?: string | undefined;
   /** For a table in a schema other than `public`. Its name begins with that. */

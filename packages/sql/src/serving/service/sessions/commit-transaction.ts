@@ -9,7 +9,7 @@
 import { messageOf } from "@samsa/env";
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError, conditionOf } from "../../../common/parser/sql-state.ts";
-import { findSource } from "../../../engine/catalogue/catalogue.ts";
+import { type Catalogue, findSource } from "../../../engine/catalogue/catalogue.ts";
 import { hasRecords } from "../../../engine/topics/topic-records.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { isUncommitted } from "../../../language/sources/uncommitted-tables.ts";
@@ -21,6 +21,7 @@ import { lockAndCheckLoads } from "../constraints/whole-tables.ts";
 import { withLockedTable } from "../copy/whole-table.ts";
 import type { StatementRunOptions } from "../engine.ts";
 import { commitWrites } from "./commit-writes.ts";
+import { requireReplacedKeys } from "./dropped-keys.ts";
 import { applyDeferred } from "./planned-catalogue.ts";
 import { type DeferredDefinition, type SessionTransaction, stateOfSession } from "./session-state.ts";
 import { withTransaction } from "./whole-transactions.ts";
@@ -39,7 +40,7 @@ export async function commitTransaction(
   transaction.deferred = undefined;
   try {
     stateOfSession(context.session).advisoryLocks.requireHeld();
-    requireValidDefinitions(deferred, context);
+    requireReplacedKeys(transaction.droppedKeys, catalogueAfter(deferred, context));
     if (deferred.length > 0)
       for (const warning of await widenWrittenColumns(pending, deferred, context)) notify?.(warning);
     await commitWrites(pending, context);
@@ -124,9 +125,10 @@ async function commitUncommittedRows(
   });
 }
 
-function requireValidDefinitions(deferred: readonly DeferredDefinition[], { state }: WriteContext): void {
+/** Throws if another session has made one of the definitions invalid. */
+function catalogueAfter(deferred: readonly DeferredDefinition[], { state }: WriteContext): Catalogue {
   try {
-    applyDeferred(state.catalogue, deferred);
+    return applyDeferred(state.catalogue, deferred);
   } catch (cause) {
     const reason = `A definition of the transaction is no longer valid, so no row was written: ${messageOf(cause)}`;
     throw conditionError("serialization_failure", reason, { cause });

@@ -73,6 +73,7 @@ export function beginTransaction({ session, memory, state }: WriteContext, isola
     locals: new Map(),
     undos: [],
     deferred: undefined,
+    droppedKeys: [],
     created: new Set(),
     readTopics: new Set(),
   };
@@ -124,7 +125,7 @@ async function applySavepointCommand(
 
 function addSavepoint(
   name: string | undefined,
-  { savepoints, pending, locals, undos, deferred, created }: SessionTransaction,
+  { savepoints, pending, locals, undos, deferred, droppedKeys, created }: SessionTransaction,
   { properties }: Session,
 ): void {
   if (savepoints.length > savepointsMax)
@@ -136,6 +137,7 @@ function addSavepoint(
     locals: new Map(locals),
     undos: undos.length,
     deferred,
+    droppedKeys,
   });
   created.clear();
 }
@@ -146,10 +148,11 @@ async function rollBack(
   session: Session,
   notify: Notify,
 ): Promise<void> {
-  const { mark, properties, locals, undos, deferred } = transaction.savepoints[index] as Savepoint;
+  const { mark, properties, locals, undos, deferred, droppedKeys } = transaction.savepoints[index] as Savepoint;
   transaction.savepoints.length = index + 1;
   transaction.pending.truncate(mark);
   transaction.deferred = deferred;
+  transaction.droppedKeys = droppedKeys;
   transaction.status = "open";
   transaction.locals = new Map(locals);
   session.properties.clear();

@@ -43,6 +43,7 @@ const alterations: readonly CatalogueStatement["type"][] = [
   "alter type",
   "create index",
   "drop index",
+  "alter index",
   "drop source",
 ];
 /** The statements that can read any source. */

@@ -32,7 +32,7 @@ import { controlSession } from "./control-session.ts";
 import { executeWriteStatement } from "./empty-tables.ts";
 import { entityTableOf, planColumns, planRowsOf } from "./entity-rows.ts";
 import { catalogueOfSession, plannedCatalogueOf } from "./planned-catalogue.ts";
-import { changeDriverSetting, showSetting } from "./session-settings.ts";
+import { changeDriverSetting, requireSessionScope, showSetting } from "./session-settings.ts";
 import { requireUsableSession, stateOfSession } from "./session-state.ts";
 import type { WriteContext } from "./with-lease.ts";
 
@@ -192,6 +192,7 @@ function executeSet(
   notify: StatementRunOptions["onNotice"],
 ): string {
   const [name, value] = [propertyNameOf(statement), statement.type === "set" ? statement.value.value : undefined];
+  requireSessionScope(statement);
   changeDriverSetting(name, value, { session, notify, isLocal: statement.scope === "local" });
   return value === undefined ? "RESET" : "SET";
 }

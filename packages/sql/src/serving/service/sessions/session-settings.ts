@@ -18,7 +18,7 @@ import {
   settingValueOf,
 } from "../../../language/settings/settings.ts";
 import type { ShowSetting } from "../../../language/statements/postgresql/session-control.ts";
-import { propertyNameOf } from "../../../language/statements/settings.ts";
+import { propertyNameOf, type SetProperty, type UnsetProperty } from "../../../language/statements/settings.ts";
 import type { Session, StatementRunOptions } from "../engine.ts";
 import { type Isolation, stateOfSession } from "./session-state.ts";
 
@@ -53,6 +53,12 @@ export function changeSetting(
     return;
   } else if (!locals.has(name)) locals.set(name, session.properties.get(name));
   putProperty(session, name, value);
+}
+
+/** Refuses ALTER SYSTEM, which would only change the session. */
+export function requireSessionScope({ scope }: SetProperty | UnsetProperty): void {
+  if (scope === "system")
+    throw conditionError("feature_not_supported", "ALTER SYSTEM is not supported. Use SET in each session.");
 }
 
 /** For SET and `set_config` of a driver, whose session keeps its dialect. */

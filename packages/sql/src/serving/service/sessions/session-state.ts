@@ -10,6 +10,7 @@
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { postgresqlSettingOf } from "../../../language/settings/postgresql-settings.ts";
+import type { DataSource } from "../../../language/sources/source.ts";
 import { RepeatedNotices } from "../../../language/statements/postgresql/repeated-notices.ts";
 import type { TransactionSnapshot } from "../../reads/views/transaction-snapshot.ts";
 import type { PendingWrites, WriteMark } from "../../writes/pending-writes.ts";
@@ -57,6 +58,7 @@ export interface Savepoint {
   readonly locals: SessionTransaction["locals"];
   readonly undos: number;
   readonly deferred: SessionTransaction["deferred"];
+  readonly droppedKeys: SessionTransaction["droppedKeys"];
 }
 
 export interface SessionTransaction {
@@ -76,6 +78,8 @@ export interface SessionTransaction {
   readonly undos: Undo[];
   /** The definitions that wait for COMMIT, in their order; undefined if there is none. */
   deferred: readonly DeferredDefinition[] | undefined;
+  /** The tables whose PRIMARY KEY the transaction has dropped, and not replaced yet. */
+  droppedKeys: readonly DataSource[];
   /** The names of the objects that the transaction has created since its last savepoint. */
   readonly created: Set<string>;
   /** The topics whose rows the transaction has returned or copied, even before a rollback to a savepoint. */

@@ -14,6 +14,7 @@ import type { CatalogueStatement } from "../../../engine/catalogue/catalogue-sta
 import { type RetypedColumn, retypedColumnsOf } from "../../../engine/records/retyped-columns.ts";
 import { hasRecords } from "../../../engine/topics/topic-records.ts";
 import { dialectSetting } from "../../../language/settings/settings.ts";
+import { enumOf } from "../../../language/sources/constraints.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { parseStatements } from "../../../language/statements/read-statements.ts";
 import type { PendingWrites } from "../../writes/pending-writes.ts";
@@ -58,5 +59,6 @@ function wideningOf(table: DataSource, planned: DataSource): CatalogueStatement 
   return parseStatements(text, { dialect: "postgresql" })[0] as CatalogueStatement;
 }
 
+/** The earlier type of an enum reads any label, and the change to an enum must wait for its check of the rows. */
 const hasFurtherValues = ({ column, type }: RetypedColumn): boolean =>
-  type.kind !== "TIMESTAMP" || type.modifier !== column.type.modifier;
+  enumOf(type) === undefined && (type.kind !== "TIMESTAMP" || type.modifier !== column.type.modifier);

@@ -17,7 +17,7 @@ import type { Session } from "../engine.ts";
 
 export interface WriteContext extends SqlServiceDependencies {
   readonly session: Session;
-  /** The transaction whose COMMIT runs this definition. It still has its locks, but no records any more. */
+  /** Locks without records, which this definition runs under: those of the COMMIT that runs it, or its own. */
   readonly heldLocks?: PendingWrites | undefined;
 }
 

@@ -32,7 +32,7 @@ import {
   waitTimeoutOf,
 } from "../../../language/settings/settings.ts";
 import { postgresqlVersion } from "../../../language/settings/statement-version.ts";
-import { checksWrites, extensionOffsetsOf } from "../../../language/sources/source.ts";
+import { checksWrites, type DataSource, extensionOffsetsOf } from "../../../language/sources/source.ts";
 import { fetchWriterSchemas } from "../../../language/sources/writer-schemas.ts";
 import type { DropSource } from "../../../language/statements/change-source.ts";
 import type { InsertValues } from "../../../language/statements/insert.ts";
@@ -51,6 +51,7 @@ import type { SelectContext } from "../../reads/select/plan-select.ts";
 import { evaluateInsertedValues, insertStatementToRecord } from "../../writes/insert-values.ts";
 import { type PlannedWrite, planWrite, resolveInsert } from "../../writes/plan-write.ts";
 import { logWithConstraints } from "../constraints/add-constraints.ts";
+import { withTableLock } from "../constraints/whole-tables.ts";
 import { addPrimaryKey } from "../copy/add-primary-key.ts";
 import { fillColumns } from "../copy/fill-columns.ts";
 import type { Session, StatementChange, StatementChangeListener } from "../engine.ts";
@@ -64,9 +65,10 @@ import type { TransientQueries } from "../selects/transient-queries.ts";
 import type { ExecutedStatement } from "../service-state.ts";
 import { controlSession } from "../sessions/control-session.ts";
 import { deferDefinition } from "../sessions/defer-definition.ts";
+import { noteDroppedKey } from "../sessions/dropped-keys.ts";
 import { executeWriteStatement } from "../sessions/empty-tables.ts";
 import { applyDeferred, withPlannedCatalogue } from "../sessions/planned-catalogue.ts";
-import { changeSetting, checkedSetting, showSetting } from "../sessions/session-settings.ts";
+import { changeSetting, checkedSetting, requireSessionScope, showSetting } from "../sessions/session-settings.ts";
 import {
   type DeferredDefinition,
   requireWritableSession,
@@ -82,6 +84,7 @@ import { assertTopic } from "./assert-topic.ts";
 import { awaitIndex } from "./await-index.ts";
 import { createConnector, dropConnector } from "./change-connectors.ts";
 import { withAcknowledgement } from "./inserter.ts";
+import { requireNoEffect } from "./require-no-effect.ts";
 import { restartSequence } from "./restart-sequence.ts";
 
 export interface StatementContext extends IntrospectionContext, Pick<WriteContext, "defaultDialect"> {
@@ -90,6 +93,8 @@ export interface StatementContext extends IntrospectionContext, Pick<WriteContex
   readonly transientQueries: TransientQueries;
   readonly onChange?: StatementChangeListener | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** Set if a COMMIT runs the statement, which has waited for it. */
+  readonly isDeferred?: boolean;
   /** The results so far. */
   readonly entities: readonly Entity[];
 }
@@ -114,6 +119,7 @@ export function* validateStatements(
     yield;
     const statement = resolveInsert(given, catalogue);
     if (transientQueries.terminatedBy(statement) !== undefined) continue;
+    if (statement.type === "set") refusingAt(statement, () => requireSessionScope(statement));
     applySetting(statement, session, defaultDialect);
     if (statement.type === "drop source")
       for (const each of splitDrop(statement, catalogue, state.applyOptions(session))) apply(each);
@@ -167,6 +173,8 @@ export async function executeStatement(given: Statement, context: StatementConte
   const statement = resolveInsert(given, context.state.catalogue);
   const statementText = `${printStatement(statement)};`;
   try {
+    if (statement.type === "alter table" && !context.isDeferred)
+      noteDroppedKey(statement, context.state.catalogue, context.session);
     const deferred = await tryDefer(statement, context);
     if (deferred !== undefined) return { ...deferred, statementText, warnings: [] };
     const before = context.state.catalogue;
@@ -194,7 +202,7 @@ async function tryDefer(statement: Statement, context: StatementContext): Promis
   if (transactionStatusOf(session) === "I") return undefined;
   const state = context.state.committed ?? context.state;
   const own: Session = { properties: new Map(session.properties), variables: session.variables };
-  const later = { ...context, state, session: own, signal: undefined };
+  const later = { ...context, state, session: own, signal: undefined, isDeferred: true };
   const run: DeferredDefinition["run"] = async (heldLocks) => {
     const done = await executeStatement(statement, { ...later, writing: { ...writing, session: own, heldLocks } });
     return done.warnings.map(({ message }) => message);
@@ -228,6 +236,7 @@ async function resultOf(statement: Statement, context: StatementContext): Promis
     case "standard select":
       return runSetval(statement, context);
     case "without effect":
+      requireNoEffect(statement, state.catalogue, context.writing.user);
       if (statement.restart !== undefined && (await restartSequence(statement.restart, context)))
         return { ...succeeded("sequence/execute", "ALTER SEQUENCE"), notices: [] };
       if (statement.failure !== undefined) throw new StatementError(statement, statement.failure);
@@ -283,7 +292,7 @@ async function executeDefinition(statement: CatalogueStatement, context: Stateme
   });
   if (done.number === -1 && "isImported" in statement && done.warnings === undefined)
     return succeeded("statement/skip", "Index unchanged");
-  if (done.number === -1 && statement.type.endsWith(" index"))
+  if (statement.type.endsWith(" index") && (done.number === -1 || done.catalogue.sources === done.before.sources))
     return { ...succeeded("statement/skip", "Skipped."), remarks: done.warnings ?? [done.message] };
   if (done.number === -1) return { "@type": "warning_entity", message: done.message, remarks: done.warnings ?? [] };
   context.onChange?.(changeOf(statement, false));
@@ -318,10 +327,34 @@ async function dropSeveral(statement: DropSource, context: StatementContext): Pr
 }
 
 /**
+ * A change that is only this simple for an empty table locks the table first. Otherwise an open transaction could still
+ * commit the first rows, which would lack a default or have the former key.
+ */
+async function changeCatalogue(statement: CatalogueStatement, context: StatementContext): Promise<ExecutedStatement> {
+  const { state, session, writing, signal = new AbortController().signal } = context;
+  const source = ownTableOf(statement, state.catalogue);
+  if (source?.kind !== "TABLE") return logChange(statement, context);
+  const outcome = applyStatement(statement, state.catalogue, state.applyOptions(session.properties));
+  const dependsOnRows = outcome.emptyTopic ?? outcome.rekeyedTable ?? outcome.addedColumns?.notices[0];
+  if (dependsOnRows === undefined || (await hasRecords(writing.kafka, source.topic)))
+    return logChange(statement, context);
+  return withTableLock({ ...writing, signal, source }, (heldLocks) =>
+    logChange(statement, { ...context, writing: { ...writing, heldLocks } }),
+  );
+}
+
+/** Returns the stream or table that the statement changes, if that owns its topic. */
+function ownTableOf(statement: CatalogueStatement, { sources }: Catalogue): DataSource | undefined {
+  const isOfTable = statement.type === "alter table" || (statement.type === "create source" && statement.isReplacing);
+  const source = isOfTable ? sources.get(statement.name.name) : undefined;
+  return source?.ownsTopic ? source : undefined;
+}
+
+/**
  * Logs the statement, and first rewrites the rows of a table that gets a key or a generated column. It waits until a
  * view is replaced, so that the next statement finds the new columns.
  */
-async function changeCatalogue(
+async function logChange(
   statement: CatalogueStatement,
   { state, session: { properties }, signal, writing, onChange }: StatementContext,
 ): Promise<ExecutedStatement> {
@@ -334,9 +367,9 @@ async function changeCatalogue(
     logWithConstraints(statement, checking, () =>
       logWithUndo(statement, { ...writing, change: undo }, () => state.change(statement, properties)),
     );
-  const isOfTable = statement.type === "alter table" || (statement.type === "create source" && statement.isReplacing);
-  const source = isOfTable ? state.catalogue.sources.get(statement.name.name) : undefined;
-  if (isOfTable && source?.ownsTopic) {
+  const source = ownTableOf(statement, state.catalogue);
+  if (source !== undefined) {
+    const nextOf = ({ sources }: Catalogue): DataSource => sources.get(source.name) as DataSource;
     const apply = (isUsed: boolean) =>
       applyStatement(statement, state.catalogue, { ...state.applyOptions(properties), hasRecords: isUsed });
     const first = apply(false);
@@ -344,9 +377,9 @@ async function changeCatalogue(
     const { catalogue, rekeyedTable, addedColumns } = isMigrated ? apply(true) : first;
     const access = { ...checking, source };
     if (rekeyedTable !== undefined)
-      return addPrimaryKey(statement, findSource(statement.name, catalogue), { ...access, source: rekeyedTable }, log);
+      return addPrimaryKey(statement, nextOf(catalogue), { ...access, source: rekeyedTable }, log);
     if (addedColumns?.filledColumns.length)
-      return fillColumns(addedColumns.filledColumns, findSource(statement.name, catalogue), access, log);
+      return fillColumns(addedColumns.filledColumns, nextOf(catalogue), access, log);
   }
   const done = await log();
   const query = done.catalogue.queries.get(done.queryId ?? "");
@@ -491,6 +524,8 @@ function commandIdOf(statement: CatalogueStatement): string {
       return `table/${statement.name.name}/execute`;
     case "create index":
       return `index/${statement.name?.name ?? statement.on.name}/create`;
+    case "alter index":
+      return `index/${statement.name.name}/alter`;
     case "drop index":
       return `index/${statement.names[0]?.name}/drop`;
     case "insert select":
