@@ -85,7 +85,7 @@ test("reads and constraints see the right rows after each write, truncation and 
     for (let step = 0; step < 80; step++) {
       const [id, mail, action] = [pick(12), `u${pick(16)}`, pick(20)];
       const upsert = `INSERT INTO users VALUES (${id}, '${mail}') ON CONFLICT (id) DO UPDATE SET mail = excluded.mail`;
-      const isTaken = mails.entries().some(([other, each]) => other !== id && each === mail);
+      const isTaken = [...mails].some(([other, each]) => other !== id && each === mail);
       if (action < 3) await sql(`SAVEPOINT s${saved.push(new Map(mails)) - 1}`);
       else if (action < 5) await sql(`DELETE FROM users WHERE id = ${id}`).then(() => mails.delete(id));
       else if (action < 6) await sql("TRUNCATE users CASCADE").then(() => mails.clear());

@@ -39,7 +39,9 @@ export class NewerRows {
 
   /** Yields the entries that a store would have for these rows. */
   *read({ ranges, isBackward }: RangeRequest, index: ViewIndex | undefined): Generator<StoreEntry, void, undefined> {
-    const { keys, rows } = this.#sorted.getOrInsertComputed(index?.id, () => this.#sort(index));
+    const sorted = this.#sorted.get(index?.id) ?? this.#sort(index);
+    this.#sorted.set(index?.id, sorted);
+    const { keys, rows } = sorted;
     for (const [firstKey, endKey] of isBackward ? ranges.toReversed() : ranges) {
       const [first, end] = [lowerBound(keys, firstKey, 0), lowerBound(keys, endKey, 0)];
       for (let at = isBackward ? end - 1 : first; at >= first && at < end; at += isBackward ? -1 : 1)
@@ -79,10 +81,10 @@ export function overlay(layers: readonly NewerRows[], { store, isHidden, keyOf, 
     if (index?.search) return yield* store.read(request);
     const isBefore = ([one]: StoreEntry, [other]: StoreEntry): boolean =>
       (request.isBackward ? compareKeys(other, one) : compareKeys(one, other)) < 0;
-    const newer = merge(
-      layers.map((layer, depth) => layer.read(request, index).filter(([, row]) => isVisible(row, depth))),
-      isBefore,
-    );
+    function* readVisible(layer: NewerRows, depth: number): Generator<StoreEntry, void, undefined> {
+      for (const entry of layer.read(request, index)) if (isVisible(entry[1], depth)) yield entry;
+    }
+    const newer = merge(layers.map(readVisible), isBefore);
     const batch: StoreEntry[] = [];
     let next = newer.next();
     /** Adds the newer entries that precede `end` to the batch, and yields each full batch. */

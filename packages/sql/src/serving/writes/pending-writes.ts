@@ -288,7 +288,9 @@ export class PendingWrites {
     const { source, row } = record;
     this.records.push(record);
     this.sources.set(source.topic, source);
-    this.#current.getOrInsert(source.topic, []).push(record);
+    const current = this.#current.get(source.topic) ?? [];
+    current.push(record);
+    this.#current.set(source.topic, current);
     this.#replaced.push(row === undefined ? undefined : this.latest.get(row));
     if (row !== undefined) this.latest.set(row, record);
   }

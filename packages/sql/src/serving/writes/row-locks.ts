@@ -100,10 +100,12 @@ export class RowLocks {
 
   #count(row: string, transaction: LockHolder, change: 1 | -1): void {
     const topic = topicOfRow(row);
-    const counts = this.#counts.getOrInsertComputed(topic, () => new Map());
+    const counts = this.#counts.get(topic) ?? new Map<LockHolder, number>();
     const count = (counts.get(transaction) ?? 0) + change;
     if (count > 0) counts.set(transaction, count);
-    else if (counts.delete(transaction) && counts.size === 0) this.#counts.delete(topic);
+    else counts.delete(transaction);
+    if (counts.size > 0) this.#counts.set(topic, counts);
+    else this.#counts.delete(topic);
   }
 
   /** The other transactions that keep this one from the lock. */
@@ -126,10 +128,7 @@ export class RowLocks {
   async #awaitRows(table: string, transaction: LockHolder, deadline: Deadline): Promise<void> {
     const topic = topicOfRow(table);
     for (;;) {
-      const other = this.#counts
-        .get(topic)
-        ?.keys()
-        .find((each) => each !== transaction);
+      const other = [...(this.#counts.get(topic)?.keys() ?? [])].find((each) => each !== transaction);
       const row = other?.rows.find((each) => topicOfRow(each) === topic);
       if (row === undefined) return;
       await this.#awaitRelease(row.endsWith(sharedMark) ? row.slice(0, -1) : row, transaction, deadline);
