@@ -142,7 +142,7 @@ test("a statement that could not have its effect is refused", () =>
       ["CREATE TABLE few (id int GENERATED ALWAYS AS IDENTITY (CYCLE))"],
       ["ALTER SEQUENCE numbers RENAME TO others"],
       ["ALTER TABLE fed ALTER n TYPE bigint USING n * 100"],
-      ["ALTER SYSTEM SET lock_timeout = 5"],
+      ["ALTER SYSTEM lock_timeout = 5"],
       ["SET search_path = acme, public", "CREATE TABLE orders (id int)"],
     ])
       assert.equal(await outcomeOf(runAll(one, ...texts).then(() => [])), "0A000", texts.join("; "));

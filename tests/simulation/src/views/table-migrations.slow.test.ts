@@ -46,6 +46,17 @@ scenario("a view stops at a value that a transaction writes after a new type, in
   await assert.rejects(sql.fresh("SELECT price FROM v"), /t.price is integer in the view, but numeric in the table/);
 });
 
+scenario("an enum loses a label while a view reads its table", async (sql) => {
+  await sql.run(`CREATE TYPE state AS ENUM ('open', 'held'); CREATE TABLE t (id int PRIMARY KEY, s state);
+    INSERT INTO t VALUES (1, 'held'), (2, 'open'); UPDATE t SET s = 'open'`);
+  await sql.run("CREATE MATERIALIZED VIEW v AS SELECT count(*) AS n FROM t");
+  await sql.run(`BEGIN; CREATE TYPE next AS ENUM ('open', 'done'); ALTER TABLE t ALTER s TYPE next USING s::text::next;
+    ALTER TYPE state RENAME TO former; ALTER TYPE next RENAME TO state; DROP TYPE former;
+    INSERT INTO t VALUES (3, 'done'); COMMIT`);
+  assert.equal(await sql.fresh("SELECT id, s FROM t ORDER BY s DESC, id"), "3,done 1,open 2,open");
+  assert.equal(await sql.fresh("SELECT n FROM v"), "3");
+});
+
 for (const [kind, properties, write] of [
   ["its own topic", "", (sql, id) => sql.run(`INSERT INTO t VALUES (${id}, 1)`)],
   [

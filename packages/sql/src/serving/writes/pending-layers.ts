@@ -11,7 +11,7 @@ import { memoize } from "../../common/memoize.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { PendingRecord, PendingWrites } from "./pending-writes.ts";
 
-export interface PendingLayer {
+interface PendingLayer {
   /** The range of the table's records that the layer covers. */
   readonly start: number;
   readonly end: number;
