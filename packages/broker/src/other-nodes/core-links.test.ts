@@ -1,3 +1,4 @@
+/** The entrances of a broker on a simulated network. `cores.slow.test.ts` uses them with real processes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ConnectionOwner } from "@samsa/env";

@@ -1,3 +1,4 @@
+/** The CPU limits of cgroup v1, with imitated files. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { usableCores } from "./usable-cores.ts";

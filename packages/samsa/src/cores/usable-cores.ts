@@ -5,7 +5,10 @@ import { availableParallelism } from "node:os";
 const cpuController = "/sys/fs/cgroup/cpu";
 
 /** Node finds a CPU limit of cgroup v2, but misses that of v1 in a container. `read` returns "" for a missing file. */
-export function usableCores(read: (path: string) => string = readIfPossible, cores = availableParallelism()): number {
+export function usableCores(
+  read: (path: string) => string = readIfPossible,
+  cores: number = availableParallelism(),
+): number {
   const own = /^\d+:(?:\w+,)*cpu(?:,\w+)*:(.*)$/m.exec(read("/proc/self/cgroup"))?.[1];
   if (own === undefined) return cores;
   // A container sees its own group at the root. On a host, each group above the process can have a limit.

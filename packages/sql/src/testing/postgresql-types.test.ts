@@ -220,3 +220,19 @@ test("addresses can be distinct and grouped, but not compared", async () => {
   assert.equal(await select("SELECT ip FROM t GROUP BY ip HAVING count(*) = 2"), '["10.0.0.1"]');
   await assert.rejects(select("SELECT id FROM t WHERE ip = '10.0.0.1/32'"), /passed through/);
 });
+
+test("a table of 0.13 finds its far times by their microseconds, also after a migration, and a new one keeps them", async () => {
+  const { service, run, select } = await open("");
+  const end = "9999-12-31 23:59:59.999999";
+  const create = (name: string) =>
+    run(`CREATE TABLE ${name} (id int PRIMARY KEY, ends timestamp); INSERT INTO ${name} VALUES (1, '${end}');`);
+  service.keepsInexactValues = true;
+  await create("earlier");
+  service.keepsInexactValues = false;
+  await create("later");
+  await run(`ALTER TABLE earlier ADD note text; INSERT INTO earlier VALUES (2, timestamp '${end}');`);
+  const endsOf = (name: string) =>
+    select(`SELECT ends::text, (ends + interval '1 us')::text FROM ${name} WHERE ends = timestamp '${end}'`);
+  assert.deepEqual((await endsOf("earlier")).match(/59\.\d+/g), Array(4).fill("59.999"));
+  assert.equal(await endsOf("later"), `["${end}","10000-01-01 00:00:00"]`);
+});

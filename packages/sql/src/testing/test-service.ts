@@ -5,6 +5,7 @@ import { toBufferView } from "@samsa/values";
 import { runAtOnce } from "../common/parser/incremental-work.ts";
 import type { SyntaxNode } from "../common/parser/tree.ts";
 import { StatementError } from "../common/statement-error.ts";
+import { floorMs } from "../common/values/microseconds.ts";
 import type { Row } from "../common/values/sql-value.ts";
 import { applyStatement, createPlanContext, isCatalogueStatement } from "../engine/catalogue/apply-statement.ts";
 import { type Catalogue, emptyCatalogue, findSource } from "../engine/catalogue/catalogue.ts";
@@ -69,6 +70,8 @@ export class TestService {
   catalogue: Catalogue = emptyCatalogue;
   /** Rows that could not be read or written. */
   readonly problems: ProcessingError[] = [];
+  /** Further statements count as logged by Samsa 0.13. */
+  keepsInexactValues = false;
   #version: SqlSemanticsVersion = defaultSqlSemanticsVersion;
   readonly registry: MemoryRegistry = new MemoryRegistry();
   readonly #functions: FunctionRegistry;
@@ -194,7 +197,7 @@ export class TestService {
   }
 
   #moveClock(given: SyntaxNode & { readonly value: string }): void {
-    const timeMs = Math.floor(refusingAt(given, () => timestampOfText(given.value, "applied", 3)));
+    const timeMs = floorMs(refusingAt(given, () => timestampOfText(given.value, "applied", 3)));
     if (timeMs < (this.#nowMs ?? 0)) throw new StatementError(given, "The clock of a test cannot go back.");
     this.#nowMs = timeMs;
     for (const [id, query] of this.#queries) {
@@ -236,6 +239,7 @@ export class TestService {
       number: this.#number,
       formats: this.#formats,
       properties: withStoredTimeZone(this.properties),
+      keepsInexactValues: this.keepsInexactValues,
       version: this.version,
     };
   }

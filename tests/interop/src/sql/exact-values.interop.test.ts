@@ -150,9 +150,9 @@ describe("imported tables", async () => {
     );
   });
 
-  test("the last microsecond of 9999 is cut to its millisecond, and finds its row in either form", async () => {
+  test("the last microsecond of 9999 keeps its value, and finds its row as a Date and as a text", async () => {
     const [row] = await exact.all<{ valid_to: Date; valid_until: Date }>`SELECT * FROM carts WHERE id = 1`;
-    assert.deepEqual([row?.valid_to.toJSON(), row?.valid_until.toJSON()], Array(2).fill("9999-12-31T23:59:59.999Z"));
+    assert.deepEqual([row?.valid_to.toJSON(), row?.valid_until.toJSON()], Array(2).fill("9999-12-31T23:59:59.999999Z"));
     for (const end of [row?.valid_to ?? null, "9999-12-31 23:59:59.999999"]) {
       const rows = await exact.all`SELECT id FROM carts WHERE valid_to = ${end} AND valid_until = ${end}
         AND valid_to > now() AND valid_to > '9999-12-31 23:59:59' AND valid_to::date = '9999-12-31'`;

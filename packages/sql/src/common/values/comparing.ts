@@ -1,4 +1,5 @@
 /** Equality and order of two values of the same type. Arrays, structs and maps are compared by their content. */
+import { orderOfFarTimes } from "./microseconds.ts";
 import type { Row, SqlValue } from "./sql-value.ts";
 
 export function isSameValue(one: SqlValue, other: SqlValue): boolean {
@@ -33,7 +34,7 @@ export function compareValues(one: SqlValue, other: SqlValue): number {
   if (typeof one === "object")
     return compareLists([...(one as Iterable<SqlValue>)], [...(other as Iterable<SqlValue>)]);
   if (Number.isNaN(other)) return Number.isNaN(one) ? 0 : -1;
-  return (one as number) < (other as number) ? -1 : 1;
+  return orderOfFarTimes(one, other) ?? ((one as number) < (other as number) ? -1 : 1);
 }
 
 /** The greater value for the sign 1, and the smaller for -1. NULL is ignored, and `one` wins a tie. */

@@ -1,17 +1,17 @@
 /** Builds and prints the values of PostgreSQL's `interval`. An interval has months, days and milliseconds. */
 import { conditionError } from "../parser/sql-state.ts";
 import type { IntervalParts } from "./interval-text.ts";
-import { addMs, clockText, dayMs } from "./microseconds.ts";
+import { addMs, addTimes, clockText, dayMs, floorMs, type Time } from "./microseconds.ts";
 import type { SqlValue } from "./sql-value.ts";
 
 /** The whole length comes first, with 30 days to a month, so that intervals are sorted like any STRUCT. */
-export type Interval = readonly [totalMs: number, months: number, days: number];
+export type Interval = readonly [totalMs: Time, months: number, days: number];
 
-export function intervalOf({ months = 0, days = 0, ms = 0 }: Partial<IntervalParts>): Interval {
-  const totalMs = addMs((months * 30 + days) * dayMs, ms);
-  if (!Number.isSafeInteger(Math.floor(totalMs)))
+export function intervalOf({ months = 0, days = 0, ms = 0 }: { months?: number; days?: number; ms?: Time }): Interval {
+  const totalMs = addTimes((months * 30 + days) * dayMs, ms);
+  if (!Number.isSafeInteger(floorMs(totalMs)))
     throw conditionError("datetime_field_overflow", "The interval is out of range.");
-  return [totalMs + 0, months + 0, days + 0];
+  return [totalMs, months + 0, days + 0];
 }
 
 export function partsOf(interval: SqlValue): IntervalParts {

@@ -1,7 +1,7 @@
 /**
- * Computes and prints times with microseconds. A time is always a number of milliseconds, so that windows and
+ * Computes and prints times with microseconds. A time is a number of milliseconds, so that windows and
  * watermarks have one unit in all dialects. Microseconds are its fraction: 1.5 stands for 1,500 microseconds. Each
- * result is rounded to whole microseconds, so that equal times have equal doubles.
+ * result is rounded to whole microseconds, so that equal times have equal doubles. Only a `FarTime` is no number.
  */
 import { formatIsoDate } from "@samsa/values";
 
@@ -9,24 +9,58 @@ import { formatIsoDate } from "@samsa/values";
 export type SecondDigits = 3 | 6;
 
 export const dayMs = 86_400_000;
-/** Below this a double has every microsecond: from 1691 to 2248, and in intervals of 278 years. Others are cut. */
+/** Below this a double has every microsecond: from 1691 to 2248, and in intervals of 278 years. */
 const microsecondsLimitMs = 2 ** 43;
 
-/** Adds the whole milliseconds and the microseconds apart, so that no rounding errors add up. */
-export function addMs(one: number, other: number): number {
-  return withMicros(Math.floor(one) + Math.floor(other), microsOf(one) + microsOf(other));
-}
+/**
+ * A timestamp or the length of an interval beyond that limit, if it has microseconds. It is the text
+ * `\v<whole milliseconds>.000000<microseconds>`, so it is stored and tested for equality like any value. JavaScript
+ * converts it to its whole milliseconds, which is all that windows, watermarks and calendars need. Rows store this form.
+ */
+type FarTime = `\v${string}`;
+export type Time = number | FarTime;
 
-export const roundToMicros = (ms: number): number => withMicros(Math.floor(ms), microsOf(ms));
+const farTimePattern = /^\v-?\d{13,16}\.0{6}\d{3}$/;
 
-export function withMicros(wholeMs: number, micros: number): number {
-  const carry = Math.floor(micros / 1000);
-  const ms = wholeMs + carry;
-  return Math.abs(ms) < microsecondsLimitMs ? ms + (micros - carry * 1000) / 1000 : ms;
-}
+export const isFarTime = (value: unknown): value is FarTime =>
+  typeof value === "string" && value.charCodeAt(0) === 0x0b && farTimePattern.test(value);
+
+export const floorMs = (time: Time): number => Math.floor(time as number);
 
 /** The microseconds after the last whole millisecond. */
-export const microsOf = (ms: number): number => Math.round((ms - Math.floor(ms)) * 1000);
+export const microsOf = (time: Time): number =>
+  typeof time === "number" ? Math.round((time - Math.floor(time)) * 1000) : Number(time.slice(-3));
+
+export function withMicros(wholeMs: number, micros: number): Time {
+  const carry = Math.floor(micros / 1000);
+  const ms = wholeMs + carry;
+  const rest = micros - carry * 1000;
+  if (Math.abs(ms) < microsecondsLimitMs) return ms + rest / 1000;
+  return rest > 0 && Number.isSafeInteger(ms) && Number.isSafeInteger(micros) ? `\v${ms}.${padded(rest, 9)}` : ms;
+}
+
+/** Adds the whole milliseconds and the microseconds apart, so that no rounding errors add up. */
+export function addTimes(one: Time, other: Time, sign: 1 | -1 = 1): Time {
+  return withMicros(floorMs(one) + sign * floorMs(other), microsOf(one) + sign * microsOf(other));
+}
+
+/** For a sum that is a time of day, or the like. A far one loses its microseconds. */
+export const addMs = (one: Time, other: Time): number => Number(addTimes(one, other));
+
+export const roundToMicros = (ms: number): number => Number(withMicros(Math.floor(ms), microsOf(ms)));
+
+/** Returns a negative number if `one` is earlier. */
+export function compareTimes(one: Time, other: Time): number {
+  return one === other ? 0 : floorMs(one) - floorMs(other) || microsOf(one) - microsOf(other);
+}
+
+/** The order of two values of any one type, if one of them is a far time. */
+export function orderOfFarTimes(one: unknown, other: unknown): number | undefined {
+  const areTimes = isFarTime(one)
+    ? typeof other === "number" || isFarTime(other)
+    : typeof one === "number" && isFarTime(other);
+  return areTimes ? compareTimes(one as Time, other as Time) : undefined;
+}
 
 export function roundHalfEven(value: number): number {
   return Math.abs(value % 1) === 0.5 ? 2 * Math.round(value / 2) : Math.round(value);
@@ -57,7 +91,7 @@ function fullClockText(time: number): string {
 }
 
 /** For example `2026-01-31T12:00:00.000`, with three more digits if it has microseconds. */
-export function isoTimestampText(ms: number): string {
-  const day = Math.floor(ms / dayMs);
-  return `${formatIsoDate(day)}T${fullClockText(ms - day * dayMs)}`;
+export function isoTimestampText(time: Time): string {
+  const day = Math.floor(floorMs(time) / dayMs);
+  return `${formatIsoDate(day)}T${fullClockText(addMs(time, -day * dayMs))}`;
 }

@@ -44,6 +44,12 @@ interface PostgresqlDetails {
   readonly modifier?: number | undefined;
   /** The type has the rules of the dialect `postgresql`, such as microseconds. The standard dialect never sets this. */
   readonly isExact?: true;
+  /** The type in the database, such as `money` or `bit(8)`, if the connector has converted the value to another one. */
+  readonly databaseType?: string | undefined;
+  /** Set for an operand that an expression turns into text or JSON, which then has PostgreSQL's form. */
+  readonly isPrinted?: true;
+  /** A far timestamp or interval has only milliseconds; see cut-times.ts. */
+  readonly isCut?: true;
   /** Set for a text inside a query that has COLLATE, or reads a table with collations. */
   readonly collation?: Collation | undefined;
   readonly collationOrigin?: CollationOrigin | undefined;

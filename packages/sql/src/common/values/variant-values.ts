@@ -5,12 +5,13 @@
 
 import { floorDivide, formatDecimal, parseIsoTime, parseIsoTimestamp, shortestFloat32 } from "@samsa/values";
 import { conditionError } from "../parser/sql-state.ts";
+import { cutTimes } from "./cut-times.ts";
 import { parseDecimal, toDecimalType } from "./decimals.ts";
 import { infinityOfText } from "./infinite-times.ts";
 import { parseIntervalText } from "./interval-text.ts";
 import { intervalOf, intervalText } from "./intervals.ts";
 import { checkedJson, jsonbOf } from "./jsonb.ts";
-import { clockText, isoTimestampText, withMicros } from "./microseconds.ts";
+import { clockText, floorMs, isoTimestampText, type Time, withMicros } from "./microseconds.ts";
 import type { DecimalSqlType, SqlType, Variant } from "./sql-type.ts";
 import type { SqlValue } from "./sql-value.ts";
 import { isTimeOfDay } from "./time-text.ts";
@@ -45,16 +46,16 @@ export function withoutPadding(text: string): string {
   return text.slice(0, end);
 }
 
-function msOfMicros(micros: number | bigint | undefined): number {
+function msOfMicros(micros: number | bigint | undefined): Time {
   const [ms, rest] = micros === undefined ? [Number.NaN, 0] : floorDivide(micros, 1000);
   return withMicros(Number(ms), rest);
 }
 
 /** ISO 8601, or a number of milliseconds. */
-function momentOf(text: string, { kind }: SqlType): number {
+function momentOf(text: string, { kind }: SqlType): Time {
   const parse = kind === "TIME" ? parseIsoTime : parseIsoTimestamp;
   const ms = /^-?\d+$/.test(text) ? Number(text) + 0 : msOfMicros(parse(text, 6));
-  const isValid = kind === "TIME" ? isTimeOfDay(ms) : Number.isSafeInteger(Math.floor(ms));
+  const isValid = kind === "TIME" ? isTimeOfDay(floorMs(ms)) : Number.isSafeInteger(floorMs(ms));
   if (isValid) return ms;
   return (
     (kind === "TIME" ? undefined : infinityOfText(text)) ?? invalidText(text, `a ${kind.toLowerCase()} in ISO 8601`)
@@ -87,6 +88,7 @@ const parsers: Partial<Record<Variant, (text: string, type: SqlType) => SqlValue
 /** Undefined if the type is read like any other of its kind. The returned function throws for an invalid text. */
 export function variantParser(type: SqlType): ((text: string) => SqlValue) | undefined {
   const parse = type.isExact && type.variant && parsers[type.variant];
+  if (parse && type.isCut) return (text) => cutTimes(parse(text, type));
   return parse && ((text) => parse(text, type));
 }
 
@@ -100,9 +102,9 @@ export function variantText(value: SqlValue, type: SqlType): string | undefined 
     case "time":
       return clockText(value as number);
     case "local":
-      return isoTimestampText(value as number);
+      return isoTimestampText(value as Time);
     case "timestamptz":
-      return `${isoTimestampText(value as number)}Z`;
+      return `${isoTimestampText(value as Time)}Z`;
     case "interval":
       return intervalText(value);
     default:

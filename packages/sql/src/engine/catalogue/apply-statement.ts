@@ -5,6 +5,7 @@
  */
 
 import { StatementError } from "../../common/statement-error.ts";
+import { cutTimes, hasCutTimes, withCutTimes } from "../../common/values/cut-times.ts";
 import { printPostgresqlType } from "../../common/values/postgresql-types.ts";
 import { resolveType } from "../../common/values/resolve-type.ts";
 import { formatSqlType } from "../../common/values/sql-type.ts";
@@ -129,7 +130,7 @@ export function applyStatement(
     );
   const scope = { ...options, catalogue, context: contextOfStatement(catalogue, options) };
   // Each further stage compares the outcome with `catalogue`, and updates what depends on the changed tables.
-  let outcome = withKeptScales(applyByType(statement, scope), scope);
+  let outcome = withKeptScales(withCutColumns(applyByType(statement, scope), scope), scope);
   const context = contextOfStatement(outcome.catalogue, options);
   outcome = withChangedConstraints(outcome, catalogue, statement, context, options);
   outcome = withKeptFields(outcome, catalogue);
@@ -157,12 +158,27 @@ function withKeptScales(outcome: StatementOutcome, scope: StatementScope): State
   });
 }
 
+/** A table that cuts its far times keeps doing so after a migration, which keeps its rows. A view is computed anew. */
+function withCutColumns(outcome: StatementOutcome, scope: StatementScope): StatementOutcome {
+  return withChangedSources(outcome, scope.catalogue, (source, old) => {
+    const wasCut = old?.declaration !== undefined && old.columns.some(({ type }) => hasCutTimes(type));
+    if (!(scope.keepsInexactValues || wasCut) || source.columns.every(({ type }) => withCutTimes(type) === type))
+      return undefined;
+    const columns = source.columns.map(({ missingValue, ...column }) => ({
+      ...column,
+      type: withCutTimes(column.type),
+      ...(missingValue !== undefined && { missingValue: cutTimes(missingValue) }),
+    }));
+    return { ...source, columns };
+  });
+}
+
 const contextOfPlainViews = (catalogue: Catalogue, { functions }: ApplyStatementOptions): PlanContext =>
   createPlanContext(catalogue, functions, postgresqlVersion);
 
 function contextOfStatement(
   catalogue: Catalogue,
-  { functions, version, properties, foldsDefaultNames }: ApplyStatementOptions,
+  { functions, version, properties, foldsDefaultNames, keepsInexactValues }: ApplyStatementOptions,
 ): PlanContext {
   return {
     ...createPlanContext(catalogue, functions, version),
@@ -170,6 +186,7 @@ function contextOfStatement(
     hasOwnZone: properties.has("timezone"),
     keepsFunctions: true,
     foldsDefaultNames,
+    keepsInexactValues,
   };
 }
 

@@ -70,6 +70,8 @@ export interface ApplyStatementOptions extends LoggedFacts {
   readonly keepsFunctions?: boolean | undefined;
   /** The default names of constraints and indexes lose some capitals of quoted names, as later statements expect. */
   readonly foldsDefaultNames?: boolean;
+  /** The statement was logged without `hasExactValues`. */
+  readonly keepsInexactValues?: boolean | undefined;
   /** The statement is from the log, so the server that wrote it has found it valid. */
   readonly isReplayed?: true;
   /** The sources before a view is replaced. The view keeps its key from there, if that key is still unique. */

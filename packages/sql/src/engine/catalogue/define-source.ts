@@ -92,6 +92,9 @@ export function defineSource(
     ...(inheritedBy && { inheritedBy }),
     ...(given.keepsScales && { keepsScales: true }),
     ...((given.database ?? given.collations) && { database: { collation: "C", ...given.database } }),
+    ...(given.databaseTypes && {
+      databaseTypes: new Map(Object.entries(given.databaseTypes).map(([column, type]) => [column.toUpperCase(), type])),
+    }),
     ...(given.collations && {
       collations: new Map(Object.entries(given.collations).map(([column, own]) => [column.toUpperCase(), own.name])),
       labels: new Map(

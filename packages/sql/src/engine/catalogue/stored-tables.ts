@@ -50,7 +50,7 @@ const formersMax = 8;
 
 export function requireStorable(create: CreateSource, options: Pick<ApplyStatementOptions, "version">): void {
   const property = create.properties.find((each) => isNamed(each, ...storageProperties));
-  const ofImport = ["OMIT_COLUMNS", "INHERITED_BY", "KEEP_SCALES", "DATABASE_SETTINGS", "COLLATIONS"];
+  const ofImport = ["OMIT_COLUMNS", "INHERITED_BY", "KEEP_SCALES", "DATABASE_SETTINGS", "DATABASE_TYPES", "COLLATIONS"];
   const own = property ?? create.properties.find((each) => isNamed(each, ...ofImport));
   if (own && !dialectOf(options).hasStandardDdl)
     throw new StatementError(own, `${own.name.name} needs the dialect postgresql.`);

@@ -51,6 +51,11 @@ export interface CompilerContext {
   readonly keepsFunctions?: boolean | undefined;
   /** Called for an expression whose result would differ with `keepsFunctions`. */
   readonly onCorrection?: () => void;
+  /**
+   * Set for a stored statement that was logged without `hasExactValues`. It keeps cutting far times (cut-times.ts), and
+   * its casts to text keep ISO's years and the connector's forms (printed-operands.ts).
+   */
+  readonly keepsInexactValues?: boolean | undefined;
   readonly observer?: PlanObserver;
   readonly version?: SqlSemanticsVersion;
   /** Replaces the clock in a test. */

@@ -54,6 +54,8 @@ export interface SourceProperties {
   readonly keepsScales?: boolean;
   readonly ignoresRowSecurity?: boolean;
   readonly database?: DatabaseSettings;
+  /** By column, the types that the connector has converted. */
+  readonly databaseTypes?: Readonly<Record<string, string>>;
   readonly collations?: Readonly<Record<string, ColumnCollation>>;
   /** By the names of a database's columns in upper case. */
   readonly formerNames?: ReadonlyMap<string, readonly string[]>;
@@ -96,6 +98,7 @@ const readers: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ["KEEP_SCALES", (property) => ({ keepsScales: booleanOf(property) })],
   ["IGNORE_ROW_SECURITY", (property) => ({ ignoresRowSecurity: booleanOf(property) })],
   ["DATABASE_SETTINGS", (property) => ({ database: textsOf(property) })],
+  ["DATABASE_TYPES", (property) => ({ databaseTypes: textsOf(property) })],
   ["COLLATIONS", (property) => ({ collations: collationsOf(property) })],
   ["FORMER_NAMES", (property) => ({ formerNames: formerNamesOf(property) })],
   ["MISSING_VALUES", (property) => ({ missingValues: textsOf(property) })],

@@ -50,6 +50,8 @@ export interface DataSource {
   readonly inheritedBy?: readonly string[];
   /** DATABASE_SETTINGS. A view has those of its sources. */
   readonly database?: DatabaseSettings;
+  /** By the names of the columns in upper case, the types that the connector has converted, such as `money`. */
+  readonly databaseTypes?: ReadonlyMap<string, string>;
   /** By the names of the columns in upper case, the collations that are not that of the database. */
   readonly collations?: ReadonlyMap<string, string>;
   /** By the same names, the labels of MySQL's ENUM columns. */

@@ -292,6 +292,7 @@ export class SqlServiceState {
         endOffsets: await fetchExtensionOffsets(kafka, statement, checked, before),
         connector: statement.type === "create source" ? statement.connector : undefined,
         schema: statement.type === "create source" ? statement.name.schema : undefined,
+        hasExactValues: true,
         fingerprint: viewFingerprintOf(checked, viewTasks),
         ...(hasCorrections(checked.catalogue.queries.get(checked.queryId ?? "")) && { hasCorrections: true }),
       };
@@ -383,6 +384,7 @@ export class SqlServiceState {
       version: logged.version,
       keepsFunctions: !logged.hasCorrections,
       foldsDefaultNames: !logged.spellsDefaultNames,
+      keepsInexactValues: !logged.hasExactValues,
       isReplayed: true,
     };
     try {

@@ -5,7 +5,7 @@ import { wrapToInt64 } from "../../common/values/bigints.ts";
 import { isInfinite } from "../../common/values/infinite-times.ts";
 import { intervalOf, partsOf } from "../../common/values/intervals.ts";
 import { arrayItemsMax, decimalPrecisionMax } from "../../common/values/limits.ts";
-import { dayMs, microsOf, withMicros } from "../../common/values/microseconds.ts";
+import { dayMs, floorMs, microsOf, type Time, withMicros } from "../../common/values/microseconds.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { withoutTrailingZeros, withTrailingZeros } from "../../common/values/trailing-zeros.ts";
@@ -48,16 +48,16 @@ function requireSize({ length }: Buffer, sizeBytes: number): void {
   if (length !== sizeBytes) throw new Error(`The value has ${length} bytes instead of ${sizeBytes}.`);
 }
 
-function within(value: number, lowest: number, highest: number): number {
-  if (value < lowest || value > highest) throw new Error("The value is out of range.");
+function within<Value extends Time>(value: Value, lowest: number, highest: number): Value {
+  if (Number(value) < lowest || Number(value) > highest) throw new Error("The value is out of range.");
   return value;
 }
 
-function writeMicros(bytes: Buffer, ms: number, zeroMs = 0): void {
-  bytes.writeBigInt64BE(BigInt(Math.floor(ms) - zeroMs) * 1000n + BigInt(microsOf(ms)));
+function writeMicros(bytes: Buffer, ms: Time, zeroMs = 0): void {
+  bytes.writeBigInt64BE(BigInt(floorMs(ms) - zeroMs) * 1000n + BigInt(microsOf(ms)));
 }
 
-function readMicros(bytes: Buffer, zeroMs = 0): number {
+function readMicros(bytes: Buffer, zeroMs = 0): Time {
   const [ms, micros] = floorDivide(bytes.readBigInt64BE(), 1000);
   return withMicros(Number(ms) + zeroMs, micros);
 }
@@ -72,9 +72,9 @@ function readInfinity(bytes: Buffer): number | undefined {
   return bytes.every((byte, at) => byte === (at === 0 ? 0x80 : 0)) ? Number.NEGATIVE_INFINITY : undefined;
 }
 
-const timestampFormat = fixedFormat(
+const timestampFormat = fixedFormat<Time>(
   8,
-  (bytes, ms) => (isInfinite(ms) ? writeInfinity(bytes, ms) : writeMicros(bytes, ms, epochDays * dayMs)),
+  (bytes, ms) => (isInfinite(ms) ? writeInfinity(bytes, Number(ms)) : writeMicros(bytes, ms, epochDays * dayMs)),
   (bytes) => readInfinity(bytes) ?? within(readMicros(bytes, epochDays * dayMs), -daysMax * dayMs, daysMax * dayMs),
 );
 

@@ -35,7 +35,9 @@ export function readUsualTimestamp(view: DataView, at: number, end: number, hasM
   const micros = fractionMicros(view, at + secondsLength, withoutZone(view, end));
   if (seconds < 0 || seconds > 59 || micros < 0) return undefined;
   const ms = lastMinute.ms + seconds * 1000;
-  return hasMicros ? withMicros(ms, micros) : ms + ((micros / 1000) | 0);
+  const time = hasMicros ? withMicros(ms, micros) : ms + ((micros / 1000) | 0);
+  // The general reader knows whether the column cuts a far time.
+  return typeof time === "number" ? time : undefined;
 }
 
 function withoutZone(view: DataView, end: number): number {

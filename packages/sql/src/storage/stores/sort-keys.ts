@@ -10,6 +10,7 @@
 import { hash } from "node:crypto";
 import { toBufferView } from "@samsa/values";
 import { withSortedMaps } from "../../common/values/maps.ts";
+import { floorMs, isFarTime, microsOf, orderOfFarTimes, type Time } from "../../common/values/microseconds.ts";
 import type { Collation } from "../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../common/values/sql-value.ts";
 import { ByteWriter } from "../formats/byte-writer.ts";
@@ -44,7 +45,10 @@ const hugeDigits = 2048;
 
 export function sortKey(value: SqlValue): string {
   if (typeof value === "number") return numberKey(value);
-  if (typeof value === "string") return /^[ -~]*$/.test(value) ? `s${value}\0` : bytesKey(Buffer.from(value));
+  if (typeof value === "string") {
+    if (/^[ -~]*$/.test(value)) return `s${value}\0`;
+    return isFarTime(value) ? farTimeKey(value) : bytesKey(Buffer.from(value));
+  }
   if (value === null) return nullLast;
   if (typeof value === "boolean") return value ? "t" : "f";
   if (typeof value === "bigint") return bigintKey(value);
@@ -114,7 +118,8 @@ export function compareKeys(one: string, other: string): number {
 
 /** Compares values in the order of their sort keys. */
 export function compareSortValues(one: SqlValue, other: SqlValue): number {
-  if (typeof one === "string" && typeof other === "string") return compareTexts(one, other);
+  if (typeof one === "string" && typeof other === "string")
+    return orderOfFarTimes(one, other) ?? compareTexts(one, other);
   const difference = typeof one === "number" && typeof other === "number" ? one - other : Number.NaN;
   return Number.isNaN(difference) ? compareKeys(sortKey(one), sortKey(other)) : difference;
 }
@@ -161,6 +166,12 @@ function numberKey(value: number): string {
           low & 255,
         );
   return whole === value ? key : key + doubleKey(value, 0);
+}
+
+/** It sorts between the keys of its whole millisecond and of the next one. */
+function farTimeKey(time: Time): string {
+  const ms = floorMs(time);
+  return (ms >= 0 && ms < 2 ** 47 ? numberKey(ms + 0.5) : doubleKey(ms, 1)) + numberKey(microsOf(time));
 }
 
 /** `side` tells whether the exact value is below or above the double. */

@@ -65,7 +65,7 @@ interface ClockNode {
 export function clockSteps(seed: number, count: number): ClockNode[] {
   const { random } = createSimulation({ seed }).world("clock");
   const [start, gridMs] = seed % 2 === 0 ? ["2026-03-27", 6 * hourMs] : ["2026-10-24 22:00", hourMs / 4];
-  const startMs = timestampOfText(start, "applied", 3);
+  const startMs = Number(timestampOfText(start, "applied", 3));
   const anyMs = (): number => startMs + random.integer(24) * gridMs;
   const times = Array.from({ length: count - 1 }, () => anyMs() + random.integer(3) - 1).sort(
     (one, other) => one - other,

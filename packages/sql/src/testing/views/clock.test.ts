@@ -7,7 +7,7 @@ import { runSqlTest } from "../run-test.ts";
 import { clockSources } from "./clock-cases.ts";
 import { TestCircuit } from "./test-circuit.ts";
 
-const msOf = (text: string): number => timestampOfText(text, "applied", 3);
+const msOf = (text: string): number => Number(timestampOfText(text, "applied", 3));
 const startMs = msOf("2026-03-01");
 
 test("the work follows the rows that expire, also after a pause, and they release their state in a join", () => {

@@ -9,6 +9,7 @@
  * transaction continues from the `Backlog`. A row is *final*, and is deleted, once the watermark has passed it.
  */
 
+import { floorMs, isFarTime } from "../../../common/values/microseconds.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { estimateBytes } from "../../../common/values/value-bytes.ts";
 import type { JoinKind } from "../../../language/postgresql/relations/relation.ts";
@@ -266,6 +267,7 @@ function boundKey(row: Row, { index, offset }: JoinBound, sign: 1 | -1): string 
   const value = row[index] ?? null;
   if (offset === 0) return sortKey(value);
   const round = sign === 1 ? Math.ceil : Math.floor;
+  if (isFarTime(value)) return sortKey(round(floorMs(value) + 0.5) + round(offset));
   return sortKey(typeof value === "bigint" ? value + BigInt(round(offset)) : round(value as number) + round(offset));
 }
 

@@ -8,7 +8,7 @@
 import type { Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { identityConversion } from "../../../common/values/casts.ts";
 import { collationOf, withCollationOf } from "../../../common/values/collations/collated-types.ts";
-import { addMs } from "../../../common/values/microseconds.ts";
+import { addTimes, floorMs, type Time } from "../../../common/values/microseconds.ts";
 import type { SqlType, Zone } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import type { CompiledExpression } from "../../expressions/compiled.ts";
@@ -219,9 +219,9 @@ function localBounds(
   zone: Zone,
 ): (row: Row) => Bound[][] {
   return (row) => {
-    const ms = instant.evaluate(row) as number | null;
+    const ms = instant.evaluate(row) as Time | null;
     if (ms === null) return [];
-    const times = [...new Set([ms - dayMs, ms + dayMs].map((near) => addMs(ms, zone(near))))];
+    const times = [...new Set([-dayMs, dayMs].map((away) => addTimes(ms, zone(floorMs(ms) + away))))];
     const operator = given === "=" ? given : (`${given[0]}=` as Operator);
     return times.map((value) => [{ column, operator, value }]);
   };

@@ -38,7 +38,11 @@ export function bindSource(name: Identifier, { plan, kind, countTable, scales }:
   const layout = relationOfSource(source, source.name).columns;
   const columns = new Map(
     layout.map((each): [string, Column] => {
-      const type = withZone(collatedTypeOf(each, source, plan), zoneOfSession(plan));
+      const own = withDatabaseType(
+        collatedTypeOf(each, source, plan),
+        source.databaseTypes?.get(each.name.toUpperCase()),
+      );
+      const type = withZone(own, zoneOfSession(plan));
       const labels = plan.database && source.labels?.get(each.name.toUpperCase());
       return [each.name, { name: writtenOf(each.name), type, ...(labels && { labels }) }];
     }),
@@ -93,6 +97,13 @@ export function bindSource(name: Identifier, { plan, kind, countTable, scales }:
     source.declaration !== undefined && pseudoColumnNames.has(own) && visible.includes(own.toLowerCase());
   const names = new Set([...visible, ...[...columns.keys()].filter((own) => !isShadowed(own))]);
   return { relation, fields: [...names].map(fieldOf) };
+}
+
+function withDatabaseType(type: SqlType, databaseType: string | undefined): SqlType {
+  if (databaseType === undefined) return type;
+  return type.kind === "ARRAY"
+    ? { ...type, items: withDatabaseType(type.items, databaseType) }
+    : { ...type, databaseType };
 }
 
 /** The type of a column inside a query. */

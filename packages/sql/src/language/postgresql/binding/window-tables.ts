@@ -10,6 +10,7 @@ import type { WindowTable } from "../../../common/parser/query-tree.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { requireFinite } from "../../../common/values/infinite-times.ts";
+import { floorMs, isFarTime } from "../../../common/values/microseconds.ts";
 import { booleanType, type SqlType, timestampType } from "../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { ascending } from "../../../storage/stores/sort-keys.ts";
@@ -64,6 +65,7 @@ function timeOf({ time }: WindowTable, binder: ExpressionBinder): Scalar {
 
 function requireTime(time: SqlValue | undefined): number {
   if (typeof time === "number") return requireFinite(time);
+  if (isFarTime(time)) return floorMs(time);
   throw conditionError("data_exception", `The row is in no window, because its time is ${time ?? "NULL"}.`);
 }
 

@@ -17,12 +17,13 @@ import {
   identityConversion,
   type ValueConversion,
 } from "../../../common/values/casts.ts";
+import { cutTimes } from "../../../common/values/cut-times.ts";
 import { rescaleDecimal, toDecimalType } from "../../../common/values/decimals.ts";
 import { canBeInfinite, isInfinite, requireFinite } from "../../../common/values/infinite-times.ts";
 import { parseIntervalText } from "../../../common/values/interval-text.ts";
 import { type Interval, intervalOf, partsOf } from "../../../common/values/intervals.ts";
 import { checkedJson, jsonbOf } from "../../../common/values/jsonb.ts";
-import { roundHalfEven, withMicros } from "../../../common/values/microseconds.ts";
+import { addMs, roundHalfEven, type Time, withMicros } from "../../../common/values/microseconds.ts";
 import { plainType } from "../../../common/values/plain-types.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
@@ -47,15 +48,17 @@ function castOfScalar(from: SqlType, to: SqlType): ValueConversion | undefined {
   if (convert === undefined) return undefined;
   const [fromZone, toZone] = [from.zone, to.zone];
   const steps = [
-    fromZone && isLocal(to) ? (ms: number) => localTimeOf(ms, fromZone) : undefined,
+    fromZone && isLocal(to) ? (ms: Time) => localTimeOf(ms, fromZone) : undefined,
     leavingVariant(from, to),
     convert,
-    toZone && isLocal(from) ? (ms: number) => instantOf(ms, toZone) : undefined,
+    toZone && isLocal(from) ? (ms: Time) => instantOf(ms, toZone) : undefined,
     enteringVariant(from, to),
   ] as (ValueConversion | undefined)[];
   const [first = identityConversion, ...others] = steps.flatMap((step) =>
     step === identityConversion ? [] : (step ?? []),
   );
+  // The plan of a view depends on which casts change nothing, so `cast` cuts the times of those.
+  if (to.isCut && first !== identityConversion) others.push(cutTimes);
   return others.reduce((before, step) => (value) => step(before(value)), first);
 }
 
@@ -83,15 +86,15 @@ function enteringVariant(from: SqlType, { variant, modifier }: SqlType): Step | 
   if (variant === "varchar") return cut;
   if (variant === "char") return (text: string) => withPadding(cut(text), modifier);
   const step = 10 ** (6 - modifier);
-  const round = (ms: number, zeroMs = 0): number => {
+  const round = (ms: Time, zeroMs = 0): Time => {
     if (isInfinite(ms)) return ms;
     const secondMs = floorTo(ms, 1000);
-    const steps = Math.round((ms - secondMs) * 1000) / step;
-    return withMicros(secondMs, (ms < zeroMs ? -Math.round(-steps) : Math.round(steps)) * step);
+    const steps = Math.round(addMs(ms, -secondMs) * 1000) / step;
+    return withMicros(secondMs, (Number(ms) < zeroMs ? -Math.round(-steps) : Math.round(steps)) * step);
   };
   if (variant === "interval")
     return (value: Interval) => intervalOf({ ...partsOf(value), ms: round(partsOf(value).ms) });
-  return variant === "time" ? (ms: number) => round(ms) % dayMs : (ms: number) => round(ms, year2000Ms);
+  return variant === "time" ? (ms: number) => Number(round(ms)) % dayMs : (ms: Time) => round(ms, year2000Ms);
 }
 
 function castOfPlain(from: SqlType, to: SqlType): ValueConversion | undefined {
@@ -99,6 +102,7 @@ function castOfPlain(from: SqlType, to: SqlType): ValueConversion | undefined {
     return identityConversion;
   if (isInterval(from) && isInterval(to)) return identityConversion;
   if (from.kind === "TIMESTAMP" && to.kind === "TIME") return (ms) => modulo(requireFinite(ms as number), dayMs);
+  if (from.isPrinted && to.kind === "VARCHAR") return castToText(from, to);
   if (from.kind === "VARCHAR")
     return typeName(from) === "json" && from.variant === to.variant
       ? identityConversion
@@ -116,7 +120,7 @@ function castToText(from: SqlType, to: SqlType): ValueConversion | undefined {
   if (to.variant === "json") return (value) => jsonOf(value, from);
   if (to.variant === "jsonb") return (value) => jsonbOf(jsonOf(value, from));
   if (to.variant === "uuid" || to.variant === "enum") return undefined;
-  return from.kind === "BOOLEAN" ? String : (value) => textOf(value, from);
+  return from.kind === "BOOLEAN" && !from.isPrinted ? String : (value) => textOf(value, from);
 }
 
 export function checkedInt(value: BigintValue): number {

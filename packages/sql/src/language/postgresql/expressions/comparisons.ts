@@ -8,6 +8,7 @@ import { conditionError } from "../../../common/parser/sql-state.ts";
 import { collationOf } from "../../../common/values/collations/collated-types.ts";
 import { compareValues, isSameValue } from "../../../common/values/comparing.ts";
 import type { Interval } from "../../../common/values/intervals.ts";
+import { compareTimes, orderOfFarTimes, type Time } from "../../../common/values/microseconds.ts";
 import { booleanType, type SqlType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { evaluatingOnce } from "../../expressions/cached-operand.ts";
@@ -22,7 +23,8 @@ import { isCitext, isInterval, typeName } from "./types.ts";
 /** Returns a negative number if `one` is smaller. Both have one type. Texts are compared by their code points. */
 export function compareStandard(one: SqlValue, other: SqlValue): number {
   if (one === other) return 0;
-  if (typeof one === "string" && typeof other === "string") return compareTexts(one, other);
+  if (typeof one === "string" && typeof other === "string")
+    return orderOfFarTimes(one, other) ?? compareTexts(one, other);
   if (!Array.isArray(one) || !Array.isArray(other)) return compareValues(one, other);
   for (let index = 0; index < one.length && index < other.length; index++) {
     const order = compareStandard(one[index], other[index]);
@@ -44,7 +46,7 @@ type Test = (one: SqlValue, other: SqlValue) => boolean;
 export const isComparison = (operator: string): operator is Comparison => operator in plainTests;
 
 /** The types that JavaScript's operators compare correctly. A DOUBLE can be NaN. */
-const plainKinds: readonly SqlType["kind"][] = ["BOOLEAN", "INT", "BIGINT", "DECIMAL", "DATE", "TIME", "TIMESTAMP"];
+const plainKinds: readonly SqlType["kind"][] = ["BOOLEAN", "INT", "BIGINT", "DECIMAL", "DATE", "TIME"];
 
 /** The test for values that are not NULL. */
 export function testOf(operator: Comparison, type: SqlType): Test {
@@ -59,7 +61,12 @@ export function testOf(operator: Comparison, type: SqlType): Test {
       test(quick?.(one as string, other as string) || compareStandard(ofOne(one), ofOther(other)), 0);
   }
   if (plainKinds.includes(type.kind) || (isEquality && type.kind === "VARCHAR")) return test as Test;
-  if (isInterval(type)) return (one, other) => test((one as Interval)[0], (other as Interval)[0]);
+  const testTimes: Test = (one, other) =>
+    typeof one === "number" && typeof other === "number"
+      ? test(one, other)
+      : test(compareTimes(one as Time, other as Time), 0);
+  if (type.kind === "TIMESTAMP") return testTimes;
+  if (isInterval(type)) return (one, other) => testTimes((one as Interval)[0], (other as Interval)[0]);
   if (isEquality) return (one, other) => isSameValue(one, other) === (operator === "=");
   if (typeName(type) === "json")
     throw conditionError("feature_not_supported", `${operator} is not supported for JSON. Use ->> and a CAST.`);

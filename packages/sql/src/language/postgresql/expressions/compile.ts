@@ -19,6 +19,7 @@ import { visitExpression } from "../../../common/parser/visit.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { decimalOfText } from "../../../common/values/casts.ts";
 import { withCollationOf } from "../../../common/values/collations/collated-types.ts";
+import { hasCutTimes, withCutTimes } from "../../../common/values/cut-times.ts";
 import { typeOfDecimal } from "../../../common/values/decimals.ts";
 import type { IntervalParts } from "../../../common/values/interval-text.ts";
 import { partsOf } from "../../../common/values/intervals.ts";
@@ -40,11 +41,12 @@ import { applyOperator, compileStandardCall } from "./calls.ts";
 import { findStandardCast } from "./casts.ts";
 import { withDefaultCollation } from "./collation.ts";
 import { combine, compareRows, isComparison, isDistinct, isIn } from "./comparisons.ts";
-import { cast, inZone, isUntyped, numericTypeOf, unify } from "./conversions.ts";
+import { cast, cuttingTimes, inZone, isUntyped, numericTypeOf, unify } from "./conversions.ts";
 import { inDomain } from "./domains.ts";
 import { computed, constantOf, lenient, refusingAt } from "./evaluation.ts";
 import { fieldOf } from "./functions/json.ts";
 import { like } from "./functions/patterns.ts";
+import { flaggedOperandsOf, keepingMoney } from "./printed-operands.ts";
 import { ScaleCompiler } from "./scales.ts";
 import { requireZoneIndependence, shiftedFor } from "./stored-zone.ts";
 import { asSentText, sentTextOfArray } from "./template-values.ts";
@@ -126,7 +128,7 @@ class StandardCompiler implements ExpressionCompiler {
     for (const part of chain.reverse())
       this.#compiled.set(
         part,
-        refusingAt(part, () => this.#inspect(part, this.#inDialect(this.#compileParts(part)))),
+        refusingAt(part, () => this.#inspect(part, this.#compileNode(part))),
       );
     return this.#compiled.get(node) as CompiledExpression;
   }
@@ -154,9 +156,19 @@ class StandardCompiler implements ExpressionCompiler {
     return inZone(type === value.type ? value : { ...value, type }, zoneOfSession(this.context));
   }
 
+  #compileNode(node: Expression): CompiledExpression {
+    const value = keepingMoney(node, this.#inDialect(this.#compileParts(node)), (part) => this.compile(part));
+    const { type } = value;
+    if (type === null || node.type === "column") return value;
+    return hasCutTimes(this.context.keepsInexactValues ? withCutTimes(type) : type) ? cuttingTimes(value) : value;
+  }
+
   #compileParts(node: Expression): CompiledExpression {
     if (this.#scales !== undefined)
       for (const [operand, printed] of this.#scales.printedOperandsOf(node)) this.#compiled.set(operand, printed);
+    if (dialectOf(this.context).hasExactTypes && !this.context.keepsInexactValues)
+      for (const [operand, flagged] of flaggedOperandsOf(node, (part) => this.compile(part), this.context))
+        this.#compiled.set(operand, flagged);
     switch (node.type) {
       case "column":
         return readColumn(node, this.#scope);

@@ -11,6 +11,7 @@ import { conditionError, conditionOf, withCondition } from "../../../common/pars
 import type { SyntaxNode } from "../../../common/parser/tree.ts";
 import { decimalOfText, findCast, identityConversion } from "../../../common/values/casts.ts";
 import { withCollationOf, withoutCollation } from "../../../common/values/collations/collated-types.ts";
+import { cutTimes, hasCutTimes, withCutTimes } from "../../../common/values/cut-times.ts";
 import { typeOfDecimal } from "../../../common/values/decimals.ts";
 import { plainConversion, plainType } from "../../../common/values/plain-types.ts";
 import {
@@ -54,11 +55,19 @@ export function cast(given: CompiledExpression, type: SqlType): CompiledExpressi
   const convert = findStandardCast(value.type, type);
   if (convert === undefined)
     throw conditionError("cannot_coerce", `The type ${typeName(value.type)} cannot be cast to ${typeName(type)}.`);
-  if (convert === identityConversion) return { ...value, type, sentText: undefined };
+  if (convert === identityConversion) {
+    const retyped = { ...value, type, sentText: undefined };
+    return hasCutTimes(type) && !hasCutTimes(value.type) ? cuttingTimes(retyped) : retyped;
+  }
   const constant = constantOf(value);
-  return typeof constant === "string"
+  return typeof constant === "string" && value.type.kind !== "TIMESTAMP"
     ? compiledLiteral(type, parseWithFarYears(constant, type, convert))
     : strict(type, [value], convert);
+}
+
+export function cuttingTimes(value: CompiledExpression): CompiledExpression {
+  const { evaluate } = value;
+  return { ...value, evaluate: (row) => cutTimes(evaluate(row)) };
 }
 
 /** A parameter is neither rounded nor cut to fit the other operand. */
@@ -73,8 +82,12 @@ export function numericTypeOf(value: CompiledExpression, isExact = false): SqlTy
   const constant = constantOf(value);
   return typeof constant === "string"
     ? typeOfDecimal(decimalOfText(constant))
-    : withoutModifiers(asDecimalType(value.type ?? types.integer) ?? (isExact ? numericType : types.numeric));
+    : asPlainNumber(
+        withoutModifiers(asDecimalType(value.type ?? types.integer) ?? (isExact ? numericType : types.numeric)),
+      );
 }
+
+const asPlainNumber = (type: SqlType): SqlType => (type.databaseType ? { ...type, databaseType: undefined } : type);
 
 /** The type of a computed value, which has no declared length or precision. */
 export function withoutModifiers(type: SqlType): SqlType {
@@ -93,7 +106,8 @@ function mismatch(one: SqlType, other: SqlType): never {
 }
 
 function wider(one: SqlType, other: SqlType): SqlType {
-  const [type, zone] = [widerInUtc(one, other), one.zone ?? other.zone];
+  const [widest, zone] = [widerInUtc(one, other), one.zone ?? other.zone];
+  const type = hasCutTimes(one) || hasCutTimes(other) ? withCutTimes(widest) : widest;
   return zone === undefined ? type : withZone(type, zone);
 }
 
@@ -133,7 +147,10 @@ export function sharedType(given: readonly CompiledExpression[]): SqlType {
   const first = values[0]?.type ?? types.text;
   const isLikeFirst = ({ type }: CompiledExpression): boolean =>
     type === first ||
-    (type !== null && isSameType(type, first) && formatPostgresqlType(type) === formatPostgresqlType(first));
+    (type !== null &&
+      isSameType(type, first) &&
+      hasCutTimes(type) === hasCutTimes(first) &&
+      formatPostgresqlType(type) === formatPostgresqlType(first));
   return withCollationOf(
     values,
     hasExactType(first) && values.every(isLikeFirst) ? first : withoutModifiers(widestType(values)),

@@ -1,18 +1,17 @@
 /**
- * The years before 1 and after 9999 in results, literals and parameters: `0044-03-15 BC` and `20240-01-01`. Casts of
- * other values keep ISO's `-0043` and `+20240`, because a stored view retracts a row by computing it again. For the
- * same reason, only literals and parameters can be `infinity`.
+ * The years before 1 and after 9999 in results, literals and parameters: `0044-03-15 BC` and `20240-01-01`. Only
+ * literals and parameters can have these forms or be `infinity`, because a stored view retracts a row by computing it
+ * again, and so its casts must keep failing.
  */
 
 import { canBeInfinite, infinityOfText } from "../../../common/values/infinite-times.ts";
-import { padded } from "../../../common/values/microseconds.ts";
+import { addTimes, padded, type Time } from "../../../common/values/microseconds.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
-import { textOf } from "./texts.ts";
+import { textOf, withEra } from "./texts.ts";
 import { checkedTimestamp, dayMs } from "./times.ts";
 import { hasDate } from "./types.ts";
 
-const isoFarYear = /^(\+\d{5,}|-\d{4,}|0000)(-.*)/;
 /** JavaScript writes such a year with a sign. */
 const writtenYear = /^([+-]?\d{4,7})(-\d\d?-\d.*?)( +BC)?$/i;
 /** The calendar repeats after 400 years. */
@@ -24,10 +23,7 @@ export function resultTextOf(value: SqlValue, type: SqlType): string {
     const texts = (value as Row).map((item) => (item === null ? "NULL" : resultTextOf(item, type.items)));
     return `{${texts.map((text) => (text.includes(" ") ? `"${text}"` : text))}}`;
   }
-  const text = textOf(value, type);
-  const [, year, rest] = (hasDate(type) && isoFarYear.exec(text)) || [];
-  if (year === undefined) return text;
-  return Number(year) > 0 ? `${Number(year)}${rest}` : `${padded(1 - Number(year), 4)}${rest} BC`;
+  return hasDate(type) ? withEra(textOf(value, type)) : textOf(value, type);
 }
 
 /** `parse` gets the same day of a year with four digits. */
@@ -39,8 +35,8 @@ export function parseWithFarYears(text: string, type: SqlType, parse: (text: str
   const year = era === undefined ? Number(written) : 1 - Number(written);
   // A zone has its first rule in the years from 400, and its last one in those from 9600.
   const cycles = year > 0 && year < 10_000 ? 0 : Math.floor(year / cycle.years) - (year > 0 ? 24 : 1);
-  const near = parse(`${padded(year - cycles * cycle.years, 4)}${rest}`) as number;
-  const shifted = near + cycles * cycle.days * (type.kind === "DATE" ? 1 : dayMs);
-  checkedTimestamp(type.kind === "DATE" ? shifted * dayMs : shifted);
-  return shifted;
+  const near = parse(`${padded(year - cycles * cycle.years, 4)}${rest}`) as Time;
+  const days = cycles * cycle.days;
+  if (type.kind === "DATE") return checkedTimestamp((Number(near) + days) * dayMs) / dayMs;
+  return checkedTimestamp(addTimes(near, days * dayMs));
 }

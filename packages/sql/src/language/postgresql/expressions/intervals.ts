@@ -6,7 +6,15 @@
 import { isInfinite } from "../../../common/values/infinite-times.ts";
 import { wholeParts } from "../../../common/values/interval-text.ts";
 import { type Interval, intervalOf, partsOf } from "../../../common/values/intervals.ts";
-import { addMs, microsOf, roundHalfEven, type SecondDigits, withMicros } from "../../../common/values/microseconds.ts";
+import {
+  addMs,
+  addTimes,
+  microsOf,
+  roundHalfEven,
+  type SecondDigits,
+  type Time,
+  withMicros,
+} from "../../../common/values/microseconds.ts";
 import type { Zone } from "../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../common/values/sql-value.ts";
 import { addMonths, checkedTimestamp, dayMs, instantOf, localTimeOf } from "./times.ts";
@@ -34,24 +42,25 @@ export function divideInterval(interval: SqlValue, divisor: number, digits: Seco
 function scaleInterval(interval: SqlValue, digits: SecondDigits, scale: (units: number) => number): Interval {
   const { months, days, ms } = partsOf(interval);
   // Whole microseconds are exact, so half of one is rounded as in PostgreSQL.
-  const time = digits === 3 ? scale(ms) : withMicros(0, roundHalfEven(scale(Math.floor(ms) * 1000 + microsOf(ms))));
+  const time =
+    digits === 3 ? scale(ms) : Number(withMicros(0, roundHalfEven(scale(Math.floor(ms) * 1000 + microsOf(ms)))));
   return intervalOf(wholeParts(scale(months), scale(days), time, digits));
 }
 
-export function shiftTimestamp(ms: number, interval: Interval, sign: 1 | -1, zone?: Zone): number {
+export function shiftTimestamp(ms: Time, interval: Interval, sign: 1 | -1, zone?: Zone): Time {
   if (isInfinite(ms)) return ms;
   if (zone !== undefined) return shiftInZone(ms, interval, sign, zone);
   const months = interval[1];
   return checkedTimestamp(
-    addMs(months === 0 ? ms : addMonths(ms, sign * months), sign * (interval[0] - months * 30 * dayMs)),
+    addTimes(months === 0 ? ms : addMonths(ms, sign * months), addTimes(interval[0], -months * 30 * dayMs), sign),
   );
 }
 
 /** Months and days keep the local time, so a day can have 23 or 25 hours. */
-function shiftInZone(start: number, interval: Interval, sign: 1 | -1, zone: Zone): number {
+function shiftInZone(start: Time, interval: Interval, sign: 1 | -1, zone: Zone): Time {
   const { months, days, ms } = partsOf(interval);
   let time = start;
   if (months !== 0) time = instantOf(addMonths(localTimeOf(time, zone), sign * months), zone);
-  if (days !== 0) time = instantOf(checkedTimestamp(addMs(localTimeOf(time, zone), sign * days * dayMs)), zone);
-  return checkedTimestamp(addMs(time, sign * ms));
+  if (days !== 0) time = instantOf(checkedTimestamp(addTimes(localTimeOf(time, zone), sign * days * dayMs)), zone);
+  return checkedTimestamp(addTimes(time, ms, sign));
 }

@@ -9,7 +9,6 @@
 import { type Decimal, formatDecimal, powerOfTen } from "@samsa/values";
 import type { CaseExpression, Expression, FunctionCall } from "../../../common/parser/expression-tree.ts";
 import { parseDecimal } from "../../../common/values/decimals.ts";
-import { postgresqlTypes } from "../../../common/values/postgresql-types.ts";
 import { type DecimalSqlType, intType, isInteger, type SqlType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
 import { asDecimalType } from "../../../common/values/widening.ts";
@@ -19,8 +18,9 @@ import type { ColumnScope } from "../../expressions/scope.ts";
 import { directOperandsOf, nameOfNode, operatorCall, parameterIndexOf, resultsOfCase } from "../parser/nodes.ts";
 import { cast } from "./conversions.ts";
 import { tryEvaluate } from "./evaluation.ts";
+import { printedTypeOf } from "./printed-operands.ts";
 import { quotientScale, withDisplayScale } from "./quotients.ts";
-import { typeName, types } from "./types.ts";
+import { types } from "./types.ts";
 
 /** Returns NULL if and only if the value is NULL. */
 type Scale = CompiledExpression["evaluate"];
@@ -44,8 +44,6 @@ export const pairCall = (value: Expression): FunctionCall => operatorCall(pairNa
 export const pairedValueOf = (node: Expression | undefined): Expression | undefined =>
   node?.type === "call" && node.name.name === pairName ? directOperandsOf(node)[0] : undefined;
 
-const jsonBuilders = /^(?:JSONB?_BUILD_(?:ARRAY|OBJECT)|TO_JSONB?)$/;
-const textBuilders: readonly string[] = ["CONCAT", "CONCAT_WS", "FORMAT"];
 /** Each returns the first argument that equals its result. */
 const choices: readonly string[] = ["COALESCE", "NULLIF", "GREATEST", "LEAST"];
 
@@ -79,7 +77,7 @@ export class ScaleCompiler {
 
   /** Returns the operands that the node turns into text or JSON, with their trailing zeros. */
   printedOperandsOf(node: Expression): (readonly [Expression, CompiledExpression])[] {
-    const type = this.#printedTypeOf(node);
+    const type = printedTypeOf(node, (operand) => this.#compiler.compile(operand));
     if (type === undefined) return [];
     const hasKeys = node.type === "call" && node.name.name.endsWith("_OBJECT");
     return directOperandsOf(node).flatMap((operand, at) => {
@@ -91,18 +89,6 @@ export class ScaleCompiler {
       const evaluate = (row: Row): SqlValue => textWithScale(value.evaluate(row), own, scale(row));
       return [[operand, { type: hasKeys && at % 2 === 0 ? types.text : type, evaluate }] as const];
     });
-  }
-
-  #printedTypeOf(node: Expression): SqlType | undefined {
-    if (node.type === "call" && jsonBuilders.test(node.name.name)) return postgresqlTypes.json;
-    const isText =
-      (node.type === "call" && textBuilders.includes(node.name.name)) ||
-      (node.type === "cast" && node.to.type === "postgresql" && /^(?:text|(?:var|bp)?char)$/.test(node.to.name)) ||
-      (node.type === "cast" && node.to.type === "VARCHAR") ||
-      (node.type === "infix" &&
-        node.operator === "||" &&
-        directOperandsOf(node).some((operand) => typeName(this.#compiler.compile(operand).type) === "text"));
-    return isText ? types.text : undefined;
   }
 
   #scaleOf(node: Expression): Scale {

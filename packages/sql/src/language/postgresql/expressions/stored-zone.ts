@@ -31,7 +31,7 @@ export function shiftedFor(value: CompiledExpression, to: SqlType, zoneName: str
   if (hasInstants(value.type) && isLocal(to)) return strict(timestamp, [value], (ms: number) => localTimeOf(ms, zone));
   if (!hasInstants(to) || !(isLocal(value.type) || value.type?.kind === "VARCHAR")) return value;
   return strict(timestamptz, [cast(value, timestamptz), value], (ms: number, given: SqlValue) =>
-    typeof given === "string" && !lacksZone(given) ? ms : instantOf(ms, zone),
+    value.type?.kind === "VARCHAR" && !lacksZone(given as string) ? ms : instantOf(ms, zone),
   );
 }
 

@@ -8,7 +8,7 @@ import { infinityText, isInfinite } from "../../../common/values/infinite-times.
 import { intervalText } from "../../../common/values/intervals.ts";
 import { collectionToJson } from "../../../common/values/json-text.ts";
 import { checkValueSize } from "../../../common/values/limits.ts";
-import { clockText } from "../../../common/values/microseconds.ts";
+import { clockText, padded } from "../../../common/values/microseconds.ts";
 import { openScale } from "../../../common/values/postgresql-types.ts";
 import type { SqlType } from "../../../common/values/sql-type.ts";
 import type { Row, SqlValue } from "../../../common/values/sql-value.ts";
@@ -19,6 +19,35 @@ import { isInterval, typeName } from "./types.ts";
 
 /** The value is not NULL. */
 export function textOf(value: SqlValue, type: SqlType): string {
+  if (!type.isPrinted) return plainTextOf(value, type);
+  return type.databaseType === undefined ? withEra(plainTextOf(value, type)) : databaseTextOf(value, type);
+}
+
+const isoFarYear = /^(\+\d{5,}|-\d{4,}|0000)(-.*)/;
+
+/** Turns ISO's years `-0043` and `+20240` in the text of a date or timestamp into `0044 … BC` and `20240`. */
+export function withEra(text: string): string {
+  const [, year, rest] = isoFarYear.exec(text) ?? [];
+  if (year === undefined) return text;
+  return Number(year) > 0 ? `${Number(year)}${rest}` : `${padded(1 - Number(year), 4)}${rest} BC`;
+}
+
+/** Undoes the conversion of the connector. Its settings can have given the value another kind, which is printed as it is. */
+function databaseTextOf(value: SqlValue, type: SqlType): string {
+  const { databaseType = "" } = type;
+  if (type.kind === "BOOLEAN") return value ? "1" : "0";
+  if (type.kind === "BYTES") {
+    // The last bit is the lowest one of the first byte.
+    const bits = Array.from(value as Uint8Array, (byte) => byte.toString(2).padStart(8, "0")).reverse();
+    return bits.join("").slice(-Number(/\d+/.exec(databaseType)?.[0]));
+  }
+  if (type.kind === "STRUCT") return `(${(value as number[]).slice(0, 2).map((each) => doubleText(each, 1e15))})`;
+  const text = plainTextOf(value, type);
+  if (databaseType === "timetz") return text.replace(/Z$/, "+00");
+  return type.kind === "DECIMAL" ? text.replace(/\d/, "$$$&").replaceAll(/(?<=\d)(?=(?:\d{3})+\.)/g, ",") : text;
+}
+
+function plainTextOf(value: SqlValue, type: SqlType): string {
   switch (type.kind) {
     case "BOOLEAN":
       return value ? "t" : "f";
@@ -79,12 +108,13 @@ export function itemsOfText(text: string): (string | null)[] {
 }
 
 export function jsonOf(value: SqlValue, type: SqlType): string {
+  if (value !== null && type.isPrinted && type.databaseType !== undefined) return JSON.stringify(textOf(value, type));
   if (value === null || type.kind === "BOOLEAN" || type.kind === "INT" || typeName(type) === "json")
     return String(value);
   if (type.kind === "ARRAY" || type.kind === "MAP" || (type.kind === "STRUCT" && !isInterval(type)))
     return collectionToJson(value, type, jsonOf);
   const text = textOf(value, type);
-  if (type.kind === "TIMESTAMP") return `"${text.replace(" ", "T").replace(/[+-]\d\d$/, "$&:00")}"`;
+  if (type.kind === "TIMESTAMP") return `"${text.replace(" ", "T").replace(/[+-]\d\d(?=$| BC)/, "$&:00")}"`;
   return type.kind !== "VARCHAR" && Number.isFinite(Number(text)) ? text : JSON.stringify(text);
 }
 

@@ -8,7 +8,16 @@ import { ZoneId } from "@js-joda/core";
 import { type CalendarDate, dateOfEpochDay, epochDayOf, formatIsoDate } from "@samsa/values";
 import { conditionError } from "../../../common/parser/sql-state.ts";
 import { isInfinite } from "../../../common/values/infinite-times.ts";
-import { addMs, clockText, roundToMicros, type SecondDigits } from "../../../common/values/microseconds.ts";
+import {
+  addMs,
+  addTimes,
+  clockText,
+  compareTimes,
+  floorMs,
+  roundToMicros,
+  type SecondDigits,
+  type Time,
+} from "../../../common/values/microseconds.ts";
 import type { Zone } from "../../../common/values/sql-type.ts";
 import { utcOffsetSecondsAt } from "../../../common/values/time-patterns/time-zones.ts";
 import { parseTimestamp } from "../../../common/values/time-text.ts";
@@ -19,19 +28,19 @@ export const hourMs = 3_600_000;
 /** The offsets of all of today's zones are multiples of this. */
 export const quarterHourMs = 900_000;
 
-export const floorTo = (value: number, step: number): number => Math.floor(value / step) * step;
-export const modulo = (value: number, step: number): number => addMs(value, -floorTo(value, step));
-export const dayOf = (ms: number): number => Math.floor(ms / dayMs);
-export const dateOf = (ms: number): CalendarDate => dateOfEpochDay(dayOf(ms));
+export const floorTo = (value: Time, step: number): number => Math.floor(Number(value) / step) * step;
+export const modulo = (value: Time, step: number): number => addMs(value, -floorTo(value, step));
+export const dayOf = (ms: Time): number => Math.floor(Number(ms) / dayMs);
+export const dateOf = (ms: Time): CalendarDate => dateOfEpochDay(dayOf(ms));
 
-export function checkedTimestamp(ms: number): number {
-  if (!Number.isSafeInteger(Math.floor(ms)))
+export function checkedTimestamp<Value extends Time>(ms: Value): Value {
+  if (!Number.isSafeInteger(floorMs(ms)))
     throw conditionError("datetime_field_overflow", "The timestamp is out of range.");
-  return roundToMicros(ms) + 0;
+  return typeof ms === "number" ? (roundToMicros(ms) as Value) : ms;
 }
 
 /** The number of months since January of the year 0. */
-export function monthOf(ms: number): number {
+export function monthOf(ms: Time): number {
   const { year, month } = dateOf(ms);
   return year * 12 + month - 1;
 }
@@ -55,15 +64,14 @@ export function makeTime(hour: number, minute: number, second: number, digits: S
 }
 
 /** A day that the new month lacks becomes its last one. */
-export function addMonths(ms: number, count: number): number {
+export function addMonths(ms: Time, count: number): Time {
   const month = monthOf(ms);
-  return Math.min(
-    addMs(startOfMonth(month + count) - startOfMonth(month), ms),
-    addMs(startOfMonth(month + count + 1) - dayMs, modulo(ms, dayMs)),
-  );
+  const sameDay = addTimes(startOfMonth(month + count) - startOfMonth(month), ms);
+  const lastDay = addTimes(startOfMonth(month + count + 1) - dayMs, modulo(ms, dayMs));
+  return compareTimes(sameDay, lastDay) < 0 ? sameDay : lastDay;
 }
 
-export function timestampText(ms: number): string {
+export function timestampText(ms: Time): string {
   return `${formatIsoDate(dayOf(ms))} ${clockText(modulo(ms, dayMs))}`;
 }
 
@@ -71,10 +79,11 @@ const timestampPattern =
   /^(\d{4})(?:[-/](\d\d?)[-/](\d\d?)|(\d\d)(\d\d))(?:(?:T| +)(\d\d?:\d\d(?::\d\d(?:\.\d{1,9})?)?)(?: ?([ap]m)\b)?)? *(?:([+-][\d:]+)|([a-z][\w/+-]*))?$/i;
 
 /** The text of an instant, such as `2026-03-29 03:00:00+02`. */
-export function instantText(ms: number, zone: Zone | undefined): string {
+export function instantText(ms: Time, zone: Zone | undefined): string {
   if (zone === undefined) return `${timestampText(ms)}+00`;
-  const offset = clockText(Math.abs(zone(ms))).replace(/(?::00)+$/, "");
-  return `${timestampText(localTimeOf(ms, zone))}${zone(ms) < 0 ? "-" : "+"}${offset}`;
+  const offsetMs = zone(floorMs(ms));
+  const offset = clockText(Math.abs(offsetMs)).replace(/(?::00)+$/, "");
+  return `${timestampText(localTimeOf(ms, zone))}${offsetMs < 0 ? "-" : "+"}${offset}`;
 }
 
 /** A type without a zone ignores that of the text, as in PostgreSQL. `defaultZone` is for a text that has none. */
@@ -83,7 +92,7 @@ export function timestampOfText(
   zone: "applied" | "ignored",
   digits: SecondDigits,
   defaultZone: Zone = utc,
-): number {
+): Time {
   if (text === "epoch") return 0;
   const match = timestampPattern.exec(text.trim());
   if (match === null)
@@ -92,11 +101,11 @@ export function timestampOfText(
       `'${text}' is not a date or timestamp. Expected for example '2026-03-17 08:06:05'.`,
     );
   const [, year, month = match[4], day = match[5], , , time = "0:00", half = "", offset, name] = match;
-  const local = addMs(makeDate(Number(year), Number(month), Number(day)) * dayMs, timeOfText(time + half, digits));
+  const local = addTimes(makeDate(Number(year), Number(month), Number(day)) * dayMs, timeOfText(time + half, digits));
   const instant =
     offset === undefined
       ? instantOf(local, name === undefined ? defaultZone : findZone(name))
-      : addMs(local, parseTimestamp(`1970-01-01T00:00${offset.replace(/\b\d\b/, "0$&")}`));
+      : addTimes(local, parseTimestamp(`1970-01-01T00:00${offset.replace(/\b\d\b/, "0$&")}`));
   return zone === "applied" ? instant : local;
 }
 
@@ -168,7 +177,7 @@ export function zoneOfSession({ timeZone }: { readonly timeZone?: string | undef
   return timeZone === undefined ? undefined : findZone(timeZone);
 }
 
-export const localTimeOf = (ms: number, zone: Zone): number => (isInfinite(ms) ? ms : addMs(ms, zone(ms)));
+export const localTimeOf = (ms: Time, zone: Zone): Time => (isInfinite(ms) ? ms : addTimes(ms, zone(floorMs(ms))));
 
 /** Keeps the offset of the days around the last time, unless the clocks change in them. */
 function regionZone(id: ZoneId): Zone {
@@ -185,8 +194,9 @@ function regionZone(id: ZoneId): Zone {
 }
 
 /** A local time that occurs twice is the later one, and one that is skipped has the offset before the change. */
-export function instantOf(localMs: number, zone: Zone): number {
-  if (isInfinite(localMs)) return localMs;
+export function instantOf(local: Time, zone: Zone): Time {
+  if (isInfinite(local)) return local;
+  const localMs = floorMs(local);
   const after = zone(localMs + dayMs);
-  return addMs(localMs, -(zone(localMs - after) === after ? after : zone(localMs - dayMs)));
+  return addTimes(local, -(zone(localMs - after) === after ? after : zone(localMs - dayMs)));
 }

@@ -80,7 +80,8 @@ function sum(argument: SqlType): TypedAccumulator | undefined {
     return { type: doubleType, accumulator: statisticFold((sums) => doubleOfQuotient(sums.sum, sums.unit)) };
   const decimal = asDecimal(argument);
   if (decimal === undefined) return undefined;
-  const type = resultDecimal(decimal, decimal.scale);
+  const { databaseType } = argument;
+  const type = { ...resultDecimal(decimal, decimal.scale), ...(databaseType && { databaseType }) };
   return { type, accumulator: integerSumFold((digits) => toDecimalType({ digits, scale: type.scale }, type)) };
 }
 

@@ -44,6 +44,8 @@ export interface StatementToLog extends LoggedFacts {
   readonly hasCorrections?: true;
   /** Its constraints and indexes get PostgreSQL's default names. See `foldsDefaultNames` for one without this flag. */
   readonly spellsDefaultNames?: true;
+  /** The tables and views of a statement without this flag cut far times, and keep their earlier texts. */
+  readonly hasExactValues?: true;
   /** For a stream or table with the columns of a database's table: its connector. */
   readonly connector?: string | undefined;
   /** For a table in a schema other than `public`. Its name begins with that. */

@@ -81,6 +81,8 @@ export function withDefinedColumns(create: CreateSource, table: DefinedTable, ca
   };
 }
 
+const zonedTime = /^(?:timetz|time(?:\(\d\))? with time zone)/;
+
 /** A database that computes as Samsa does adds none, so its earlier imports stay unchanged. */
 export function settingPropertiesOf({ locale, columns, collations = {} }: DefinedTable): Record<string, string> {
   const own = Object.entries(collations).filter(([column]) => columns.some(({ name }) => name === column));
@@ -89,7 +91,12 @@ export function settingPropertiesOf({ locale, columns, collations = {} }: Define
     timezone: normalizeZoneName(locale.time_zone),
     ...locale.settings,
   };
+  const converted = columns.flatMap(({ name, sqlType }) => {
+    const type = /^(?:money|point|bit\(\d+\))(?=$|\[)/.exec(sqlType)?.[0] ?? (zonedTime.test(sqlType) && "timetz");
+    return type ? [[name, type]] : [];
+  });
   return {
+    ...(converted.length > 0 && { DATABASE_TYPES: JSON.stringify(Object.fromEntries(converted)) }),
     ...(settings && !areUsualSettings(settings) && { DATABASE_SETTINGS: JSON.stringify(settings) }),
     ...(own.length > 0 && { COLLATIONS: JSON.stringify(Object.fromEntries(own)) }),
     ...migrationPropertiesOf(columns),

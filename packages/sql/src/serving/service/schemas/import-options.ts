@@ -83,7 +83,7 @@ export function importedPropertiesOf(
       : withProperties(all, textProperties({ [name]: items.join(", ") }, at));
   // The settings keep their places, so that an import without a change has the same text.
   const settings = settingPropertiesOf(table);
-  const earlier = ["DATABASE_SETTINGS", "COLLATIONS", "FORMER_NAMES", "MISSING_VALUES"].reduce<
+  const earlier = ["DATABASE_SETTINGS", "DATABASE_TYPES", "COLLATIONS", "FORMER_NAMES", "MISSING_VALUES"].reduce<
     readonly WithClauseProperty[]
   >((all, name) => withList(all, name, [settings[name] ?? []].flat()), old?.declaration?.properties ?? []);
   // An existing table would need a new copy, unless it is just getting its first numeric column.

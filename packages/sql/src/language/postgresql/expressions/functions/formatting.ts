@@ -8,7 +8,7 @@
 import { formatDecimal } from "@samsa/values";
 import { conditionError } from "../../../../common/parser/sql-state.ts";
 import { rescaleDecimal } from "../../../../common/values/decimals.ts";
-import { addMs, padded, type SecondDigits } from "../../../../common/values/microseconds.ts";
+import { addTimes, padded, type SecondDigits, type Time } from "../../../../common/values/microseconds.ts";
 import { postgresqlTypes } from "../../../../common/values/postgresql-types.ts";
 import type { DecimalSqlType } from "../../../../common/values/sql-type.ts";
 import { calendarNamesByLetter } from "../../../../common/values/time-patterns/names.ts";
@@ -124,7 +124,7 @@ function timeWriter(template: string, type: "timestamp" | "time" | "interval"): 
 
 const readableKeys = /^(?:YY|M|DD$|DAY|DY|HH|[AP]M|SS|US)/;
 
-function timeParser(template: string, secondDigits: SecondDigits): (text: string) => number {
+function timeParser(template: string, secondDigits: SecondDigits): (text: string) => Time {
   const parts = readTemplate(template);
   const steps = parts.map((part, index) => {
     if (typeof part === "string")
@@ -153,7 +153,7 @@ function timeParser(template: string, secondDigits: SecondDigits): (text: string
   };
 }
 
-function timeOfFields(found: Readonly<Record<string, string | undefined>>, digits: SecondDigits): number {
+function timeOfFields(found: Readonly<Record<string, string | undefined>>, digits: SecondDigits): Time {
   const shortYear = Number(found.YY);
   const year = shortYear < 100 ? shortYear + (shortYear < 70 ? 2000 : 1900) : Number(found.YYYY ?? found.YY ?? 0);
   const monthName = found.MON ?? found.MONTH ?? "JAN";
@@ -164,7 +164,7 @@ function timeOfFields(found: Readonly<Record<string, string | undefined>>, digit
     found.HH24 ?? hourOfHalfDay(Number(found.HH12 ?? found.HH ?? 0), (found.AM ?? found.PM) === "PM"),
   );
   const second = Number(`${found.SS ?? 0}.${(found.MS ?? found.US ?? "").slice(0, digits)}`);
-  return addMs(
+  return addTimes(
     makeDate(year, month, Number(found.DD ?? 1)) * dayMs,
     makeTime(hour, Number(found.MI ?? 0), second, digits),
   );

@@ -7,6 +7,7 @@
 import { conditionError } from "../../../../common/parser/sql-state.ts";
 import type { Interval } from "../../../../common/values/intervals.ts";
 import { splitJsonObject } from "../../../../common/values/json-parts.ts";
+import { compareTimes, type Time } from "../../../../common/values/microseconds.ts";
 import type { SqlType } from "../../../../common/values/sql-type.ts";
 import type { SqlValue } from "../../../../common/values/sql-value.ts";
 import type { Argument, Overload } from "../../../expressions/calls/overload.ts";
@@ -20,13 +21,13 @@ import { requireJsonArray, unquotedJson } from "./json.ts";
 
 const seriesLengthMax = 100_000;
 
-function series(first: number, last: number, next: (value: number) => number): number[] {
+function series<Value extends Time>(first: Value, last: Value, next: (value: Value) => Value): Value[] {
   if (![first, last].every((end) => Math.abs(Number(end)) <= Number.MAX_SAFE_INTEGER))
     throw conditionError("numeric_value_out_of_range", "The series is out of range.");
-  const sign = Math.sign(next(first) - first);
+  const sign = Math.sign(compareTimes(next(first), first));
   if (sign === 0) throw conditionError("invalid_parameter_value", "The step of a series cannot be zero.");
-  const values: number[] = [];
-  for (let value = first; sign * (last - value) >= 0; value = next(value))
+  const values: Value[] = [];
+  for (let value = first; sign * compareTimes(last, value) >= 0; value = next(value))
     if (values.push(value) > seriesLengthMax)
       throw conditionError("program_limit_exceeded", `A series can have at most ${seriesLengthMax} rows.`);
   return values;
@@ -98,12 +99,12 @@ export const setFunctions: readonly Overload[] = [
   ...(["bigint", "integer"] as const).map((type) =>
     prepared("SETOF generate_series", `${type} ${type} integer?`, (...values) =>
       strict({ kind: "ARRAY", items: types[type] }, values, (first: number, last: number, step: number = 1) =>
-        series(first, last, (value) => value + step),
+        series<number>(first, last, (value) => value + step),
       ),
     ),
   ),
   prepared("SETOF generate_series", "timestamp timestamp interval", (start, ...others) =>
-    strict({ kind: "ARRAY", items: start.type }, [start, ...others], (first: number, last: number, step: Interval) =>
+    strict({ kind: "ARRAY", items: start.type }, [start, ...others], (first: Time, last: Time, step: Interval) =>
       series(first, last, (value) => shiftTimestamp(value, step, 1, start.type.zone)),
     ),
   ),

@@ -6,7 +6,7 @@
 import { conditionError } from "../../../../common/parser/sql-state.ts";
 import { findTimeUnit } from "../../../../common/values/interval-text.ts";
 import { type Interval, intervalOf, partsOf } from "../../../../common/values/intervals.ts";
-import { microsOf } from "../../../../common/values/microseconds.ts";
+import { addTimes, floorMs, microsOf, type Time } from "../../../../common/values/microseconds.ts";
 import type { Zone } from "../../../../common/values/sql-type.ts";
 import {
   dateOf,
@@ -22,21 +22,23 @@ import {
   utc,
 } from "../times.ts";
 
-type Field = (ms: number) => number;
+type Field = (ms: Time) => number;
+/** It gets a time of day, an offset, or the hours of an interval. */
+type ClockField = (ms: number) => number;
 
 /** The unit in the singular. */
 export const unitName = (text: string): string => findTimeUnit(text.toLowerCase())?.name ?? text.toLowerCase();
 
-const startOfWeek: Field = (ms) => floorTo(ms + 3 * dayMs, 7 * dayMs) - 3 * dayMs;
+const startOfWeek: Field = (ms) => floorTo(floorMs(ms) + 3 * dayMs, 7 * dayMs) - 3 * dayMs;
 /** A week belongs to the year of its Thursday. */
 const thursdayOf: Field = (ms) => startOfWeek(ms) + 3 * dayMs;
 const yearOf: Field = (ms) => dateOf(ms).year;
 const dayOfYear: Field = (ms) => dayOf(ms) - makeDate(yearOf(ms), 1, 1) + 1;
 
-const wholeMicros: Field = (ms) => Math.floor(ms) * 1000 + microsOf(ms);
-const secondsOf: Field = (ms) => (Number.isInteger(ms) ? ms / 1000 : wholeMicros(ms) / 1e6);
+const wholeMicros: Field = (ms) => floorMs(ms) * 1000 + microsOf(ms);
+const secondsOf: Field = (ms) => (Number.isInteger(ms) ? Number(ms) / 1000 : wholeMicros(ms) / 1e6);
 
-const clockFields = new Map<string, Field>([
+const clockFields = new Map<string, ClockField>([
   ["hour", (ms) => Math.trunc(ms / hourMs)],
   ["minute", (ms) => Math.trunc(ms / 60_000) % 60],
   ["second", (ms) => secondsOf(ms % 60_000)],
@@ -61,9 +63,12 @@ const calendarFields = new Map<string, Field>([
   ["millennium", (ms) => Math.ceil(yearOf(ms) / 1000)],
 ]);
 
+/** A year has 365.25 days here, which is 5.25 more than its months. */
+export const epochMsOf = ([totalMs, months]: Interval): Time =>
+  addTimes(totalMs, Math.trunc(months / 12) * 5.25 * dayMs);
+
 const intervalFields = new Map<string, (interval: Interval) => number>([
-  // A year has 365.25 days here, which is 5.25 more than its months.
-  ["epoch", ([totalMs, months]) => secondsOf(totalMs + Math.trunc(months / 12) * 5.25 * dayMs)],
+  ["epoch", (interval) => secondsOf(epochMsOf(interval))],
   ["year", ([, months]) => Math.trunc(months / 12)],
   ["month", ([, months]) => months % 12],
   ["day", ([, , days]) => days],
@@ -79,7 +84,7 @@ export const typesWithFields = ["timestamp", "date", "time", "interval"] as cons
 export function fieldReader(unit: string, type: (typeof typesWithFields)[number]): (value: never) => number {
   const [ofClock, ofCalendar] = [clockFields.get(unit), calendarFields.get(unit)];
   const readers = {
-    timestamp: ofCalendar ?? (ofClock && ((ms: number) => ofClock(modulo(ms, dayMs)))),
+    timestamp: ofCalendar ?? (ofClock && ((ms: Time) => ofClock(modulo(ms, dayMs)))),
     date: ofCalendar && ((days: number) => ofCalendar(days * dayMs)),
     time: ofClock,
     interval: intervalFields.get(unit) ?? (ofClock && ((interval: Interval) => ofClock(partsOf(interval).ms))),
@@ -87,7 +92,7 @@ export function fieldReader(unit: string, type: (typeof typesWithFields)[number]
   return readers[type] ?? unsupported(unit, type);
 }
 
-const offsetFields = new Map<string, Field>([
+const offsetFields = new Map<string, ClockField>([
   ["timezone", (offsetMs) => offsetMs / 1000],
   ["timezone_hour", (offsetMs) => Math.trunc(offsetMs / hourMs)],
   ["timezone_minute", (offsetMs) => Math.trunc(offsetMs / 60_000) % 60],
@@ -95,12 +100,12 @@ const offsetFields = new Map<string, Field>([
 
 export function instantFieldReader(unit: string, zone: Zone = utc): Field {
   const ofOffset = offsetFields.get(unit);
-  if (ofOffset !== undefined) return (ms) => ofOffset(zone(ms));
+  if (ofOffset !== undefined) return (ms) => ofOffset(zone(floorMs(ms)));
   const read = fieldReader(unit, "timestamp") as Field;
   return zone === utc || unit === "epoch" ? read : (ms) => read(localTimeOf(ms, zone));
 }
 
-export function truncation(unit: string): Field {
+export function truncation(unit: string): (ms: Time) => Time {
   if (unit === "week") return startOfWeek;
   if (unit === "microsecond") return (ms) => ms;
   const { part, size } =

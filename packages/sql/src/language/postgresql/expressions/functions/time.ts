@@ -10,7 +10,16 @@ import { conditionError } from "../../../../common/parser/sql-state.ts";
 import { isInfinite } from "../../../../common/values/infinite-times.ts";
 import { findTimeUnit } from "../../../../common/values/interval-text.ts";
 import { type Interval, intervalOf, partsOf } from "../../../../common/values/intervals.ts";
-import { addMs, type SecondDigits, withMicros } from "../../../../common/values/microseconds.ts";
+import {
+  addMs,
+  addTimes,
+  compareTimes,
+  floorMs,
+  microsOf,
+  type SecondDigits,
+  type Time,
+  withMicros,
+} from "../../../../common/values/microseconds.ts";
 import { isInstant } from "../../../../common/values/postgresql-types.ts";
 import type { Zone } from "../../../../common/values/sql-type.ts";
 import type { Argument, Overload } from "../../../expressions/calls/overload.ts";
@@ -22,6 +31,7 @@ import { onlyPostgresql, prepared, simple, takingInfinity, unlessUserDefined } f
 import {
   checkedTimestamp,
   dayMs,
+  dayOf,
   findZone,
   floorTo,
   instantOf,
@@ -36,6 +46,7 @@ import {
 import { decimalType, types } from "../types.ts";
 import { divisor } from "./numbers.ts";
 import {
+  epochMsOf,
   fieldReader,
   instantFieldReader,
   truncateInterval,
@@ -59,31 +70,34 @@ function shifts(name: string, sign: 1 | -1): Overload[] {
   return [
     prepared(name, "timestamp interval", (time, interval) => {
       const { zone } = time.type;
-      return strict(time.type, [time, interval], (ms: number, by: Interval) => shiftTimestamp(ms, by, sign, zone));
+      return strict(time.type, [time, interval], (ms: Time, by: Interval) => shiftTimestamp(ms, by, sign, zone));
     }),
     simple(name, "date interval", "local", (days: number, by: Interval) => shiftTimestamp(days * dayMs, by, sign)),
     simple(name, "date integer", "date", (days: number, by: number) =>
       isInfinite(days) ? days : checkedTimestamp((days + sign * by) * dayMs) / dayMs,
     ),
     simple(name, "date time", "local", (days: number, ms: number) =>
-      isInfinite(days) ? days : addMs(days * dayMs, sign * ms),
+      isInfinite(days) ? days : addTimes(days * dayMs, ms, sign),
     ),
-    simple(name, "time interval", "time", (ms: number, by: Interval) => modulo(ms + sign * by[0], dayMs)),
+    simple(name, "time interval", "time", (ms: number, by: Interval) => modulo(addTimes(ms, by[0], sign), dayMs)),
     simple(name, "interval interval", "interval", (one: Interval, other: Interval) => addIntervals(one, other, sign)),
   ];
 }
 
-const inDays = (ms: number, months = 0): Interval =>
-  intervalOf({ months, days: Math.trunc(ms / dayMs), ms: ms % dayMs });
+function inDays(time: Time, months = 0): Interval {
+  const isNegative = floorMs(time) < 0;
+  const days = isNegative ? -dayOf(addTimes(0, time, -1)) : dayOf(time);
+  return intervalOf({ months, days, ms: addMs(time, -days * dayMs) });
+}
 
 /** A month that is not complete counts with the days of the earlier time's month. */
-function age(later: number, earlier: number): Interval {
-  if (later < earlier) return negateInterval(age(earlier, later));
+function age(later: Time, earlier: Time): Interval {
+  if (compareTimes(later, earlier) < 0) return negateInterval(age(earlier, later));
   const [last, first] = [monthOf(later), monthOf(earlier)];
-  const rest = addMs(later - startOfMonth(last), startOfMonth(first) - earlier);
+  const rest = addMs(addMs(later, -startOfMonth(last)), -addMs(earlier, -startOfMonth(first)));
   return rest >= 0
     ? inDays(rest, last - first)
-    : inDays(rest + startOfMonth(first + 1) - startOfMonth(first), last - first - 1);
+    : inDays(addMs(rest, startOfMonth(first + 1) - startOfMonth(first)), last - first - 1);
 }
 
 /** A column is an instant. It stays one in UTC, so that `AT TIME ZONE 'UTC' AT TIME ZONE zone` is its local time too. */
@@ -91,9 +105,9 @@ function atTimeZone(zone: Argument, time: Argument): CompiledExpression {
   const zoneOf = prepareOnce(zone, findZone);
   const [variant, name] = [time.type.variant, constantOf(zone)];
   if (variant === "local")
-    return strict(types.timestamptz, [time, zone], (ms: number, id: string) => instantOf(ms, zoneOf(id)));
+    return strict(types.timestamptz, [time, zone], (ms: Time, id: string) => instantOf(ms, zoneOf(id)));
   if (variant === undefined && typeof name === "string" && zoneOf(name) === utc) return time;
-  return strict(types.local, [time, zone], (ms: number, id: string) => localTimeOf(ms, zoneOf(id)));
+  return strict(types.local, [time, zone], (ms: Time, id: string) => localTimeOf(ms, zoneOf(id)));
 }
 
 function dateTrunc(unit: Argument, time: Argument, zone?: Argument): CompiledExpression {
@@ -101,31 +115,33 @@ function dateTrunc(unit: Argument, time: Argument, zone?: Argument): CompiledExp
     truncate: truncation(unitName(text)),
     keepsOffset: findTimeUnit(unitName(text))?.part === "ms",
   }));
-  const truncateIn = (own: Zone, ms: number, text: string): number => {
+  const truncateIn = (own: Zone, ms: Time, text: string): Time => {
     const { truncate, keepsOffset } = unitOf(text);
     if (isInfinite(ms)) return ms;
-    const offset = own(ms);
-    return keepsOffset ? addMs(truncate(ms + offset), -offset) : instantOf(truncate(ms + offset), own);
+    const offset = own(floorMs(ms));
+    const local = truncate(addTimes(ms, offset));
+    return keepsOffset ? addTimes(local, -offset) : instantOf(local, own);
   };
   if (zone !== undefined) {
     const zoneOf = prepareOnce(zone, findZone);
-    return strict(types.timestamptz, [time, unit, zone], (ms: number, text: string, id: string) =>
+    return strict(types.timestamptz, [time, unit, zone], (ms: Time, text: string, id: string) =>
       truncateIn(zoneOf(id), ms, text),
     );
   }
   const own = time.type.zone;
-  return strict(time.type, [time, unit], (ms: number, text: string) =>
+  return strict(time.type, [time, unit], (ms: Time, text: string) =>
     own === undefined && !isInfinite(ms) ? unitOf(text).truncate(ms) : truncateIn(own ?? utc, ms, text),
   );
 }
 
-function dateBin([stepMs, months]: Interval, ms: number, origin: number): number {
+function dateBin([step, months]: Interval, ms: Time, origin: Time): Time {
+  const stepMs = Number(step);
   if (months !== 0 || stepMs <= 0)
     throw conditionError(
       "feature_not_supported",
       "The interval of date_bin must be positive, and without months or years.",
     );
-  return addMs(origin, floorTo(addMs(ms, -origin), stepMs));
+  return addTimes(origin, floorTo(addTimes(ms, origin, -1), stepMs));
 }
 
 const fieldScales: Readonly<Record<string, number>> = { epoch: 6, second: 6, millisecond: 3 };
@@ -139,6 +155,8 @@ function extracting(type: (typeof typesWithFields)[number]): Overload[] {
     const scale = type === "date" ? 0 : (fieldScales[name] ?? 0);
     if (scale === 0) return strict(decimalType(13, 0), [time], (value: never) => BigInt(read(value)));
     return strict(decimalType(13, scale), [time], (value: never) => {
+      const epochMs = name === "epoch" ? (type === "interval" ? epochMsOf(value) : (value as Time)) : 0;
+      if (typeof epochMs === "string") return BigInt(floorMs(epochMs)) * 1000n + BigInt(microsOf(epochMs));
       const number = read(value);
       // The double of a larger number has only milliseconds.
       const places = Math.abs(number) < 2 ** 33 ? scale : 3;
@@ -152,9 +170,9 @@ function extracting(type: (typeof typesWithFields)[number]): Overload[] {
   return type === "date" ? [extract] : [extract, datePart];
 }
 
-function roundSeconds(ms: number, places: number): number {
+function roundSeconds(ms: Time, places: number): number {
   const step = 10 ** Math.max(0, 3 - places);
-  return floorTo(ms + step / 2, step);
+  return floorTo(Number(ms) + step / 2, step);
 }
 
 /** The functions whose results can be finer than their arguments. */
@@ -175,7 +193,7 @@ function rounding(digits: SecondDigits): Overload[] {
       "integer integer integer integer integer double",
       "local",
       (year: number, month: number, day: number, ...clock: Clock) =>
-        addMs(makeDate(year, month, day) * dayMs, makeTime(...clock, digits)),
+        addTimes(makeDate(year, month, day) * dayMs, makeTime(...clock, digits)),
     ),
   ];
 }
@@ -190,7 +208,7 @@ function justifyDays(interval: Interval): Interval {
 function makeTimestamptz(own: Zone, ...values: Argument[]): CompiledExpression {
   type Parts = [year: number, month: number, day: number, hour: number, minute: number, second: number, zone?: string];
   return strict(types.timestamptz, values, (...[year, month, day, hour, minute, second, name]: Parts) => {
-    const local = addMs(makeDate(year, month, day) * dayMs, makeTime(hour, minute, second, 6));
+    const local = addTimes(makeDate(year, month, day) * dayMs, makeTime(hour, minute, second, 6));
     // Here an offset is east of Greenwich, as in the text of a time.
     const zone = name === undefined ? own : findZone(name.replace(/^[+-]/, (sign) => (sign === "+" ? "-" : "+")));
     return instantOf(local, zone);
@@ -217,7 +235,7 @@ export const timeFunctions: readonly Overload[] = [
       ),
     ),
   ),
-  simple("-", "timestamp timestamp", "interval", (one: number, other: number) => inDays(addMs(one, -other))),
+  simple("-", "timestamp timestamp", "interval", (one: Time, other: Time) => inDays(addTimes(one, other, -1))),
   simple("-", "date date", "integer", (one: number, other: number) => one - other),
   simple("-", "time time", "interval", (one: number, other: number) => intervalOf({ ms: one - other })),
   simple("-", "interval", "interval", negateInterval),
@@ -228,7 +246,7 @@ export const timeFunctions: readonly Overload[] = [
     result: "interval",
   },
   simple("justify_hours", "interval", "interval", ([totalMs, months]: Interval) =>
-    inDays(totalMs - months * 30 * dayMs, months),
+    inDays(addTimes(totalMs, -months * 30 * dayMs), months),
   ),
   ...takingInfinity(prepared("timezone", "text timestamp", atTimeZone), {
     ...prepared("date_trunc", "text timestamp text?", dateTrunc),
