@@ -29,6 +29,14 @@ export interface FurtherBrokerProcessOptions {
   addressesChanged(addresses: CoreAddresses | undefined): void;
 }
 
+/** They share one listener, because Node warns of more than ten. */
+const running = new Set<NodeProcess>();
+
+/** A broker that hangs would not notice that the node has exited, and would keep its directories locked. */
+function killRunning(): void {
+  for (const broker of running) broker.kill();
+}
+
 export class FurtherBrokerProcess implements RemoteBrokerView {
   readonly brokerId: number;
   /** Resolves with true when the broker first serves clients, and with false if it has failed or stopped before. */
@@ -101,13 +109,14 @@ export class FurtherBrokerProcess implements RemoteBrokerView {
       else if (message.kind === "loaded") this.#setUp(child);
       else if (message.kind !== "pong") void this.#requests.receive(message);
     });
-    // A broker that hangs would not notice that the node has exited, and would keep its directories locked.
     const wrapped = wrapChildProcess(child);
-    process.once("exit", wrapped.kill);
+    if (running.size === 0) process.on("exit", killRunning);
+    running.add(wrapped);
     return {
       ...wrapped,
       ended: wrapped.ended.then((status) => {
-        process.off("exit", wrapped.kill);
+        running.delete(wrapped);
+        if (running.size === 0) process.off("exit", killRunning);
         addressesChanged(undefined);
         return { ...status, isRetriable: retriesFirstStart() };
       }),
