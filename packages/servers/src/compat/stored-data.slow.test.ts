@@ -455,7 +455,7 @@ for (const archive of globSync("testdata/consistent-views/*.json.gz", { cwd: imp
         INSERT INTO orders (customer, total) VALUES (4, 12.5);
         UPDATE customers SET name = 'Bob' WHERE id = 2;
         DELETE FROM orders WHERE id = 900;
-        INSERT INTO clicks VALUES (5, 'cart', '2024-05-04 09:01:40Z'), (6, 'home', '2024-05-04 09:05:00Z');`;
+        INSERT INTO clicks VALUES (5, 'cart', '2024-05-04 09:01:40Z'), (6, 'home', '2024-05-04 09:02:30Z');`;
       const byRef = "SELECT id, name FROM details WHERE ref = '00000000-0000-4000-8000-000000000676'";
       const byTotal = "SELECT id, total FROM details WHERE name = 'Ann' ORDER BY total DESC LIMIT 2";
       const expected: Readonly<Record<string, readonly string[]>> = {

@@ -1,3 +1,4 @@
+/** Which timestamps advance the time of a partition. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PartitionTime } from "./partition-time.ts";
