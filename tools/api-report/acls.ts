@@ -79,6 +79,12 @@ export const neededAcls: Readonly<Record<string, UserNeeds>> = {
       ["topic", "APPLICATION_ID-*", "CREATE READ WRITE DELETE"],
       ["group", "APPLICATION_ID", "READ"],
       ["transactional-id", "APPLICATION_ID*", "WRITE"],
+      [
+        "topic",
+        "APPLICATION_ID-*",
+        "ALTER_CONFIGS",
+        "Changelogs keep a retention, which can delete [open windows](expiry.md#open-windows)",
+      ],
     ],
   },
 };
