@@ -268,7 +268,7 @@ test("infinite times are values, and those that SQL lacks fail only the reads of
   const [infinite, lacking] = [["c0", "c2"], columns.filter((name) => name !== "c0" && name !== "c2")];
   assert.equal(await select(`SELECT concat(${infinite}) FROM edges WHERE c0 > now();`), "infinity-infinity");
   for (const name of lacking) await assert.rejects(select(`SELECT ${name}::text FROM edges;`), /Change that value/);
-  await assert.rejects(select("SELECT count(*)::text FROM all_edges;"), /do not fit/);
+  await assert.rejects(select("SELECT count(*)::text FROM all_edges;"), /id = 1\. Change that value/);
   await migrate(`UPDATE edges SET ${lacking.map((name) => `${name} = NULL`)}`);
   await eventually(async () => assert.equal(await select("SELECT c0::text FROM all_edges;"), "infinity"));
 });

@@ -55,9 +55,9 @@ const ownReads = (shop: number, id: number): string[] => [
 ];
 
 /** The reads that may need any row. */
-const wideReads = (shop: number): string[] => [
+const wideReads = (shop: number, badShop: number): string[] => [
   ...Object.keys(views).map((name) => `SELECT * FROM ${name}`),
-  ...["best", "spread"].map((name) => `SELECT * FROM ${name} WHERE shop = ${shop}`),
+  ...["best", "spread"].map((name) => `SELECT * FROM ${name} WHERE shop <> ${badShop}`),
   "SELECT count(*)::int FROM prices",
   "SELECT count(*)::int FROM cheap",
   "SELECT id FROM prices WHERE price IS NULL",
@@ -67,7 +67,7 @@ const wideReads = (shop: number): string[] => [
   "SELECT name FROM members m WHERE NOT EXISTS (SELECT FROM cheap c WHERE c.shop = m.shop AND c.cents = 999)",
   `SELECT o.id FROM orders o LEFT JOIN cheap c ON c.id = o.product WHERE c.id IS NULL AND o.shop = ${shop}`,
   `SELECT a.id, b.total FROM cheap a JOIN totals b ON b.shop = a.shop + 1 WHERE a.shop = ${shop}`,
-  `SELECT * FROM (SELECT id, shop FROM prices ORDER BY price NULLS LAST, id LIMIT 4) x WHERE shop = ${shop}`,
+  `SELECT * FROM (SELECT id, shop FROM prices ORDER BY price NULLS LAST, id LIMIT 4) x WHERE shop <> ${badShop}`,
 ];
 
 const textOf = async (sql: Sql, query: string, values: number[]): Promise<string> =>
@@ -141,7 +141,7 @@ test(`bad rows of one shop fail the reads that need them, and no read of another
     for (const shop of [other, badShop])
       await compare("SELECT * FROM cheap WHERE shop = $1", isRepaired || shop === other, [shop]);
     const neighbour = (badShop + shopCount - random.integer(2)) % shopCount;
-    for (const query of [...ownReads(badShop, idIn(badShop)), ...wideReads(neighbour)])
+    for (const query of [...ownReads(badShop, idIn(badShop)), ...wideReads(neighbour, badShop)])
       await compare(query, isRepaired);
   }
 

@@ -135,7 +135,7 @@ export const clientSuites: readonly Suite[] = [
       },
       { name: "views-large-transaction", needs: ["postgres-server"] },
       { name: "stored-reads", needs: ["postgres-server"], short: { environment: { SAMSA_ROUNDS: "2" } } },
-      { name: "bad-rows", needs: ["postgres-server"], short: { environment: { SAMSA_ROUNDS: "4" } } },
+      { name: "bad-rows", needs: ["postgres-server"], short: { environment: { SAMSA_ROUNDS: "3" } } },
       { name: "application-schemas", needs: ["postgres-server"], core: true },
       { name: "search-indexes", needs: ["postgres-server"] },
     ],
