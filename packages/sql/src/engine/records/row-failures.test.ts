@@ -1,3 +1,4 @@
+/** The scopes of failed rows survive restarts, their limits, and the counts of 0.13. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Row } from "../../common/values/sql-value.ts";

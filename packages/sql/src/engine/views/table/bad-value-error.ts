@@ -1,4 +1,4 @@
-/** The errors of a read or a view that needs a bad value of a stored table. */
+/** The error of a read or a view that needs a bad value of a stored table. */
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
@@ -6,18 +6,11 @@ import { formatPostgresqlType } from "../../../common/values/postgresql-types.ts
 import type { Row } from "../../../common/values/sql-value.ts";
 import { formatSqlValue } from "../../../common/values/value-text.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
-import { columnNameOf, missingColumnCause } from "../../status/remedies.ts";
-import { badPositionsOf, layoutOf } from "./row-layout.ts";
-
-export function lostColumnError(source: DataSource, name: string): Error {
-  const message = `The column ${columnNameOf({ source, name })} ${missingColumnCause}. Import the table again.`;
-  return conditionError("undefined_column", message);
-}
+import { layoutOf } from "./row-layout.ts";
 
 export function badValueError(source: DataSource, position: number, row: Row): Error {
-  const { positions, outdatedAt } = layoutOf(source);
+  const { positions } = layoutOf(source);
   const { name, type } = source.columns[positions.indexOf(position)] as DataSource["columns"][number];
-  if (badPositionsOf(row)?.includes(outdatedAt)) return lostColumnError(source, name);
   const key = source.columns.flatMap((each, at) =>
     each.role === "key" ? `${defaultSpelling(each.name)} = ${formatSqlValue(row[at] ?? null, each.type)}` : [],
   );
@@ -26,6 +19,6 @@ export function badValueError(source: DataSource, position: number, row: Row): E
     : "Write that row again.";
   return conditionError(
     "data_exception",
-    `The column ${columnNameOf({ source, name })} has a value that is no ${formatPostgresqlType(type)}, in the row with ${key.join(", ")}. ${remedy}`,
+    `The column ${defaultSpelling(source.name)}.${defaultSpelling(name)} has a value that is no ${formatPostgresqlType(type)}, in the row with ${key.join(", ")}. ${remedy}`,
   );
 }

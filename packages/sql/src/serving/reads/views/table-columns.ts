@@ -4,6 +4,7 @@
  * writes: it takes the former copy's rows with the new column's default, and the topic's records since the ALTER TABLE.
  */
 
+import { conditionError } from "../../../common/parser/sql-state.ts";
 import { newRow } from "../../../common/values/new-row.ts";
 import { formatPostgresqlType } from "../../../common/values/postgresql-types.ts";
 import { isSameType, type SqlType } from "../../../common/values/sql-type.ts";
@@ -12,7 +13,8 @@ import { isText } from "../../../engine/catalogue/wider-types.ts";
 import { isSameList } from "../../../engine/dataflow/flow.ts";
 import { type ServiceEpochs, viewReplacedError } from "../../../engine/epochs/service-epochs.ts";
 import type { KnownValues } from "../../../engine/records/error-scopes.ts";
-import { badValueError, lostColumnError } from "../../../engine/views/table/bad-value-error.ts";
+import { columnNameOf, missingColumnCause } from "../../../engine/status/remedies.ts";
+import { badValueError } from "../../../engine/views/table/bad-value-error.ts";
 import { badPositionsOf, countAddedColumns, layoutOf, valueAt } from "../../../engine/views/table/row-layout.ts";
 import type { TableEntry } from "../../../engine/views/table/table-rows.ts";
 import type { StepProgress } from "../../../engine/views/task/barriers.ts";
@@ -131,8 +133,9 @@ export class TableColumns {
       const bad = allBad?.find((position) => read.includes(position));
       if (bad === undefined) return row;
       const good = [...layout.keys()].filter((at) => isRead(at) && !allBad?.includes(positions[at] as number));
-      if (this.#mayNeedRow(new Map(good.map((at) => [at, row[at] ?? null])))) throw badValueError(copy, bad, stored);
-      return row;
+      if (!this.#mayNeedRow(new Map(good.map((at) => [at, row[at] ?? null])))) return row;
+      if (!allBad?.includes(inCopy.outdatedAt)) throw badValueError(copy, bad, stored);
+      throw lostColumnError(copy, copy.columns[inCopy.positions.indexOf(bad)]?.name ?? "");
     };
     // Each run of the plan asks for the same few decoders.
     const known: { readonly columns: readonly number[]; readonly decoder: RowDecoder }[] = [];
@@ -159,6 +162,11 @@ function canReadAs(stored: SqlType, declared: SqlType): boolean {
 
 function definitionOf({ declaration }: DataSource, name: string): string | undefined {
   return declaration?.columns.find((each) => each.name.name === name)?.computed?.text;
+}
+
+function lostColumnError(source: DataSource, name: string): Error {
+  const message = `The column ${columnNameOf({ source, name })} ${missingColumnCause}. Import the table again.`;
+  return conditionError("undefined_column", message);
 }
 
 /** `*` leaves out a new column that cannot be read yet, so the query need not wait. A fresh read waits. */
