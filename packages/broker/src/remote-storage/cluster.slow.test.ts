@@ -291,7 +291,7 @@ test("a new leader with outdated remote log metadata does not report a deleted r
     const ofMetadata = t.cluster.inspect(4)?.image.topics.topic("__remote_log_metadata")?.partitions.get(0)?.leader;
     const replicas = [1, 2, 3].filter((id) => id !== ofMetadata);
     await admin.partitions.reassign([{ topic: "orders", partition: 0, replicas }]);
-    await t.until(() => t.replica(ofMetadata ?? 0) === undefined);
+    await t.until(() => t.replica(ofMetadata ?? 0) === undefined && replicas.includes(t.leader));
     const { leader } = t;
     const next = replicas.find((id) => id !== leader) ?? 0;
     const { network } = t.simulation;
