@@ -8,7 +8,7 @@ COPY --from=package /packed/samsa.tgz /tmp/
 COPY packages/samsa/container /
 # A node that has run once starts faster: what V8 made of the program lies beside it then.
 RUN apk add --no-cache bash \
- && npm install --global /tmp/samsa.tgz mongodb@7 \
+ && npm install --global /tmp/samsa.tgz mongodb@8 \
  && rm -rf /tmp/samsa.tgz ~/.npm \
  && cd "$(mktemp -d)" && (timeout -s TERM 10 samsa start || true) && rm -r "$PWD" \
  && /install.sh node:node && rm /install.sh
