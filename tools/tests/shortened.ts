@@ -48,6 +48,22 @@ export const leftOutOfCi: Readonly<Record<string, readonly string[]>> = {
   [`${simulation}/client/queues.slow.test.ts`]: slow(`${simulation}/client`, "queue-reconnects", "clock-steps"),
   "browser topics on samsa": slow("packages/console/src/server/live", "topic-log"),
   "packages/sql/src/engine/running/query-problems.slow.test.ts": slow("packages/sql/src/testing", "joined-partitions"),
+  "source-boundaries": slow(`${connect}/tasks/boundaries`, "boundaries"),
+  "worker-kills": slow(`${connect}/worker`, "worker"),
+  "short-views-postgres": slow("packages/sql/src/testing/views", "consistent-views"),
+  "application-schemas": slow("packages/sql/src/serving/service/schemas", "schemas"),
+  "extreme-values": slow("packages/servers/src/sql-server/pg", "trailing-zeros"),
+  "view-steps": slow(`${simulation}/views`, "pacing"),
+  "short-database-resets": slow(`${simulation}/views`, "table-resets"),
+  [`${simulation}/views/write-owner.slow.test.ts`]: slow(`${simulation}/views`, "shared-writes"),
+  "packages/samsa/src/command-line.slow.test.ts": slow("packages/samsa/src/help", "examples"),
+  "packages/commands/src/groups/group-waits.slow.test.ts": slow("packages/commands/src/groups", "offset-gaps"),
+  "packages/client/src/consumer/consumer.slow.test.ts": slow(
+    "packages/client/src/consumer",
+    "group/joining-again",
+    "consumer-options",
+  ),
+  logins: slow("packages/samsa/src/security", "several-nodes"),
   "tests/interop/src/manual/programs.slow.test.ts": slow("tests/interop/src/manual", "streams-examples"),
 };
 

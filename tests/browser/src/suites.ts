@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { both, covering, type Suite, type SuiteRow } from "@samsa/interop-tests/suite";
 import { filesOfTier, stemOf } from "../../../tools/tests/tiers.ts";
 
-const core: readonly string[] = ["safety", "topics", "live-prices", "live-tabs", "chat", "readings"];
+const core: readonly string[] = ["safety", "topics", "live-prices", "readings"];
 /**
  * These also run on Apache Kafka, because their results depend on the broker's responses. The other suites start no
  * broker, need a feature of Samsa, or only send requests that these suites or the interop suites send to Kafka too.

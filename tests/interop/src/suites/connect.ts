@@ -22,7 +22,7 @@ export const connectSuites: readonly Suite[] = [
       ...onMysql("boundaries", "source-boundaries"),
       { name: "mariadb-view-migrations", needs: ["mariadb"], file: "binlog-view-migrations" },
       ...onMysql("view-migrations", "binlog-view-migrations"),
-      { name: "followed-postgresql", needs: ["postgres-server"], core: true },
+      { name: "followed-postgresql", needs: ["postgres-server"] },
       {
         name: "followed-tables-mysql",
         file: "followed-tables",
@@ -48,7 +48,7 @@ export const connectSuites: readonly Suite[] = [
         short: { needs: ["postgres-server", "pgbouncer"], only: /behind a pooler|through proxies and a pooler/ },
       },
       { name: "interrupted-sinks", needs: ["mongodb", "redis", "search"] },
-      { name: "managed-databases", needs: ["postgres-server"], core: true },
+      { name: "managed-databases", needs: ["postgres-server"] },
       { name: "lost-positions", needs: ["postgres-server", "mariadb", "mongodb"] },
       ...onMysql("lost-positions", "lost-positions", ["postgres-server", "mongodb"]),
       { name: "reset-copies", needs: ["postgres-server", "mysql-8.4", "mongodb"], environment: { SAMSA_MYSQL: "8.4" } },
@@ -126,7 +126,7 @@ export const connectSuites: readonly Suite[] = [
       { name: "database-partitions", needs: ["postgres-server"] },
       { name: "removed-sources", needs: ["postgres-server"], core: true },
       { name: "database-repairs", needs: ["postgres-server"], core: true },
-      { name: "outbox", needs: ["postgres-server", "builders", "orms"], core: true },
+      { name: "outbox", needs: ["postgres-server", "builders", "orms"] },
       {
         name: "outbox-kills",
         needs: ["postgres-server", "builders"],
@@ -163,7 +163,7 @@ export const connectSuites: readonly Suite[] = [
     ["packages/client/src/progress", "packages/connect/src/connectors/postgresql-sink", "packages/connect/src/tasks"],
     [
       { name: "view-steps", needs: ["postgres-server"], core: true },
-      { name: "view-waits", needs: ["postgres-server"], core: true },
+      { name: "view-waits", needs: ["postgres-server"] },
     ],
   ),
   ...covering(
@@ -199,7 +199,7 @@ export const connectSuites: readonly Suite[] = [
   ),
   ...covering(
     ["packages/sql/src/serving/service/apply", "packages/sql/src/engine/system-catalog", "packages/commands/src/sql"],
-    [{ name: "sql-apply", needs: ["postgres-server"], core: true }],
+    [{ name: "sql-apply", needs: ["postgres-server"] }],
   ),
   ...covering(
     [
