@@ -113,8 +113,7 @@ export class Registry {
 
   #storeOf(subject: string): SchemaStore {
     const { context } = parseQualifiedSubject(subject);
-    const store = this.#stores.get(context) ?? new SchemaStore(this.#api, this.#clock, context);
-    this.#stores.set(context, store);
+    const store = this.#stores.getOrInsertComputed(context, () => new SchemaStore(this.#api, this.#clock, context));
     return store;
   }
 

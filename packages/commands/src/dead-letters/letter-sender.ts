@@ -166,8 +166,7 @@ export class LetterSender {
     this.#recent.set(identity, { sending, groups: [...new Set([...groups, group])] });
     const refusal = await sending;
     if (refusal !== undefined) return refusal;
-    const counts = this.targets.get(topic) ?? { records: 0, failedIn: new Map<string, number>() };
-    this.targets.set(topic, counts);
+    const counts = this.targets.getOrInsertComputed(topic, () => ({ records: 0, failedIn: new Map<string, number>() }));
     if (earlier === undefined) counts.records++;
     if (group !== null && !groups.includes(group)) counts.failedIn.set(group, (counts.failedIn.get(group) ?? 0) + 1);
     return undefined;

@@ -15,8 +15,7 @@ export class PartitionsByBroker {
 
   add(broker: number, partition: PartitionAssignment): void {
     const { topic } = partition.before;
-    const topics = this.#topics.get(broker) ?? new Map<string, Set<PartitionAssignment>>();
-    this.#topics.set(broker, topics);
+    const topics = this.#topics.getOrInsertComputed(broker, () => new Map<string, Set<PartitionAssignment>>());
     const ofTopic = topics.get(topic);
     if (ofTopic === undefined) topics.set(topic, new Set([partition]));
     else ofTopic.add(partition);

@@ -75,7 +75,7 @@ export function showRelations(
   );
   const [streams = [], tables = [], views = []] = lists;
   const parts = pattern.replaceAll('"', "").split("*");
-  const matcher = new RegExp(`^${parts.map((part) => part.replaceAll(/\W/g, "\\$&")).join(".*")}$`, "i");
+  const matcher = new RegExp(`^${parts.map((part) => RegExp.escape(part)).join(".*")}$`, "i");
   const rows = [...tables, ...streams]
     .map(({ name, type, topic }) => ({
       name: defaultSpelling(name),

@@ -44,8 +44,7 @@ export async function deleteKeys(
     for (const { key, value, partition, headerList } of batch) {
       hasKeylessRows ||= key === null;
       if (key === null) continue;
-      const keys = live.get(partition) ?? new Map<string, readonly Header[]>();
-      live.set(partition, keys);
+      const keys = live.getOrInsertComputed(partition, () => new Map<string, readonly Header[]>());
       const types = typesHeaderIn(headerList);
       if (!types) headers = [];
       else if (!headers[0]?.value || Buffer.compare(types, headers[0].value) !== 0)

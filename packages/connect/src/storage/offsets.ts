@@ -41,8 +41,7 @@ export class SourceOffsetStore {
   #apply(key: string, text: string | undefined, topicPartition: number, writtenMs: number): void {
     const [connector, partition] = parseRoundedJson(key) as unknown[];
     if (typeof connector !== "string") return;
-    const offsets = this.#connectors.get(connector) ?? new Map<string, readonly Kept[]>();
-    this.#connectors.set(connector, offsets);
+    const offsets = this.#connectors.getOrInsertComputed(connector, () => new Map<string, readonly Kept[]>());
     const id = canonicalJson(partition);
     const offset = text === undefined ? null : parseRoundedJson(text);
     const former = offsets.get(id) ?? [];

@@ -116,8 +116,10 @@ export class SinkCompleteness {
       );
       return { groupId, completeMs: Math.min(completeMs, ...times.map((each) => each ?? 0)) };
     };
-    const probe = this.#probes.get(key) ?? new CompletenessProbe(this.#options.kafka, this.#closing.signal, sample);
-    this.#probes.set(key, probe);
+    const probe = this.#probes.getOrInsertComputed(
+      key,
+      () => new CompletenessProbe(this.#options.kafka, this.#closing.signal, sample),
+    );
     return probe;
   }
 

@@ -35,8 +35,7 @@ export class WorkerLeader {
 
   refresh(name: string): void {
     if (!this.#isLeading) return;
-    const lead = this.#leads.get(name) ?? new ConnectorRunner(name, this.#setup);
-    this.#leads.set(name, lead);
+    const lead = this.#leads.getOrInsertComputed(name, () => new ConnectorRunner(name, this.#setup));
     lead.refresh();
   }
 

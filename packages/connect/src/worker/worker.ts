@@ -378,8 +378,7 @@ export class Worker {
   }
 
   #tasksOf(name: string): ConnectorTasks {
-    const found = this.#connectors.get(name) ?? new ConnectorTasks(name, this.#setup);
-    this.#connectors.set(name, found);
+    const found = this.#connectors.getOrInsertComputed(name, () => new ConnectorTasks(name, this.#setup));
     return found;
   }
 

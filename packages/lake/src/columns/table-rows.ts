@@ -127,11 +127,7 @@ function cellIn(
     return new UnconvertibleCellValue(value.value, cell instanceof UnconvertibleCellValue ? cell.cell : cell);
   }
   if (target === undefined || isUnchangedPlaceholder(record, value)) return new UnconvertibleCellValue(value);
-  let cellOf = target.converters.get(type);
-  if (cellOf === undefined) {
-    cellOf = createCellConverter(type, target.column.type);
-    target.converters.set(type, cellOf);
-  }
+  const cellOf = target.converters.getOrInsertComputed(type, () => createCellConverter(type, target.column.type));
   return cellOf(value, record);
 }
 

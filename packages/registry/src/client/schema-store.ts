@@ -80,8 +80,9 @@ export class SchemaStore {
   load(key: SchemaIdOrGuid, retry: RetryOptions = forever): Promise<void> | undefined {
     if (this.#schemas.has(key)) return undefined;
     if ((this.#missing.get(key)?.untilMs ?? 0) > this.#clock.monotonicMs()) return undefined;
-    const inProgress = this.#inFlight.get(key) ?? this.#load(key, retry).finally(() => this.#inFlight.delete(key));
-    this.#inFlight.set(key, inProgress);
+    const inProgress = this.#inFlight.getOrInsertComputed(key, () =>
+      this.#load(key, retry).finally(() => this.#inFlight.delete(key)),
+    );
     return inProgress;
   }
 
@@ -201,8 +202,10 @@ export class SchemaStore {
   ): Promise<SchemaResponse> {
     // Old records still need the references of deleted schemas. The version -1 is the latest one that is not deleted.
     const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}${version > 0 ? "?deleted=true" : ""}`;
-    const response = responses.get(path) ?? (this.#api.request("GET", path, retry) as Promise<SchemaResponse>);
-    responses.set(path, response);
+    const response = responses.getOrInsertComputed(
+      path,
+      () => this.#api.request("GET", path, retry) as Promise<SchemaResponse>,
+    );
     return response;
   }
 

@@ -164,8 +164,7 @@ function readersFor(source: SchemaSource, reading: SchemaReaderOptions, warn: Wa
   return {
     ofMessage(indexes) {
       const name = indexes.join();
-      const decoder = known.get(name) ?? withUtf8Warning(decoderOf(indexes), warn);
-      known.set(name, decoder);
+      const decoder = known.getOrInsertComputed(name, () => withUtf8Warning(decoderOf(indexes), warn));
       return decoder;
     },
   };

@@ -11,8 +11,7 @@ export function withLocalListenerRoutes(world: World, routes: readonly LocalList
   const localOptions = new WeakMap<TlsOptions, TlsOptions>();
   const localTls = (tls: TlsOptions): TlsOptions => {
     // The certificate is still verified, but it is for the advertised name.
-    const options = localOptions.get(tls) ?? { ...tls, checksHost: false };
-    localOptions.set(tls, options);
+    const options = localOptions.getOrInsertComputed(tls, () => ({ ...tls, checksHost: false }));
     return options;
   };
   const routed: Network = {

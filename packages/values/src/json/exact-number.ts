@@ -4,13 +4,10 @@ export interface RawJsonNumber {
   readonly rawJSON: string;
 }
 
-/** Not in TypeScript's declarations yet. */
-type WithRawValues = JSON & { rawJSON(text: string): RawJsonNumber; isRawJSON(value: unknown): boolean };
-
 /** Throws SyntaxError if the text is not valid JSON. */
-export const toRawJsonNumber = (text: string): RawJsonNumber => (JSON as WithRawValues).rawJSON(text);
+export const toRawJsonNumber = (text: string): RawJsonNumber => JSON.rawJSON(text);
 
-export const isRawJsonNumber = (value: unknown): value is RawJsonNumber => (JSON as WithRawValues).isRawJSON(value);
+export const isRawJsonNumber = (value: unknown): value is RawJsonNumber => JSON.isRawJSON(value);
 
 export type PlainObject = Readonly<Record<string, unknown>>;
 

@@ -20,7 +20,7 @@ export function hasLines(printed: string, shown: string): boolean {
   const linesOf = (text: string): string[] => text.split("\n").map((line) => line.trim().replaceAll(/\s+/g, " "));
   const remaining = linesOf(printed);
   for (const line of linesOf(shown).filter((each) => each !== "")) {
-    const pattern = new RegExp(`^${line.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&").replaceAll("…", ".*")}$`);
+    const pattern = new RegExp(`^${RegExp.escape(line).replaceAll("…", ".*")}$`);
     const index = remaining.findIndex((each) => pattern.test(each));
     if (index === -1) return false;
     remaining.splice(0, index + 1);

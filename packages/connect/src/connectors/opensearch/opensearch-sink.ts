@@ -460,8 +460,7 @@ class SearchWriter implements RowWriter {
   }
 
   #indexNamed(name: string): OpenSearchIndex {
-    const index = this.#indexes.get(name) ?? new OpenSearchIndex(name, this.#api, this.#context);
-    this.#indexes.set(name, index);
+    const index = this.#indexes.getOrInsertComputed(name, () => new OpenSearchIndex(name, this.#api, this.#context));
     return index;
   }
 }

@@ -26,8 +26,7 @@ export class TargetTables {
     const groups = new Map<TargetTable, RowChange[]>();
     for (const change of changes) {
       const table = this.#tableOf(change);
-      const group = groups.get(table) ?? [];
-      groups.set(table, group);
+      const group = groups.getOrInsert(table, []);
       group.push(change);
     }
     return groups;

@@ -20,8 +20,7 @@ export class TopicRoutes {
   }
 
   #of(original: string): Set<string> {
-    const routes = this.#routes.get(original) ?? new Set(this.#routing.routesOf?.(original));
-    this.#routes.set(original, routes);
+    const routes = this.#routes.getOrInsertComputed(original, () => new Set(this.#routing.routesOf?.(original)));
     return routes;
   }
 }

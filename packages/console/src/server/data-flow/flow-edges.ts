@@ -30,8 +30,7 @@ export async function readDataFlowEdges(
   processors: readonly DataFlowProcessor[],
 ): Promise<DataFlowEdge[]> {
   const edges = await countEdges(context.admin, topics, processors);
-  const rates = ratesOfLogins.get(context) ?? new DataFlowRateTracker();
-  ratesOfLogins.set(context, rates);
+  const rates = ratesOfLogins.getOrInsertComputed(context, () => new DataFlowRateTracker());
   const keyOf = ({ from, to, topic }: CountedEdge): string => `${from} ${to} ${topic}`;
   const counters = edges.flatMap((edge) => (edge.counter === null ? [] : [[keyOf(edge), edge.counter] as const]));
   const offsetRates = rates.add(context.clock.monotonicMs(), new Map(counters));

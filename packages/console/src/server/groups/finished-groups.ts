@@ -26,8 +26,7 @@ export async function findFinishedGroups(
   context: ConsoleContext,
   groups: ReadonlyMap<string, readonly GroupPosition[]>,
 ): Promise<ReadonlySet<string>> {
-  const results = resultsOfLogins.get(context) ?? new Map<string, boolean>();
-  resultsOfLogins.set(context, results);
+  const results = resultsOfLogins.getOrInsertComputed(context, () => new Map<string, boolean>());
   if (results.size > keptMax) results.clear();
   const keyOf = ({ topic, partition, offset, lag }: GroupPosition): string => `${topic} ${partition} ${offset} ${lag}`;
   const candidates = [...groups]

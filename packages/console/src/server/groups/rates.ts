@@ -96,8 +96,7 @@ export class GroupOffsetTrends {
       const { offset, endOffset } = each;
       if (offset === null || endOffset === null) continue;
       const name = nameOf(each);
-      const trend = this.#partitions.get(name) ?? new OffsetTrend();
-      this.#partitions.set(name, trend);
+      const trend = this.#partitions.getOrInsertComputed(name, () => new OffsetTrend());
       trend.add({ atMs, offset, endOffset });
       counted++;
       sum.offset += offset;

@@ -34,8 +34,7 @@ export async function estimateRecordShares(
   ranges: readonly OffsetRange[],
   readerOf = (topic: string): RecordReader => new RandomAccessReader(context, { topic, isolation: "read_uncommitted" }),
 ): Promise<ReadonlyMap<string, number>> {
-  const samples = samplesOfLogins.get(context) ?? new Map<string, Sample>();
-  samplesOfLogins.set(context, samples);
+  const samples = samplesOfLogins.getOrInsertComputed(context, () => new Map<string, Sample>());
   const nowMs = context.clock.monotonicMs();
   for (const [topic, { atMs }] of samples) if (nowMs - atMs > keptMs) samples.delete(topic);
   const byTopic = Map.groupBy(

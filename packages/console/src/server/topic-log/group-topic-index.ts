@@ -178,7 +178,6 @@ const surveys = new WeakMap<Cluster, GroupTopicIndex>();
 
 /** The survey of a cluster, which all its users share. */
 export function getGroupTopicIndex({ kafka: { cluster }, admin }: ConsoleContext): GroupTopicIndex {
-  const survey = surveys.get(cluster) ?? new GroupTopicIndex(cluster, admin);
-  surveys.set(cluster, survey);
+  const survey = surveys.getOrInsertComputed(cluster, () => new GroupTopicIndex(cluster, admin));
   return survey;
 }

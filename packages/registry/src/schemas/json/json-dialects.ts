@@ -54,8 +54,7 @@ const checkers = new Map<Dialect, Ajv>();
 /** Throws InvalidSchema with the position of the first error. */
 export function checkJsonSchema(schema: JsonSchema): void {
   const dialect = dialectOf(schema);
-  const checker = checkers.get(dialect) ?? createAjv(schema);
-  checkers.set(dialect, checker);
+  const checker = checkers.getOrInsertComputed(dialect, () => createAjv(schema));
   let isValid: unknown;
   try {
     isValid = checker.validateSchema(schema);

@@ -61,8 +61,7 @@ export class ScopedRoot extends LibraryRoot {
   #isVisible(type: protobuf.ReflectionObject, file: ProtoFile | undefined): boolean {
     const declaring = this.#fileOf.get(type);
     if (declaring === undefined || file === undefined || declaring === file) return true;
-    const visible = this.#visibleFiles.get(file) ?? importedFilesOf(file);
-    this.#visibleFiles.set(file, visible);
+    const visible = this.#visibleFiles.getOrInsertComputed(file, () => importedFilesOf(file));
     return visible.has(declaring);
   }
 }

@@ -50,8 +50,7 @@ export function serveLive(server: FastifyInstance, { callerOf, responses, textOf
       const epochs = await refusingFailures(() => live.freshEpochs(body.freshEpochs, signal));
       return reply.type("application/json").send(JSON.stringify(epochs));
     }
-    const streams = streamsByUser.get(live) ?? new OpenStreams(live, timers, retainedRows);
-    streamsByUser.set(live, streams);
+    const streams = streamsByUser.getOrInsertComputed(live, () => new OpenStreams(live, timers, retainedRows));
     const changed = streams.change(body);
     if (changed !== undefined) return reply.code(204).header(streamHeader, changed).send();
     // The client has disconnected during the login, so no event would end its stream.

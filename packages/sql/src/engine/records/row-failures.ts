@@ -154,8 +154,7 @@ export class RowFailures {
   }
 
   #partsOf(doing: string): FailureParts {
-    const parts = this.#parts.get(doing) ?? new FailureParts();
-    this.#parts.set(doing, parts);
+    const parts = this.#parts.getOrInsertComputed(doing, () => new FailureParts());
     return parts;
   }
 

@@ -70,8 +70,7 @@ export async function progressLines(running: TrackedQuery, kafka: Kafka): Promis
   const lines = sources.map(({ name, topic }) =>
     readLine(dialectOf(query).foldsToLowerCase ? defaultSpelling(name) : name, ...countsOf([topic])),
   );
-  const timeLeft = timesLeft.get(running) ?? new TimeLeft();
-  timesLeft.set(running, timeLeft);
+  const timeLeft = timesLeft.getOrInsertComputed(running, () => new TimeLeft());
   const [, left] = countsOf(sources.map(({ topic }) => topic));
   lines.push(...timeLines("the read", timeLeft.estimate(left, kafka.cluster.world.clock.monotonicMs())));
   if (internal.length > 0) lines.push(`batches between its steps: ${countsOf(internal)[1]}`);

@@ -109,8 +109,7 @@ export class InputWatch {
     if (!sources.some((each) => each.topic === topic && each.kind === "TABLE" && !each.view?.isAppendOnly)) return;
     const completeMs = Math.max(status.get("checkpoint")?.completeMs ?? this.#nowMs, running.view?.completeMs ?? 0);
     const behindMs = this.#nowMs - completeMs;
-    const retention = this.#retentions.get(topic) ?? this.#fetchDeleteRetentionMs(topic);
-    this.#retentions.set(topic, retention);
+    const retention = this.#retentions.getOrInsertComputed(topic, () => this.#fetchDeleteRetentionMs(topic));
     this.#checking = this.#checking.then(async () => {
       if (behindMs <= (await retention)) return;
       const cause = `The ${kindInWords(running.target)} was behind for longer than delete.retention.ms of ${topic}, which was compacted meanwhile. So it can keep deleted rows.`;

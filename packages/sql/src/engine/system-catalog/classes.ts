@@ -65,8 +65,9 @@ export function classesOf({ sources, queries, plainViews }: Catalogue): Class[] 
   const known = new Map<string, readonly string[]>();
   const notNullNamesOf = (name: string): readonly string[] => {
     const source = sources.get(name);
-    const names = known.get(name) ?? (source ? findNotNullNames(source, writers.get(name), notNullNamesOf) : []);
-    known.set(name, names);
+    const names = known.getOrInsertComputed(name, () =>
+      source ? findNotNullNames(source, writers.get(name), notNullNamesOf) : [],
+    );
     return names;
   };
   const views = Array.from(plainViews ?? [], ([name, plainView]): Class => {

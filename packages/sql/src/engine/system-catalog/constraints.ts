@@ -29,8 +29,7 @@ export interface SystemConstraint {
 const known = new WeakMap<SystemObjects, readonly SystemConstraint[]>();
 
 export function constraintsIn(objects: SystemObjects): readonly SystemConstraint[] {
-  const all = known.get(objects) ?? listConstraints(objects);
-  known.set(objects, all);
+  const all = known.getOrInsertComputed(objects, () => listConstraints(objects));
   return all;
 }
 

@@ -70,8 +70,7 @@ export class ViewFollower {
   }
 
   static of(view: TrackedView, epochs: ServiceEpochs): ViewFollower {
-    const follower = followers.get(view) ?? new ViewFollower(view, epochs);
-    followers.set(view, follower);
+    const follower = followers.getOrInsertComputed(view, () => new ViewFollower(view, epochs));
     return follower;
   }
 

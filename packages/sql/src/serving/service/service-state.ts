@@ -197,8 +197,7 @@ export class SqlServiceState {
 
   /** It aborts when the view is replaced or dropped. */
   endOf({ create }: PlainView): AbortSignal {
-    const ending = this.#plainViewEnds.get(create) ?? new AbortController();
-    this.#plainViewEnds.set(create, ending);
+    const ending = this.#plainViewEnds.getOrInsertComputed(create, () => new AbortController());
     this.#endPlainViews();
     return ending.signal;
   }

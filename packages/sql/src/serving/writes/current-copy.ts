@@ -61,8 +61,7 @@ export async function openCurrentCopy<Taken>(
   take: (tail: TailState) => Taken,
 ): Promise<CurrentCopy<Taken> | undefined> {
   const { epochs, kafka, tables, signal } = options;
-  const all = allColumns.get(source) ?? new TableColumns(source, new Set(rowLayoutOf(source)));
-  allColumns.set(source, all);
+  const all = allColumns.getOrInsertComputed(source, () => new TableColumns(source, new Set(rowLayoutOf(source))));
   for (let waiting: Deadline | undefined; ; await waiting.sleep(restorePollIntervalMs)) {
     const view = epochs.viewOf(source);
     const addedAt = extensionOffsetsOf(source, view?.running.target);

@@ -121,8 +121,7 @@ export class TableCache {
   }
 
   #entryOf(source: DataSource, { kafka }: TableReadOptions): Entry {
-    const entry = this.#tables.get(source) ?? { table: new CachedTable(source, this.#memory) };
-    this.#tables.set(source, entry);
+    const entry = this.#tables.getOrInsertComputed(source, () => ({ table: new CachedTable(source, this.#memory) }));
     entry.expiry?.cancel();
     entry.expiry = kafka.cluster.world.clock.setTimer(idleMsMax, () => this.#evict(source), { background: true });
     return entry;

@@ -182,8 +182,9 @@ export function writtenRowOf(values: ColumnValues, target: WriteTarget): Written
     if (compute !== undefined) row[fields.findIndex((field) => field.name === name)] = compute(row);
   const record = columnValuesToRecord(values, source, statement);
   if (source.constraints === undefined) return { record, row };
-  const check = rowChecks.get(target) ?? compileRowRules(source.constraints.rowRules, source, context, "new");
-  rowChecks.set(target, check);
+  const check = rowChecks.getOrInsertComputed(target, () =>
+    compileRowRules(source.constraints.rowRules, source, context, "new"),
+  );
   check(row);
   return { record: { ...record, after: row }, row };
 }

@@ -119,8 +119,7 @@ export function createJsonDocumentParser(): (bytes: Buffer) => DecodedDocument {
     if (!isPair || !isPlainObject(plain.schema) || !isConnectTypeName(plain.schema.type))
       return { plain, type: undefined, isJson: true };
     const text = JSON.stringify(plain.schema);
-    const type = types.get(text) ?? typeOfConnectSchema(plain.schema);
-    types.set(text, type);
+    const type = types.getOrInsertComputed(text, () => typeOfConnectSchema(plain.schema));
     return { plain: plain.payload, type, isJson: true, hasPayload: true };
   };
 }

@@ -123,8 +123,7 @@ export class MemoryStores {
   }
 
   #knownPlan(text: string): PlannedStandardSelect {
-    const plan = this.#plans.get(text) ?? this.#plan(text);
-    this.#plans.set(text, plan);
+    const plan = this.#plans.getOrInsertComputed(text, () => this.#plan(text));
     return plan;
   }
 

@@ -243,8 +243,7 @@ export class SimulatedView {
         return task.watermarkMs;
       },
       store: <Store>(name: string) => {
-        const rows = task.stores.get(name) ?? new InMemoryStoreRows(groupPrefixLength);
-        task.stores.set(name, rows);
+        const rows = task.stores.getOrInsertComputed(name, () => new InMemoryStoreRows(groupPrefixLength));
         const state = new CountingStore({ rows, writeChange: () => {} });
         state.onEntry = () => void this.work++;
         return { state } as Store;

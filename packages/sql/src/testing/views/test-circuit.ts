@@ -98,8 +98,7 @@ export class TestCircuit {
       this.changelogBytes += value?.length ?? 0;
     };
     const openStore = (owner: unknown): OperatorStore => {
-      const rows = this.#stores.get(owner) ?? new InMemoryStoreRows(() => 1);
-      this.#stores.set(owner, rows);
+      const rows = this.#stores.getOrInsertComputed(owner, () => new InMemoryStoreRows(() => 1));
       return new LsmStore({ rows, writeChange });
     };
     const circuit = new Circuit({

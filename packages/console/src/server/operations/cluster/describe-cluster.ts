@@ -60,8 +60,7 @@ function withWork(
 ): BrokerSummary[] {
   const work = new Map(registered.map(({ id }) => [id, { leads: 0, replicas: 0, notInSync: 0 }]));
   const of = (id: number) => {
-    const known = work.get(id) ?? { leads: 0, replicas: 0, notInSync: 0 };
-    work.set(id, known);
+    const known = work.getOrInsertComputed(id, () => ({ leads: 0, replicas: 0, notInSync: 0 }));
     return known;
   };
   for (const { leader, replicas, inSyncReplicas } of topics.flatMap(({ partitions }) => partitions)) {

@@ -11,8 +11,7 @@ export const findLateGroups = defineApiOperation({
   input: Type.Object({}),
   async handle(context): Promise<LaggingGroups> {
     const { admin } = context;
-    const watch = watches.get(admin) ?? new LaggingGroupMonitor(context);
-    watches.set(admin, watch);
+    const watch = watches.getOrInsertComputed(admin, () => new LaggingGroupMonitor(context));
     return watch.look();
   },
 });

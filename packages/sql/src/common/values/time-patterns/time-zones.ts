@@ -166,8 +166,7 @@ const fullNames = new Map<string, string>();
 export function timeZoneDisplayName(id: string, offsetSeconds: number, isFull: boolean): string {
   if (/^(?:UTC?|GMT)?[+-]|^(?:Z|UT)$/.test(id)) return id;
   const key = `${id} ${offsetSeconds}`;
-  const name = fullNames.get(key) ?? fullName(id, offsetSeconds);
-  fullNames.set(key, name);
+  const name = fullNames.getOrInsertComputed(key, () => fullName(id, offsetSeconds));
   return isFull ? name : (shortNames.get(name) ?? name);
 }
 

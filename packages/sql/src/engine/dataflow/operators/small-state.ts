@@ -167,11 +167,7 @@ class HashJoin {
     const { keys, required } = this.#options.sides[side];
     for (const index of required) if (row[index] === null) return [undefined, undefined];
     const key = mapKeyOfColumns(row, keys);
-    let group = this.#groups.get(key);
-    if (group === undefined) {
-      group = [undefined, undefined];
-      this.#groups.set(key, group);
-    }
+    const group = this.#groups.getOrInsertComputed(key, () => [undefined, undefined]);
     return group;
   }
 }

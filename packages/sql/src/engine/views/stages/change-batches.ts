@@ -48,11 +48,7 @@ export function batchingOperator(
   const full: ChangeBatch[] = [];
 
   function addTo(partition: number, row: Row, weight: number): void {
-    let out = open.get(partition);
-    if (out === undefined) {
-      out = new ByteWriter(1024);
-      open.set(partition, out);
-    }
+    const out = open.getOrInsertComputed(partition, () => new ByteWriter(1024));
     const before = out.length;
     if (before === 0) {
       out.byte(rowBytesVersion);

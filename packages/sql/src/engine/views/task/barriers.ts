@@ -117,8 +117,9 @@ function inheritedFailuresOf(
   const all = failuresAt(step, queryId);
   if (scopes === undefined || all.length === 0) return all;
   const known = inheritedFailures(scopes);
-  const own = known.get(step) ?? all.map((failed) => ({ ...failed, scope: scopes.ofInput(topic, failed.scope) }));
-  known.set(step, own);
+  const own = known.getOrInsertComputed(step, () =>
+    all.map((failed) => ({ ...failed, scope: scopes.ofInput(topic, failed.scope) })),
+  );
   return own;
 }
 

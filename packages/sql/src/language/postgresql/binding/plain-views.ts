@@ -30,8 +30,9 @@ export function tryBindPlainView(
 export function withKnownColumns(bound: BoundTable, { view }: BindContext): BoundTable {
   const table = bound.fields[0]?.table;
   if (view === undefined || table === undefined) return bound;
-  const known = view.reads.get(table) ?? bound.fields.map(({ name, written }) => ({ name, inView: { name, written } }));
-  view.reads.set(table, known);
+  const known = view.reads.getOrInsertComputed(table, () =>
+    bound.fields.map(({ name, written }) => ({ name, inView: { name, written } })),
+  );
   const namesInView = new Map(known.map(({ name, inView }) => [name, inView]));
   const fields = bound.fields.filter(({ name }) => namesInView.has(name));
   return { ...bound, fields: fields.map((field) => ({ ...field, ...namesInView.get(field.name) })) };

@@ -54,8 +54,7 @@ const plainTextLengthMax = 64;
 const layouts = new WeakMap<DataSource, readonly string[]>();
 
 function positionsOf(source: DataSource): readonly string[] {
-  const names = layouts.get(source) ?? fieldsOfRow(source).map(({ name }) => name);
-  layouts.set(source, names);
+  const names = layouts.getOrInsertComputed(source, () => fieldsOfRow(source).map(({ name }) => name));
   return names;
 }
 

@@ -7,8 +7,7 @@ import type { Column, NotNullTest, Scalar } from "./scalar.ts";
 export function notNullColumns(root: Relation, ofScan: (scan: Scan) => readonly Column[]): readonly Column[] {
   const known = new Map<Relation, readonly Column[]>();
   const of = (node: Relation): readonly Column[] => {
-    const found = known.get(node) ?? (node.type === "scan" ? ofScan(node) : ofNode(node, of));
-    known.set(node, found);
+    const found = known.getOrInsertComputed(node, () => (node.type === "scan" ? ofScan(node) : ofNode(node, of)));
     return found;
   };
   return of(root);

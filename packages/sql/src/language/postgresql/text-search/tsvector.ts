@@ -18,8 +18,7 @@ export const positionMax: number = 16_383;
 const occurrencesMax = 255;
 
 function addOccurrences(vector: SearchVector, lexeme: string, added: readonly Occurrence[], shift = 0): void {
-  const known = vector.get(lexeme) ?? [];
-  vector.set(lexeme, known);
+  const known = vector.getOrInsert(lexeme, []);
   for (const { position, weight } of added)
     if (known.length < occurrencesMax && known.at(-1)?.position !== positionMax)
       known.push({ position: Math.min(position + shift, positionMax), weight });

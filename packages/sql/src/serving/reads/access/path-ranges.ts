@@ -42,8 +42,7 @@ export function orderedRangesOf(
       if (!fits(path, bounds, key)) continue;
       const { prefix, length } = prefixOf(path, bounds, key, fixedColumns);
       if (length < fixedColumns) return undefined;
-      const ranges = byPrefix.get(prefix) ?? [];
-      byPrefix.set(prefix, ranges);
+      const ranges = byPrefix.getOrInsert(prefix, []);
       ranges.push(keyRangeOf(path, bounds, key));
     }
   const nulls = path.columns[fixedColumns]?.areNullsFirst ? keysByNull.first : keysByNull.last;

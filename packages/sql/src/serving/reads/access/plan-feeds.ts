@@ -313,8 +313,7 @@ class FeedPlanner {
     if (searchedBy.length === 0) return undefined;
     const equalities = comparisons.filter(isEquality);
     const keyLayout = [...equalities.map(() => undefined), ...searchedBy];
-    const joinSearch = this.#joinSearches.get(own) ?? { conditions, keyLayout };
-    this.#joinSearches.set(own, joinSearch);
+    const joinSearch = this.#joinSearches.getOrInsertComputed(own, () => ({ conditions, keyLayout }));
     const inner = this.choose(withoutDistinct(node, other), { keys: equalities.map(({ right }) => right), joinSearch });
     if (!inner.usedKeys.some((key) => key >= equalities.length)) return undefined;
     const outer = this.choose(own, needs);

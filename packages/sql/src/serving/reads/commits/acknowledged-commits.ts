@@ -160,8 +160,7 @@ export class AcknowledgedCommits {
   }
 
   #raise(topic: string, ends: readonly number[]): WrittenTable {
-    const table = this.#tables.get(topic) ?? { ends: [], changedMs: this.#clock.monotonicMs() };
-    this.#tables.set(topic, table);
+    const table = this.#tables.getOrInsertComputed(topic, () => ({ ends: [], changedMs: this.#clock.monotonicMs() }));
     if (coversEnds(table.ends, ends)) return table;
     const known = table.ends;
     const length = Math.max(known.length, ends.length);

@@ -47,8 +47,10 @@ export class CommitPublisher {
     const topics = [...commit.keys()];
     if (this.#failed.size > 0) return Promise.resolve(this.#retryLater(topics));
     const key = topics.join();
-    const batch = this.#batches.get(key) ?? { commits: [], done: this.#publishBatch(key, topics) };
-    this.#batches.set(key, batch);
+    const batch = this.#batches.getOrInsertComputed(key, () => ({
+      commits: [],
+      done: this.#publishBatch(key, topics),
+    }));
     batch.commits.push(commit);
     return batch.done;
   }

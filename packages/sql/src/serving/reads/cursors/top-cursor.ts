@@ -85,11 +85,7 @@ function* collect(rows: readonly Row[], partitions: Map<unknown, Partition>, pla
   for (let at = 0; at < rows.length; at++) {
     const row = rows[at] as Row;
     const id = idOf(row, plan.partitionBy);
-    let partition = partitions.get(id);
-    if (partition === undefined) {
-      partition = { rows: [], bytes: 0, last: undefined };
-      partitions.set(id, partition);
-    }
+    const partition = partitions.getOrInsertComputed(id, () => ({ rows: [], bytes: 0, last: undefined }));
     if (partition.last !== undefined && compareRows(row, partition.last, plan.order) > 0) continue;
     const bytes = bytesOf(row);
     partition.bytes += bytes;

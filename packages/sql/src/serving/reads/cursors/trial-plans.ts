@@ -39,8 +39,7 @@ export function trialsOf(query: TriedQuery): readonly CursorReads[] {
   // order of its index, so a paged query must not switch from or to a streamed plan.
   const isPaged = offset > 0 || (Number.isFinite(limit) && (limit > 1 || order.length > 0));
   if (isPaged && reads.isStreamed) return [];
-  const trials = known.get(reads) ?? planTrials(query);
-  known.set(reads, trials);
+  const trials = known.getOrInsertComputed(reads, () => planTrials(query));
   return isPaged ? trials.filter((each) => !each.reads.isStreamed) : trials;
 }
 

@@ -70,8 +70,7 @@ export class FailureCarrier {
   }
 
   carry(node: Relation): Carried {
-    const carried = this.#known.get(node) ?? this.#carryAnew(node);
-    this.#known.set(node, carried);
+    const carried = this.#known.getOrInsertComputed(node, () => this.#carryAnew(node));
     return carried;
   }
 

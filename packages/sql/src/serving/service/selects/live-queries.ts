@@ -401,8 +401,10 @@ export class LiveQueries implements LiveSource {
   #rerunOf(request: QueryRequest): RerunQuery {
     const key = JSON.stringify(request.query);
     const onEnd = () => this.#reruns.delete(key);
-    const rerun = this.#reruns.get(key) ?? new RerunQuery({ ...request, options: this.#rerunOptions }, onEnd);
-    this.#reruns.set(key, rerun);
+    const rerun = this.#reruns.getOrInsertComputed(
+      key,
+      () => new RerunQuery({ ...request, options: this.#rerunOptions }, onEnd),
+    );
     return rerun;
   }
 

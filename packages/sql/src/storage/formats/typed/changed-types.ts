@@ -77,8 +77,7 @@ export function detectTypesHeaderChanges(
 
 /** Remembers the first meaning of the path. Returns a report if this meaning differs from it. */
 function recordMeaning(firstMeanings: FieldMeanings, path: string, meaning: string): readonly string[] {
-  const first = firstMeanings.get(path) ?? meaning;
-  firstMeanings.set(path, first);
+  const first = firstMeanings.getOrInsertComputed(path, () => meaning);
   return first === meaning ? [] : [typeChangeWarning(path, first, meaning)];
 }
 
