@@ -40,9 +40,17 @@ function readValue(driver: MongoDriver, scanner: JsonScanner, depth: number): un
   return marker === undefined ? fields : typedValue(driver, marker, fields);
 }
 
-function numberOf({ Double, Int32, Long }: MongoDriver, text: string): unknown {
+function numberOf(driver: MongoDriver, text: string): unknown {
+  const { Double, Int32 } = driver;
   if (!/^-?\d+$/.test(text)) return new Double(Number(text));
-  return Number(text) === (Number(text) | 0) ? new Int32(Number(text)) : Long.fromStringStrict(text);
+  return Number(text) === (Number(text) | 0) ? new Int32(Number(text)) : longOf(driver, text);
+}
+
+/** `Long.fromString` refuses an invalid text only from version 8 of the driver on. */
+function longOf({ Long }: MongoDriver, text: string): unknown {
+  if (!/^[+-]?\d+$/.test(text) || BigInt.asIntN(64, BigInt(text)) !== BigInt(text))
+    throw new Error(`${text} is not a 64-bit integer`);
+  return Long.fromBigInt(BigInt(text));
 }
 
 export function toBsonDate(timeMs: number): object {
@@ -65,7 +73,7 @@ function typedValue(driver: MongoDriver, marker: string, fields: BsonDocument): 
     case "$numberInt":
       return driver.Int32.fromString(textOf(value));
     case "$numberLong":
-      return driver.Long.fromStringStrict(textOf(value));
+      return longOf(driver, textOf(value));
     case "$numberDouble":
       return driver.Double.fromString(textOf(value));
     case "$numberDecimal":

@@ -137,7 +137,7 @@ async function lacksUnchangedFields(
 }
 
 const isEmptyTimestamp = ({ Timestamp }: MongoDriver, value: unknown): boolean =>
-  value instanceof Timestamp && value.isZero();
+  value instanceof Timestamp && value.t === 0 && value.i === 0;
 
 async function sendCommand(
   target: MongoWriteTarget,
