@@ -181,9 +181,10 @@ export function writtenRowOf(values: ColumnValues, target: WriteTarget): Written
   for (const { name, compute } of source.columns)
     if (compute !== undefined) row[fields.findIndex((field) => field.name === name)] = compute(row);
   const record = columnValuesToRecord(values, source, statement);
-  if (source.constraints === undefined) return { record, row };
+  const { constraints } = source;
+  if (constraints === undefined) return { record, row };
   const check = rowChecks.getOrInsertComputed(target, () =>
-    compileRowRules(source.constraints.rowRules, source, context, "new"),
+    compileRowRules(constraints.rowRules, source, context, "new"),
   );
   check(row);
   return { record: { ...record, after: row }, row };
