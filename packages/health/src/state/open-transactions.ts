@@ -8,7 +8,7 @@ const transactionsMax = 100;
 
 type OpenPartition = OpenTransactionState["partitions"][number] & { readonly producerId: number };
 
-/** Covers the transactional ids that the user may describe. Others are no failed check, because no earlier release needed them. */
+/** Covers the transactional ids that the user may describe. That permission is optional, so others are no failed check. */
 export async function readOpenTransactions(
   { transactions }: Admin,
   open: readonly OpenPartition[],

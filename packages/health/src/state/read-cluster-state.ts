@@ -219,7 +219,7 @@ class StateReader {
     return (await Promise.all(states)).filter((state) => state !== undefined);
   }
 
-  /** Covers the groups that the user may describe. Others are no failed check, because no earlier release needed them. */
+  /** Covers the groups that the user may describe. That permission is optional, so others are no failed check. */
   async applications(): Promise<Applications> {
     const { groups } = this.#admin;
     const options = { timeoutMs: this.#nodeTimeoutMs };
@@ -242,7 +242,7 @@ class StateReader {
     return { stalledApplications, applicationOffsets: new Map(await Promise.all(offsets)) };
   }
 
-  /** A failure is only a notice, because no earlier release needed these requests. */
+  /** A failure is only a notice, because the permissions for these requests are optional. */
   async sqlServices(topics: readonly string[]): Promise<SqlServiceState[]> {
     const deadline = new Deadline(this.#kafka.cluster.world.clock, this.#nodeTimeoutMs);
     const found = await resultOrKafkaError(readSqlServices(this.#kafka, topics, deadline));

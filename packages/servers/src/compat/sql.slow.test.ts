@@ -115,11 +115,11 @@ for (const release of releasesSince("0.12")) {
       }
     });
 
-  test(`the statements of ${release} change nothing when they are applied or repeated`, async () => {
+  test(`the statements that ${release} has kept change nothing when they are applied or repeated`, async () => {
     await using stored = await openStoredNode(`defaults/${release}`);
     await assert.rejects(openService(stored, "samsa-sql"), /needs the option dialect, because CLICKS was created in/);
     await using db = await openService(stored, "samsa-sql", { dialect: "postgresql" });
-    assert.deepEqual(await db.apply(declarations), []);
+    assert.deepEqual(await db.apply(declarations.replace(" UNIQUE,", ",").replace(" REFERENCES cities", "")), []);
     const repeated =
       await db.run`CREATE OR REPLACE TABLE cities (name text PRIMARY KEY, country text NOT NULL, parts int);
       CREATE OR REPLACE MATERIALIZED VIEW shares AS SELECT country, sum(100 / parts) AS share FROM cities GROUP BY country`;
@@ -127,41 +127,20 @@ for (const release of releasesSince("0.12")) {
     await assert.rejects(db.run`REFRESH TABLE cities`, /is not stored/);
   });
 
-  test(`the plan for the tables of ${release} names each constraint that is not enforced, with its statement`, async () => {
+  test(`applying the file of ${release} adds its constraints, or fails for the rows that break them`, async () => {
     await using stored = await openStoredNode(`defaults/${release}`);
     await using db = await openService(stored, "samsa-sql", { dialect: "postgresql" });
     const file = declarations
       .replace("parts int)", "parts int CHECK (parts > 0))")
       .replace("INDEX by_name", "UNIQUE $&");
-    const notices: string[] = [];
-    const onNotice = (notice: string): void => void notices.push(notice);
-    assert.deepEqual(await db.apply(file, { dryRun: true, onNotice }), []);
-    const statements = notices.flatMap((notice) => /is not enforced.* run: (.*);$/s.exec(notice)?.[1] ?? []);
-    assert.deepEqual(statements, [
-      "CREATE UNIQUE INDEX IF NOT EXISTS by_name ON people (name)",
-      "ALTER TABLE cities ADD CHECK (parts > 0)",
-      "ALTER TABLE people ADD UNIQUE (mail)",
-      "ALTER TABLE people ADD FOREIGN KEY (city) REFERENCES cities",
-    ]);
+    await assert.rejects(db.apply(file), /people_mail_key/);
     await db.run`DELETE FROM people WHERE name = 'Max'`;
-    for (const text of statements) await db.run(Object.assign([text], { raw: [text] }));
-    await assert.rejects(db.run`INSERT INTO people (name) VALUES ('ann')`, /by_name/);
-    await assert.rejects(db.run`UPDATE cities SET parts = 0`, /cities_parts_check/);
-    notices.length = 0;
-    assert.deepEqual(await db.apply(file, { onNotice }), []);
-    assert.doesNotMatch(notices.join(), /not enforced/);
-  });
-
-  test(`the tables of ${release} get the constraints of their file with its next change`, async () => {
-    await using stored = await openStoredNode(`defaults/${release}`);
-    await using db = await openService(stored, "samsa-sql", { dialect: "postgresql" });
-    const changed = `${declarations} CREATE INDEX by_title ON posts (title);`;
-    await assert.rejects(db.apply(changed), /people_mail_key/);
-    await db.run`DELETE FROM people WHERE name = 'Max'`;
-    await db.apply(changed);
+    await db.apply(file);
     await assert.rejects(db.run`INSERT INTO people (name, mail) VALUES ('Max', 'a@shop')`, /people_mail_key/);
     await assert.rejects(db.run`DELETE FROM cities WHERE name = 'Oslo'`, /people_city_fkey/);
-    assert.deepEqual(await db.apply(changed), []);
+    await assert.rejects(db.run`INSERT INTO people (name) VALUES ('ann')`, /by_name/);
+    await assert.rejects(db.run`UPDATE cities SET parts = 0`, /cities_parts_check/);
+    assert.deepEqual(await db.apply(file), []);
   });
 
   test(`a table of a killed server of ${release} has the rows that it showed after its checkpoint`, async () => {

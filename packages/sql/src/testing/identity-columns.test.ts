@@ -8,9 +8,7 @@ import { postgresqlVersion } from "../language/settings/statement-version.ts";
 import { printSourceDefinition } from "../language/statements/print-source.ts";
 import { printStatement } from "../language/statements/print-statement.ts";
 import { parseStatements } from "../language/statements/read-statements.ts";
-import { readDeclarations } from "../serving/service/apply/declarations.ts";
 import { isSourceUnchanged } from "../serving/service/apply/declared-sources.ts";
-import { lostConstraintWarnings, withoutLostConstraints } from "../serving/service/apply/former-files.ts";
 import { queryFinalRows } from "./final-rows.ts";
 import { openTestService, runStatements } from "./open-test-service.ts";
 
@@ -64,18 +62,16 @@ test("SET GENERATED changes the column, and a restart of its sequence does not",
   run("ALTER TABLE t ALTER n DROP DEFAULT; UPDATE t SET n = 3");
 });
 
-test("a column from 0.12 takes values, and its file changes nothing, until it is declared again", () => {
+test("a column from 0.12 takes values, and differs from its file, until it is declared again", () => {
   const added = `CREATE TABLE t (id int PRIMARY KEY); ALTER TABLE t ADD n int GENERATED ALWAYS AS IDENTITY`;
   const changed = `CREATE TABLE t (id int PRIMARY KEY, n int); ALTER TABLE t ALTER n ADD GENERATED ALWAYS AS IDENTITY`;
   for (const log of [create, added, changed]) {
     const { service, run, refuses } = open(log, 4);
     run("INSERT INTO t VALUES (1, 1)");
-    const file = readDeclarations(parseStatements(create, { dialect: "postgresql" }), new Map(), undefined);
-    const former = withoutLostConstraints(file, service.catalogue)?.[0]?.statement;
-    assert(former?.type === "create source");
-    assert(isSourceUnchanged(former, service.catalogue.sources.get("T") ?? assert.fail(), service.catalogue), log);
-    const [, remedy] = /run: (.*)/.exec(lostConstraintWarnings(file, service.catalogue).join()) ?? [];
-    run(remedy ?? assert.fail());
+    const [declared] = parseStatements(create, { dialect: "postgresql" });
+    assert(declared?.type === "create source");
+    assert(!isSourceUnchanged(declared, service.catalogue.sources.get("T") ?? assert.fail(), service.catalogue), log);
+    run(create.replace("CREATE", "CREATE OR REPLACE"));
     refuses("INSERT INTO t VALUES (2, 2)");
   }
 });

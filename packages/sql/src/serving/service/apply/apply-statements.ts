@@ -28,7 +28,6 @@ import type { ApplyEvent } from "./changes.ts";
 import { changeOf, type InSession, isCreate, readDeclarations, withType } from "./declarations.ts";
 import { openMigrationsOf } from "./declared-migrations.ts";
 import { listsValues, withEarlierParts } from "./declared-sources.ts";
-import { lostConstraintWarnings, withoutLostConstraints } from "./former-files.ts";
 import { planChanges, type Step } from "./plan-changes.ts";
 import { reportProgress } from "./progress.ts";
 
@@ -68,10 +67,7 @@ async function* applyAll(statements: readonly Statement[], context: ApplyContext
     // A table that the import has left out can explain an error of the plan.
     for (const { statement } of completed)
       if ("notices" in statement) yield* (statement.notices ?? []).map((warning) => ({ warning }));
-    const former = withoutLostConstraints(completed, state.catalogue);
-    const isFormer = former !== undefined && planSteps(former, context).length === 0;
-    if (isFormer) yield* lostConstraintWarnings(completed, state.catalogue).map((warning) => ({ warning }));
-    steps = isFormer ? [] : planSteps(completed, context);
+    steps = planSteps(completed, context);
   } catch (error) {
     const needsDatabase = ({ statement }: InSession): boolean =>
       statement.type === "import schema" || (statement.type === "create source" && statement.columns.length === 0);
