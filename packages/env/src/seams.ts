@@ -14,6 +14,7 @@ export { checkedRe2Pattern } from "./common/re2-pattern.ts";
 export { readableDuration, readableSize } from "./common/readable-units.ts";
 export { scaledBudget } from "./common/scaled-budget.ts";
 export { sleep } from "./common/sleep.ts";
+export { backquoteIdentifier, quoteIdentifier } from "./common/sql-identifiers.ts";
 export {
   decodeTextFile,
   decodeTextLeniently,

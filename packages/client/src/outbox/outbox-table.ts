@@ -1,4 +1,5 @@
 /** The outbox in an application's PostgreSQL database. Its name and its columns are a stored format. */
+import { quoteIdentifier } from "@samsa/env";
 
 /** The table has a schema of its own, because ORMs drop the tables in `public` that their models lack. */
 export const outboxSchema = "samsa_outbox";
@@ -29,7 +30,7 @@ export const outboxStatements: readonly string[] = [
 
 /** What the connector's role needs. The table need not be in the publication. `role` is the name without quotes. */
 export function outboxGrants(role: string): string[] {
-  const quoted = `"${role.replaceAll('"', '""')}"`;
+  const quoted = quoteIdentifier(role);
   return [
     `GRANT USAGE ON SCHEMA ${outboxSchema} TO ${quoted};`,
     `GRANT SELECT, UPDATE, DELETE ON ${outboxTable} TO ${quoted};`,

@@ -1,6 +1,6 @@
 /** The tables, views and sinks that an application has in a cluster, and the wait until all of them are complete. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { messageOf } from "@samsa/env";
+import { messageOf, quoteIdentifier } from "@samsa/env";
 import type { ConnectorDescription, ConnectorsEntity, SourcesEntity } from "@samsa/sql/entities";
 import { defaultSpelling } from "@samsa/sql/names";
 import { StartError } from "../calling/start-error.ts";
@@ -17,8 +17,6 @@ export interface DeployedObject {
 const waitsAtOnceMax = 16;
 const progressIntervalMs = 5000;
 
-const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
-
 async function execute<Entity>(sql: SqlRestClient, statement: string): Promise<Entity> {
   return (await sql.execute(statement, postgresqlSession, new AbortController().signal))[0] as Entity;
 }
@@ -30,7 +28,7 @@ export async function findFormerSinks(sql: SqlRestClient, { name, sinks }: Descr
 }
 
 export async function dropSink(sql: SqlRestClient, name: string): Promise<void> {
-  await execute(sql, `DROP CONNECTOR IF EXISTS ${quoted(name)};`);
+  await execute(sql, `DROP CONNECTOR IF EXISTS ${quoteIdentifier(name)};`);
 }
 
 export async function listDescribedObjects(sql: SqlRestClient, description: Description): Promise<DeployedObject[]> {
@@ -52,7 +50,7 @@ const labelOf = ({ kind, name }: DeployedObject): string => `${kind} ${kind === 
 /** Why those of the connectors that are in one of these states do not run. */
 async function findConnectorFaults(sql: SqlRestClient, names: readonly string[], states: RegExp): Promise<string[]> {
   const faults = names.map(async (name) => {
-    const { status } = await execute<ConnectorDescription>(sql, `DESCRIBE CONNECTOR ${quoted(name)};`);
+    const { status } = await execute<ConnectorDescription>(sql, `DESCRIBE CONNECTOR ${quoteIdentifier(name)};`);
     const found = [status.connector, ...status.tasks].find(({ state }) => states.test(state));
     return found ? [`The connector ${name} is ${found.state}. ${found.trace?.split(/\n\s+at /)[0] ?? ""}`.trim()] : [];
   });

@@ -1,7 +1,6 @@
 /** The program that `samsa dev` prints for one of the project's tables. */
+import { quoteIdentifier } from "@samsa/env";
 import type { DatabaseTable } from "./table-changes.ts";
-
-const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 /** The parts of a table's name in queries. In MySQL, the schema is the database. */
 export function nameInQueries({ table, importedAs }: DatabaseTable, hasSchemas: boolean): string[] {
@@ -12,12 +11,12 @@ export function nameInQueries({ table, importedAs }: DatabaseTable, hasSchemas: 
 }
 
 export const quotedNameInQueries = (table: DatabaseTable, hasSchemas: boolean): string =>
-  nameInQueries(table, hasSchemas).map(quoted).join(".");
+  nameInQueries(table, hasSchemas).map(quoteIdentifier).join(".");
 
 export function selectFirstRows(table: DatabaseTable, hasSchemas: boolean): string {
   const name = quotedNameInQueries(table, hasSchemas);
   // A stored table is sorted by its key, in the order of its columns.
-  const key = table.columns.flatMap((column) => (table.key.includes(column.name) ? quoted(column.name) : []));
+  const key = table.columns.flatMap((column) => (table.key.includes(column.name) ? quoteIdentifier(column.name) : []));
   return `SELECT * FROM ${name} ORDER BY ${key.join(", ")} LIMIT 10`;
 }
 

@@ -1,8 +1,10 @@
 /** The role with which Samsa reads an application's PostgreSQL database, and the statements that create it. */
+
 import assert from "node:assert";
 import { pbkdf2Sync, randomBytes } from "node:crypto";
 import { outboxGrants, outboxStatements } from "@samsa/client/internals";
 import { StartError } from "@samsa/commands/calling";
+import { quoteIdentifier } from "@samsa/env";
 import { deriveScramKeys, scramHashes } from "@samsa/metadata";
 
 export interface ApplicationDatabase {
@@ -16,7 +18,6 @@ export interface ApplicationDatabase {
 const iterations = 4096;
 /** Lower ids belong to the system's catalogs, one of which has the passwords. */
 const firstUserId = 16_384;
-const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 const roleOf = (application: string): string => `samsa_${application}`;
 
@@ -42,12 +43,12 @@ export function databaseStatements(
   application: string,
   password: string,
 ): string {
-  const role = quoted(roleOf(application));
+  const role = quoteIdentifier(roleOf(application));
   return `-- The server needs wal_level = logical: ALTER SYSTEM SET wal_level = logical, and a restart.
 DO $$ BEGIN CREATE ROLE ${role}; EXCEPTION WHEN duplicate_object THEN NULL; END $$;
 ALTER ROLE ${role} LOGIN REPLICATION PASSWORD '${scramVerifierOf(password)}';
-GRANT CREATE ON DATABASE ${quoted(name)} TO ${quoted(owner)};
-SET ROLE ${quoted(owner)};
+GRANT CREATE ON DATABASE ${quoteIdentifier(name)} TO ${quoteIdentifier(owner)};
+SET ROLE ${quoteIdentifier(owner)};
 ${[...outboxStatements, ...outboxGrants(roleOf(application))].join("\n")}
 RESET ROLE;
 ${tableAccessStatement(owner, roleOf(application))}
@@ -62,8 +63,8 @@ ${tableAccessStatement(owner, roleOf(application))}
 function tableAccessStatement(owner: string, role: string): string {
   return `DO $samsa$
 DECLARE
-  owner_id oid := ${literal(quoted(owner))}::regrole;
-  role_id oid := ${literal(quoted(role))}::regrole;
+  owner_id oid := ${literal(quoteIdentifier(owner))}::regrole;
+  role_id oid := ${literal(quoteIdentifier(role))}::regrole;
   owned record;
 BEGIN
   IF NOT EXISTS (SELECT FROM pg_roles WHERE oid = owner_id AND (rolsuper OR rolcreaterole OR rolcreatedb OR rolbypassrls))

@@ -1,6 +1,6 @@
 /** Queries to the server. Values come as texts, as the binlog has them. */
 
-import type { Clock } from "@samsa/env";
+import { backquoteIdentifier, type Clock } from "@samsa/env";
 import { type Connection, type ConnectionOptions, createConnection, type RowDataPacket } from "mysql2";
 import { rejectIfSilent, type SilenceProbe } from "../silent-connection.ts";
 import type { TableName } from "./binlog/statements.ts";
@@ -260,7 +260,9 @@ export class MysqlDatabase implements AsyncDisposable {
       await this.query(`SELECT * FROM ${table} LIMIT 0`);
       const invisible = await this.query(`SHOW COLUMNS FROM ${table} WHERE Extra LIKE '%INVISIBLE%'`);
       if (invisible.length > 0)
-        await this.query(`SELECT ${invisible.map(({ Field }) => quoted(String(Field)))} FROM ${table} LIMIT 0`);
+        await this.query(
+          `SELECT ${invisible.map(({ Field }) => backquoteIdentifier(String(Field)))} FROM ${table} LIMIT 0`,
+        );
       return "readable";
     } catch (error) {
       const { errno } = error as { readonly errno?: number };
@@ -281,7 +283,7 @@ export class MysqlDatabase implements AsyncDisposable {
   /** All rows of a table, with values in the types that `createColumnCodec` reads. */
   rows(name: TableName, columns: readonly MysqlColumn[], clauses = ""): AsyncGenerator<Row, void, undefined> {
     // An asterisk would omit invisible columns.
-    const list = columns.map((column) => `${selected(column)} AS ${quoted(column.name)}`).join(", ");
+    const list = columns.map((column) => `${selected(column)} AS ${backquoteIdentifier(column.name)}`).join(", ");
     return this.rowsOf(`SELECT ${list} FROM ${quoteQualifiedName(name)}${clauses}`, columns);
   }
 
@@ -328,15 +330,15 @@ const ucs2Text = (bytes: Buffer | null): string | null => bytes && Buffer.from(b
 
 function selected({ name, type: { text }, isUcs2 }: MysqlColumn): string {
   // The server would convert a surrogate pair to invalid UTF-8.
-  if (isUcs2) return `CAST(${quoted(name)} AS BINARY)`;
+  if (isUcs2) return `CAST(${backquoteIdentifier(name)} AS BINARY)`;
   // The text of MariaDB's YEAR(2) lacks the century.
-  if (text === "year(2)") return `YEAR(${quoted(name)})`;
+  if (text === "year(2)") return `YEAR(${backquoteIdentifier(name)})`;
   // The text of a FLOAT has only six digits.
-  if (/^(?:float|double)/.test(text)) return `CAST(${quoted(name)} AS DOUBLE)`;
-  if (text.startsWith("binary")) return `CAST(${quoted(name)} AS ${text})`;
+  if (/^(?:float|double)/.test(text)) return `CAST(${backquoteIdentifier(name)} AS DOUBLE)`;
+  if (text.startsWith("binary")) return `CAST(${backquoteIdentifier(name)} AS ${text})`;
   // These types can be written as text, which would keep the leading zeros that the binlog lacks.
-  return /^(?:decimal|bigint).*zerofill/.test(text) ? `${quoted(name)} + 0` : quoted(name);
+  return /^(?:decimal|bigint).*zerofill/.test(text) ? `${backquoteIdentifier(name)} + 0` : backquoteIdentifier(name);
 }
 
-export const quoted = (name: string): string => `\`${name.replaceAll("`", "``")}\``;
-export const quoteQualifiedName = ({ database, table }: TableName): string => `${quoted(database)}.${quoted(table)}`;
+export const quoteQualifiedName = ({ database, table }: TableName): string =>
+  `${backquoteIdentifier(database)}.${backquoteIdentifier(table)}`;

@@ -1,7 +1,8 @@
 /** Reads a table for a verification, as the texts that any client gets. */
+import { quoteIdentifier } from "@samsa/env";
 import type { Schema } from "../../connector/index.ts";
 import type { ComparedTable, CopiedRows, StoredRow } from "../../connector/rows/comparable.ts";
-import { quoteIdentifier, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
+import { quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import type { CopyTextRow } from "../postgresql/connections/copy-rows.ts";
 import type { PostgresSession } from "../postgresql/connections/session.ts";
 import { bitsCodec, parseBytea, pointCodec } from "../postgresql/values/binary.ts";

@@ -5,13 +5,9 @@
  * column, index or view is dropped.
  */
 
+import { quoteIdentifier } from "@samsa/env";
 import { isSameKey, isWidening, type TableDefinition, TableRefused } from "../../connector/rows/table-definition.ts";
-import {
-  formatTableName,
-  quoteIdentifier,
-  quoteTableName,
-  type TableName,
-} from "../postgresql/catalog/table-catalog.ts";
+import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import type { Queries } from "../postgresql/connections/statements.ts";
 import { truncatePostgresIdentifier } from "./stored-names.ts";
 import {

@@ -3,16 +3,12 @@
  *
  * Invariant: only a primary key that the sink has created is replaced.
  */
+import { quoteIdentifier } from "@samsa/env";
 import { createProblem, type Problem } from "@samsa/health/problems";
 import { nullKeyHeaderName } from "@samsa/values";
 import { isKeyOfRelease09 } from "../../compat/unmarked-primary-key.ts";
 import type { RowChange } from "../../connector/rows/row-change.ts";
-import {
-  formatTableName,
-  quoteIdentifier,
-  quoteTableName,
-  type TableName,
-} from "../postgresql/catalog/table-catalog.ts";
+import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import type { Queries } from "../postgresql/connections/statements.ts";
 
 /** In a table without a primary key, a unique index whose name begins with this is the key. */

@@ -1,9 +1,10 @@
 /** The statements that store and delete rows. Each gets its rows as one JSON parameter, and few wait for their results. */
 
+import { quoteIdentifier } from "@samsa/env";
 import { createProblem, type Problem, type RaiseProblem } from "@samsa/health/problems";
 import { printJson } from "@samsa/values";
 import type { Row } from "../../connector/rows/row-change.ts";
-import { quoteIdentifier, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
+import { quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import type { PipelinedQueries } from "../postgresql/connections/transaction.ts";
 import { toPostgresValue, withInnerArrayLiterals } from "./sql-value.ts";
 import { type MoneyColumns, StoredValueChecker } from "./stored-values.ts";

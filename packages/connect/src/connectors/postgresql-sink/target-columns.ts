@@ -1,14 +1,10 @@
 /** The columns of a table that is written. Missing ones are created, and narrow ones are widened. */
 
+import { quoteIdentifier } from "@samsa/env";
 import type { RaiseProblem } from "@samsa/health/problems";
 import { RecordRefused } from "../../connector/index.ts";
 import type { RowChange } from "../../connector/rows/row-change.ts";
-import {
-  formatTableName,
-  quoteIdentifier,
-  quoteTableName,
-  type TableName,
-} from "../postgresql/catalog/table-catalog.ts";
+import { formatTableName, quoteTableName, type TableName } from "../postgresql/catalog/table-catalog.ts";
 import { withTypeParts } from "../postgresql/catalog/type-catalog.ts";
 import type { Queries } from "../postgresql/connections/statements.ts";
 import { inferPostgresColumnType, isSafeTypeName } from "./column-type.ts";

@@ -1,5 +1,5 @@
 /** Looks for what would make the connector fail or lose changes, and names the statement that cures it. */
-import { formatCommaList } from "@samsa/env";
+import { formatCommaList, quoteIdentifier } from "@samsa/env";
 import type { SettingError } from "../../connector/index.ts";
 import { excludableColumnsOf, unmatchedExclusionErrors } from "../debezium/exclusions/unmatched-exclusions.ts";
 import { parseMessageKeyColumns } from "../debezium/table-names.ts";
@@ -10,7 +10,6 @@ import {
   listColumns,
   listTables,
   type PostgresTableInfo,
-  quoteIdentifier,
   quoteTableName,
 } from "./catalog/table-catalog.ts";
 import { withColumnGrants } from "./column-grants.ts";

@@ -1,6 +1,7 @@
 /** The connector's role needs no privilege for a column that the publication or the settings leave out. */
+import { quoteIdentifier } from "@samsa/env";
 import { parseMessageKeyColumns, tableNameMatcher } from "../debezium/table-names.ts";
-import { formatTableName, type PostgresTableInfo, quoteIdentifier, quoteTableName } from "./catalog/table-catalog.ts";
+import { formatTableName, type PostgresTableInfo, quoteTableName } from "./catalog/table-catalog.ts";
 import type { PublicationState } from "./replication/publication.ts";
 import type { PostgresSettings } from "./settings.ts";
 

@@ -1,5 +1,6 @@
 /** The statement that gives a table a key or a replica identity, with as little change to its schema as possible. */
-import { type PostgresTableInfo, quoteIdentifier, quoteTableName, type TableName } from "./catalog/table-catalog.ts";
+import { quoteIdentifier } from "@samsa/env";
+import { type PostgresTableInfo, quoteTableName, type TableName } from "./catalog/table-catalog.ts";
 
 /** Undefined unless the table lacks a primary key, and an index or its parent shows which columns are one. */
 export function keyStatementOf(table: PostgresTableInfo): string | undefined {

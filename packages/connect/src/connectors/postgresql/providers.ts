@@ -1,5 +1,5 @@
 /** Recognizes a managed database, where nobody is a superuser, and has the provider's steps in place of a superuser's. */
-import { quoteIdentifier } from "./catalog/table-catalog.ts";
+import { quoteIdentifier } from "@samsa/env";
 import type { Queries } from "./connections/statements.ts";
 
 /** Each step completes a sentence after its colon. */

@@ -1,8 +1,9 @@
 /** Finds what a source needs after its database was reset: new offsets, and the statements that its role may not run. */
+import { quoteIdentifier } from "@samsa/env";
 import type { SourceRepairs } from "@samsa/health/verification";
 import type { ConnectorContext } from "../../connector/index.ts";
 import { PositionLost } from "../debezium/lost-position.ts";
-import { listTables, type PostgresTableInfo, quoteIdentifier, quoteTableName } from "./catalog/table-catalog.ts";
+import { listTables, type PostgresTableInfo, quoteTableName } from "./catalog/table-catalog.ts";
 import { grantSelectStatement, withColumnGrants } from "./column-grants.ts";
 import type { PostgresAddress } from "./connections/address.ts";
 import type { PostgresSession } from "./connections/session.ts";

@@ -1,5 +1,6 @@
 /** Why the rows or changes of a table cannot be read, each with the statement that fixes it. */
 
+import { quoteIdentifier } from "@samsa/env";
 import { createProblem, type Problem } from "@samsa/health/problems";
 import { repairable } from "../../problems/problem-reporter.ts";
 import { tableKeyChangedWarning } from "../debezium/earlier-rows.ts";
@@ -8,7 +9,6 @@ import {
   type CatalogRelation,
   formatTableName,
   type PostgresTableInfo,
-  quoteIdentifier,
   quoteTableName,
   type TableName,
   type TablePartition,

@@ -1,8 +1,10 @@
 /** The description and the rows of a view or a stored table for its page, and the costs of live queries. */
+
 import { once } from "node:events";
 import { StartError } from "@samsa/commands/calling";
 import type { SqlRestClient } from "@samsa/commands/sql-service";
 import type { SqlLiveQueries, SqlServer } from "@samsa/console/server";
+import { quoteIdentifier } from "@samsa/env";
 import type { SourceDescriptions } from "@samsa/sql/entities";
 import { HttpSource, realTimers } from "@samsa/sql/live-internals";
 
@@ -14,8 +16,6 @@ const session = {
   commandSequenceNumber: -1,
 };
 
-const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`;
-
 export function createViewClient(
   service: SqlRestClient,
   authorize: () => Promise<void>,
@@ -23,7 +23,11 @@ export function createViewClient(
   return {
     async view(name) {
       await authorize();
-      const [entity] = await service.execute(`DESCRIBE ${quote(name)};`, session, AbortSignal.timeout(timeoutMs));
+      const [entity] = await service.execute(
+        `DESCRIBE ${quoteIdentifier(name)};`,
+        session,
+        AbortSignal.timeout(timeoutMs),
+      );
       const { view, postgresql, topic = "" } = (entity as SourceDescriptions).sourceDescription ?? {};
       if (view === undefined || postgresql === undefined)
         throw new StartError(`${name} is not a materialized view or a stored table, or you may not see its sources.`);
@@ -38,8 +42,8 @@ export function createViewClient(
     async followRows({ view, columns, limit, isLive }, listener, signal) {
       await authorize();
       // As texts, the values look as in PostgreSQL, and keep their digits.
-      const cells = columns.map((name) => `left(${quote(name)}::text, ${cellLengthMax + 1})`);
-      const query = { sql: [`SELECT ${cells.join(", ")} FROM ${quote(view)} LIMIT ${limit}`], values: [] };
+      const cells = columns.map((name) => `left(${quoteIdentifier(name)}::text, ${cellLengthMax + 1})`);
+      const query = { sql: [`SELECT ${cells.join(", ")} FROM ${quoteIdentifier(view)} LIMIT ${limit}`], values: [] };
       const source = new HttpSource(
         [service.address],
         (_, body, own) => service.postLive(body, own ?? signal),

@@ -1,4 +1,5 @@
 /** `POST /query`: streams the rows of a query as one JSON array, each item on its own line. */
+import { backquoteIdentifier } from "@samsa/env";
 import { formatSqlType, plainType, type QueryResult, type ResultRow, rowToJson } from "@samsa/sql";
 import type { FastifyInstance } from "fastify";
 import type { SqlServerContext } from "../context.ts";
@@ -63,7 +64,7 @@ function rowsWithMessage(result: QueryResult, mediaType: string): RowsResponseFo
 
 function headerOf(result: QueryResult): string {
   const schema = result.columns.map(({ name, type, isKey }) => {
-    return `\`${name.replaceAll("`", "``")}\` ${formatSqlType(plainType(type))}${isKey && isLookUp(result) ? " KEY" : ""}`;
+    return `${backquoteIdentifier(name)} ${formatSqlType(plainType(type))}${isKey && isLookUp(result) ? " KEY" : ""}`;
   });
   return JSON.stringify({
     header: { queryId: result.queryId, schema: schema.join(", "), postgresqlTypes: result.postgresqlTypes },

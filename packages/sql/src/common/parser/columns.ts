@@ -3,6 +3,7 @@
  * …)`. A column's *role* says which part of a Kafka record holds its value. PostgreSQL's dialect has a parser of its
  * own, which fills the same nodes and their further fields.
  */
+import { quoteIdentifier } from "@samsa/env";
 import { type DataType, printDataType, readDataType } from "./data-types.ts";
 import type { Expression } from "./expression-tree.ts";
 import { printIdentifier, printTextLiteral } from "./names.ts";
@@ -101,7 +102,7 @@ export function printColumnDefinition({
         ? ` GENERATED ${isAlways ? "ALWAYS" : "BY DEFAULT"} AS IDENTITY`
         : ` DEFAULT ${initial.text}`;
   const options = [
-    sequence && `SEQUENCE NAME "${sequence.replaceAll('"', '""')}"`,
+    sequence && `SEQUENCE NAME ${quoteIdentifier(sequence)}`,
     firstNumber && `START WITH ${firstNumber}`,
   ];
   if (initial === "identity" && options.some(Boolean)) column += ` (${options.filter(Boolean).join(" ")})`;

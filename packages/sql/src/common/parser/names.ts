@@ -4,6 +4,7 @@
  * The catalogue spells names as ksqlDB does, in upper case. PostgreSQL folds to lower case instead, so `foldName` and
  * `defaultSpelling` convert: its `orders` and `"orders"` are the catalogue's ORDERS, and its `"Orders"` is Orders.
  */
+import { backquoteIdentifier } from "@samsa/env";
 import type { TokenReader } from "./token-reader.ts";
 import type { Identifier, Literal, TextLiteral, WithClauseProperty } from "./tree.ts";
 
@@ -23,7 +24,7 @@ const ambiguousWords: ReadonlySet<string> = new Set(
 
 export function printIdentifier({ name }: Pick<Identifier, "name">): string {
   const isBare = /^[A-Z_][A-Z0-9_]*$/.test(name) && !reservedWords.has(name) && !ambiguousWords.has(name);
-  return isBare ? name : `\`${name.replaceAll("`", "``")}\``;
+  return isBare ? name : backquoteIdentifier(name);
 }
 
 /** For statements that are stored. The spelling can name a field or a topic, so it must be kept. */

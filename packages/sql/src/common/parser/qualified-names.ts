@@ -3,13 +3,14 @@
  * there, the same as `"billing.invoices"`. A name in `public` has no prefix. Stored statements have the quoted form,
  * which a server without schemas can replay too.
  */
+import { quoteIdentifier } from "@samsa/env";
 import { foldName } from "./names.ts";
 import type { TokenReader } from "./token-reader.ts";
 import type { Identifier, TextRange } from "./tree.ts";
 
 /** The name that is exactly `written`, as if it had double quotes. */
 export function quotedName(written: string, at: TextRange): Identifier {
-  return { ...foldName(written, `"${written.replaceAll('"', '""')}"`), at };
+  return { ...foldName(written, quoteIdentifier(written)), at };
 }
 
 export function nameInSchema(schema: string, written: string, at: TextRange): Identifier {

@@ -2,6 +2,7 @@
  * Prints the CREATE statement of a stream or table as it is now, with the columns from ALTER or from its query. A
  * source of the dialect `postgresql` keeps its `declaration`. For any other, the statement is rebuilt from its fields.
  */
+import { backquoteIdentifier } from "@samsa/env";
 import { printIdentifier, printTextLiteral } from "../../common/parser/names.ts";
 import { formatDuration } from "../../common/values/durations.ts";
 import { formatSqlType } from "../../common/values/sql-type.ts";
@@ -45,7 +46,7 @@ function propertiesOf({ topic, keyFormat, valueFormat, envelope, timestamp, wind
       ];
     }),
     ["ENVELOPE", envelope],
-    ["TIMESTAMP", timestamp === undefined ? undefined : `\`${timestamp.column.replaceAll("`", "``")}\``],
+    ["TIMESTAMP", timestamp === undefined ? undefined : backquoteIdentifier(timestamp.column)],
     ["TIMESTAMP_FORMAT", timestamp?.format],
     ["WINDOW_TYPE", window?.type],
     ["WINDOW_SIZE", window !== undefined && "sizeMs" in window ? formatDuration(window.sizeMs) : undefined],

@@ -1,6 +1,7 @@
 /** Compares values of the binlog with those of queries, which have other types and forms. */
+import { backquoteIdentifier } from "@samsa/env";
 import { withoutTrailingZeros } from "@samsa/values";
-import { type MysqlDatabase, quoted } from "../database.ts";
+import type { MysqlDatabase } from "../database.ts";
 import { uuidText } from "../records/column-codec.ts";
 import type { MysqlColumn } from "../records/table-mapping.ts";
 
@@ -51,7 +52,7 @@ async function readWeights(
   while (literals.length > 0) {
     const some = literals.splice(-weighedPerQuery);
     const selected = some.map((literal, at) => {
-      const text = `CONVERT(${literal} USING ${collation.split("_")[0]}) COLLATE ${quoted(collation)}`;
+      const text = `CONVERT(${literal} USING ${collation.split("_")[0]}) COLLATE ${backquoteIdentifier(collation)}`;
       // The weights include trailing spaces, even if the collation ignores them.
       return `HEX(WEIGHT_STRING(IF(${text} = RTRIM(${text}), RTRIM(${text}), ${text}))) AS w${at}`;
     });

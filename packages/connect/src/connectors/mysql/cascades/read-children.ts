@@ -3,8 +3,9 @@
  *
  * Invariant: afterwards the view holds no metadata lock. DDL would wait for it, and all queries of the table behind that.
  */
+import { backquoteIdentifier } from "@samsa/env";
 import { estimateValueBytes } from "../../../connector/values/value-bytes.ts";
-import { type MysqlDatabase, quoted, quoteQualifiedName } from "../database.ts";
+import { type MysqlDatabase, quoteQualifiedName } from "../database.ts";
 import type { Row } from "../records/change-records.ts";
 import type { MysqlColumn } from "../records/table-mapping.ts";
 import type { ForeignKey } from "./foreign-keys.ts";
@@ -30,7 +31,9 @@ export async function readChildren(
   room: Room,
 ): Promise<Row[] | undefined> {
   const { child, columns } = key;
-  const conditions = columns.map(({ name }, at) => `${quoted(child.table)}.${quoted(name)} = ${literals[at]}`);
+  const conditions = columns.map(
+    ({ name }, at) => `${backquoteIdentifier(child.table)}.${backquoteIdentifier(name)} = ${literals[at]}`,
+  );
   const clauses = ` WHERE ${conditions.join(" AND ")} LIMIT ${Math.max(0, room.rows) + 1}`;
   if (database.flavor === "mariadb") return await readByHandler(database, key, `(${literals})${clauses}`, room);
   const rows = await collect(database.rows(child, child.columns, clauses), room);
@@ -45,7 +48,7 @@ async function readByHandler(
   search: string,
   room: Room,
 ): Promise<Row[] | undefined> {
-  const read = `HANDLER ${quoted(child.table)} READ ${quoted(index)} = ${search}`;
+  const read = `HANDLER ${backquoteIdentifier(child.table)} READ ${backquoteIdentifier(index)} = ${search}`;
   const isExact = !child.columns.some(needsSelectList);
   await database.query(`HANDLER ${quoteQualifiedName(child)} OPEN`);
   let rows = await collect(database.rowsOf(read, isExact ? child.columns : []), room);
@@ -58,7 +61,7 @@ async function readByHandler(
       ...Object.fromEntries(floats.map(({ name }) => [name, exact[at]?.[name]])),
     }));
   }
-  await database.query(`HANDLER ${quoted(child.table)} CLOSE`);
+  await database.query(`HANDLER ${backquoteIdentifier(child.table)} CLOSE`);
   // A statement that the reader has not come to can have renamed a column.
   const hasColumns = child.columns.every(({ name }) => Object.hasOwn(rows?.[0] ?? {}, name));
   return (isExact && hasColumns) || rows?.length === 0 ? rows : undefined;

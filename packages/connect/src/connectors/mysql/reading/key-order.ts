@@ -1,6 +1,7 @@
 /** Reads a table in the order of its primary key, so that its snapshot can continue after the last written row. */
+import { backquoteIdentifier } from "@samsa/env";
 import type { TableName } from "../binlog/statements.ts";
-import { quoted, quoteQualifiedName } from "../database.ts";
+import { quoteQualifiedName } from "../database.ts";
 import type { Row } from "../records/change-records.ts";
 import type { MysqlColumn } from "../records/table-mapping.ts";
 import type { MysqlSourceRun } from "./source-run.ts";
@@ -27,7 +28,7 @@ export const encodeKey = (key: readonly MysqlColumn[], row: Row): string[] =>
 export function keyOrderClauses(table: TableName, key: readonly MysqlColumn[], last: readonly string[] = []): string {
   if (key.length === 0) return "";
   // A bare name would mean the selected expression.
-  const names = key.map(({ name }) => `${quoteQualifiedName(table)}.${quoted(name)}`);
+  const names = key.map(({ name }) => `${quoteQualifiedName(table)}.${backquoteIdentifier(name)}`);
   const conditions = key.map((_, end) =>
     key
       .slice(0, end + 1)

@@ -1,4 +1,5 @@
 /** Tables and their columns, as PostgreSQL's catalogue has them now. */
+import { quoteIdentifier } from "@samsa/env";
 import type { IndexedColumn, OtherIndex } from "../../../connector/rows/comparable.ts";
 import type { PostgresSession } from "../connections/session.ts";
 import { isLockTimeout, type Queries } from "../connections/statements.ts";
@@ -95,11 +96,9 @@ export interface CatalogColumn {
 /** "schema.table", as the settings have it. */
 export const formatTableName = ({ schema, table }: TableName): string => `${schema}.${table}`;
 
-const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
-
 /** For statements. */
-export const quoteTableName = ({ schema, table }: TableName): string => `${quoted(schema)}.${quoted(table)}`;
-export const quoteIdentifier = quoted;
+export const quoteTableName = ({ schema, table }: TableName): string =>
+  `${quoteIdentifier(schema)}.${quoteIdentifier(table)}`;
 
 // No query of this file but `isTableEmpty` locks a table, so none waits for an ALTER TABLE that itself waits for a snapshot.
 

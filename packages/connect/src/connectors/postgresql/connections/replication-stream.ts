@@ -6,10 +6,9 @@
  * ends, also while the reader is busy.
  */
 
-import type { Clock, Timer } from "@samsa/env";
+import { type Clock, quoteIdentifier, type Timer } from "@samsa/env";
 import type { ReservedSql, Sql } from "postgres";
 import { probeIntervalMs, silenceMsMax, silentConnectionError } from "../../silent-connection.ts";
-import { quoteIdentifier } from "../catalog/table-catalog.ts";
 import { formatLsn } from "../lsn.ts";
 import { type PgoutputMessage, postgresEpochUs, readPgoutputMessage } from "../pgoutput.ts";
 import type { PostgresAddress } from "./address.ts";

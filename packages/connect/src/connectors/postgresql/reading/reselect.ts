@@ -4,7 +4,8 @@
  * The values are those of now, so they can be newer than the change. A later change of the row follows in that case, and
  * also if the row is gone.
  */
-import { findRootTable, listColumns, quoteIdentifier, quoteTableName } from "../catalog/table-catalog.ts";
+import { quoteIdentifier } from "@samsa/env";
+import { findRootTable, listColumns, quoteTableName } from "../catalog/table-catalog.ts";
 import { prepareTextComparison } from "../catalog/type-catalog.ts";
 import type { Queries } from "../connections/statements.ts";
 import type { PgoutputTuple } from "../pgoutput.ts";

@@ -1,12 +1,7 @@
 /** Reads the rows that tables have at one moment. */
+import { quoteIdentifier } from "@samsa/env";
 import type { SnapshotMeter } from "../../../connector/snapshot-meter.ts";
-import {
-  findRootTable,
-  formatTableName,
-  listColumns,
-  quoteIdentifier,
-  quoteTableName,
-} from "../catalog/table-catalog.ts";
+import { findRootTable, formatTableName, listColumns, quoteTableName } from "../catalog/table-catalog.ts";
 import { isTableGone, type Queries, quoteLiteral } from "../connections/statements.ts";
 import type { PostgresTransaction } from "../connections/transaction.ts";
 import { parseLsn } from "../lsn.ts";

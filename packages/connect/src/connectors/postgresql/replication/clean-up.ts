@@ -1,9 +1,9 @@
 /** Drops the slot and the publication of a deleted connector, but nothing that others have created or may use. */
+import { quoteIdentifier } from "@samsa/env";
 import { toPostgresIdentifier } from "../../../configuration/samsa-defaults.ts";
 import { messageWithCauses } from "../../../connect-error.ts";
 import type { SourceContext } from "../../../connector/index.ts";
 import type { SourceSlot } from "../../../connector/rows/slot-source.ts";
-import { quoteIdentifier } from "../catalog/table-catalog.ts";
 import type { PostgresSession } from "../connections/session.ts";
 import type { PostgresOffset } from "../position.ts";
 import { type postgresSettingDefinitions, topicPrefixOf } from "../settings.ts";

@@ -1,8 +1,8 @@
 /** The publication: which tables' changes PostgreSQL sends. */
+import { quoteIdentifier } from "@samsa/env";
 import {
   type CatalogRelation,
   type PostgresTableInfo,
-  quoteIdentifier,
   quoteTableName,
   type TableName,
   type TablePartition,

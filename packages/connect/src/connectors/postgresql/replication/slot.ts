@@ -1,5 +1,5 @@
 /** The replication slot: how much of its log PostgreSQL keeps for the connector. */
-import { quoteIdentifier } from "../catalog/table-catalog.ts";
+import { quoteIdentifier } from "@samsa/env";
 import type { Queries } from "../connections/statements.ts";
 import { parseLsn } from "../lsn.ts";
 import type { PostgresSettings } from "../settings.ts";

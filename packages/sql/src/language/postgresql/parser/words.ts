@@ -1,6 +1,7 @@
 /**
  * The reserved words of PostgreSQL's grammar, the quoting of names, schema prefixes, and the refusal of unbuilt syntax.
  */
+import { quoteIdentifier } from "@samsa/env";
 import { readQualifiedName } from "../../../common/parser/qualified-names.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { Identifier } from "../../../common/parser/tree.ts";
@@ -14,7 +15,7 @@ export const standardReservedWords: ReadonlySet<string> = new Set(
 
 export function quoteName(name: string): string {
   const isBare = /^[a-z_][a-z\d_]*$/.test(name) && !standardReservedWords.has(name.toUpperCase());
-  return isBare ? name : `"${name.replaceAll('"', '""')}"`;
+  return isBare ? name : quoteIdentifier(name);
 }
 
 /** Prints the name of a table. The catalogue has `billing.invoices` as one name, but a database needs its two parts. */
