@@ -1,25 +1,11 @@
 /** A client for the REST API of Connect workers, Samsa's or Kafka's. */
+import type { ConnectorStateInfo } from "@samsa/sql/entities";
 import { parseRoundedJson } from "@samsa/values";
 import type { Command } from "commander";
 import { commandLinePrefix } from "../calling/invocation.ts";
 import { StartError } from "../calling/start-error.ts";
 import { type ServerAccess, sendServerRequest, serverUrl } from "../sql-prompt/server-request.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-
-export interface TaskStatus {
-  readonly id: number;
-  readonly state: string;
-  /** The address of the worker that runs the task. */
-  readonly worker_id: string;
-  readonly trace?: string;
-}
-
-export interface ConnectorStatus {
-  readonly name: string;
-  readonly type: string;
-  readonly connector: { readonly state: string; readonly trace?: string };
-  readonly tasks: readonly TaskStatus[];
-}
 
 /** Only Samsa's workers have it. */
 export interface ConnectorProgress {
@@ -44,7 +30,7 @@ export interface SnapshotProgress {
 }
 
 export interface ListedConnector {
-  readonly status: ConnectorStatus;
+  readonly status: ConnectorStateInfo;
   readonly progress?: ConnectorProgress;
   readonly complete_ms?: number | null;
 }

@@ -1,6 +1,7 @@
 /** `samsa connect`: what connectors do, and how to add, stop and remove them, at a worker of Samsa or Kafka. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import type { ConnectorStateInfo } from "@samsa/sql/entities";
 import { type Command, Option } from "commander";
 import { StartError } from "../calling/start-error.ts";
 import { setUsage, type Usage } from "../calling/usage.ts";
@@ -10,7 +11,6 @@ import { printResult } from "../terminal/output.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import {
-  type ConnectorStatus,
   ConnectRestClient,
   connectorPath,
   type ListedConnector,
@@ -97,7 +97,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         const { options, service } = worker;
         const lines: string[] = [];
         for (const name of names) {
-          const response = await service.request<Partial<ConnectorStatus> | undefined>(
+          const response = await service.request<Partial<ConnectorStateInfo> | undefined>(
             method,
             connectorPath(name) + path,
           );
@@ -157,7 +157,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       const { reset, set } = called.opts<{ readonly reset?: true; readonly set?: string }>();
       const path = `${connectorPath(name)}/offsets`;
       if (options.dryRun && (reset ?? set) !== undefined) {
-        const { connector } = await service.request<ConnectorStatus>("GET", `${connectorPath(name)}/status`);
+        const { connector } = await service.request<ConnectorStateInfo>("GET", `${connectorPath(name)}/status`);
         if (connector.state !== "STOPPED") throw new StartError(`${name} must be stopped before its offsets change.`);
         const planned = set === undefined ? [] : parseJsonArgument(set, "--set");
         return printDryRun(terminal, options, planned, [`${reset ? "delete" : "set"} the offsets of ${name}`]);
@@ -242,10 +242,10 @@ async function opened(called: Command, terminal: Terminal) {
 }
 
 /** Waits until the connector runs, or until it is known why not. */
-async function startedStatus(service: ConnectRestClient, name: string): Promise<ConnectorStatus> {
+async function startedStatus(service: ConnectRestClient, name: string): Promise<ConnectorStateInfo> {
   const endMs = performance.now() + startMsMax;
   for (;;) {
-    const status = await service.request<ConnectorStatus>("GET", `${connectorPath(name)}/status`);
+    const status = await service.request<ConnectorStateInfo>("GET", `${connectorPath(name)}/status`);
     const isSettled = status.tasks.length > 0 || ["FAILED", "STOPPED", "PAUSED"].includes(status.connector.state);
     if ((isSettled && mostSevereConnectorState({ status }) !== "UNASSIGNED") || performance.now() > endMs)
       return status;

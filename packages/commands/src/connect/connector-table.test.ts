@@ -6,7 +6,7 @@ import { formatConnectorTable } from "./connector-table.ts";
 
 function connector(name: string, ...workers: readonly string[]): ListedConnector {
   const tasks = workers.map((worker, id) => ({ id, state: "RUNNING", worker_id: worker }));
-  return { status: { name, type: "source", connector: { state: "RUNNING" }, tasks } };
+  return { status: { name, type: "source", connector: { state: "RUNNING", worker_id: "a:8083" }, tasks } };
 }
 
 test("the connector table lists each connector's workers, unless there is only one worker", () => {
