@@ -23,6 +23,7 @@ const pages = {
   ...withVersion("README.md", inCommands),
   ...withVersion("docs/start/tutorial.md", inCommands),
   ...withVersion("examples/chat/README.md", inCommands),
+  ...withVersion("docs/develop/to-production.md", inCommands),
   ...withVersion("docs/operate/production.md", inCommands),
   ...withVersion("packages/env/src/version.ts", /(?<= = ").*(?=")/),
   ...withVersion("deploy/helm/Chart.yaml", /(?<=^(?:version|appVersion): ).*/gm),
