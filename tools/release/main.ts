@@ -12,7 +12,7 @@ import { join } from "node:path";
 import { installFor } from "../../tests/interop/src/suite-steps.ts";
 import { glob } from "../glob.ts";
 import { currentRelease, version } from "../releases.ts";
-import { report, runSteps } from "../steps.ts";
+import { report, runSteps, type StepResult } from "../steps.ts";
 import { root } from "../tests/tiers.ts";
 import { printTimes, recordTimes } from "../tests/times.ts";
 import { extractLastManual } from "./last-manual.ts";
@@ -43,17 +43,18 @@ function requireCommittedFiles(): void {
     refuse(`The files are not those of the commit ${commit}. A release is tested at one commit.`);
 }
 
-async function runPortion(number: string): Promise<void> {
+async function runPortion(number: string): Promise<StepResult[]> {
   const steps = portions[Number(number) - 1]!;
   const title = `Portion ${number} of ${portions.length} at ${commit}`;
   console.log(`${title} takes about ${minutesOf(steps)} minutes.`);
   rmSync(passFile(number), { force: true });
+  for (const name of glob(["*.tgz", "SHA256SUMS"], { cwd: folder })) rmSync(join(folder, name));
   installFor(steps);
   const results = await runSteps(steps, { concurrency });
   const hasPassed = report(title, results);
   requireCommittedFiles();
   if (hasPassed) writeFileSync(passFile(number), "");
-  recordTimes(results);
+  return results;
 }
 
 function pack(): void {
@@ -85,6 +86,9 @@ if (variable !== undefined) refuse(`Unset ${variable}, because it can shorten or
 
 mkdirSync(folder, { recursive: true });
 extractLastManual(lastManual);
-for (const number of args.length > 0 ? args : openPortions()) await runPortion(number);
+const results: StepResult[] = [];
+for (const number of args.length > 0 ? args : openPortions()) results.push(...(await runPortion(number)));
 if (openPortions().length === 0) pack();
 else console.log(`These portions have not passed at ${commit}: ${openPortions().join(", ")}.`);
+// This changes a committed file, so no portion could pass afterwards.
+recordTimes(results);

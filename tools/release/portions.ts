@@ -34,7 +34,7 @@ export function minutesOf(steps: readonly Step[]): number {
   return Math.ceil(steps.reduce((sum, step) => sum + secondsOf(step), 0) / concurrency / 60);
 }
 
-/** Neighbours stay together, so that a fix concerns few portions. */
+/** Neighbours stay together, so that a portion installs few other systems. */
 export function portionsOf<T extends Step>(steps: readonly T[]): T[][] {
   const portions: T[][] = [];
   for (const step of steps) {
