@@ -10,6 +10,9 @@
  * `follow` returns three deletions, and then looks for the children of these orders in the same way. If it cannot find the
  * rows, as after a restart, which leaves no view, the cascade is *missed*: each table that it can have reached gets a snapshot.
  *
+ * An open transaction delays InnoDB's purge, so a *next* view opens every second. Once the reader has passed that view's
+ * end, the view is *promoted* to be the *current* one, and the recent changes that it contains are forgotten.
+ *
  * The foreign keys come from the catalog, which is ahead of the binlog's reader. So the reader is in one of three states:
  *
  * | state | meaning | next |
@@ -20,8 +23,8 @@
  *
  * The reader calls `beginTransaction`, then `beginEvent` for each event and `follow` for each row, and `advance` at the end.
  *
- * Invariant: for each table that a view does not list as outdated, its rows with the recent changes are those at the
- * reader's position, once that is behind the view's end.
+ * Invariant: the current view and the recent changes together have a table's rows at the reader's position, unless the
+ * view lists that table as outdated.
  */
 import { createProblem } from "@samsa/health/problems";
 import type { ChangedRow, RowsEventContent } from "../binlog/binlog-events.ts";
@@ -89,6 +92,7 @@ export class CascadeFinder implements AsyncDisposable {
     return [...new Set(this.#children.filter(this.#reading.isRead).map(fullTableName))];
   }
 
+  /** The parent tables whose own foreign keys the connector's user may not see. */
   get hiddenParents(): readonly string[] {
     return this.#foreignKeys.hiddenParents;
   }
@@ -112,6 +116,7 @@ export class CascadeFinder implements AsyncDisposable {
     this.#shapes.clear();
     await this.#views.close();
     if (found.keys.length > 0) await this.#views.renew();
+    // Whoever wrote the topics until now, such as Debezium, has left the cascades out.
     if (!reading.position.hasCascades) for (const child of this.#children) this.#readAgain(child);
     reading.position = { ...reading.position, hasCascades: true };
   }
@@ -267,6 +272,7 @@ export class CascadeFinder implements AsyncDisposable {
     const changed = await recent.find(view.database, key, literals);
     if ((changed.length > 0 && !recent.hasKey) || !changed.every((row) => takeRoom(room, row))) return undefined;
     const stored = await readChildren(view.database, key, literals, room);
+    // After a rename, an excluded column could be read under the name of an included one.
     if (stored?.length && (await this.#reading.columns.mayHaveMovedSecret(key.child))) return undefined;
     const rows = stored && [...changed, ...stored.filter((row) => !recent.has(row))];
     const isDeleted = after === null && key.onDelete === "cascade";

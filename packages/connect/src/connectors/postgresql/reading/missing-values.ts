@@ -6,12 +6,13 @@
  * catalog. The header of newer records then has `"missingValues":{"paid":"false"}`, and SQL gives `false` to the records
  * that lack the field. So the snapshot that the other readers need can run in the background.
  *
- * | a column | has a missing value | otherwise |
- * |---|---|---|
- * | is new in this survey | if `findAddedColumns` accepts the column, and its value is short and usual | its queries wait for a snapshot |
- * | has a stored value | while older records keep a known name and the same type | the same, and the value is dropped |
+ * A *survey* compares the catalog with the table's *fingerprint*, which is what the last survey has stored about it:
  *
- * The value is stored in the table's fingerprint, because PostgreSQL forgets it at a rewrite such as VACUUM FULL.
+ * - A new column gets a missing value if `findAddedColumns` accepts the column, and all readers can hold the value.
+ * - A column keeps its value as long as the older records have a known name and the same type for it.
+ * - The queries of a new column without a missing value wait for the snapshot.
+ *
+ * The value is stored in the fingerprint, because PostgreSQL forgets it at a rewrite such as VACUUM FULL.
  * `findMissingValues` decides at each survey, and the class `MissingValues` holds the result for those who build records.
  *
  * Invariant: a record has the name of a column with a missing value only for that column.
@@ -138,7 +139,10 @@ export class MissingValues {
     return this.#tables.get(table)?.has(column) === true;
   }
 
-  /** Whether records have got the name since the last survey. If so, the header of the column's records lacks a value that a survey finds now. */
+  /**
+   * Whether records have got this column since the last survey. Their header was built before the missing value was
+   * known, so the survey must not give the column one.
+   */
   wasMapped(table: string, column: string): boolean {
     return this.#mapped.get(table)?.has(column) === true;
   }

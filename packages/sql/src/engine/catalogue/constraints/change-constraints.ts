@@ -57,6 +57,7 @@ interface Change {
   readonly catalogue: Catalogue;
   readonly context: PlanContext;
   readonly warnings: string[];
+  /** The statement is from the log. Its writer has accepted it, so a replay must not refuse it. */
   readonly isReplayed?: true | undefined;
 }
 
@@ -70,6 +71,7 @@ export function withChangedConstraints(
 ): StatementOutcome {
   const warnings = [...(outcome.warnings ?? [])];
   const change = { catalogue: outcome.catalogue, context, warnings, isReplayed };
+  // CREATE … IF NOT EXISTS leaves the catalogue unchanged if the table exists.
   const definesTable =
     statement.type === "alter table" || (statement.type === "create source" && outcome.catalogue !== before);
   const changed = definesTable ? withOwnConstraints(statement, before, change, foreignKeys) : outcome.catalogue;
@@ -105,6 +107,7 @@ function withOwnConstraints(
   return catalogue.sources.get(table.name) === table ? catalogue : withSource(catalogue, table);
 }
 
+/** For a statement without `enforcesConstraints`: lists its logged foreign keys as not enforced. */
 function withLoggedKeys(
   table: DataSource,
   old: DataSource | undefined,

@@ -111,6 +111,7 @@ function fillRow(table: DataSource, row: Row, log: ProcessingLog): Row {
   const kept = keptFieldsOf(row);
   if (kept === undefined) return row;
   const { added, missing } = layoutOf(table);
+  // A short row first gets its full length, with the default of each added column that it lacks.
   const filled = missing.map((_, position) => valueAt(row, position, missing));
   const notes = new Set<RowNote>(notesOf(row));
   for (const { position, scaleAt, read } of added)
@@ -120,6 +121,7 @@ function fillRow(table: DataSource, row: Row, log: ProcessingLog): Row {
       filled[position] = value;
       if (scaleAt !== undefined) filled[scaleAt] = scale;
       notes.delete(field);
+      // A note that is a number is the position of a bad value.
       if (state === "bad") notes.add(position);
       else for (const reason of losses) log({ doing: `reading a record of ${table.topic}`, reason });
     }
