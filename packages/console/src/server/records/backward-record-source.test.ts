@@ -1,3 +1,4 @@
+/** The memory and the fetches that reading a page backwards takes. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FetchedRecords } from "@samsa/client/internals";
