@@ -125,6 +125,10 @@ for (const release of releasesSince("0.12")) {
       CREATE OR REPLACE MATERIALIZED VIEW shares AS SELECT country, sum(100 / parts) AS share FROM cities GROUP BY country`;
     assert.match(JSON.stringify(repeated), /shares has this definition already/);
     await assert.rejects(db.run`REFRESH TABLE cities`, /is not stored/);
+    const refusal = /is postgresql, ksqldb, auto, not 'standard'/;
+    await assert.rejects(db.run`SET 'samsa.sql.dialect' = 'standard'`, refusal);
+    const standard = db.with({ properties: { "samsa.sql.dialect": "standard" } });
+    await assert.rejects(rowsOf(standard, "SELECT * FROM clicks"), refusal);
   });
 
   test(`applying the file of ${release} adds its constraints, or fails for the rows that break them`, async () => {

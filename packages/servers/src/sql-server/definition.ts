@@ -42,8 +42,7 @@ export const sqlServer = defineServer<SqlSettings>({
     {
       key: dialectKey,
       defaultValue: "ksqldb",
-      description:
-        "The dialect of requests to ksqlDB's endpoints that choose none: `ksqldb`, `standard` or `postgresql`.",
+      description: "The dialect of requests to ksqlDB's endpoints that choose none: `ksqldb` or `postgresql`.",
     },
     {
       key: awaitImportKey,

@@ -10,8 +10,6 @@
 const auto = {
   /** A SELECT is first read in ksqlDB's grammar. */
   hasKsqldbSelect: true,
-  /** A SELECT that ksqlDB's grammar has read is planned as standard SQL all the same. */
-  plansKsqldbSelectAsStandard: false,
   /** Names are written and shown in lower case, and double quotes keep a case. */
   foldsToLowerCase: false,
   nestsComments: false,
@@ -62,7 +60,6 @@ export const autoDialect: Dialect = auto;
 
 export const postgresqlDialect: Dialect = {
   hasKsqldbSelect: false,
-  plansKsqldbSelectAsStandard: false,
   foldsToLowerCase: true,
   nestsComments: true,
   hasDollarQuotes: true,
@@ -89,14 +86,14 @@ export const postgresqlDialect: Dialect = {
   hasPsqlCommands: true,
 };
 
-const dialects: ReadonlyMap<string | undefined, Dialect> = new Map([
-  ["standard", { ...auto, plansKsqldbSelectAsStandard: true }],
-  ["postgresql", postgresqlDialect],
-]);
+const dialects: ReadonlyMap<string | undefined, Dialect> = new Map([["postgresql", postgresqlDialect]]);
 
-export const dialectNames = ["postgresql", "ksqldb", "standard", "auto"] as const;
+export const dialectNames = ["postgresql", "ksqldb", "auto"] as const;
 
-/** Takes a name in lower case. `ksqldb`, its other name `auto` and any unknown name give `autoDialect`. */
+/**
+ * Takes a name in lower case. `ksqldb`, its other name `auto` and any unknown name give `autoDialect`. Stored
+ * statements can name `standard`, which read and planned them in the same way.
+ */
 export function dialectNamed(name: string | undefined): Dialect {
   return dialects.get(name) ?? auto;
 }

@@ -113,7 +113,7 @@ test("a value that its type cannot have is refused", async () => {
   await assert.rejects(run(`${dialect("auto")} INSERT INTO t (id, doc) VALUES (2, '{');`), /JSON/);
 });
 
-test("the older dialects see these types as their own, and CREATE STREAM AS passes them on", async () => {
+test("ksqlDB's dialect see these types as their own, and CREATE STREAM AS passes them on", async () => {
   const { service, run, select, values } = await open(`${table}
     CREATE STREAM s (${columns}) WITH (KAFKA_TOPIC = 's');
     CREATE STREAM ordered WITH (KAFKA_TOPIC = 'ordered') AS SELECT rank FROM s WHERE rank < 'high';
@@ -126,7 +126,7 @@ test("the older dialects see these types as their own, and CREATE STREAM AS pass
   assert.match(JSON.stringify(service.problems), /level is compared as text/);
   assert.match(values("latest"), /^{"at":1769860800000,"doc":{"a"/i);
   await run(
-    `${dialect("standard")} CREATE MATERIALIZED VIEW old AS SELECT "sentAt", took, doc->'b' AS b FROM s WHERE rank < 'high';`,
+    `${dialect("ksqldb")} CREATE MATERIALIZED VIEW old AS SELECT "sentAt", took, doc->'b' AS b FROM s WHERE rank < 'high';`,
   );
   await run(`${dialect("postgresql")} INSERT INTO s VALUES (${inserted});`);
   assert.equal(

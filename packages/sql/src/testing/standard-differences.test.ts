@@ -31,7 +31,7 @@ const same = [
   "city, SUM(n) FROM s GROUP BY city HAVING SUM(n) > 1",
 ];
 
-test("a pull query names the standard dialect once if a result differs there, and a persistent query never", async (context) => {
+test("a pull query names the dialect postgresql once if a result differs there, and a persistent query never", async (context) => {
   const service = openTestService();
   context.after(() => service.close());
   await executeStatements(
@@ -45,7 +45,7 @@ test("a pull query names the standard dialect once if a result differs there, an
     await queryRowsAsJson(service, `SELECT ${query};`);
     const hints = service.problems
       .splice(0)
-      .filter(({ reason }) => reason.endsWith("SET 'samsa.sql.dialect' = 'standard';"));
+      .filter(({ reason }) => reason.endsWith("SET 'samsa.sql.dialect' = 'postgresql';"));
     assert.equal(hints.length, Number(different.includes(query)), query);
   }
 });

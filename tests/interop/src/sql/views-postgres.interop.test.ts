@@ -58,7 +58,7 @@ async function compare(dialect: ViewCase["dialect"], first: number, length: numb
 }
 
 for (const [dialect, file] of [
-  ["standard", "postgres-digests.txt"],
+  ["ksqldb", "postgres-digests.txt"],
   ["postgresql", "postgres-digests-4.txt"],
 ] as const) {
   test(`the views of the quick tier equal PostgreSQL after each step, in the dialect ${dialect}`, async () => {

@@ -197,7 +197,7 @@ scenario(
     assert.match(await sql.health(), /^warning view-in-doubt .*t.n was renamed or dropped.*CREATE OR REPLACE TABLE t/s);
     await sql.run(`CREATE OR REPLACE TABLE t (id INT PRIMARY KEY, m INT) ${ofDatabase};`);
   },
-  "standard",
+  "ksqldb",
 );
 
 scenario("RENAME COLUMN gives the older records of a database's stream the new name", async (sql) => {
@@ -244,7 +244,7 @@ scenario(
 
 test("a program that has ended is only a notice, although its view has unread records", () =>
   StreamsNode.with({}, async (node) => {
-    const sql = driverOf(node, "standard");
+    const sql = driverOf(node, "ksqldb");
     await sql.start("program");
     await sql.run(
       `CREATE TABLE t (id INT PRIMARY KEY, n INT) ${plain}; CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM t;`,

@@ -76,7 +76,7 @@ export class SourceWriter {
   /** The rows of a one-off SELECT over the records before these ends, in JSON and sorted. */
   async resultAt(query: string, ends: TopicEnds | undefined): Promise<string[]> {
     const service = openTestService();
-    runStatements(service, `${viewCaseSources} SET 'samsa.sql.dialect' = 'standard';`);
+    runStatements(service, `${viewCaseSources} SET 'samsa.sql.dialect' = 'ksqldb';`);
     const bytesOf = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text));
     for (const { topic, key, value, timestamp } of this.#records.filter((record) => !ends || isBefore(record, ends)))
       service.write(topic, { key: bytesOf(key), value: bytesOf(value), timestamp });

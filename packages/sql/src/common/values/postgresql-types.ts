@@ -49,7 +49,7 @@ export const numericType: DecimalSqlType = {
   isExact: true,
 };
 
-/** From this scale on, a computed number shows no trailing zeros. A quotient has it in the dialect `standard`. */
+/** From this scale on, a computed number shows no trailing zeros. A quotient has it in ksqlDB's dialect. */
 export const openScale = 20;
 
 export const isJsonType = ({ variant }: SqlType): boolean => variant === "json" || variant === "jsonb";

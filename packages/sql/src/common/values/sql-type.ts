@@ -37,7 +37,7 @@ export interface Collation {
 export const collationOrigins = ["constant", "own column", "database", "column", "COLLATE"] as const;
 export type CollationOrigin = (typeof collationOrigins)[number];
 
-/** Only columns of the dialect `postgresql` keep these. The dialect `standard` has them only within an expression. */
+/** Only columns of the dialect `postgresql` keep these. ksqlDB's dialect has them only within an expression. */
 interface PostgresqlDetails {
   readonly variant?: Variant | undefined;
   /** The length of a text, or the decimal places of a second. */

@@ -94,7 +94,7 @@ export const compactionLagMs: number = 7 * 24 * 60 * 60 * 1000;
 
 /**
  * Retention would delete the rows of a table that do not change. A database's changes are all kept, since one can lack
- * a key or a large value. Scripts of the older dialects can delete records by offset, which needs the policy `delete`.
+ * a key or a large value. Scripts of ksqlDB's dialect can delete records by offset, which needs the policy `delete`.
  */
 function withRowsKept(
   properties: SourceProperties,

@@ -19,7 +19,7 @@ import { isComparison } from "../postgresql/expressions/comparisons.ts";
 import { compileStandardExpression } from "../postgresql/expressions/compile.ts";
 import { isVolatile } from "../postgresql/expressions/volatile.ts";
 
-export const dialectHint = "For that, run SET 'samsa.sql.dialect' = 'standard';";
+export const dialectHint = "For that, run SET 'samsa.sql.dialect' = 'postgresql';";
 
 /** The standard's result of an aggregate function, from ksqlDB's and the number of values that were not NULL. */
 type StandardResult = (result: SqlValue, count: number) => SqlValue;

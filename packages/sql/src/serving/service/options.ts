@@ -29,7 +29,7 @@ export interface SqlOptions extends KafkaOptions {
    * The dialect of calls that do not set `samsa.sql.dialect`; `postgresql` by default. `auto` is another name of
    * `ksqldb`. It is required if the service has a stream or table of another dialect than PostgreSQL's.
    */
-  readonly dialect?: "postgresql" | "ksqldb" | "standard" | "auto" | undefined;
+  readonly dialect?: "postgresql" | "ksqldb" | "auto" | undefined;
   /** The memory that all pull and push queries may use together; by default a third of the heap's limit. */
   readonly queryBytesMax?: number;
   /**

@@ -82,6 +82,7 @@ import { ownRowsOptions } from "./sessions/own-writes.ts";
 import { withPlannedCatalogue } from "./sessions/planned-catalogue.ts";
 import { prepareCommand } from "./sessions/prepare-command.ts";
 import { failingAtErrors } from "./sessions/row-error-log.ts";
+import { checkedSetting } from "./sessions/session-settings.ts";
 import { endSession, requireUsableSession, transactionStatusOf } from "./sessions/session-state.ts";
 import { queryInTransaction } from "./sessions/transaction-query.ts";
 import {
@@ -350,7 +351,10 @@ export class SqlService implements SqlEngine {
     const { defaultDialect } = this.#parts;
     if (defaultDialect !== undefined && dialectNameOf(properties) === undefined)
       properties.set(dialectSetting, defaultDialect);
-    return { dialect: dialectNameOf(properties), defaultDialect };
+    const dialect = dialectNameOf(properties);
+    // An unknown name would give ksqlDB's results.
+    if (dialect !== undefined) checkedSetting(dialectSetting, dialect);
+    return { dialect, defaultDialect };
   }
 
   async #parse(given: string, session: Session): Promise<Written> {

@@ -147,7 +147,7 @@ test("a quiet view is current, and writes no progress while other views change",
   assert.equal(view?.steps.length, steps);
 });
 
-test("a timeout names the paused view, and a SELECT before the first step warns in the older dialects", async () => {
+test("a timeout names the paused view, and a SELECT before the first step warns in ksqlDB's dialect", async () => {
   const { id } = runningOf("debits").query;
   const waitingView = (name: string): string =>
     `SET 'samsa.sql.dialect' = 'postgresql'; CREATE MATERIALIZED VIEW ${name} AS SELECT count(*) FROM debits;`;

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { digestOfResults, randomViewCase, runViewCase } from "./random-cases.ts";
 
 for (const [dialect, file] of [
-  ["standard", "postgres-digests.txt"],
+  ["ksqldb", "postgres-digests.txt"],
   ["postgresql", "postgres-digests-4.txt"],
 ] as const)
   test(`random views of the dialect ${dialect} have PostgreSQL's recorded rows after each step, with crashes, and so do pull queries`, async () => {

@@ -12,7 +12,7 @@ import { type SimulatedInput, SimulatedView, sourcePartitions } from "./simulate
 import { TestCircuit } from "./test-circuit.ts";
 
 export interface ViewCase {
-  readonly dialect: "standard" | "postgresql";
+  readonly dialect: "ksqldb" | "postgresql";
   readonly query: string;
   readonly steps: readonly (readonly SimulatedInput[])[];
   readonly random: Random;
@@ -24,10 +24,10 @@ export const viewCaseSources = `
   CREATE TABLE u (id INT PRIMARY KEY, a INT, b INT, c VARCHAR) WITH (KAFKA_TOPIC = 'u', FORMAT = 'JSON');`;
 
 /** Rows are out of order, but not late. A key's records go to any partition, as with different partitioners. */
-export function randomViewCase(seed: number, stepCount = 8, dialect: ViewCase["dialect"] = "standard"): ViewCase {
+export function randomViewCase(seed: number, stepCount = 8, dialect: ViewCase["dialect"] = "ksqldb"): ViewCase {
   const { random } = createSimulation({ seed }).world("views");
   const query =
-    dialect === "standard"
+    dialect === "ksqldb"
       ? randomQuery(random, seed % 4)
       : (Object.values(builderQueries)[seed] ?? randomQuery(random, 1 + (seed % 2), postgresqlGrammar));
   const orNull = <Value>(value: Value): Value | null => (random.integer(7) === 0 ? null : value);

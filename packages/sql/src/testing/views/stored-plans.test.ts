@@ -57,7 +57,7 @@ test("the statements of 0.9 keep their plans, the entries of their stores and th
   assert(lines.length >= 300);
   for (const line of lines) {
     const [tasks = "", , , query = ""] = line;
-    assert.deepEqual([tasks, ...(await recordPlan("standard", Number(tasks), query)), query], line);
+    assert.deepEqual([tasks, ...(await recordPlan("ksqldb", Number(tasks), query)), query], line);
   }
 });
 

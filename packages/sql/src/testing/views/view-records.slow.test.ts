@@ -6,7 +6,7 @@ import { randomViewCase, viewCaseSources } from "./random-cases.ts";
 import { type SimulatedInput, type SimulatedOutput, SimulatedView } from "./simulated-view.ts";
 import { SimulatedWholeView } from "./simulated-whole-view.ts";
 
-const dialectOf = (seed: number): "standard" | "postgresql" => (seed % 2 === 0 ? "standard" : "postgresql");
+const dialectOf = (seed: number): "ksqldb" | "postgresql" => (seed % 2 === 0 ? "ksqldb" : "postgresql");
 
 /** The records that compaction leaves. */
 const compacted = (records: readonly SimulatedOutput[]): Map<string, SimulatedOutput> =>

@@ -231,7 +231,7 @@ test("what a view cannot do is refused with its name", () => {
     assert.throws(() => viewOf(query), message);
 });
 
-test("a SELECT follows the standard if it reads a view, if ksqlDB's dialect refuses it, or after SET", async () => {
+test("a SELECT follows the standard if it reads a view, or if ksqlDB's dialect refuses it", async () => {
   const service = openTestService();
   runStatements(
     service,
@@ -242,8 +242,6 @@ test("a SELECT follows the standard if it reads a view, if ksqlDB's dialect refu
   assert.deepEqual(await rowsOf("SELECT a, b > 0 FROM v"), [[1, null]]);
   assert.deepEqual(await rowsOf("SELECT lower('X'), b > 0 FROM s"), [["x", null]]);
   await assert.rejects(rowsOf("SELECT lower(c), typo FROM s"), /typo does not exist/i);
-  service.set("samsa.sql.dialect", "standard");
-  assert.deepEqual(await rowsOf("SELECT a, b > 0 FROM s"), [[1, null]]);
 });
 
 test("a SELECT that both dialects refuse gets the standard's error for what only that knows", async () => {

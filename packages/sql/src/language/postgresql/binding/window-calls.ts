@@ -64,7 +64,7 @@ const edgeValues: ReadonlyMap<string, (one: SqlValue, other: SqlValue) => SqlVal
   ["LAST_VALUE", (one: SqlValue, other: SqlValue) => other ?? one],
 ]);
 
-/** The functions that the older dialects lack. */
+/** The functions that ksqlDB's dialect lacks. */
 const postgresqlCalls: ReadonlyMap<string, typeof bindWindowCall> = new Map([
   ["PERCENT_RANK", bindRelativeRank],
   ["CUME_DIST", bindRelativeRank],

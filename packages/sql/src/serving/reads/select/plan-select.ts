@@ -21,7 +21,6 @@ import { planSelect } from "../../../language/ksqldb/plan/plan-select.ts";
 import type { PlanContext } from "../../../language/planning/plan-context.ts";
 import { compileRowCount } from "../../../language/postgresql/binding/row-counts.ts";
 import { planStandardQuery, type StandardPlan } from "../../../language/postgresql/plan-query.ts";
-import { sessionDialectOf } from "../../../language/settings/settings.ts";
 import { dialectOf, type SqlSemanticsVersion, versionOfSession } from "../../../language/settings/statement-version.ts";
 import { timeZoneOf } from "../../../language/settings/time-zone.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
@@ -76,15 +75,11 @@ export function chooseDialect(
   context: SelectContext,
 ): SelectStatement | PlannedStandardSelect {
   if (select.type === "standard select") return planStandardSelect(select, context);
-  const { text, tokens, properties, catalogue, plan } = context;
+  const { text, tokens, catalogue, plan } = context;
   const asStandard = (): PlannedStandardSelect =>
     planStandardSelect(readAsStandardSelect(text, select.at, tokens), context);
   const tables = [select.from, ...select.joins.map(({ source }) => source)];
-  if (
-    sessionDialectOf(properties).plansKsqldbSelectAsStandard ||
-    tables.some(({ name }) => catalogue.sources.get(name.name)?.view)
-  )
-    return asStandard();
+  if (tables.some(({ name }) => catalogue.sources.get(name.name)?.view)) return asStandard();
   try {
     if (select.emit === undefined) planPullQuery(select, plan);
     else planSelect(select, plan, undefined);

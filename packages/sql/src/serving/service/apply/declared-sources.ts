@@ -67,7 +67,7 @@ export function isSourceUnchanged(create: CreateSource, old: DataSource, catalog
       partsOf(old.declaration),
       partsOf(withDefaultStorage(create, old, { version: postgresqlVersion })),
     );
-  // The older dialects keep no declaration.
+  // ksqlDB's dialect keeps no declaration.
   const {
     topic,
     keyFormat = old.keyFormat.name,

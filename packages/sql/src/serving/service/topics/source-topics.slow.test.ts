@@ -65,7 +65,7 @@ test("a declared table's new topic keeps its rows unless it states otherwise, an
   await waitUntil(async () => (await list()).length === 0);
 });
 
-test("the new topic of an older dialect's table can be emptied, and takes keyless records once it has a stream", async () => {
+test("the new topic of ksqlDB's dialect's table can be emptied, and takes keyless records once it has a stream", async () => {
   await using service = await openSqlService({
     brokers,
     serviceId: "both",
@@ -76,9 +76,9 @@ test("the new topic of an older dialect's table can be emptied, and takes keyles
   const own = { "cleanup.policy": "compact,delete", "retention.ms": "-1" };
   await topics.create([{ name: "own", partitions: 1, configs: own }]);
   for (const [name, dialect, settings] of [
-    ["visits", "standard", "delete -1"],
-    ["dropped", "standard", "delete -1"],
-    ["own", "standard", "compact,delete -1"],
+    ["visits", "ksqldb", "delete -1"],
+    ["dropped", "ksqldb", "delete -1"],
+    ["own", "ksqldb", "compact,delete -1"],
     ["strict", "postgresql", "compact 604800000"],
   ] as const) {
     const properties = `WITH (KAFKA_TOPIC='${name}', FORMAT='JSON', PARTITIONS=1)`;

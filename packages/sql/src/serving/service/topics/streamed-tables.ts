@@ -5,7 +5,7 @@ import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { compactionLagMs } from "../../../engine/catalogue/create-source.ts";
 import { storedTableLag } from "../../../engine/topics/topic-settings.ts";
 
-/** CREATE TABLE of the older dialects gives these to its new topic. Any other topic stays as it is. */
+/** CREATE TABLE of ksqlDB's dialect gives these to its new topic. Any other topic stays as it is. */
 const settingsOfTable: Readonly<Record<string, string>> = {
   "cleanup.policy": "compact,delete",
   "retention.ms": "-1",
