@@ -41,6 +41,10 @@ test("admin.topics creates, adds partitions to, describes and deletes topics, wi
     { name: "new", partitions: 4 },
   ]);
   assert.deepEqual(codes(enlarged), ["UNKNOWN_TOPIC_OR_PARTITION", undefined]);
+  // A service that creates its topic at each start must still start.
+  assert.deepEqual(codes(await topics.create([{ name: "new", partitions: 3 }])), ["TOPIC_ALREADY_EXISTS"]);
+  for (const partitions of [1, 5])
+    await assert.rejects(topics.create([{ name: "new", partitions }]), /exists with 4 partitions/);
   const [found, gone] = await topics.describe(["new", "gone"]);
   assert.equal(found?.error === undefined && found?.partitions.length, 4);
   assert.equal(gone?.error?.message, "topic gone does not exist");

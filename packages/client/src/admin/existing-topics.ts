@@ -29,14 +29,17 @@ export async function refuseOtherSettings(
   if (differences.length > 0) throw new KafkaError("TOPIC_ALREADY_EXISTS", differences.join("\n"));
 }
 
-/** More replicas do no harm, and a partition has more during a reassignment. */
+/**
+ * More replicas do no harm, and a partition has more during a reassignment. An operator may also add partitions, and
+ * the program must still start afterwards. Only a single partition is a promise, of one order for all records.
+ */
 function layoutDifferences({ name, assignments, ...requested }: TopicToCreate, found: TopicInfo): string[] {
   const partitions = assignments?.length ?? requested.partitions ?? -1;
   const replicas = assignments?.[0]?.length ?? requested.replicationFactor ?? -1;
   const count = found.partitions.length;
   const fewest = found.partitions.reduce((least, each) => Math.min(least, each.replicas.length), replicas);
   const differences: string[] = [];
-  if (partitions > 0 && partitions !== count) {
+  if (partitions > count || (partitions === 1 && count > 1)) {
     const command = partitions > count ? `, or run: samsa topics alter ${name} --partitions ${partitions}` : "";
     differences.push(
       `The topic ${name} exists with ${count} partitions, not ${partitions}. Request ${count}${command}`,

@@ -94,8 +94,9 @@ export class TopicsAdmin {
 
   /**
    * Creates topics, with a result or an error for each. A topic that exists as requested has the error
-   * TOPIC_ALREADY_EXISTS. If one exists with other partitions or settings, or with fewer replicas, the call rejects with
-   * that code, because the program would rely on what the topic does not have. The other topics are still created.
+   * TOPIC_ALREADY_EXISTS. If one exists with other settings, with fewer partitions or replicas, or with several
+   * partitions instead of one, the call rejects with that code, because the program would rely on what the topic does
+   * not have. The other topics are still created.
    * @example
    * for (const { name, error } of await kafka.admin().topics.create([{ name: "orders", partitions: 6 }]))
    *   if (error !== undefined) console.error(name, error.code);
