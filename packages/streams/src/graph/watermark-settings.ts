@@ -33,6 +33,8 @@ export interface WatermarkOptions {
 
 export type WatermarkSettings = Required<WatermarkOptions>;
 
+export const defaultMaxAheadMs = 600_000;
+
 export function resolveWatermarkSettings(options: boolean | WatermarkOptions): WatermarkSettings | undefined {
   if (options === false) return undefined;
   if (options !== true)
@@ -41,7 +43,7 @@ export function resolveWatermarkSettings(options: boolean | WatermarkOptions): W
     idleMs = 5000,
     maxPauseMs = 24 * 60 * 60 * 1000,
     clockLagMs = Number.MAX_SAFE_INTEGER,
-    maxAheadMs = 600_000,
+    maxAheadMs = defaultMaxAheadMs,
     maxLeadRecords = 100_000,
   } = options === true ? {} : options;
   checkWholeNumbers({ idleMs, maxPauseMs, clockLagMs, maxAheadMs }, 0);

@@ -1,7 +1,8 @@
 /** The time of partitions that are read to their end and get no records. */
-import type { WatermarkSettings } from "../graph/watermark-settings.ts";
+import { defaultMaxAheadMs, type WatermarkSettings } from "../graph/watermark-settings.ts";
 import type { UnconfirmedTime } from "../records/topic-record.ts";
 import { joinWriters } from "../records/writers-header.ts";
+import { clockToleranceMs } from "./partition-time.ts";
 
 export interface SourceTime {
   readonly watermarkMs: number;
@@ -11,16 +12,20 @@ export interface SourceTime {
 
 /**
  * Idle partitions follow the slowest of the others. If all are idle they follow the fastest, so that the result does
- * not depend on which one was read last. A jump that no record has refuted by then counts too.
+ * not depend on which one was read last. A jump that no record has refuted by then counts too, once the clock has
+ * reached it. A program that closes its windows with records from the future says so by raising `maxAheadMs`.
  */
 export function timeOfIdleSources(
   sources: readonly SourceTime[],
-  { clockLagMs }: WatermarkSettings,
+  { clockLagMs, maxAheadMs }: WatermarkSettings,
   nowMs: number,
 ): number {
   const active = sources.filter(({ isIdle }) => !isIdle);
   if (active.length > 0) return Math.min(...active.map(({ watermarkMs }) => watermarkMs));
-  const jumps = sources.map(({ unconfirmed }) => (unconfirmed?.writers ? -1 : (unconfirmed?.highestMs ?? -1)));
+  const latestMs = nowMs + (maxAheadMs > defaultMaxAheadMs ? maxAheadMs : clockToleranceMs);
+  const jumps = sources
+    .map(({ unconfirmed }) => (unconfirmed?.writers ? -1 : (unconfirmed?.highestMs ?? -1)))
+    .filter((jumpMs) => jumpMs <= latestMs);
   return Math.max(Math.floor(nowMs - clockLagMs), ...jumps, ...sources.map(({ watermarkMs }) => watermarkMs));
 }
 

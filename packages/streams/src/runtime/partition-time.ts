@@ -11,7 +11,7 @@ import { joinWriters, writersOf } from "../records/writers-header.ts";
 /** Smaller steps need no confirmation. Clocks that differ by less are a matter for the grace period. */
 const jumpMsMax = 60_000;
 /** The clocks of two machines can differ by this much without being wrong. */
-const clockToleranceMs = 1000;
+export const clockToleranceMs = 1000;
 
 const confirmed: UnconfirmedTime = { jumpMs: -1, highestMs: -1, writers: undefined };
 

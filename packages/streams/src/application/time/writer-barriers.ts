@@ -41,8 +41,10 @@ export class WriterBarriers {
     this.#pass(topic, writers, passed)
       .catch((error: unknown) => {
         if (signal.aborted) return;
-        if (KafkaError.is(error)) logger.warn(`The watermark of ${topic} waits for its writers: ${messageOf(error)}`);
-        else failed(error);
+        if (!KafkaError.is(error)) return failed(error);
+        logger.warn(
+          `The watermark of ${topic} waits for its writers (${writers}). If one of them will not run again, delete its group with samsa groups delete. ${messageOf(error)}`,
+        );
       })
       .finally(() => this.#waitingTopics.delete(topic));
   }
