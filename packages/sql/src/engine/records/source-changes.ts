@@ -127,6 +127,7 @@ export class SourceChangeDecoder {
   readonly #time: ReadNode["time"];
   readonly #needed: readonly number[];
   readonly #mayNeedRow: ReadNode["mayNeedRow"];
+  readonly #salvages: boolean;
   readonly #log: ProcessingLog;
   readonly #reader: RowReader;
   /** Times are read ahead of the rows. With one reader, losses that are reported only once would be lost. */
@@ -161,21 +162,30 @@ export class SourceChangeDecoder {
     this.#ofOtherKeys = isWatched && source.envelope ? { skipped: 0, changed: 0 } : undefined;
     this.#reader = createRowReader(source, used, isWatched, salvages ? { needed } : undefined);
     this.notes = this.#reader.notes;
-    this.#timeReader = time === undefined ? this.#reader : createRowReader(source, timeColumnsOf(source));
+    this.#salvages = salvages === true;
+    this.#timeReader =
+      time === undefined
+        ? this.#reader
+        : createRowReader(source, timeColumnsOf(source), false, salvages ? { needed } : undefined);
     this.#columns = columnsWithRole(source, "value");
     this.#keyCount = columnsWithRole(source, "key").length;
     if (hasIrreproducibleKeyBytes(source))
       this.#writeKey = this.#keyCount === 0 ? () => null : createKeyWriter(sourceKeyFormatAndColumns(source));
   }
 
-  /** The time of the record's row; negative if the record is skipped. */
+  /**
+   * The time of the record's row; negative if the record is skipped. With `salvages`, an unreadable record keeps its own
+   * time, so that it reaches `changeOf`, which reports the error.
+   */
   timeOf({ key, value, timestamp, headers }: SourceRecord): number {
     const recordTimeMs = Math.max(timestamp, 0);
     if (this.#time === undefined || value === null) return recordTimeMs;
     const doing = `reading the time of a record of ${this.#source.topic}`;
+    let row: Row | undefined;
     try {
-      const row = this.#timeReader.read(key, value, headers);
-      const { operation, isTombstone } = this.#timeReader.notes;
+      row = this.#timeReader.read(key, value, headers);
+      const { operation, isTombstone, failed } = this.#timeReader.notes;
+      if (this.#salvages && failed.some((at) => this.#needed.includes(at))) return recordTimeMs;
       // These changes usually have no columns but the key.
       if (isTombstone || operation === "d" || operation === "t") return recordTimeMs;
       takeValueLosses();
@@ -184,6 +194,7 @@ export class SourceChangeDecoder {
       if (timeMs < 0) this.#log({ doing, reason: `${this.#time.text} is NULL or before 1970` });
       return timeMs;
     } catch (error) {
+      if (this.#salvages && row === undefined) return recordTimeMs;
       if (!this.#isBlankLine(key, value) && !this.#isFormerKey(key)) this.#log({ doing, reason: messageOf(error) });
       return -1;
     }

@@ -72,6 +72,22 @@ test("a record that does not fit stops such a query too, until its replacement s
   assert.deepEqual(await rows(), ["[1]", "[3]"]);
 });
 
+test("a bad value stops only the queries that name its column, also in a stream with a timestamp column", async () => {
+  await using service = await open("columns");
+  const properties = new Map(fromBeginningSession.properties).set("samsa.sql.dialect", "postgresql");
+  const execute = (statements: string) => service.execute(statements, { ...fromBeginningSession, properties });
+  await execute(`CREATE STREAM sales (id int, cents int, ms bigint) WITH (PARTITIONS = 1, TIMESTAMP = 'ms');
+    CREATE STREAM ids AS SELECT id FROM sales; CREATE STREAM dear AS SELECT id FROM sales WHERE cents > 0;`);
+  await using producer = kafka.producer();
+  for (const [id, cents] of [5, "n/a", 7].entries())
+    await producer.send("sales", { value: JSON.stringify({ id, cents, ms: Date.now() }) });
+  const rows = () => querySortedJsonRows(service, "SELECT id FROM ids;");
+  await waitUntil(async () => (await rows()).at(-1) === "[2]");
+  assert.deepEqual(await rows(), ["[0]", "[1]", "[2]"]);
+  await waitUntil(async () => (await codesOf(service)) === "query-failed");
+  assert.match(JSON.stringify(await execute("SHOW QUERIES;")), /offset 1 in partition 0 of sales cannot be read/);
+});
+
 /** Replaces some methods of an object that has private members. */
 const overriding = <Target extends object>(target: Target, methods: Partial<Target>): Target =>
   new Proxy(target, {

@@ -28,7 +28,7 @@ const misplacedKeyWarning =
 export function readRows(node: ReadNode, context: TopologyContext): RowStreamOrTable {
   const { source, time } = node;
   const { builder, from, log, nameOf } = context;
-  const changes = new SourceChangeDecoder(node, log, context.hasRawKeys);
+  const changes = new SourceChangeDecoder({ ...node, salvages: node.needed !== undefined }, log, context.hasRawKeys);
   const timeOf = (record: SourceRecord): number => {
     const timeMs = changes.timeOf(record);
     if (timeMs <= Number.MAX_SAFE_INTEGER) return timeMs;

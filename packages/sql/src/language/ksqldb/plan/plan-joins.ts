@@ -28,7 +28,9 @@ import {
 } from "../../planning/relation.ts";
 import { planTimestampColumn } from "../../planning/row-time.ts";
 import { type PlanStage, scopeOfRelation } from "../../planning/stage.ts";
+import type { DataSource } from "../../sources/source.ts";
 import type { JoinClause, AliasedSource as SourceClause } from "../parser/joins.ts";
+import { expressionsOfSelect, hasStandardExpressions, type SelectStatement } from "../parser/select.ts";
 import { freeName } from "./select-items.ts";
 import { requireJoinKey } from "./standard-expressions.ts";
 
@@ -39,20 +41,30 @@ const kinds: Readonly<Record<JoinClause["kind"], JoinKind>> = {
   FULL: "outer",
 };
 
-export function planFromClause(from: SourceClause, joins: readonly JoinClause[], context: PlanContext): PlanStage {
-  return joins.reduce((stage, join) => planJoin(stage, join, context), planSource(from, context));
+export function planFromClause(select: SelectStatement, context: PlanContext): PlanStage {
+  const planOf = (clause: SourceClause): PlanStage => planSource(clause, select, context);
+  return select.joins.reduce((left, join) => planJoin(left, planOf(join.source), join, context), planOf(select.from));
 }
 
-function planSource({ name, alias = name }: SourceClause, context: PlanContext): PlanStage {
+function planSource({ name, alias = name }: SourceClause, select: SelectStatement, context: PlanContext): PlanStage {
   const source = context.source(name);
   const relation = relationOfSource(source, alias.name);
   const time = source.timestamp === undefined ? {} : { time: planTimestampColumn(source.timestamp, relation, context) };
-  return { node: { type: "read", source, ...time }, relation, scope: scopeOfRelation(relation) };
+  const isStrict = hasStandardExpressions(select) && source.kind === "STREAM";
+  const needed = isStrict ? { needed: neededColumnsOf(select, source, relation) } : {};
+  return { node: { type: "read", source, ...time, ...needed }, relation, scope: scopeOfRelation(relation) };
 }
 
-function planJoin(left: PlanStage, clause: JoinClause, context: PlanContext): PlanStage {
+/** A join of streams needs all columns, because a later version of the query can read any column of its stored rows. */
+function neededColumnsOf(select: SelectStatement, { timestamp }: DataSource, { columns }: Relation): number[] {
+  const needsAll = select.items.some(({ type }) => type === "all columns") || select.joins.some(({ within }) => within);
+  const parts = expressionsOfSelect(select).flatMap(subexpressionsOf);
+  const names = new Set(parts.flatMap((part) => (part.type === "column" ? part.name.name : [])));
+  return columns.flatMap(({ name }, at) => (needsAll || names.has(name) || name === timestamp?.column ? at : []));
+}
+
+function planJoin(left: PlanStage, right: PlanStage, clause: JoinClause, context: PlanContext): PlanStage {
   const { source, on } = clause;
-  const right = planSource(source, context);
   refuseDuplicateSource(left.relation, source.alias ?? source.name);
   // The key column of an earlier join can no longer be named.
   const earlier = left.relation.columns.map((column) => (column.source === "" ? { ...column, name: "" } : column));

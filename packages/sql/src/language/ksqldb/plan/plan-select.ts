@@ -100,8 +100,8 @@ function keyIndexesOf({ keys, columns, window }: Relation): ReadonlyMap<string, 
 
 /** `into` is as in `planSelect`. */
 export function planSelectClauses(select: SelectStatement, context: PlanContext, into: string | undefined): PlanStage {
-  const { from, joins, where, groupBy, having, items, emit, window } = select;
-  let stage = planFromClause(from, joins, context);
+  const { where, groupBy, having, items, emit, window } = select;
+  let stage = planFromClause(select, context);
   if (where !== undefined) stage = planFilter(stage, where, context, "WHERE");
   const expressions = items.flatMap((item) => (item.type === "value" ? [item.value] : []));
   const grouped = having === undefined ? expressions : [...expressions, having];
