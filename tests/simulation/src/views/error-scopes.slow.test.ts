@@ -45,6 +45,22 @@ tableScenario("the live queries of other shops never see an error, on any server
   assert.equal(await sql.fresh("SELECT * FROM totals ORDER BY 1"), "north,200 south,505");
 });
 
+tableScenario("an error names a row that the read needs, and says when that row is repaired", async (sql) => {
+  await sql.run(`${products}; INSERT INTO products VALUES (3, 'west', 3, 1), (4, 'west', 4, 1);
+    CREATE TABLE orders (id int PRIMARY KEY, product int); INSERT INTO orders SELECT id, id FROM products;
+    CREATE MATERIALIZED VIEW prices AS SELECT id, cents / pack AS price FROM products;
+    CREATE MATERIALIZED VIEW totals AS SELECT shop, sum(cents / pack) FROM products GROUP BY shop;
+    UPDATE products SET pack = 0`);
+  for (const id of [1, 2, 3, 4]) {
+    const order = `SELECT price FROM orders o JOIN prices p ON p.id = o.product WHERE o.id = ${id}`;
+    await assert.rejects(sql.fresh(order), new RegExp(`in the row with id = ${id}\\.`));
+  }
+  const west = () => sql.fresh("SELECT * FROM totals WHERE shop = 'west'").catch(String);
+  const named = /in the row with .*cents = (\d)/.exec(await west())?.[1];
+  await sql.run(`UPDATE products SET pack = 1 WHERE cents = ${named}`);
+  assert.match(await west(), /That row has changed since, but other rows still have such an error/);
+});
+
 tableScenario("a live query fails when a row fails that the view has never had", async (sql) => {
   await sql.run(`${products}; CREATE MATERIALIZED VIEW dear AS SELECT id, shop FROM products WHERE cents / pack > 500`);
   const [rows, count] = ["id", "count(*)::int"].map((item) =>

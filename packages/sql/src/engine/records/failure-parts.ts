@@ -27,6 +27,7 @@ export interface StoredParts {
 export const partsMax = 64;
 /** The characters of the names and values in all scopes. */
 const scopesLengthMax = 16 * 1024;
+const repairedNote = ". That row has changed since, but other rows still have such an error";
 
 export class FailureParts {
   readonly #forgotten: Set<string>;
@@ -38,7 +39,7 @@ export class FailureParts {
     for (const part of parts) this.#merge(part);
   }
 
-  /** `details` is undefined for a retraction. */
+  /** `rows` is negative for a retraction, which needs `details` only if they name its row. */
   count(scope: ErrorScope | undefined, rows: number, details: PartDetails | undefined): void {
     const count = this.#parts.size;
     this.#merge({ reason: "", condition: "", ...details, scope, rows, settledRows: 0, raisedMs: 0 });
@@ -68,10 +69,14 @@ export class FailureParts {
     const key = JSON.stringify(scope ?? null);
     const known = this.#parts.get(key);
     if (known === undefined) return void this.#parts.set(key, { ...given, scope });
+    const rows = known.rows + given.rows;
+    // A part names only its last row, and nobody should look for an error in a row that is repaired.
+    const isRepaired = given.rows < 0 && rows > 0 && given.reason === known.reason;
     this.#parts.set(key, {
       ...(given.rows > 0 ? given : known),
+      ...(isRepaired && { reason: known.reason.replace(/\.?$/, repairedNote) }),
       scope,
-      rows: known.rows + given.rows,
+      rows,
       settledRows: known.settledRows + given.settledRows,
       raisedMs: Math.max(known.raisedMs, given.raisedMs),
       events: mergeEvents(known.events, given.events),

@@ -86,7 +86,7 @@ export class RowFailures {
 
   /** Must get each error of an expression whose sum `note` gets later. */
   readonly countRow = (doing: string, weight: number, cause: unknown, failed: FailedRow | undefined): void => {
-    const row = weight > 0 && failed ? this.#scopes?.describe(failed) : undefined;
+    const row = failed && this.#scopes?.describe(failed);
     this.#count(doing, failed && this.#scopes?.ofRow(failed), weight, () => detailsOf(cause, row));
   };
 
@@ -150,7 +150,7 @@ export class RowFailures {
   #count(doing: string, scope: ErrorScope | undefined, rows: number, details?: () => PartDetails): void {
     if (rows === 0 || (this.#failures.has(doing) && !this.#parts.has(doing))) return;
     this.#isSaved = false;
-    this.#partsOf(doing).count(scope, rows, rows > 0 ? details?.() : undefined);
+    this.#partsOf(doing).count(scope, rows, details?.());
   }
 
   #partsOf(doing: string): FailureParts {

@@ -72,16 +72,29 @@ export async function findNeededFailure<Failure extends SourceFailure>(
 ): Promise<Failure | undefined> {
   if (isRandom(plan)) return failures[0];
   const suspects = new Set(suspectsOf(plan, failures));
+  const isCleared = async (suspect: Suspect<Failure>): Promise<boolean> => {
+    const relation = probeOf(suspect, [...suspects]);
+    if (relation === undefined) return false;
+    return !(await mayHaveRows({ ...plan, relation, fields: [], order: [], limit: 1, offset: 0 }));
+  };
   // Each cleared scan can be joined in the probes of the others.
   for (let count = Number.POSITIVE_INFINITY; suspects.size > 0 && suspects.size < count;) {
     count = suspects.size;
-    for (const suspect of suspects) {
-      const relation = probeOf(suspect, [...suspects]);
-      if (relation && !(await mayHaveRows({ ...plan, relation, fields: [], order: [], limit: 1, offset: 0 })))
-        suspects.delete(suspect);
-    }
+    for (const suspect of suspects) if (await isCleared(suspect)) suspects.delete(suspect);
   }
-  return suspects.values().next().value?.failures[0];
+  let [needed] = suspects;
+  // The error must name a row that this read needs, and not that of another tenant.
+  while (needed !== undefined && needed.failures.length > 1) {
+    const middle = needed.failures.length >> 1;
+    const firstHalf = sliceOf(needed, 0, middle);
+    needed = (await isCleared(firstHalf)) ? sliceOf(needed, middle) : firstHalf;
+  }
+  return needed?.failures[0];
+}
+
+function sliceOf<Failure>(suspect: Suspect<Failure>, start: number, end?: number): Suspect<Failure> {
+  const [failures, damages] = [suspect.failures.slice(start, end), suspect.damages.slice(start, end)];
+  return { ...suspect, failures: failures as [Failure], damages: damages as [Damage] };
 }
 
 /** Whether the result may depend on a row of the source, of which only these values could be read. */
