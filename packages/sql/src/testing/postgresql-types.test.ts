@@ -113,7 +113,7 @@ test("a value that its type cannot have is refused", async () => {
   await assert.rejects(run(`${dialect("auto")} INSERT INTO t (id, doc) VALUES (2, '{');`), /JSON/);
 });
 
-test("ksqlDB's dialect see these types as their own, and CREATE STREAM AS passes them on", async () => {
+test("ksqlDB's dialect sees these types as their own, and CREATE STREAM AS passes them on", async () => {
   const { service, run, select, values } = await open(`${table}
     CREATE STREAM s (${columns}) WITH (KAFKA_TOPIC = 's');
     CREATE STREAM ordered WITH (KAFKA_TOPIC = 'ordered') AS SELECT rank FROM s WHERE rank < 'high';

@@ -42,7 +42,7 @@ interface PostgresqlDetails {
   readonly variant?: Variant | undefined;
   /** The length of a text, or the decimal places of a second. */
   readonly modifier?: number | undefined;
-  /** The type has the rules of the dialect `postgresql`, such as microseconds. The standard dialect never sets this. */
+  /** The type has the rules of the dialect `postgresql`, such as microseconds. ksqlDB's dialect never sets this. */
   readonly isExact?: true;
   /** The type in the database, such as `money` or `bit(8)`, if the connector has converted the value to another one. */
   readonly databaseType?: string | undefined;

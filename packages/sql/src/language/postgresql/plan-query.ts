@@ -262,7 +262,7 @@ export function callsOfPlan(query: Query, { plainViews }: StandardPlan): Functio
   return queries.flatMap(allNodes).filter((node) => node.type === "call");
 }
 
-/** The results of the standard dialect have ksqlDB's types. */
+/** The results in ksqlDB's dialect have only ksqlDB's types. */
 function resultScalar(column: Column): Scalar {
   const given = columnScalar(column);
   const type = asResult(withoutRow(given)).type ?? column.type;

@@ -258,7 +258,7 @@ function requiringLength(value: CompiledExpression, type: SqlType): CompiledExpr
     : strict(unlimited, [cast(value, unlimited)], check);
 }
 
-/** Converts a column of a result in the standard dialect, whose clients and formats know only ksqlDB's types. */
+/** Converts a column of a result in ksqlDB's dialect, whose clients and formats know only ksqlDB's types. */
 export function asResult(value: CompiledExpression): CompiledExpression & { readonly type: SqlType } {
   const given = value.type ?? types.text;
   const [type, convert] = [plainType(given), plainConversion(given)];

@@ -131,7 +131,7 @@ export function applyOverloads(
   values: readonly CompiledExpression[],
   context: Pick<CompilerContext, "version" | "timeZone" | "database">,
 ): CompiledExpression | undefined {
-  // The standard dialect can read a source of the dialect `postgresql`.
+  // ksqlDB's dialect can read a source of the dialect `postgresql`.
   const isExact = dialectOf(context).hasExtendedFunctions || values.some(({ type }) => hasExactType(type));
   const given = values.map(({ type }) => typeName(type));
   let best: Overload | undefined;

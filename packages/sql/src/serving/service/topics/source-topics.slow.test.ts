@@ -65,7 +65,7 @@ test("a declared table's new topic keeps its rows unless it states otherwise, an
   await waitUntil(async () => (await list()).length === 0);
 });
 
-test("the new topic of ksqlDB's dialect's table can be emptied, and takes keyless records once it has a stream", async () => {
+test("the new topic of a table in ksqlDB's dialect can be emptied, and takes keyless records once it has a stream", async () => {
   await using service = await openSqlService({
     brokers,
     serviceId: "both",
