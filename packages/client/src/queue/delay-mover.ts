@@ -266,7 +266,7 @@ export class DelayMover {
     if (!this.#isClosed) this.#timer = this.#context.world.clock.setTimer(cleanUpIntervalMs, cleanUp);
   }
 
-  /** The topic has no retention, and the group's offsets expire, so moved jobs are deleted. Never rejects. */
+  /** The topic has no retention, and in Apache Kafka the group's offsets expire, so moved jobs are deleted. Never rejects. */
   async #cleanUp(levels: ReadonlyMap<number, Level>): Promise<void> {
     const { logger } = this.#context;
     const topic = this.#topic;

@@ -2,7 +2,7 @@
  * Periodically deletes expired offsets, and groups that have neither members nor offsets left.
  *
  * Invariant: an offset does not expire while members of its group subscribe to the topic, or while an open transaction
- * may change it, or while the state of a streams application depends on it.
+ * may change it, or while the state of a streams application or of a queue depends on it.
  */
 
 import type { GroupCoordinatorState } from "../group-coordinator/group-state.ts";
@@ -33,7 +33,8 @@ function expiredOf(state: GroupCoordinatorState, group: CoordinatedGroup): Group
     const isInUse = group.isSubscribedTo(topic);
     for (const [partition, committed] of partitions) {
       const isPending = offsets.isPending(group.id, topic, partition);
-      const isExpired = !isInUse && !isNeeded && !isPending && isOver(state, group, committed);
+      const isExpired =
+        !isInUse && !isNeeded && !hasMovedJobs(group, topic) && !isPending && isOver(state, group, committed);
       if (isExpired) records.push(offsetTombstone(group.id, topic, partition));
       else hasOffsetsLeft = true;
       // A later record would win over the commit of the open transaction.
@@ -53,6 +54,12 @@ function hasChangelog({ services }: GroupCoordinatorState, group: CoordinatedGro
     stateChangelogTopics.some(({ name }) => services.image().topics.topic(name) !== undefined),
   );
 }
+
+/**
+ * The workers of a queue read `NAME.delayed` as a group with that name. The jobs that they have moved can stay there for
+ * another group, and would run again without the offsets.
+ */
+const hasMovedJobs = ({ id }: CoordinatedGroup, topic: string): boolean => id === topic && topic.endsWith(".delayed");
 
 /**
  * Only a classic group stores when its last member left. In the others retention counts from the commit, so the offset
