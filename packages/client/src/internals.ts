@@ -173,6 +173,7 @@ export {
   headersOfJob,
   readJobFields,
   recurringTopicOf,
+  removedTopicOf,
   withoutJobHeaders,
 } from "./queue/job-record.ts";
 export { type PartitionRange, readRange, readRanges } from "./queue/offset-ranges.ts";

@@ -5,10 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import type { Kafka } from "@samsa/client";
+import { readRanges, withResolvedOffsets } from "@samsa/client/internals";
 import { StartError } from "../calling/start-error.ts";
 import { PartitionCopy } from "../standby/copying/partition-copy.ts";
+import { callCommand } from "../testing/call-command.ts";
 import { SimulatedCommands } from "../testing/simulated-commands.ts";
-import { read, withPair } from "../testing/standby-pair.ts";
+import { commit, read, withPair } from "../testing/standby-pair.ts";
 import { BackupClient } from "./backup-client.ts";
 import { BackupRetentionHolds } from "./retention-holds.ts";
 
@@ -125,3 +127,61 @@ test("a standby deletes finished jobs without a warning, but not while a backup 
     await stop();
     assert.doesNotMatch(pair.lines.join("\n"), /before they were copied/);
   }));
+
+for (const way of ["restore", "promotion", "forced promotion"])
+  test(`discarded dead jobs and dead letters do not return after a ${way}`, () =>
+    withPair(1, async (pair) => {
+      const { from, to, standby } = pair;
+      const inSource = (...words: string[]) =>
+        callCommand({ brokers: pair.source.bootstrapServers.join(), world: from.cluster.world }, words);
+      const mails = from.queue("mails");
+      await mails.add("pending");
+      await pair.create("letters");
+      await pair.write("letters", ["first", "second"]);
+      // The other jobs are too large to be written again, so the discarded one gets a marker.
+      const value = JSON.stringify("x".repeat(40_000));
+      for (const id of ["a", "b", "c"])
+        await from.producer().send("mails.dead", { value, headers: { "samsa.job.id": id } });
+      await mails.discard(["b"]);
+      assert.equal((await inSource("dead-letters", "discard", "letters", "--all")).code, 0);
+      await pair.write("letters", ["third"]);
+      if (way === "restore") {
+        assert.equal((await inSource("backup", join(location, "markers"))).code, 0);
+        assert.equal((await standby.samsa("restore", join(location, "markers"))).code, 0);
+      } else {
+        const stop = pair.follow();
+        await standby.pause(25_000);
+        await stop();
+        if (way === "promotion") await pair.promote();
+        else await standby.samsa("standby", "promote", "--force");
+      }
+      assert.deepEqual(
+        (await to.queue("mails").deadJobs()).map(({ id }) => id),
+        ["a", "c"],
+      );
+      const [letters] = await withResolvedOffsets(to, await readRanges(to.admin(), "letters"));
+      assert.deepEqual(letters?.resolved.ranges, [[0, 2]]);
+    }));
+
+test("moved jobs that stay for another group do not run again after a week without workers", () =>
+  SimulatedCommands.run(
+    {
+      nodes: 1,
+      settings: { ...settings, "offsets.retention.minutes": "1", "offsets.retention.check.interval.ms": "10000" },
+    },
+    async (cluster) => {
+      const { kafka } = cluster;
+      const mails = kafka.queue("mails");
+      await mails.add("soon", { delayMs: 100 });
+      await commit(kafka, "audit", "mails.delayed", 0);
+      let runs = 0;
+      for (const _ of ["before", "after"]) {
+        const worker = kafka.queue("mails");
+        void worker.work(() => runs++);
+        await cluster.pause(15_000);
+        await worker.close();
+        assert.equal(runs, 1);
+        await cluster.pause(90_000);
+      }
+    },
+  ));

@@ -19,6 +19,7 @@ import {
   type TopicBackup,
   type TopicMetadata,
 } from "./manifest.ts";
+import { markerTopicsOf } from "./restored-markers.ts";
 
 export interface RestoreSelection {
   readonly topics?: readonly string[];
@@ -97,6 +98,11 @@ export async function planRestore(
   warnOf(
     "The cluster has too few brokers, so these topics get fewer replicas",
     (topic) => topic.saved.replicationFactor > nodeCount,
+  );
+  const omitted = new Set(manifest.topics.map(({ name }) => name)).difference(new Set(saved.map(({ name }) => name)));
+  warnOf(
+    "Without their topics NAME.resolved or NAME.removed, these topics list their discarded and retried records again",
+    (topic) => markerTopicsOf(topic.saved.name).some((name) => omitted.has(name)),
   );
   if (!target.hasRemoteStorage)
     warnOf(

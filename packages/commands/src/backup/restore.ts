@@ -48,6 +48,7 @@ import {
   openRestoredTopicsToClients,
   waitForOpenTopics,
 } from "./restore-topics.ts";
+import { renewMarkers } from "./restored-markers.ts";
 import { readLatestBackupValuesByKey, readRunningConnectorNames } from "./saved-records.ts";
 import { topicsWithUnsavedTableRows } from "./unsaved-tables.ts";
 
@@ -167,9 +168,10 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
   let abortedTransactions = 0;
   let pausedRetention: string[];
   let isWritten = false;
+  let ids: ReadonlyMap<string, string>;
   await deleteUnfinishedTopics(client, plan);
   try {
-    const ids = await createTopicsForRestore(client, plan);
+    ids = await createTopicsForRestore(client, plan);
     const usedProducerIds = await reserveProducerIds(
       client,
       Math.max(checked.producerIdCount, manifest.nextProducerId) + producerIdMargin,
@@ -225,6 +227,8 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
     throw new StartError(`${messageOf(error)}\n${advice} with --backup ${manifest.number}.`);
   }
   await waitForOpenTopics(client, plan, warn);
+  const copies = topics.map(({ name, id }) => ({ name, id: ids.get(name) ?? "", formerId: id, completeMs: Infinity }));
+  for (const text of await renewMarkers(client.kafka, copies)) warn(text);
   const pausedConnectors = [...connectors.values()].flat();
   const savedOffsets = options.as === undefined ? [] : groupsOfTopics(manifest, options.topics ?? []);
   const result = {

@@ -10,6 +10,7 @@ import { KafkaError, type TopicPartition } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
 import { type BackupClient, type ExportedClusterMetadata, requireAllSucceeded } from "./backup-client.ts";
 import type { GroupBackup, TopicMetadata } from "./manifest.ts";
+import { mayHaveMarkers } from "./restored-markers.ts";
 import type { BackupRetentionHolds } from "./retention-holds.ts";
 
 export interface ClusterSnapshot {
@@ -25,9 +26,9 @@ export interface ClusterSnapshot {
 export type TopicFilter = (name: string) => boolean;
 
 const attemptsMax = 3;
-/** The offsets of source connectors, and SQL statements, which name topics. */
+/** The offsets of source connectors, SQL statements, which name topics, and the markers of records that were sent again. */
 const hasPositions = ({ name, isCompacted }: TopicMetadata) =>
-  (isCompacted && /offset/i.test(name)) || /^_samsa-sql-.*-statements$/.test(name);
+  (isCompacted && /offset/i.test(name)) || /^_samsa-sql-.*-statements$/.test(name) || mayHaveMarkers(name);
 const hasSchemas = ({ name, isCompacted }: TopicMetadata) => isCompacted && /schema/i.test(name);
 
 export async function takeClusterSnapshot(

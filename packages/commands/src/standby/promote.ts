@@ -14,6 +14,7 @@ import { restoreMetadataApi, splitIntoChunks } from "../backup/restore-metadata.
 import { pausedState } from "../backup/restore-partition.ts";
 import { formatTruncatedList } from "../backup/restore-plan.ts";
 import { retentionPauseOf, untilAllBrokersHave } from "../backup/restore-topics.ts";
+import { renewMarkers } from "../backup/restored-markers.ts";
 import { runningConnectorNames } from "../backup/saved-records.ts";
 import { StartError } from "../calling/start-error.ts";
 import { printDryRun } from "../cluster-command/dry-run.ts";
@@ -91,6 +92,12 @@ export async function promote(
     await untilAllBrokersHave(client, ({ standbyTopics }) =>
       topics.every(({ name }) => standbyTopics.get(name)?.source === undefined),
     );
+    const copied = topics.flatMap((topic) => {
+      const formerId = stateOf(topic).source?.split("/").at(-1);
+      const completeMs = link === undefined ? (completeMsOf(topic) ?? 0) : Infinity;
+      return formerId === undefined ? [] : { name: topic.name, id: topic.id, formerId, completeMs };
+    });
+    for (const text of await renewMarkers(client.kafka, copied)) terminal.writeMessage(text);
     // A slow follower may have written older offsets before it was fenced.
     const [problem] = link && last ? (await writeGroups(link, last.groups, { evenIfPromoted: true })).problems : [];
     if (problem !== undefined) throw new StartError(problem);
