@@ -132,7 +132,9 @@ export class SourceBoundaries {
 
   /** Whether the topic's table has row-level security. Call it after `latest` or `fresh`. */
   hasRowSecurity(topic: string): boolean {
-    return this.#writersOf([topic]).some((source) => source.hasRowSecurity(topic));
+    const writers = this.#writersOf([topic]).filter(({ reader }) => reader.topics.has(topic));
+    // The rows outlast a deleted connector, so its last report holds until another connector reports the table.
+    return (writers.length > 0 ? writers : [...this.#sources.values()]).some((source) => source.hasRowSecurity(topic));
   }
 
   /** The key of the topic's table, if that has had another one. Call it after `latest` or `fresh`. */

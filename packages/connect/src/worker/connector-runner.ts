@@ -224,7 +224,7 @@ export class ConnectorRunner {
       );
     }
     if (configuration?.plugin.type !== "sink")
-      await removeProgressTopics(this.#setup.kafka, transactionalIdOf(this.#setup, this.#name, 0)).catch((error) =>
+      await removeProgressTopics(this.#setup, transactionalIdOf(this.#setup, this.#name, 0)).catch((error) =>
         this.#logger.warn(`The progress topic of the deleted connector is left: ${messageWithCauses(error)}`),
       );
   }

@@ -14,6 +14,8 @@ import { openTestWorker, type TestWorker, waitUntil } from "../../testing/open-w
 const logs = new Map<string, string>();
 /** The connectors whose databases do not respond. */
 const unreachable = new Set<string>();
+/** What the catalogue of each connector's database says about the row-level security of its topics. */
+const rowSecurity = new Map<string, boolean>();
 /** The position of each connector's last boundary. */
 const marked = new Map<string, number>();
 const scripted = source({
@@ -22,7 +24,7 @@ const scripted = source({
     const { name } = context;
     await (context as InternalSourceContext).announceBoundaries?.(name);
     while (unreachable.has(name)) await context.sleep(5);
-    const tables = { topics: [`${name}.a`, `${name}.b`], faults: new Map() };
+    const tables = { topics: [`${name}.a`, `${name}.b`], faults: new Map(), rowSecurity };
     using boundaries = await (context as InternalSourceContext).openBoundaries?.<number>({
       topicPrefix: name,
       topicOf: (table) => `${name}.${table}`,
@@ -339,6 +341,30 @@ for (const mayDelete of [true, false])
     await shop.untilReleased(shop.a);
     assert.equal((await findProgressTopic(name)) === undefined, mayDelete);
   });
+
+test("a table keeps its row-level security without its connector, until a connector reports that it has ended", async () => {
+  rowSecurity.set("tenants.a", true);
+  await using shop = await start("tenants");
+  const flags = (reader = shop.reader) => [shop.a, shop.b].map((topic) => reader.hasRowSecurity(topic));
+  await shop.fresh(shop.a);
+  await opened.worker.delete("tenants");
+  await shop.untilReleased(shop.a);
+  assert.deepEqual(flags(), [true, false]);
+  const restarted = new SourceBoundaries(shop.kafka, { logger: silentLogger, changed() {} });
+  using _closing = { [Symbol.dispose]: () => restarted.close() };
+  await waitUntil(shop.kafka, () =>
+    restarted.latest(new Map([[shop.a, [2]]])).then(() => flags(restarted)[0] === true),
+  );
+  rowSecurity.delete("tenants.a");
+  await opened.worker.configure("tenants", { "connector.class": "scripted" });
+  await shop.append("a;");
+  await shop.fresh(shop.a);
+  assert.deepEqual(flags(), [true, false]);
+  rowSecurity.set("tenants.a", false);
+  await shop.append("a;");
+  await shop.fresh(shop.a);
+  assert.deepEqual(flags(), [false, false]);
+});
 
 test("a recreated topic and a restored progress topic have no boundaries until the connector publishes again", async () => {
   await using shop = await start("restored");

@@ -124,7 +124,7 @@ export class BoundaryPublisher {
   static async open(context: TaskContext, options: BoundaryPublisherOptions): Promise<BoundaryPublisher | undefined> {
     const { kafka, logger, signal } = context;
     const name = progressTopicOf(options.transactionalId, options.source.topicPrefix);
-    await removeProgressTopics(kafka, options.transactionalId, name);
+    await removeProgressTopics(context, options.transactionalId, name);
     const refusal = await requireProgressTopic(kafka, name);
     if (refusal !== undefined) {
       logger.info(`Views can show parts of transactions, because the connector publishes no boundaries: ${refusal}`);
@@ -276,6 +276,11 @@ export class BoundaryPublisher {
       const { completeMs, completeOffset, isAheadOfPosition = false } = source;
       this.#progress = { topics: this.#published, boundary: undefined, completeMs, completeOffset, isAheadOfPosition };
       this.#wasInterrupted = isAheadOfPosition;
+    } else {
+      // The offsets of a deleted or restored source mean nothing, but its topics still have the protected rows.
+      const protectedTopics = [...topics].filter(([, { hasRowSecurity }]) => hasRowSecurity).map(([topic]) => topic);
+      const unknown = withRowSecurity(unknownTopic, true);
+      this.#progress = { ...this.#progress, topics: new Map(protectedTopics.map((topic) => [topic, unknown])) };
     }
     // Progress without `reportsFaults` lacks the tables that were withdrawn, so this run adds them. Not all routes of
     // earlier runs are known.
@@ -338,7 +343,7 @@ export class BoundaryPublisher {
       let next = withPartialBoundary(afterBoundary(progress, isCovered, before.completeMs, fault), outdated);
       next = withList(next, "droppedColumns", tables?.droppedColumns?.get(topic));
       next = withList(next, "newKey", tables?.newKeys?.get(topic));
-      next = withRowSecurity(next, tables?.rowSecurity?.get(topic));
+      next = withRowSecurity(next, tables?.rowSecurity?.get(topic) ?? progress.hasRowSecurity);
       topics.set(topic, withList(next, "descendants", tables?.descendants?.get(topic)));
     }
     const reached = [before, ...this.#probes.takeReached(boundary.position)];

@@ -58,11 +58,22 @@ interface Announcement {
   readonly producer: Producer<Uint8Array | null, Uint8Array | null>;
 }
 
+interface ProgressContext extends Pick<TaskContext, "kafka" | "logger"> {
+  readonly signal?: AbortSignal;
+}
+
+interface StoredProgress {
+  readonly hasSource: boolean;
+  /** Whether any of the source's tables has it. */
+  readonly hasRowSecurity: boolean;
+  readonly snapshot: SnapshotProgress | undefined;
+}
+
 /** Creates the topic if it is missing. Returns undefined if the connector cannot use it. */
 export async function readProgressTopic(
-  { kafka, logger, signal }: TaskContext,
+  { kafka, logger, signal }: ProgressContext,
   name: string,
-): Promise<{ readonly hasSource: boolean; readonly snapshot: SnapshotProgress | undefined } | undefined> {
+): Promise<StoredProgress | undefined> {
   if ((await requireProgressTopic(kafka, name)) !== undefined) return undefined;
   const deadline = new Deadline(kafka.cluster.world.clock, loadTimeoutMs, signal);
   // The client may still know the id of a deleted topic.
@@ -70,7 +81,11 @@ export async function readProgressTopic(
   const reader = new SourceProgressReader(kafka, await kafka.cluster.topic(name, deadline), { logger });
   try {
     await reader.catchUp("end", deadline);
-    return { hasSource: (reader.source ?? reader.awaitedConnector) !== undefined, snapshot: reader.snapshot };
+    return {
+      hasSource: (reader.source ?? reader.awaitedConnector) !== undefined,
+      hasRowSecurity: reader.topics.values().some(({ hasRowSecurity }) => hasRowSecurity),
+      snapshot: reader.snapshot,
+    };
   } finally {
     reader.close();
   }
@@ -93,13 +108,22 @@ export async function announceSource(
   await producer.transaction((transaction) => transaction.send(name, record));
 }
 
-/** Withdraws the connector's boundaries, except those in the topic `kept`. Without DELETE, tombstones do it. */
-export async function removeProgressTopics(kafka: Kafka, transactionalId: string, kept?: string): Promise<void> {
+/**
+ * Withdraws the connector's boundaries, except those in the topic `kept`. Without DELETE, tombstones do it. They also do
+ * it if a table has row-level security, because its rows outlast the connector, and SQL must still refuse them.
+ */
+export async function removeProgressTopics(
+  context: ProgressContext,
+  transactionalId: string,
+  kept?: string,
+): Promise<void> {
+  const { kafka } = context;
   const { topics } = kafka.admin();
   for (const { name } of await topics.list()) {
     if (name === kept || parseSourceProgressTopic(name)?.owner !== ownerOf(transactionalId)) continue;
     const mayDelete = (await permittedTopics(kafka, [name], "DELETE")).has(name);
-    if (mayDelete && (await topics.delete([name]))[0]?.error === undefined) continue;
+    const isObsolete = mayDelete && (await readProgressTopic(context, name))?.hasRowSecurity !== true;
+    if (isObsolete && (await topics.delete([name]))[0]?.error === undefined) continue;
     if (!(await mayUseProgressTopic(kafka, name))) continue;
     await using producer = kafka.producer();
     for (const key of [sourceProgressKeys.source, sourceProgressKeys.snapshot])

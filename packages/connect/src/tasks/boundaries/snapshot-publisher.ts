@@ -38,7 +38,7 @@ export class SnapshotPublisher {
   /** Returns undefined if the cluster refuses the progress topic. */
   static async open(context: TaskContext, options: SnapshotPublisherOptions): Promise<SnapshotPublisher | undefined> {
     const topic = progressTopicOf(options.transactionalId, options.source.topicPrefix);
-    await removeProgressTopics(context.kafka, options.transactionalId, topic);
+    await removeProgressTopics(context, options.transactionalId, topic);
     const found = await readProgressTopic(context, topic);
     if (found === undefined) return undefined;
     const publisher = new SnapshotPublisher(context, options, topic);

@@ -113,7 +113,8 @@ export function hasLostRecords(
 /** Takes in aborted records and those of other writers. `isExact`: no marker of the connector is on its way. */
 export function afterListing(progress: TopicProgress, { id, ends }: ListedTopic, isExact: boolean): TopicProgress {
   if (ends === undefined) return progress;
-  if (hasLostRecords(progress, { id, ends }, isExact)) return { topicId: id, written: ends, ends: null };
+  if (hasLostRecords(progress, { id, ends }, isExact))
+    return withRowSecurity({ topicId: id, written: ends, ends: null }, progress.hasRowSecurity);
   // Readers must see the records of a writer that takes the table over.
   if (progress.fault?.kind === "removed" && progress.topicId === id) return progress;
   const length = Math.max(ends.length, progress.written.length);
