@@ -30,6 +30,7 @@ export async function waitForSnapshot(
   terminal: Terminal,
 ): Promise<readonly string[] | undefined> {
   const print = createProgressPrinter(terminal);
+  let hasBegun = false;
   for (let poll = 0; ; poll++, await sleep(pollIntervalMs)) {
     const {
       tables,
@@ -39,7 +40,11 @@ export async function waitForSnapshot(
     const [source] = await connectorsNamed(service, [name]);
     const state = source && mostSevereConnectorState(source);
     if (source === undefined || state === "FAILED" || state === "STOPPED" || state === "PAUSED") return undefined;
-    const awaited = new Set([...unfinished, ...(poll < discoveryPollsMax ? unseen : [])]);
+    // A new source has the finished snapshot of a deleted one with its name, until it finds that position lost.
+    hasBegun ||=
+      unfinished.length > 0 || (source.progress?.behind_records ?? source.progress?.behind_bytes ?? null) !== null;
+    const uncertain = hasBegun ? unseen : tables;
+    const awaited = new Set([...unfinished, ...(poll < discoveryPollsMax ? uncertain : [])]);
     if (awaited.size === 0 && state === "RUNNING") return tables.filter((table) => !unseen.includes(table));
     const progress = formatSnapshotProgress({
       rows: source.progress?.records ?? 0,

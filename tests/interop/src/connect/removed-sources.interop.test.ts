@@ -47,6 +47,16 @@ test("a source with the name of a deleted one copies the tables again", async ()
   await untilCopied(2);
 });
 
+test("connect copy waits for the new snapshot of a source with the name of a deleted one", async () => {
+  await connector("DELETE", "shop");
+  await inPostgres("shop", "INSERT INTO items VALUES (7)");
+  // PostgreSQL creates the new slot only when this transaction has ended.
+  const open = inPostgres("shop", "SELECT txid_current(), pg_sleep(3)");
+  await samsa("connect", "copy", "shop", postgres.url("shop"));
+  assert.match(JSON.stringify(await readTopicValues(node.kafka, "shop.public.items")), /"id\W+7\b/);
+  await open;
+});
+
 test("a source is not deleted while its slot cannot be dropped, unless the user names the slot", async () => {
   await inPostgres("postgres", "ALTER DATABASE shop ALLOW_CONNECTIONS false");
   await assert.rejects(connector("DELETE", "shop"), /not deleted.*--keep-slot samsa_shop.*pg_drop_replication_slot/);
