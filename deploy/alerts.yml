@@ -139,6 +139,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has truncated records that may have been acknowledged."
           action: "samsa health"
+      - alert: SamsaRecordsCorrupt
+        expr: samsa_corrupt_logs > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has damaged records on its disk."
+          action: "samsa health"
+      - alert: SamsaInternalTopicMissing
+        expr: max by (job) (samsa_internal_topics_refused) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Groups, transactions or queues do not work, because their internal topic cannot be created."
+          action: "samsa health"
       - alert: SamsaHangingTransactionEnded
         expr: increase(samsa_hanging_transactions_ended_total[1h]) > 0
         labels: { severity: warning }
@@ -158,6 +171,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The last backup is more than two days old."
+          action: "Check the job that runs samsa backup."
+      - alert: SamsaBackupFailed
+        expr: max by (job) (samsa_backup_first_failed) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "No backup of this cluster has succeeded."
           action: "Check the job that runs samsa backup."
       - alert: SamsaStandbyBehind
         expr: time() - max by (job) (samsa_standby_complete_timestamp_seconds) > 60

@@ -32,9 +32,12 @@ const faults: Readonly<Record<string, readonly [metric: string, healthy: string,
   WorkloadFailed: ['samsa_problems{severity="critical"}', "_x70", "1x70"],
   WorkloadProblem: ['samsa_problems{severity="warning"}', "_x68 1x2", "1x70"],
   RecordsTruncated: ["samsa_truncated_record_ranges", "0x70", "1x70"],
+  RecordsCorrupt: ["samsa_corrupt_logs", "0x70", "1x70"],
+  InternalTopicMissing: ["samsa_internal_topics_refused", "0x67 1x2", "1x70"],
   HangingTransactionEnded: ["samsa_hanging_transactions_ended_total", "3x70", "3x40 4x29"],
   ViewStale: ["samsa_view_complete_timestamp_seconds", "0+60x70", "0x70"],
   BackupOld: ["samsa_backup_last_timestamp_seconds", "1x70", "-200000x70"],
+  BackupFailed: ["samsa_backup_first_failed", "0x70", "1x70"],
   StandbyBehind: ["samsa_standby_complete_timestamp_seconds", "0+60x70", "0x70"],
 };
 

@@ -4,6 +4,8 @@ import type { ClientStateUsage, DiskHealth } from "@samsa/client/connections";
 import type { DiskLatency } from "@samsa/env";
 import {
   completeMsOfAll,
+  failedBackupValue,
+  firstBackupKey,
   followerReportsOf,
   lastBackupKey,
   type StandbyTopic,
@@ -75,6 +77,30 @@ const ofTruncations: readonly MetricFamily<number>[] = [
   ),
 ];
 
+const ofCorruption: readonly MetricFamily<number>[] = [
+  defineGauge(
+    "samsa_corrupt_logs",
+    "Logs in which the background check has found a damaged batch, up to 20",
+    (count) => count,
+  ),
+];
+
+const ofInternalTopics: readonly MetricFamily<number>[] = [
+  defineGauge(
+    "samsa_internal_topics_refused",
+    "Topics of coordinators that a client has needed, and that cannot be created",
+    (count) => count,
+  ),
+];
+
+const ofFirstBackup: readonly MetricFamily<boolean>[] = [
+  defineGauge(
+    "samsa_backup_first_failed",
+    "1 if a backup has failed, and none has ever succeeded",
+    (isFailed) => isFailed,
+  ),
+];
+
 const ofCertificate: readonly MetricFamily<number>[] = [
   defineGauge("samsa_certificate_expiry_timestamp_seconds", "When a listener's certificate expires", (ms) => ms / 1000),
 ];
@@ -116,9 +142,13 @@ export function* writeHealthMetrics(
   text: PrometheusTextWriter,
   { health, raft, world, partitions, producerBudget, hangingTransactions }: NodeServices,
 ): IncrementalMetricsWrite {
-  const { disks, diskLatencies, certificates, clientState, truncatedRecords } = health();
+  const { disks, diskLatencies, certificates, clientState, truncatedRecords, corruptLogs, missingInternalTopics } =
+    health();
   const truncations = truncatedRecords.reduce((sum, { count }) => sum + count, 0);
   yield* text.write(ofTruncations, [{ labels: "", subject: truncations }]);
+  yield* text.write(ofCorruption, [{ labels: "", subject: corruptLogs?.length ?? 0 }]);
+  const refused = (missingInternalTopics ?? []).filter(({ refusal }) => refusal !== null);
+  yield* text.write(ofInternalTopics, [{ labels: "", subject: refused.length }]);
   yield* text.write(
     ofClientState,
     clientState.map((subject) => ({ labels: formatMetricLabels({ kind: subject.kind }), subject })),
@@ -137,12 +167,13 @@ export function* writeHealthMetrics(
     ofCertificate,
     certificates.map(({ listener, expiresMs }) => ({ labels: formatMetricLabels({ listener }), subject: expiresMs })),
   );
-  const backupMs = Number(
-    partitions.visible.configurations.properties(configResourceType.broker, "").get(lastBackupKey),
-  );
-  yield* text.write(ofBackup, backupMs > 0 ? [{ labels: "", subject: backupMs }] : []);
   const { configurations, topics } = partitions.visible;
-  const reports = followerReportsOf(configurations.properties(configResourceType.broker, ""));
+  const clusterConfigs = configurations.properties(configResourceType.broker, "");
+  const backupMs = Number(clusterConfigs.get(lastBackupKey));
+  yield* text.write(ofBackup, backupMs > 0 ? [{ labels: "", subject: backupMs }] : []);
+  const isFailed = clusterConfigs.get(firstBackupKey) === failedBackupValue && !clusterConfigs.has(lastBackupKey);
+  yield* text.write(ofFirstBackup, [{ labels: "", subject: isFailed }]);
+  const reports = followerReportsOf(clusterConfigs);
   const standby = [...topics.byName.keys()]
     .flatMap((name) => standbyTopicOf(configurations.properties(configResourceType.topic, name), reports) ?? [])
     .filter(({ source }) => source !== undefined);
