@@ -66,6 +66,8 @@ test("a node's metrics report the free space and the reserve of each disk, and t
     for await (const piece of cluster.nodeOf(leader).metrics(process) ?? []) page += piece;
     assert.match(page, /^samsa_disk_usable_bytes\{directory="\/data"\} 8\d{5}$/m);
     assert.match(page, /^samsa_disk_reserve_bytes\{directory="\/data"\} 1000000$/m);
+    for (const name of ["corrupt_logs", "internal_topics_refused", "backup_first_failed"])
+      assert.match(page, new RegExp(`^samsa_${name} 0$`, "m"));
     assert.match(page, /^samsa_disk_full\{directory="\/data"\} 1$/m);
     assert.match(page, new RegExp(`^samsa_quorum_voter_lag_seconds\\{voter="${other}"\\} [56]`, "m"));
     assert.match(page, new RegExp(`^samsa_quorum_voter_lag_records\\{voter="${other}"\\} [1-9]`, "m"));
