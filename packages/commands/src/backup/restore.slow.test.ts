@@ -1,6 +1,6 @@
 /** `samsa restore` into a simulated cluster that loses power after the groups and the schemas are written. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, mock, type TestContext, test } from "node:test";
@@ -13,7 +13,7 @@ import { restoreRecordsRequest } from "@samsa/protocol/messages/restore-records-
 import { startNode } from "samsa";
 import { StartError } from "../calling/start-error.ts";
 import { callCommand } from "../testing/call-command.ts";
-import { SimulatedCommands } from "../testing/simulated-commands.ts";
+import { SimulatedCommands, type SimulatedCommandsOptions } from "../testing/simulated-commands.ts";
 import { requireAllSucceeded } from "./backup-client.ts";
 import { BackupLocation } from "./backup-location.ts";
 
@@ -44,6 +44,23 @@ before(async () => {
   const { code, stderr } = await callCommand({ brokers: node.bootstrapServers }, ["backup", location]);
   assert.equal(code, 0, stderr);
 });
+
+/** A command in a simulation reads the simulated disk of its host, so the backup is copied there. */
+function runWithBackup(
+  options: SimulatedCommandsOptions,
+  work: (cluster: SimulatedCommands) => Promise<void>,
+): Promise<void> {
+  return SimulatedCommands.run(options, async (cluster) => {
+    const saved = readdirSync(location, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+    for (const host of ["client", "operator"])
+      for (const { parentPath, name } of saved) {
+        const { files } = cluster.simulation.world(host);
+        await files.makeDirectory(parentPath);
+        await files.replace(join(parentPath, name), readFileSync(join(parentPath, name)));
+      }
+    await work(cluster);
+  });
+}
 
 const segmentOf = (cluster: SimulatedCommands, id: number, topic: string) =>
   cluster.filesOf(id).content(`/data/${topic}-0/00000000000000000000.log`)?.toString() ?? "";
@@ -132,7 +149,7 @@ for (const [nodes, when] of [
   [3, "afterwards"],
 ] as const) {
   test(`a restore into a cluster of ${nodes} keeps offsets and schemas if all nodes lose power ${when}`, () =>
-    SimulatedCommands.run({ nodes, settings }, async (cluster) => {
+    runWithBackup({ nodes, settings }, async (cluster) => {
       const admin = cluster.kafka.admin();
       requireAllSucceeded(await admin.topics.create([{ ...schemasTopic, replicationFactor: nodes }]));
       const { code, stderr } = await restore(cluster, async () => {
@@ -145,7 +162,7 @@ for (const [nodes, when] of [
 }
 
 test("a restore keeps offsets and schemas if the power fails twice just before they are flushed", (context) =>
-  SimulatedCommands.run({ nodes: 1, settings }, async (cluster) => {
+  runWithBackup({ nodes: 1, settings }, async (cluster) => {
     requireAllSucceeded(await cluster.kafka.admin().topics.create([schemasTopic]));
     let failures = 0;
     let isWritten = false;
@@ -163,7 +180,7 @@ test("a restore keeps offsets and schemas if the power fails twice just before t
 
 for (const request of ["flush", "RestoreMetadataRequest", "opening"]) {
   test(`a restore succeeds if a broker is killed just before the first ${request}`, (context) =>
-    SimulatedCommands.run({ nodes: 3, settings }, async (cluster) => {
+    runWithBackup({ nodes: 3, settings }, async (cluster) => {
       const areAllRunning = () => cluster.ids.every((id) => cluster.isRunning(id));
       // The restored topics have only one replica.
       const isSpare = (id: number) => cluster.inspect(id)?.partitions.every(({ topic }) => topic.startsWith("__"));
@@ -177,7 +194,7 @@ for (const request of ["flush", "RestoreMetadataRequest", "opening"]) {
 }
 
 test("restored topics stay if a broker that hung handles the deletion of an earlier attempt", (context) =>
-  SimulatedCommands.run({ nodes: 3, settings }, async (cluster) => {
+  runWithBackup({ nodes: 3, settings }, async (cluster) => {
     await holdBack(context, cluster, "flush");
     const deliver = await holdBack(context, cluster, "deletion");
     const { code, stderr } = await cluster.samsa("restore", location);
@@ -187,7 +204,7 @@ test("restored topics stay if a broker that hung handles the deletion of an earl
   }));
 
 test("a repeated restore succeeds if a broker that hung handles the opening of an earlier attempt", (context) =>
-  SimulatedCommands.run({ nodes: 1, settings }, async (cluster) => {
+  runWithBackup({ nodes: 1, settings }, async (cluster) => {
     const deliver = await holdBack(context, cluster, "opening");
     beforeRequests(context, cluster, (name) => name === "flush" && deliver());
     const { code, stderr } = await cluster.samsa("restore", location);
@@ -196,7 +213,7 @@ test("a repeated restore succeeds if a broker that hung handles the opening of a
   }));
 
 test("a repeated restore keeps new records if an earlier attempt opens the topics before their deletion", (context) =>
-  SimulatedCommands.run({ nodes: 1, settings }, async (cluster) => {
+  runWithBackup({ nodes: 1, settings }, async (cluster) => {
     const deliver = await holdBack(context, cluster, "opening");
     beforeRequests(context, cluster, async (name) => {
       if (name !== "deletion") return;
@@ -210,7 +227,7 @@ test("a repeated restore keeps new records if an earlier attempt opens the topic
   }));
 
 test("a restore succeeds with a warning if a broker hangs after the topics were opened", (context) =>
-  SimulatedCommands.run({ nodes: 1, settings }, async (cluster) => {
+  runWithBackup({ nodes: 1, settings }, async (cluster) => {
     let previous = "";
     beforeRequests(context, cluster, (name) => {
       if (previous === "opening") cluster.simulation.freeze(simulatedHostName(1));
@@ -225,7 +242,7 @@ for (const group of ["billing", "workers"]) {
   for (const isLost of [false, true]) {
     const result = isLost ? "fails if its offsets are lost" : "succeeds";
     test(`a restore during which group ${group} gets a member ${result}`, () =>
-      SimulatedCommands.run({ nodes: 1, settings }, async (cluster) => {
+      runWithBackup({ nodes: 1, settings }, async (cluster) => {
         const { kafka } = cluster;
         const admin = kafka.admin();
         const { code, stderr } = await restore(cluster, async () => {
@@ -244,7 +261,7 @@ for (const group of ["billing", "workers"]) {
 }
 
 test("a restore of 1,001 topics opens all with one request, so that an interruption leaves none behind", (context) =>
-  SimulatedCommands.run({ nodes: 1, settings }, async (cluster) => {
+  runWithBackup({ nodes: 1, settings }, async (cluster) => {
     const world = createRealWorld({ logger: silentLogger });
     const manifest = (await new BackupLocation(world, location).readManifest(1)) ?? assert.fail("no manifest");
     const topic = manifest.topics[0] ?? assert.fail("no topic");
