@@ -60,7 +60,7 @@ test("a node's metrics report the free space and the reserve of each disk, and t
     const other = (leader % 3) + 1;
     cluster.kill(other);
     cluster.simulation.files(simulatedHostName(leader)).capacityBytes = 900_000;
-    await sleep(cluster.simulation.world("client").clock, 5000);
+    await sleep(cluster.simulation.world("client").clock, 5500);
     const process = { idleShare: 1, cpuSeconds: 0, residentBytes: 0, openFiles: 0 };
     let page = "";
     for await (const piece of cluster.nodeOf(leader).metrics(process) ?? []) page += piece;
