@@ -58,6 +58,11 @@ export async function resultOf({ setup, inputs, statement }: ReleasedStatement, 
   const service = openTestService();
   service.version = Number(version) as SqlSemanticsVersion;
   service.set("samsa.sql.dialect", versionOf(service).dialect);
+  // The log of a release lacks the mark for exact values.
+  service.keepsInexactValues = true;
+  // Today's defaults keep late rows and the state for a paused partition, which adds headers and rows but changes none.
+  service.set("samsa.late.rows.keep", "false");
+  service.set("samsa.watermarks.max.pause.ms", "0");
   const run = runtimes[runtime] ?? assert.fail(`There is no runtime ${runtime}.`);
   const [fingerprint, stored] = await run(service, `${setup} ${statement};`, inputs);
   const declared = [...service.catalogue.sources.values()].map(declarationOf);
