@@ -31,6 +31,21 @@ test("a text is one transaction, whatever stands between its writes", async () =
   assert.equal(await run("SHOW jit"), "off");
 });
 
+test("only memory limits the savepoints that an import leaves behind", async (t) => {
+  const small = await startPgPorts({ queryBytesMax: 3 * 1024 * 1024 });
+  t.after(() => small.close());
+  using own = await RawPgClient.open((await small.open()).port);
+  const save = (): Promise<string> => run("SAVEPOINT s;".repeat(1500), own);
+  await run("BEGIN", own);
+  for (const end of ["ROLLBACK TO first", "RELEASE first", "COMMIT; BEGIN", "ROLLBACK; BEGIN"]) {
+    await run("SAVEPOINT first", own);
+    assert.equal((await save()) + (await save()), "", end);
+    assert.equal(await run(end, own), "");
+  }
+  assert.equal((await save()) + (await save()), "");
+  assert.equal(await run("SAVEPOINT s;".repeat(3000), own), "E:53200");
+});
+
 test("a failed migration keeps the table and the column that it has dropped", async () => {
   await run("CREATE TABLE orders (id int PRIMARY KEY, cents int, note text); INSERT INTO orders VALUES (1, 5, 'a')");
   await run("CREATE TABLE purchases (id int PRIMARY KEY, cents bigint)");

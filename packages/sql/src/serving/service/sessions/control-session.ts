@@ -8,8 +8,10 @@
 
 import { defaultSpelling } from "../../../common/parser/names.ts";
 import { conditionError } from "../../../common/parser/sql-state.ts";
+import { entryBytes } from "../../../common/values/value-bytes.ts";
 import { isDialectSetting } from "../../../language/settings/settings.ts";
 import { isTransactionEnd, type SessionControl } from "../../../language/statements/postgresql/session-control.ts";
+import { requireRoom } from "../../reads/query-memory.ts";
 import { PendingWrites } from "../../writes/pending-writes.ts";
 import type { Session, StatementRunOptions } from "../engine.ts";
 import { commitTransaction } from "./commit-transaction.ts";
@@ -25,7 +27,8 @@ import type { WriteContext } from "./with-lease.ts";
 
 type Notify = StatementRunOptions["onNotice"];
 
-const savepointsMax = 1000;
+/** The memory of a savepoint, apart from its name and the entries of its settings. */
+const savepointBytes = 10 * entryBytes;
 
 /** Returns PostgreSQL's command tag. */
 export async function controlSession(
@@ -70,6 +73,7 @@ export function beginTransaction({ session, memory, state }: WriteContext, isola
     startMs: state.epochs.nowMs(),
     pending: new PendingWrites(memory.openAccount()),
     savepoints: [],
+    savepointMemory: memory.openAccount(),
     locals: new Map(),
     undos: [],
     deferred: undefined,
@@ -102,6 +106,7 @@ async function endTransaction(command: "COMMIT" | "ROLLBACK", context: WriteCont
   } finally {
     transaction.pending.truncate();
     transaction.snapshot?.close();
+    keepSavepoints(1, transaction);
     if (tag === "ROLLBACK") await rollBack(0, transaction, session, notify);
   }
 }
@@ -114,24 +119,30 @@ async function applySavepointCommand(
   const { transaction } = stateOfSession(session);
   if (transaction === undefined)
     throw conditionError("no_active_sql_transaction", "A savepoint needs an open transaction.");
+  if (command === "SAVEPOINT") {
+    addSavepoint(name, transaction, session);
+    return command;
+  }
   const index = transaction.savepoints.findLastIndex((each) => each.name === name);
-  if (command === "SAVEPOINT") addSavepoint(name, transaction, session);
-  else if (index === -1)
+  if (index === -1)
     throw conditionError("invalid_savepoint_specification", `The savepoint ${defaultSpelling(name)} does not exist.`);
-  else if (command === "RELEASE") transaction.savepoints.length = index;
+  if (command === "RELEASE") keepSavepoints(index, transaction);
   else await rollBack(index, transaction, session, notify);
   return command;
 }
 
+/** Only memory limits the savepoints, because many drivers leave one behind for each row of an import. */
 function addSavepoint(
   name: string | undefined,
-  { savepoints, pending, locals, undos, deferred, droppedKeys, created }: SessionTransaction,
+  { savepoints, savepointMemory, pending, locals, undos, deferred, droppedKeys, created }: SessionTransaction,
   { properties }: Session,
 ): void {
-  if (savepoints.length > savepointsMax)
-    throw conditionError("program_limit_exceeded", `A transaction can have at most ${savepointsMax} savepoints.`);
+  const bytes = name === undefined ? 0 : savepointBytes + name.length + (properties.size + locals.size) * entryBytes;
+  requireRoom(savepointMemory, bytes);
+  savepointMemory.add(bytes);
   savepoints.push({
     name,
+    bytes,
     mark: pending.mark,
     properties: new Map(properties),
     locals: new Map(locals),
@@ -142,6 +153,10 @@ function addSavepoint(
   created.clear();
 }
 
+function keepSavepoints(count: number, { savepoints, savepointMemory }: SessionTransaction): void {
+  for (const { bytes } of savepoints.splice(count)) savepointMemory.add(-bytes);
+}
+
 async function rollBack(
   index: number,
   transaction: SessionTransaction,
@@ -149,7 +164,7 @@ async function rollBack(
   notify: Notify,
 ): Promise<void> {
   const { mark, properties, locals, undos, deferred, droppedKeys } = transaction.savepoints[index] as Savepoint;
-  transaction.savepoints.length = index + 1;
+  keepSavepoints(index + 1, transaction);
   transaction.pending.truncate(mark);
   transaction.deferred = deferred;
   transaction.droppedKeys = droppedKeys;

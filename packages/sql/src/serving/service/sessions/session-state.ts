@@ -12,6 +12,7 @@ import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { postgresqlSettingOf } from "../../../language/settings/postgresql-settings.ts";
 import type { DataSource } from "../../../language/sources/source.ts";
 import { RepeatedNotices } from "../../../language/statements/postgresql/repeated-notices.ts";
+import type { MemoryAccount } from "../../reads/query-memory.ts";
 import type { TransactionSnapshot } from "../../reads/views/transaction-snapshot.ts";
 import type { PendingWrites, WriteMark } from "../../writes/pending-writes.ts";
 import type { Session } from "../engine.ts";
@@ -53,6 +54,8 @@ export interface Undo {
 export interface Savepoint {
   /** Undefined for the beginning of the transaction. */
   readonly name: string | undefined;
+  /** Its share of `savepointMemory`. The beginning of the transaction has none. */
+  readonly bytes: number;
   readonly mark: WriteMark;
   readonly properties: ReadonlyMap<string, string>;
   readonly locals: SessionTransaction["locals"];
@@ -72,6 +75,7 @@ export interface SessionTransaction {
   readonly pending: PendingWrites;
   /** The oldest comes first. */
   readonly savepoints: Savepoint[];
+  readonly savepointMemory: MemoryAccount;
   /** The settings that SET LOCAL has changed, with the values that they get back at the commit. */
   locals: Map<string, string | undefined>;
   /** The oldest comes first. */
@@ -159,6 +163,7 @@ export function discardTransaction(session: Session): void {
   const state = stateOfSession(session);
   state.transaction?.pending.truncate();
   state.transaction?.snapshot?.close();
+  state.transaction?.savepointMemory.close();
   state.transaction = undefined;
 }
 
