@@ -190,7 +190,8 @@ test("reads and views fail from a migration that enables row-level security unti
 
 test("a view or a write is refused if search_path gives one of its tables another schema", async () => {
   const inAuth = (statement: string) => servers.execute(`${dialect} SET search_path = auth, public; ${statement};`);
-  await inAuth("CREATE TABLE ids (id int PRIMARY KEY)");
+  await assert.rejects(inAuth("CREATE TABLE ids (id int PRIMARY KEY)"), /Only a SELECT follows search_path/);
+  await servers.execute(`${dialect} CREATE TABLE ids (id int PRIMARY KEY);`);
   for (const head of ["CREATE VIEW v AS", "CREATE MATERIALIZED VIEW v AS", "INSERT INTO ids"])
     await assert.rejects(inAuth(`${head} SELECT id FROM users`), /Write the schema auth before users/);
   await inAuth(
