@@ -132,7 +132,14 @@ for (const protocol of ["classic", "consumer"] as const) {
         const write = (round: string) =>
           Promise.all(partitions.map((partition) => source.send("in", { partition, value: `${round}${partition}` })));
         const copier = kafka.producer({ transactionalId: testTransactionalId });
-        const reader = kafka.consumer({ topics: "in", group: "g", from: "earliest", value: text, protocol });
+        const reader = kafka.consumer({
+          topics: "in",
+          group: "g",
+          from: "earliest",
+          value: text,
+          protocol,
+          autoCommit: false,
+        });
         const copy = async (count: number) => {
           let left = count;
           for await (const record of reader) {
@@ -144,8 +151,12 @@ for (const protocol of ["classic", "consumer"] as const) {
           }
         };
         // The member would continue from its own position, and commit over lost offsets.
-        const offsets = async (): Promise<number[]> =>
-          (await kafka.admin().groups.offsets("g")).map(({ offset }) => offset);
+        const offsets = async (): Promise<number[]> => {
+          // A commit is acknowledged before its markers are written, and its offsets are listed only after that.
+          const isComplete = ({ state }: { readonly state?: string }) => state === "CompleteCommit";
+          while (!(await kafka.admin().transactions.describe([testTransactionalId])).every(isComplete));
+          return (await kafka.admin().groups.offsets("g")).map(({ offset }) => offset);
+        };
         await write("a");
         await copy(3);
         const killed = coordinatorOf(cluster, "__consumer_offsets", "g");
