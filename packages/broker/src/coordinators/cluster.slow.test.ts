@@ -153,7 +153,7 @@ for (const protocol of ["classic", "consumer"] as const) {
         // The member would continue from its own position, and commit over lost offsets.
         const offsets = async (): Promise<number[]> => {
           // A commit is acknowledged before its markers are written, and its offsets are listed only after that.
-          const isComplete = ({ state }: { readonly state?: string }) => state === "CompleteCommit";
+          const isComplete = ({ state }: { readonly state?: string | undefined }) => state === "CompleteCommit";
           while (!(await kafka.admin().transactions.describe([testTransactionalId])).every(isComplete));
           return (await kafka.admin().groups.offsets("g")).map(({ offset }) => offset);
         };
