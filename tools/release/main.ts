@@ -11,6 +11,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { join } from "node:path";
 import { installFor } from "../../tests/interop/src/suite-steps.ts";
 import { glob } from "../glob.ts";
+import { read } from "../reference/write-files.ts";
 import { currentRelease, version } from "../releases.ts";
 import { report, runSteps, type StepResult } from "../steps.ts";
 import { root } from "../tests/tiers.ts";
@@ -23,7 +24,6 @@ npm run release -- N…       runs only these portions
 npm run release -- --list   prints the portions with their steps`;
 
 const git = (...args: string[]): string => execFileSync("git", args, { cwd: root, encoding: "utf8" }).trim();
-const read = (path: string): string => readFileSync(join(root, path), "utf8");
 
 const commit = git("rev-parse", "--short=9", "HEAD");
 const folder = join(root, "release", commit);
