@@ -40,4 +40,5 @@ export const defaultLogConfig: LogConfig = {
   deleteRetentionMs: 86400000,
   minInSyncReplicas: 1,
   scrubEnable: true,
+  keyIndex: "off",
 };

@@ -31,6 +31,7 @@ const isGone = (message: MessageSchema): boolean => message.versions.highest < m
 function interfaceSource(message: MessageSchema, struct: StructSchema): string[] {
   if (struct.fields.length === 0) return [`export type ${struct.typeName} = Record<string, never>;`];
   const property = (field: FieldSchema): string[] => [
+    ...(field.about === undefined ? [] : [`  /** ${field.about} */`]),
     ...versionsComment(field.versions, message.versions),
     `  ${field.name}: ${generateFieldType(field)};`,
   ];

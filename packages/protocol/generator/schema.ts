@@ -56,6 +56,8 @@ export interface FieldSchema {
   readonly ignorable: boolean;
   /** The first version in which this field uses the compact encoding; Infinity if there is none. */
   readonly flexibleFrom: number;
+  /** The comment of the field's property. Only Samsa's own schemas have one. */
+  readonly about: string | undefined;
 }
 
 export interface StructSchema {
@@ -88,6 +90,7 @@ interface RawField {
   readonly default?: unknown;
   readonly ignorable?: boolean | string;
   readonly flexibleVersions?: string;
+  readonly about?: string;
   readonly fields?: readonly RawField[];
 }
 
@@ -212,6 +215,7 @@ class SchemaParser {
       default: raw.default === undefined || raw.default === null ? undefined : String(raw.default),
       ignorable: String(raw.ignorable) === "true",
       flexibleFrom: flexibleFrom(raw.flexibleVersions, this.#flexibleFrom),
+      about: raw.about,
     };
   }
 

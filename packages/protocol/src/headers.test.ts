@@ -85,7 +85,7 @@ test("trailing bytes after a message are ignored by default and rejected if the 
 
 test("the generated protocol tables contain all API keys and error codes, and the defaults of config keys", () => {
   // Kafka's, and seven of our own.
-  assert.equal(apis.length, 95 + 7);
+  assert.equal(apis.length, 95 + 9);
   assert.equal(Object.keys(errors).length, 138);
   assert.equal(errors.UNKNOWN_TOPIC_OR_PARTITION.code, 3);
   assert.equal(errors.UNKNOWN_TOPIC_OR_PARTITION.retriable, true);

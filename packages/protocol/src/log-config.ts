@@ -79,4 +79,6 @@ export interface LogConfig {
   readonly isMinInSyncAutomatic?: true;
   /** `samsa.scrub.enable` */
   readonly scrubEnable: boolean;
+  /** `samsa.key.index` */
+  readonly keyIndex: "off" | "on" | "strict";
 }

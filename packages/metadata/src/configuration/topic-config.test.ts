@@ -44,6 +44,7 @@ test("the default topic config equals Kafka's, with Samsa's rules for old record
     deleteRetentionMs: 86400000,
     minInSyncReplicas: 1,
     scrubEnable: true,
+    keyIndex: "off",
     retentionResumeMs: 0,
     isBeingRestored: false,
     isStandby: false,

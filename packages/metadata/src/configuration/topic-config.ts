@@ -8,6 +8,7 @@ import type { BrokerConfig } from "./broker-config.ts";
 import { retentionResumeKey, unfinishedRestoreKey } from "./keys/backup-keys.ts";
 import { configKeysOfScope } from "./keys/config-definition.ts";
 import type { ConfigValue } from "./keys/config-value.ts";
+import { keyIndexKey, keyIndexModes } from "./keys/key-index-key.ts";
 import { hasAutomaticMinInSync } from "./keys/min-insync-keys.ts";
 import { standbySourceKey } from "./keys/standby-keys.ts";
 import { topicConfigSynonyms } from "./synonyms.ts";
@@ -97,6 +98,7 @@ export function buildTopicLogConfig(overrides: ReadonlyMap<string, string>, brok
     minInSyncReplicas: number("min.insync.replicas"),
     ...(hasAutomaticMinInSync(overrides, broker) && { isMinInSyncAutomatic: true }),
     scrubEnable: effective("samsa.scrub.enable") === true,
+    keyIndex: asChoice(keyIndexKey, effective(keyIndexKey), keyIndexModes),
   };
 }
 

@@ -104,6 +104,8 @@ export const apiKey = {
   RESTORE_RECORDS: 1013,
   REPORT_REPLICA_LOGS: 1020,
   FIND_SLOWEST_GROUPS: 1030,
+  READ_KEY: 1040,
+  APPEND_TO_KEYS: 1041,
 } as const;
 
 export type ApiName = keyof typeof apiKey;
@@ -230,4 +232,6 @@ export const apis: readonly ApiFacts[] = [
   { key: 1013, name: "RESTORE_RECORDS", min: 0, max: 0, latestStable: 0, broker: false, controller: false, clusterAction: false, forwardable: false, requestFlexibleFrom: 0 },
   { key: 1020, name: "REPORT_REPLICA_LOGS", min: 0, max: 0, latestStable: 0, broker: false, controller: false, clusterAction: true, forwardable: false, requestFlexibleFrom: 0 },
   { key: 1030, name: "FIND_SLOWEST_GROUPS", min: 0, max: 0, latestStable: 0, broker: false, controller: false, clusterAction: false, forwardable: false, requestFlexibleFrom: 0 },
+  { key: 1040, name: "READ_KEY", min: 0, max: 0, latestStable: 0, broker: false, controller: false, clusterAction: false, forwardable: false, requestFlexibleFrom: 0 },
+  { key: 1041, name: "APPEND_TO_KEYS", min: 0, max: 0, latestStable: 0, broker: false, controller: false, clusterAction: false, forwardable: false, requestFlexibleFrom: 0 },
 ];

@@ -8,6 +8,7 @@
 import type { ConfigKeyFacts } from "@samsa/protocol/config-keys";
 import { retentionResumeKey, unfinishedRestoreKey } from "./backup-keys.ts";
 import { waitForAllReplicasKey } from "./election-keys.ts";
+import { keyIndexKey } from "./key-index-key.ts";
 import { standbySourceKey, standbyStateKey } from "./standby-keys.ts";
 
 interface SamsaTopicKey extends Pick<ConfigKeyFacts, "type" | "valid"> {
@@ -24,6 +25,14 @@ export const samsaTopicKeys: readonly SamsaTopicKey[] = [
     type: "BOOLEAN",
     default: "true",
     documentation: "Whether brokers check the topic's files for corruption in the background.",
+  },
+  {
+    name: keyIndexKey,
+    type: "STRING",
+    default: "off",
+    valid: "[off, on, strict]",
+    documentation:
+      "Whether brokers index the topic's keys: `off`, `on` or `strict`. A strict topic also refuses new partitions, and records that are not in the partition of their key. Only a new topic can be strict.",
   },
   {
     name: waitForAllReplicasKey,
