@@ -188,6 +188,16 @@ export {
   readQueueState,
 } from "./queue/queue-state.ts";
 export { readStoredSchedules } from "./queue/recurring-state.ts";
+export {
+  isScheduled,
+  jobNameRule,
+  jobSchedulingRules,
+  readyTopicOf,
+  recordOfAdd,
+  recordOfCancel,
+  schedulerTopicOf,
+} from "./queue/scheduler/job-events.ts";
+export { createSchedulerTopics } from "./queue/scheduler/scheduler-topics.ts";
 export { createTopic } from "./replay/create-topic.ts";
 export { DeleteRetentions } from "./replay/delete-retentions.ts";
 export { FetchPause } from "./replay/fetch-pause.ts";

@@ -8,6 +8,7 @@ import { formatTopicPartition } from "../offsets/topic-partition.ts";
 import { deadTopicOf, delayedTopicOf, delayLevels, recurringTopicOf, removedTopicOf } from "./job-record.ts";
 import { type PartitionRange, readRanges } from "./offset-ranges.ts";
 import { readRemovedOffsets } from "./removal-markers.ts";
+import { readyTopicOf, schedulerTopicOf } from "./scheduler/job-events.ts";
 
 /** The number of a queue's jobs in each state. */
 export interface QueueCounts {
@@ -39,7 +40,7 @@ export function findQueueNames(partitionCounts: ReadonlyMap<string, number>): st
 
 /** The names that the topics of these queues have, whether they exist or not. */
 export function findQueueTopics(partitionCounts: ReadonlyMap<string, number>): ReadonlySet<string> {
-  const parts = [delayedTopicOf, deadTopicOf, removedTopicOf, recurringTopicOf];
+  const parts = [delayedTopicOf, deadTopicOf, removedTopicOf, recurringTopicOf, schedulerTopicOf, readyTopicOf];
   return new Set(findQueueNames(partitionCounts).flatMap((name) => [name, ...parts.map((topicOf) => topicOf(name))]));
 }
 

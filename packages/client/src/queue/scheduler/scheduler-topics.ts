@@ -1,0 +1,47 @@
+/** Creates and finds the two topics of a queue's scheduler. A queue has them only after it has used the scheduler. */
+import type { Admin } from "../../admin/admin.ts";
+import { noRetention } from "../../admin/keep-records.ts";
+import type { Kafka } from "../../kafka.ts";
+import { KafkaError } from "../../kafka-error.ts";
+import { readRanges } from "../offset-ranges.ts";
+import { readyTopicOf, schedulerTopicOf } from "./job-events.ts";
+
+/** `hidden`: this user may not see the topics, or their names would be too long. */
+export async function findSchedulerTopics(admin: Admin, queue: string): Promise<"found" | "missing" | "hidden"> {
+  for (const { error } of await admin.topics.describe([schedulerTopicOf(queue), readyTopicOf(queue)])) {
+    if (error?.code === "UNKNOWN_TOPIC_OR_PARTITION") return "missing";
+    if (error?.code === "TOPIC_AUTHORIZATION_FAILED" || error?.code === "INVALID_TOPIC_EXCEPTION") return "hidden";
+    if (error !== undefined) throw error;
+  }
+  return "found";
+}
+
+/** Call it after `createQueueTopics`, whose result is `recordBytesMax`. */
+export async function createSchedulerTopics(kafka: Kafka, queue: string, recordBytesMax: number): Promise<void> {
+  const admin = kafka.admin();
+  const [log, ready] = [schedulerTopicOf(queue), readyTopicOf(queue)];
+  const found = await findSchedulerTopics(admin, queue);
+  if (found === "found") return;
+  const hasRecords = async (): Promise<boolean> => (await readRanges(admin, log)).some(({ end }) => end > 0);
+  // Another process may have created the topics and added a job meanwhile.
+  if (found === "missing" && (await hasRecords()) && (await findSchedulerTopics(admin, queue)) !== "found")
+    throw new KafkaError(
+      "BAD_OPTION",
+      `The queue ${queue} needs the topic ${log}, which has other records. If they are jobs, run: samsa topics create ${ready} --partitions 1 --config retention.ms=-1`,
+    );
+  const create = async (name: string, own: Readonly<Record<string, string>>): Promise<KafkaError | undefined> => {
+    const configs = { ...noRetention, "max.message.bytes": String(recordBytesMax), ...own };
+    const [{ error } = {}] = await admin.topics.tryCreate([{ name, partitions: 1, configs }], {
+      waitForQuota: "within-timeout",
+    });
+    return error?.code === "TOPIC_ALREADY_EXISTS" ? undefined : error;
+  };
+  // All readers judge a worker's silence and a rate by the same clock.
+  const logConfigs = { "message.timestamp.type": "LogAppendTime" };
+  let error = (await create(ready, {})) ?? (await create(log, { ...logConfigs, "samsa.key.index": "on" }));
+  // Apache Kafka has no index of keys.
+  if (error?.code === "INVALID_CONFIG") error = await create(log, logConfigs);
+  if (error === undefined) return;
+  const need = `Ids, groups, priorities, a pause and a rate need the topics ${log} and ${ready}`;
+  throw new KafkaError(error.code, `${need}: ${error.message}`, { cause: error, retriable: error.retriable });
+}
