@@ -144,6 +144,42 @@ for (const [name, statements] of Object.entries({
     await shop.untilCopied("items");
   });
 
+cases.set("dropping or detaching an empty partition causes no problem and no snapshot", async (create) => {
+  const shop = await create(
+    `${withEmptyPartition} CREATE TABLE later PARTITION OF items FOR VALUES FROM (300) TO (400)`,
+  );
+  await addCopy(shop);
+  await shop.sql.unsafe("DROP TABLE future; CREATE TABLE next PARTITION OF items FOR VALUES FROM (400) TO (500)");
+  await untilFilesStored(shop);
+  await shop.stop();
+  await shop.sql.unsafe("ALTER TABLE items DETACH PARTITION later; DROP TABLE next; INSERT INTO items VALUES (3)");
+  await shop.request("PUT", "/resume");
+  await shop.operations("items", "c3");
+  assert.doesNotMatch(JSON.stringify(await shop.request("GET", "/offsets")), /emptyPartitions/);
+  await shop.sql.unsafe("INSERT INTO items VALUES (4)");
+  assert.deepEqual(await shop.operations("items", "c4"), ["r1", "r2", "r100", "c3", "c4"]);
+  assert.doesNotMatch(await shop.status(), /trace/);
+});
+
+for (const [when, removal] of [
+  ["while the source runs", "DROP TABLE future"],
+  ["while the source is stopped", "DROP TABLE future"],
+  ["while the source is stopped", "ALTER TABLE items DETACH PARTITION future"],
+] as const)
+  cases.set(`the first row of a partition leaves the copy after ${removal} ${when}`, async (create) => {
+    const shop = await create(withEmptyPartition);
+    await addCopy(shop);
+    const isStopped = when.endsWith("stopped");
+    if (isStopped) await shop.stop();
+    await shop.sql.unsafe("INSERT INTO items VALUES (200)");
+    if (!isStopped) await shop.operations("items", "c200");
+    await shop.sql.unsafe(`INSERT INTO items VALUES (101); ${removal}`);
+    if (isStopped) await shop.request("PUT", "/resume");
+    await shop.operations("items", "r101");
+    await shop.untilCopied("items");
+    await untilHealthy(shop);
+  });
+
 for (const [kind, settings, topic] of [
   ["an archive", { "skipped.operations": "d" }, "NAME.public.items"],
   [

@@ -62,6 +62,15 @@ export class RewrittenFiles {
     this.#announced.add(relationId);
   }
 
+  /**
+   * Whether a partition that may have had rows was dropped or detached. A change of an empty one can still be in the
+   * stream. `TableMappings` then finds that its partition is gone, and reports the rows.
+   */
+  hasLostPartition({ partitions, emptyPartitions }: TableFingerprint, table: PostgresTableInfo): boolean {
+    const remaining = new Set(table.partitions.map(({ id }) => id));
+    return partitions.some(([id]) => !remaining.has(id) && (!emptyPartitions?.includes(id) || this.#announced.has(id)));
+  }
+
   /** Call it before the catalog is read. The stream is processed up to `streamLsn`. */
   async beginSurvey(streamLsn: bigint): Promise<void> {
     const [row] = await this.#database.query<{ xid: string }>(

@@ -449,7 +449,7 @@ export class TableDiscovery {
       const found = isFirst ? this.#firstCause(table) : await this.#causeOfSnapshot(table, state, earlier, hasNewKey);
       const outdated = unreadable === undefined ? await this.#options.definitions.survey(table, state) : undefined;
       const hasLostRows =
-        outdated === "keys" || (this.#followsLostRows && earlier !== undefined && hasRemovedRows(earlier, state));
+        outdated === "keys" || (this.#followsLostRows && earlier !== undefined && this.#hasRemovedRows(earlier, state));
       // Only a unique key lets a snapshot replace each row by itself.
       const hasUniqueKey = mark.key.length > 0 && customKey.length === 0 && !hasNewKey;
       const mayRunInBackground = request !== undefined && hasUniqueKey && this.replacedRows.keepsReadable(request);
@@ -645,14 +645,20 @@ export class TableDiscovery {
   #reportRemovedRows(states: readonly CurrentTableDefinition[], existing: ReadonlySet<string>): void {
     const { problems } = this.#options;
     const current = new Map(states.map(({ table }) => [formatTableName(table), table]));
-    for (const [name, { id, entry, partitions }] of this.#known.tables ?? []) {
-      if (entry === null || id === removedTableFingerprint.id) continue;
+    for (const [name, mark] of this.#known.tables ?? []) {
+      if (mark.entry === null || mark.id === removedTableFingerprint.id) continue;
       if (!existing.has(name)) problems.raise(droppedTableProblem(name));
       const table = current.get(name);
-      const remaining = new Set(table?.partitions.map((partition) => partition.id));
-      if (!this.#followsLostRows && table?.id === id && partitions.some(([each]) => !remaining.has(each)))
+      if (!this.#followsLostRows && table?.id === mark.id && this.#options.files.hasLostPartition(mark, table))
         problems.raise(droppedTablePartitionProblem(table));
     }
+  }
+
+  /** The table was replaced or not published for some time, or a partition with rows was dropped or detached. */
+  #hasRemovedRows(earlier: TableFingerprint, state: CurrentTableDefinition): boolean {
+    if (!mayHaveRows(earlier)) return false;
+    if (earlier.id !== state.table.id || isRepublished(earlier, state)) return true;
+    return this.#options.files.hasLostPartition(earlier, state.table);
   }
 
   /** A view that only matches a wildcard is not meant. */
@@ -863,17 +869,6 @@ function formerTablesOf(
     .filter((name) => !marks.has(name))
     .slice(0, formerTablesMax)
     .map((name) => [name, removedTableFingerprint]);
-}
-
-/** The table was replaced or not published for some time, or a partition was dropped or detached. */
-function hasRemovedRows(earlier: TableFingerprint, state: CurrentTableDefinition): boolean {
-  if (!mayHaveRows(earlier)) return false;
-  const remaining = new Set(state.table.partitions.map(({ id }) => id));
-  return (
-    earlier.id !== state.table.id ||
-    isRepublished(earlier, state) ||
-    earlier.partitions.some(([id]) => !remaining.has(id))
-  );
 }
 
 /** Debezium and earlier versions stored no tables. Those that are published count as known. */
