@@ -19,8 +19,8 @@ export {
 export { fetchPrincipalStanding } from "./admin/access/principal-standing.ts";
 export type { Quota } from "./admin/access/quotas.ts";
 export type { ConfigEntry } from "./admin/configs.ts";
-export { stalledMemberTag } from "./admin/groups/describe-streams-group.ts";
-export { eventTimeEntries, eventTimeOfOffset } from "./admin/groups/event-time.ts";
+export { stalledMemberTag, stoppedWriterTagKey } from "./admin/groups/describe-streams-group.ts";
+export { eventTimeEntries, eventTimeOfOffset, explainStoppedWriter } from "./admin/groups/event-time.ts";
 export { explainWait } from "./admin/groups/explain-wait.ts";
 export { explainGroupWaits, explainMissingTopics, subscriptionOf } from "./admin/groups/group-waits.ts";
 export {

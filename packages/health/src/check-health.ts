@@ -28,6 +28,7 @@ import {
   checkHangingTransactions,
   checkOpenTransactions,
   checkProblems,
+  checkStoppedWriters,
   checkStreamsApplications,
 } from "./checks/workloads.ts";
 import { compareSeverities } from "./problems/problem.ts";
@@ -53,6 +54,7 @@ const checks: readonly ((state: ClusterState) => HealthFinding[])[] = [
   checkOpenTransactions,
   checkEndedTransactions,
   checkStreamsApplications,
+  checkStoppedWriters,
   checkSqlServices,
   checkDeadLetters,
   checkLateRecords,

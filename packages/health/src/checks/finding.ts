@@ -42,6 +42,7 @@ const clusterFindingCodes = [
   "transaction-ended",
   "transaction-open",
   "application-stalled",
+  "writer-stopped",
   "dead-letters",
   "late-records",
   "sql-service-stopped",

@@ -45,6 +45,19 @@ export function checkStreamsApplications({ stalledApplications = [] }: ClusterSt
   );
 }
 
+export function checkStoppedWriters({ waitingApplications = [] }: ClusterState): HealthFinding[] {
+  return Array.from(
+    Map.groupBy(waitingApplications, ({ writer }) => writer),
+    ([writer, readers]) =>
+      createFinding("writer-stopped", "warning", {
+        cause: `The final results of ${readers.map(({ id }) => id).join(", ")} wait for ${writer}, which writes an input and has stopped with unread records.`,
+        advice:
+          "Start it again. If it will never run again, for example because it has another id now, delete its group:",
+        command: `samsa groups delete ${quoteShellArgument(writer)}`,
+      }),
+  );
+}
+
 export function checkConnectorsQueriesAndTables({
   failedConnectors = [],
   failedQueries = [],

@@ -285,8 +285,8 @@ export const problemKinds = {
   "query-stalled": {
     severity: "warning",
     ends: "cause",
-    text: "A query has been starting, rebalancing, or not processing or committing its records for over a minute.",
-    remedy: "Check its topics and the brokers, unless it restores a large state.",
+    text: "A query has been starting, rebalancing, waiting for a stopped writer, or not processing or committing its records for over a minute.",
+    remedy: "If the details name no remedy, check its topics and the brokers, unless it restores a large state.",
   },
   "state-disk-failed": {
     severity: "critical",

@@ -91,6 +91,8 @@ export interface ClusterState extends ReplicationState {
   readonly sqlServices?: readonly SqlServiceState[];
   /** The streams applications whose commits keep failing, with the hosts of those instances. */
   readonly stalledApplications?: readonly { readonly id: string; readonly hosts: readonly string[] }[];
+  /** The streams applications whose final results wait for an earlier application that has stopped. */
+  readonly waitingApplications?: readonly { readonly id: string; readonly writer: string }[];
   /** The committed offsets of streams applications, whose metadata counts late records. */
   readonly applicationOffsets?: ReadonlyMap<string, readonly { readonly topic: string; readonly metadata: string }[]>;
   readonly failedRequests: readonly FailedRequest[];

@@ -33,9 +33,13 @@ const transactionAgeMsMax = 900_000;
 /** SQL servers report their queries themselves. */
 const queryGroupPrefix = "_samsa-sql-";
 
-type Applications = Required<Pick<ClusterState, "stalledApplications" | "applicationOffsets">>;
+type Applications = Required<Pick<ClusterState, "stalledApplications" | "waitingApplications" | "applicationOffsets">>;
 type Transactions = Required<Pick<ClusterState, "hangingTransactions" | "openTransactions">>;
-const noApplications: Applications = { stalledApplications: [], applicationOffsets: new Map() };
+const noApplications: Applications = {
+  stalledApplications: [],
+  waitingApplications: [],
+  applicationOffsets: new Map(),
+};
 /** The offsets of each application take a request. */
 const applicationsWithOffsetsMax = 100;
 
@@ -235,11 +239,14 @@ class StateReader {
       const hosts = members.filter(({ isStalled }) => isStalled).map(({ host }) => host.replace(/^\//, ""));
       return hosts.length === 0 ? [] : [{ id, hosts: [...new Set(hosts)] }];
     });
+    const waitingApplications = described.flatMap(({ groupId: id, members = [] }) =>
+      Array.from(new Set(members.flatMap(({ stoppedWriter }) => stoppedWriter ?? [])), (writer) => ({ id, writer })),
+    );
     const offsets = [...new Set([...running, ...own])].slice(0, applicationsWithOffsetsMax).map(async ({ groupId }) => {
       const found = await resultOrKafkaError(groups.offsets(groupId, options));
       return [groupId, KafkaError.is(found) ? [] : found] as const;
     });
-    return { stalledApplications, applicationOffsets: new Map(await Promise.all(offsets)) };
+    return { stalledApplications, waitingApplications, applicationOffsets: new Map(await Promise.all(offsets)) };
   }
 
   /** A failure is only a notice, because the permissions for these requests are optional. */

@@ -1,6 +1,6 @@
 /** What the brokers know of an application: the topics of its group, and its description if there is one. */
 import { type Kafka, KafkaError } from "@samsa/client";
-import { Deadline, permittedTopics } from "@samsa/client/internals";
+import { Deadline, permittedTopics, stoppedWriterTagKey } from "@samsa/client/internals";
 import { mapConcurrently } from "@samsa/env";
 import { descriptionTagKey } from "@samsa/protocol";
 import { type ApplicationDescription, decodeDescription } from "../description/description.ts";
@@ -17,6 +17,8 @@ export interface ApplicationGroup {
   /** The inputs whose tasks have stores, each with the changelogs of those. */
   readonly storedInputs: ReadonlyMap<string, readonly string[]>;
   readonly repartitionTopics: readonly string[];
+  /** The stopped applications for which its final results wait. */
+  readonly stoppedWriters: readonly string[];
   /** Undefined if the application publishes none, like Kafka Streams, and on Apache Kafka while no instance runs. */
   readonly description: ApplicationDescription | undefined;
 }
@@ -64,6 +66,7 @@ export async function fetchApplication(
         .flatMap((part) => part.sourceTopics.map((topic) => [topic, internal(part.stateChangelogTopics)] as const)),
     ),
     repartitionTopics: internal(parts.flatMap((part) => part.repartitionSourceTopics)),
+    stoppedWriters: [...new Set(tags.filter(({ key }) => key === stoppedWriterTagKey).map(({ value }) => value))],
     description: text === undefined ? undefined : decodeDescription(text),
   };
 }

@@ -1,6 +1,6 @@
 /** An application from outside: its steps, and from its committed offsets its lag, watermark and late records. */
 import type { Kafka } from "@samsa/client";
-import { type Deadline, eventTimeOfOffset } from "@samsa/client/internals";
+import { type Deadline, eventTimeOfOffset, explainStoppedWriter } from "@samsa/client/internals";
 import type { DescribedOutput, DescribedStep } from "../description/description.ts";
 import { fetchApplication, withoutHiddenTopics } from "./application-group.ts";
 import { lookupRefusalOf, storesOf } from "./store-lookup.ts";
@@ -23,7 +23,7 @@ export interface ApplicationStatus extends InputProgress {
   /** `refusal` is why it has no lookups. */
   readonly stores: readonly { readonly name: string; readonly topic: string | null; readonly refusal: string | null }[];
   readonly outputs: readonly Omit<DescribedOutput, "key">[];
-  /** Why steps or outputs are missing. */
+  /** Why the watermark stands still, or why steps or outputs are missing. */
   readonly notes: readonly string[];
 }
 
@@ -77,6 +77,7 @@ export async function fetchApplicationStatus(
     })),
     outputs: (description?.outputs ?? []).map(({ topic, role }) => ({ topic, role })),
     notes: [
+      ...application.stoppedWriters.map(explainStoppedWriter),
       ...(description === undefined ? [noDescription] : []),
       ...(description?.steps.length === 0 ? ["The application has too many steps to describe them."] : []),
       ...(description?.hasComputedOutputs ? ["Topics that a function chooses are missing among the outputs."] : []),

@@ -51,6 +51,7 @@ import { StartOffsets } from "./start-offsets.ts";
 import { type RestoreProgress, TaskOpener, type TaskOpenerOptions } from "./tasks/open-tasks.ts";
 import { PartitionTailers } from "./tasks/partition-tailers.ts";
 import { WatermarkRounds } from "./time/watermark-rounds.ts";
+import type { StoppedWriterWait } from "./time/writer-barriers.ts";
 import { WholeTask } from "./whole/whole-task.ts";
 
 export interface ApplicationDependencies {
@@ -100,6 +101,7 @@ export class Application implements AsyncDisposable {
   readonly #group: HeartbeatMembership<AssignedTask>;
   readonly #purge: RepartitionTopicPurger;
   readonly #watermarkRounds: WatermarkRounds | undefined;
+  readonly #stoppedWriterWaits = new Set<StoppedWriterWait>();
   readonly #queries: InteractiveQueries;
   readonly #keyLocator: KeyLocator;
   /** The command senders, by the name of their decider. */
@@ -220,6 +222,7 @@ export class Application implements AsyncDisposable {
       waitingSteps,
       cachingTaskCount: () => this.#instance.tasks.filter(({ task }) => task.hasCache).length,
       openWholeTask: settings.openWholeTask,
+      stoppedWriterWaits: this.#stoppedWriterWaits,
       stateTopics: settings.repartitionsState ? repartitionTopics : undefined,
       stopsAtBadRecord: !handlesBadRecords && topology.deciders.length === 0,
       unfinishedMax: () => this.#pacing.unfinishedMax,
@@ -275,6 +278,7 @@ export class Application implements AsyncDisposable {
         applicationId,
         plan: timePlan,
         settings: topology.watermarks,
+        stoppedWriterWaits: this.#stoppedWriterWaits,
         tasks: () => this.#instance.tasks,
         failed,
       });
@@ -311,6 +315,7 @@ export class Application implements AsyncDisposable {
       hasAllWork: () => this.#instance.tasks.some((task) => task instanceof WholeTask),
       work: () => this.#instance.work,
       isStalled: () => this.problem !== undefined,
+      stoppedWriter: () => this.stoppedWriter,
       endpointsChanged: (endpoints) => this.#keyLocator.update(endpoints),
       graphRefused: (deadline) =>
         updateGroupTopology(kafka, applicationId, graph, {
@@ -353,6 +358,15 @@ export class Application implements AsyncDisposable {
    */
   get problem(): string | undefined {
     return this.#pacing.problem;
+  }
+
+  /**
+   * An earlier application that has stopped with unread records, and so holds the watermark back. It is no `problem`,
+   * because a restart of this instance would not help.
+   * @internal
+   */
+  get stoppedWriter(): string | undefined {
+    return this.#stoppedWriterWaits.values().next().value?.writer;
   }
 
   /**

@@ -11,6 +11,7 @@ import {
   HeartbeatMembership,
   IdleMemberLog,
   stalledMemberTag,
+  stoppedWriterTagKey,
 } from "@samsa/client/internals";
 import type { Logger } from "@samsa/env";
 import { descriptionTagKey, errorCode, shortSessionTag } from "@samsa/protocol";
@@ -71,8 +72,9 @@ export interface StreamsMembershipOptions {
   /** Whether no other member can have a task with work. */
   readonly hasAllWork: () => boolean;
   readonly work: () => MemberWork;
-  /** The group is told, so that `samsa health` can report it. */
+  /** The group is told these two, so that `samsa health` can report them. */
   readonly isStalled: () => boolean;
+  readonly stoppedWriter: () => string | undefined;
 }
 
 export function createStreamsMembership(options: StreamsMembershipOptions): HeartbeatMembership<AssignedTask> {
@@ -103,11 +105,11 @@ export function createStreamsMembership(options: StreamsMembershipOptions): Hear
       return true;
     },
     async send(member, deadline) {
-      const isStalled = options.isStalled();
+      const [isStalled, stoppedWriter] = [options.isStalled(), options.stoppedWriter()];
       const chosen = session?.choose(options.work());
-      haveTagsChanged ||= isStalled || chosen === "usual";
+      haveTagsChanged ||= isStalled || stoppedWriter !== undefined || chosen === "usual";
       const tags = (haveTagsChanged || member.isJoining) && {
-        clientTags: tagsOf(options, { isStalled, hasShortSession: chosen === "short" }),
+        clientTags: tagsOf(options, { isStalled, stoppedWriter, hasShortSession: chosen === "short" }),
       };
       const messageOf = member.tracked(() => ({ ...message(options, member, endpointsEpoch), ...tags }));
       const response = await cluster.send({ group: groupId }, streamsHeartbeatApi, messageOf, { deadline });
@@ -181,14 +183,21 @@ function message(
   };
 }
 
+interface TaggedState {
+  readonly isStalled: boolean;
+  readonly stoppedWriter: string | undefined;
+  readonly hasShortSession: boolean;
+}
+
 function tagsOf(
   { description }: StreamsMembershipOptions,
-  { isStalled, hasShortSession }: { readonly isStalled: boolean; readonly hasShortSession: boolean },
+  { isStalled, stoppedWriter, hasShortSession }: TaggedState,
 ): { key: string; value: string }[] {
   return [
     ...(description === undefined ? [] : [{ key: descriptionTagKey, value: description }]),
     ...(hasShortSession ? [shortSessionTag] : []),
     ...(isStalled ? [stalledMemberTag] : []),
+    ...(stoppedWriter === undefined ? [] : [{ key: stoppedWriterTagKey, value: stoppedWriter }]),
   ];
 }
 

@@ -48,6 +48,11 @@ export interface GroupMember {
   readonly tasks: readonly GroupTask[];
   /** True for a member of a Samsa streams application whose commits keep failing; absent otherwise. */
   readonly isStalled?: true;
+  /**
+   * For a member of a Samsa streams application: the id of an earlier application that has stopped with unread records,
+   * and so holds the member's final results back. Absent otherwise.
+   */
+  readonly stoppedWriter?: string;
 }
 
 /** A task of a member of a streams group. */

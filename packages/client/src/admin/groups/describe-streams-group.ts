@@ -16,6 +16,8 @@ const api = { request: streamsGroupDescribeRequest, response: streamsGroupDescri
 
 /** The client tag of a stalled member. It has no reason, because each change of a tag rebalances the group. */
 export const stalledMemberTag = { key: "samsa.stalled", value: "true" };
+/** The client tag of a member whose watermark waits for a stopped application. Its value is that application's id. */
+export const stoppedWriterTagKey = "samsa.stopped-writer";
 
 export async function describeStreamsGroup(
   requests: AdminRequestSender,
@@ -50,6 +52,7 @@ export async function describeStreamsGroup(
     ]),
     members: group.members.map((member): GroupMember => {
       const { memberId, instanceId, clientId, clientHost: host, memberEpoch: epoch, isClassic } = member;
+      const stoppedWriter = member.clientTags.find(({ key }) => key === stoppedWriterTagKey)?.value;
       return {
         memberId,
         instanceId,
@@ -62,6 +65,7 @@ export async function describeStreamsGroup(
         targetPartitions: partitionsOf(member.targetAssignment),
         tasks: tasksOf(member.assignment),
         ...(member.clientTags.some(({ key }) => key === stalledMemberTag.key) && { isStalled: true }),
+        ...(stoppedWriter !== undefined && { stoppedWriter }),
       };
     }),
   };

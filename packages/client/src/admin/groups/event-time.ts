@@ -35,3 +35,7 @@ export function eventTimeOfOffset(metadata: string): PartitionEventTime {
     lastLateAtMs: entries.get(eventTimeEntries.lastLateAtMs),
   };
 }
+
+/** Why the watermark of an application or a query stands still, in the words that its log and its status share. */
+export const explainStoppedWriter = (writer: string): string =>
+  `Final results wait for ${writer}, which writes an input and has stopped with unread records. Start it again. If it will never run again, for example because it has another id now, run: samsa groups delete ${writer}`;

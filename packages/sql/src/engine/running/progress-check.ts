@@ -2,13 +2,15 @@
  * Detects a query that stands still. A lag alone does not show that, because it stays level under a steady load. So the
  * query is sampled regularly, and a reason to wait is reported once it has lasted with the same position.
  */
+import { explainStoppedWriter } from "@samsa/client/internals";
 import { stalledMsMin } from "@samsa/health/problems";
 import type { Application } from "@samsa/streams";
 
 export const progressSampleIntervalMs = 5000;
 const failingCommits = "failing commits";
 
-type SampledApplication = Pick<Application, "state" | "taskPositions"> & Partial<Pick<Application, "problem">>;
+type SampledApplication = Pick<Application, "state" | "taskPositions"> &
+  Partial<Pick<Application, "problem" | "stoppedWriter">>;
 
 export class ProgressCheck {
   #problem: string | undefined;
@@ -26,6 +28,7 @@ export class ProgressCheck {
     this.#problem = application?.problem;
     // The positions move before each abort, and the reason may change.
     if (this.#problem !== undefined) note(failingCommits);
+    if (application?.stoppedWriter !== undefined) note(explainStoppedWriter(application.stoppedWriter));
     if (application?.state === "starting") note("It has not processed records yet.");
     if (application?.state === "rebalancing") note("It is rebalancing or restoring its state.");
     for (const { name, lag, position } of application?.state === "running" ? application.taskPositions : [])

@@ -28,6 +28,7 @@ import type { StreamsProducer } from "../output/output.ts";
 import { TaskRecordCollector, type TaskRecordCollectorOptions } from "../output/task-output.ts";
 import type { StartOffset, StartOffsets } from "../start-offsets.ts";
 import { LeadLimit } from "../time/lead-limit.ts";
+import type { StoppedWriterWait } from "../time/writer-barriers.ts";
 import { WholeTask, type WholeTaskOpener } from "../whole/whole-task.ts";
 import { ActiveTask } from "./active-task.ts";
 import { type PartitionTailers, taskOpenTimeoutMs } from "./partition-tailers.ts";
@@ -65,6 +66,7 @@ export interface TaskOpenerOptions extends TaskRecordCollectorOptions {
   readonly cachingTaskCount: () => number;
   readonly stopsAtBadRecord: boolean;
   readonly openWholeTask?: WholeTaskOpener | undefined;
+  readonly stoppedWriterWaits: Set<StoppedWriterWait>;
 }
 
 export interface RestoreProgress {

@@ -21,7 +21,7 @@ import { tryDecodeOffsetMetadata } from "../offset-metadata-text.ts";
 import type { ActiveTask } from "../tasks/active-task.ts";
 import { inputWatermarkOf, outputWatermarkOf, pauseOf, unconfirmedTimeOf } from "./committed-times.ts";
 import type { PendingWatermark } from "./pending-watermarks.ts";
-import { WriterBarriers } from "./writer-barriers.ts";
+import { type StoppedWriterWait, WriterBarriers } from "./writer-barriers.ts";
 
 /** The pause between rounds. A round can cause a commit for each partition, so many partitions make it longer. */
 const pauseMs = { busy: 200, quiet: 1000, perPartition: 10 };
@@ -35,6 +35,7 @@ export interface WatermarkRoundsOptions {
   readonly applicationId: string;
   readonly plan: TimePlan;
   readonly settings: WatermarkSettings;
+  readonly stoppedWriterWaits: Set<StoppedWriterWait>;
   readonly tasks: () => readonly ActiveTask[];
   readonly failed: (error: unknown) => void;
 }

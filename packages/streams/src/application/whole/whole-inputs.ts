@@ -20,7 +20,7 @@ import { WriterBarriers } from "../time/writer-barriers.ts";
 import { type StoredInput, WholeInput, type WholeSource } from "./whole-input.ts";
 
 export interface WholeInputsDependencies
-  extends Pick<TaskOpenerOptions, "kafka" | "logger" | "reader" | "startOffsets" | "wake"> {
+  extends Pick<TaskOpenerOptions, "kafka" | "logger" | "reader" | "startOffsets" | "stoppedWriterWaits" | "wake"> {
   readonly lateRecords: LateRecords;
   /** Other inputs have the same reader. */
   readonly isShared?: boolean;
