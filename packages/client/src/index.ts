@@ -116,6 +116,16 @@ export type { ProcessTraceEvent, SendTraceEvent } from "./diagnostics/tracing.ts
 export { type ClientStatistics, Kafka } from "./kafka.ts";
 export { KafkaError, type KafkaErrorCode, type SchemaIssue } from "./kafka-error.ts";
 export type { KafkaOptions } from "./kafka-options.ts";
+export type { HttpRequest, HttpResponse } from "./keys/http-exchange.ts";
+export type { AppendResult } from "./keys/key-appender.ts";
+export type {
+  AppendOptions,
+  FollowOptions,
+  HistoryOptions,
+  KeyHistory,
+  KeyRecord,
+  RespondOptions,
+} from "./keys/key-options.ts";
 export type { GroupIdentity, OffsetToCommit } from "./offsets/group-identity.ts";
 export type { TopicPartition, TopicPartitionOffset } from "./offsets/topic-partition.ts";
 export type { OutboxEvent, OutboxJob } from "./outbox/add-to-outbox.ts";

@@ -101,6 +101,9 @@ export {
 } from "./dead-letters/resolved-offsets.ts";
 export { processTracingChannel } from "./diagnostics/tracing.ts";
 export { pickKafkaOptions } from "./kafka-options.ts";
+export type { ServerEvent, ServerEventSource } from "./keys/event-streams.ts";
+export type { RawKeyRecord } from "./keys/key-page.ts";
+export type { TopicKeys } from "./keys/topic-keys.ts";
 export { fetchEpochEndOffsets } from "./offsets/fetch-epoch-end-offsets.ts";
 export type { GroupOffsetCommit, OffsetWithTopicId } from "./offsets/group-identity.ts";
 export { type CommittedOffset, commitOffsets, fetchCommittedOffsets } from "./offsets/group-offsets.ts";

@@ -20,7 +20,11 @@ export type KafkaErrorCode =
   /** The client, producer or consumer is already closed. */
   | "CLOSED"
   /** A value cannot be serialized, or a record cannot be deserialized. */
-  | "BAD_VALUE";
+  | "BAD_VALUE"
+  /** The key's last record is not the one that `append` has expected, so nothing was written. */
+  | "APPEND_CONFLICT"
+  /** The records of a key are in several partitions, so they have no order. */
+  | "KEY_IN_SEVERAL_PARTITIONS";
 
 export interface KafkaErrorOptions {
   readonly retriable?: boolean;
@@ -49,6 +53,8 @@ export class KafkaError extends Error {
   readonly retriable: boolean;
   /** With BAD_VALUE, the issues of the schema that has rejected the key or value. Otherwise undefined. */
   declare readonly issues?: readonly SchemaIssue[];
+  /** With APPEND_CONFLICT, the offset of the key's last record, or null if the key has none. Otherwise undefined. */
+  declare readonly lastOffset?: number | null;
   /** Identifies the errors of all copies of this package, and of all realms. */
   readonly brand: string = brand;
 

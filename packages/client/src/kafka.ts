@@ -14,6 +14,7 @@ import {
   explainWait,
   FencedWriter,
   GroupMember,
+  loadKeysClass,
   loadTableClass,
   Producer,
   Queue,
@@ -36,6 +37,7 @@ import { PartitionReader, type PartitionReaderOptions } from "./consumer/reading
 import { ClientActivityRecorder } from "./diagnostics/activity.ts";
 import { KafkaError } from "./kafka-error.ts";
 import { type KafkaOptions, type KafkaSettings, pickKafkaOptions, resolveKafkaSettings } from "./kafka-options.ts";
+import type { ClientKeys } from "./keys/client-keys.ts";
 import type { FencedWriterOptions } from "./producer/fenced-writer.ts";
 import type { ProducerOptions, SendingLimits } from "./producer/producer-options.ts";
 import type { QueueOptions } from "./queue/queue-options.ts";
@@ -103,6 +105,7 @@ export class Kafka {
   readonly #applications = new Set<Part>();
   /** The producer of all declared topics. */
   #topicProducer: Producer<unknown, unknown> | undefined;
+  #keys: Promise<ClientKeys> | undefined;
   /** The number of producers and consumers so far. */
   #numbers = 0;
   #deadLetters: DeadLetterWriter | undefined;
@@ -168,7 +171,7 @@ export class Kafka {
     options: TopicOptions<Key, Value, KeyInput, ValueInput> = {},
   ): Topic<Key, Value, InputOf<Key, KeyInput>, InputOf<Value, ValueInput>> {
     const producer = () => (this.#topicProducer ??= this.producer<unknown, unknown>());
-    return new Topic({ kafka: this, producer }, name, options as TopicOptions<Key, Value>);
+    return new Topic({ kafka: this, logger: this.#logger, producer }, name, options as TopicOptions<Key, Value>);
   }
 
   /**
@@ -337,6 +340,25 @@ export class Kafka {
    */
   get cluster(): Cluster {
     return this.#cluster;
+  }
+
+  /**
+   * For callers that read, follow and append to keys as bytes, or that answer requests with events.
+   * @internal
+   */
+  keys(): Promise<ClientKeys> {
+    if (this.#keys !== undefined) return this.#keys;
+    const context = { kafka: this, logger: this.#logger, timeoutMs: this.#settings.timeoutMs };
+    const loading = loadKeysClass().then((Keys) => new Keys(context));
+    const part = { close: async (options?: CallOptions) => (await loading).close(options) };
+    this.#parts.add(part);
+    this.#keys = loading;
+    // A page can load the part when its network is back.
+    loading.catch(() => {
+      this.#parts.delete(part);
+      this.#keys = undefined;
+    });
+    return loading;
   }
 
   /**

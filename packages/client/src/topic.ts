@@ -1,9 +1,23 @@
 /** A topic's name and types, declared once for its producers, consumers, tables and streams. */
+import type { Logger } from "@samsa/env";
 import { checkOption, objectRule } from "./check-options.ts";
+import type { CallOptions } from "./cluster/deadline.ts";
 import type { Consumer } from "./consumer/consumer.ts";
 import type { ConsumerOptions } from "./consumer/consumer-options.ts";
 import type { Kafka } from "./kafka.ts";
 import { KafkaError } from "./kafka-error.ts";
+import type { HttpRequest, HttpResponse } from "./keys/http-exchange.ts";
+import type { AppendResult } from "./keys/key-appender.ts";
+import type {
+  AppendOptions,
+  FollowOptions,
+  HistoryOptions,
+  KeyHistory,
+  KeyRecord,
+  RespondOptions,
+} from "./keys/key-options.ts";
+import { flattenPages, LazyHistory } from "./keys/lazy-history.ts";
+import type { TypedKeys } from "./keys/typed-keys.ts";
 import type { Delivery } from "./producer/delivery.ts";
 import type { MultiRecordSendResult } from "./producer/multi-record-send-result.ts";
 import type { Producer, RecordToSend, SendOptions } from "./producer/producer.ts";
@@ -18,10 +32,16 @@ export interface TopicOptions<Key, Value, KeyInput = never, ValueInput = never> 
   readonly key?: ValueType<Key, KeyInput>;
   /** The type of the values, such as `json(schema)`; `text` by default. */
   readonly value?: ValueType<Value, ValueInput>;
+  /**
+   * With true, each key is a stream, with `history`, `last`, `follow`, `append` and `respond`. The first use creates a
+   * missing topic, which keeps its records for ever, or gives an existing topic an index. False by default.
+   */
+  readonly keyed?: boolean;
 }
 
 interface TopicContext {
   readonly kafka: Kafka;
+  readonly logger: Logger;
   /** All topics of a client share a producer, so a topic has nothing to close. */
   readonly producer: () => Producer<unknown, unknown>;
 }
@@ -39,9 +59,11 @@ export class Topic<Key, Value, KeyInput = Key, ValueInput = Value> {
   readonly value: ValueType<Value, ValueInput>;
   readonly #context: TopicContext;
   readonly #encoding: RecordEncoding<unknown, unknown>;
+  readonly #isKeyed: boolean;
+  #hasSent = false;
 
   /** @internal */
-  constructor(context: TopicContext, name: string, { key, value }: TopicOptions<Key, Value>) {
+  constructor(context: TopicContext, name: string, { key, value, keyed }: TopicOptions<Key, Value>) {
     // A schema of zod has `encode` and `decode`, so it passes for a type.
     for (const [part, type] of Object.entries({ key, value }))
       if ("~standard" in (type ?? {}))
@@ -52,6 +74,12 @@ export class Topic<Key, Value, KeyInput = Key, ValueInput = Value> {
     this.#context = context;
     const encoding = createRecordEncoding<unknown, unknown>(this.key, this.value);
     this.#encoding = { ...encoding, refusesUndefined: true };
+    this.#isKeyed = keyed === true;
+    if (!this.#isKeyed) return;
+    const { keyedTopics, topicCreators } = context.kafka.cluster;
+    keyedTopics.add(name);
+    // A broker would create the topic with its defaults, and so with a retention.
+    topicCreators.set(name, () => this.#prepareForSending());
   }
 
   /**
@@ -66,6 +94,8 @@ export class Topic<Key, Value, KeyInput = Key, ValueInput = Value> {
     records: RecordToSend<KeyInput, ValueInput> | readonly RecordToSend<KeyInput, ValueInput>[],
     options?: SendOptions,
   ): Delivery | MultiRecordSendResult {
+    if (this.#isKeyed && !this.#hasSent) this.#prepareForSending();
+    this.#hasSent = true;
     return this.#context.producer().sendAs(this.#encoding, this.name, records, options);
   }
 
@@ -94,5 +124,77 @@ export class Topic<Key, Value, KeyInput = Key, ValueInput = Value> {
     checkOption("topic.table", "options", options, objectRule);
     const { name, key, value } = this;
     return this.#context.kafka.table(name, { ...options, key, value });
+  }
+
+  /**
+   * Reads the committed records of one key, oldest first. Await the result for a list, or iterate over it.
+   * @example
+   * const accounts = kafka.topic("accounts", { value: json<{ cents: number }>(), keyed: true });
+   * for (const { offset, value } of await accounts.history("alice")) console.log(offset, value.cents);
+   */
+  history(key: KeyInput, options: HistoryOptions = {}): KeyHistory<Key, Value> {
+    return new LazyHistory(async () => (await this.#keys("history")).history(key, options));
+  }
+
+  /** Returns the last committed record of a key, or undefined if the key has none. */
+  async last(key: KeyInput, options: CallOptions = {}): Promise<KeyRecord<Key, Value> | undefined> {
+    return (await this.#keys("last")).last(key, options);
+  }
+
+  /**
+   * Yields the history of a key and then its new records, until the signal aborts or the client closes. All loops of a
+   * client share one consumer of the topic.
+   * @example
+   * const chats = kafka.topic("chats", { keyed: true });
+   * for await (const { value } of chats.follow("conversation-7")) console.log(value);
+   */
+  follow(key: KeyInput, options: FollowOptions = {}): AsyncIterableIterator<KeyRecord<Key, Value>> {
+    return flattenPages(async () => (await this.#keys("follow")).follow(key, options), options?.signal);
+  }
+
+  /**
+   * Writes all values to a key, or none, and only if the key's last record has the offset `after`. Otherwise it rejects
+   * with APPEND_CONFLICT. It needs Samsa's brokers.
+   * @example
+   * const accounts = kafka.topic("accounts", { value: json<{ cents: number }>(), keyed: true });
+   * const events = await accounts.history("alice");
+   * await accounts.append("alice", [{ cents: -700 }], { after: events.at(-1)?.offset ?? null });
+   */
+  async append(key: KeyInput, values: readonly ValueInput[], options: AppendOptions): Promise<AppendResult> {
+    return (await this.#keys("append")).append(key, values, options);
+  }
+
+  /**
+   * Answers a request with the records of a key as server-sent events, whose data is the value as JSON. An
+   * `EventSource` continues without a gap or a repeat. The route must check that its user may read the key.
+   * @example
+   * const chats = kafka.topic("chats", { keyed: true });
+   * export const GET = (request: Request) => chats.respond(request, "lobby");
+   */
+  respond(request: Request, key: KeyInput, options?: RespondOptions<Key, Value>): Promise<Response>;
+  /** The same for `node:http`, Express and Fastify. It resolves when the response has ended. */
+  respond(
+    request: HttpRequest,
+    response: HttpResponse,
+    key: KeyInput,
+    options?: RespondOptions<Key, Value>,
+  ): Promise<void>;
+  async respond(...given: readonly unknown[]): Promise<unknown> {
+    return (await this.#keys("respond")).respond(given);
+  }
+
+  async #keys(method: string): Promise<TypedKeys<Key, Value>> {
+    if (!this.#isKeyed)
+      throw new KafkaError("BAD_OPTION", `topic.${method} needs kafka.topic("${this.name}", { keyed: true })`);
+    return (await this.#context.kafka.keys()).typed(this.name, this.#encoding);
+  }
+
+  /** The records wait for a missing topic, and fail by themselves if it never comes. */
+  #prepareForSending(): void {
+    const { kafka, logger } = this.#context;
+    kafka
+      .keys()
+      .then((keys) => keys.topic(this.name).prepareInBackground())
+      .catch((error: unknown) => logger.warn("A keyed topic could not be prepared", { topic: this.name, error }));
   }
 }

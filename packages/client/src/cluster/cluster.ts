@@ -81,6 +81,8 @@ export class Cluster {
   readonly #source: MetadataSource;
   /** Topics that brokers must not create with their defaults. The function is called if a record waits for a missing one. */
   readonly topicCreators: Map<string, () => void> = new Map();
+  /** The topics that were declared with `keyed`. */
+  readonly keyedTopics: Set<string> = new Set();
   /** The addresses for which a warning was already logged. */
   readonly #refused = new Set<string>();
   readonly #coordinators = new Map<string, BrokerAddress>();

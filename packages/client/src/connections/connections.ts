@@ -32,6 +32,8 @@ export type ConnectionPurpose =
   | "markers"
   | "fenced records"
   | "transactions"
+  | `${"" | "waiting "}key reads`
+  | `${"" | "repeated "}key appends`
   | `records of ${ConnectionOwner}`
   | `${"fetches" | "group"} of ${ConnectionOwner}`;
 

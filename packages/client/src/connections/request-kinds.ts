@@ -49,6 +49,7 @@ const slowKeys: readonly number[] = [
   apiKey.READ_SHARE_GROUP_STATE,
   apiKey.READ_SHARE_GROUP_STATE_SUMMARY,
   apiKey.WRITE_SHARE_GROUP_STATE,
+  apiKey.READ_KEY,
 ];
 
 const kinds: ReadonlyMap<number, RequestKind> = new Map<number, RequestKind>([

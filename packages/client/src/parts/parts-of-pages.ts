@@ -75,6 +75,9 @@ export class Queue {
 export const loadTableClass: typeof parts.loadTableClass = async () =>
   (await importClientModule(() => import("./tables.ts"))).TopicTable;
 
+export const loadKeysClass: typeof parts.loadKeysClass = async () =>
+  (await importClientModule(() => import("../keys/client-keys.ts"))).ClientKeys;
+
 export const explainWait: typeof parts.explainWait = async (...given) =>
   (await import("./administration.ts")).explainWait(...given);
 

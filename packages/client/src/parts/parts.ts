@@ -2,6 +2,7 @@
  * The parts of the client that not every program needs, under the name `#parts`. Web pages load them when they are first
  * used (`parts-of-pages.ts`).
  */
+import { ClientKeys } from "../keys/client-keys.ts";
 import { TopicTable } from "../table/topic-table.ts";
 
 export { Admin } from "../admin/admin.ts";
@@ -14,3 +15,4 @@ export { Queue } from "../queue/queue.ts";
 export { ShareConsumer } from "../share-consumer/share-consumer.ts";
 
 export const loadTableClass = async (): Promise<typeof TopicTable> => TopicTable;
+export const loadKeysClass = async (): Promise<typeof ClientKeys> => ClientKeys;

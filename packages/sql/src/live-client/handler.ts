@@ -3,10 +3,10 @@
  * one. So each check of access has a new request, with the current cookies and within the framework's middleware.
  */
 
+import { NodeConnections, responseIdHeader } from "@samsa/env/node-connections";
 import { parseExact } from "./exact-json.ts";
 import type { LiveQuery } from "./live-query.ts";
 import { type NodeRequest, type NodeResponse, serveNodeRequest } from "./node-adapter.ts";
-import { NodeConnections, responseIdHeader } from "./node-connections.ts";
 import { PageStream } from "./page-stream.ts";
 import {
   eventStreamHeaders,

@@ -37,6 +37,8 @@ const copiedShareMax = 2;
 const recordsInTurn = 100;
 /** The default of `max.block.ms` in Java's producer. */
 const topicTimeoutMs = 60_000;
+/** To read one record by its key, a broker decompresses the record's whole batch. */
+const keyedBatchBytesMax = 16_384;
 
 export interface RecordAccumulatorOptions {
   readonly cluster: Cluster;
@@ -284,8 +286,10 @@ export class RecordAccumulator {
 
   /** Returns the open batch of the queue, or a new one if that has no room. */
   #batchFor(queue: PartitionQueue, bytesMax: number, sentMs: number | undefined, own?: BatchSettings): ProducerBatch {
-    const { settings } = this.#options;
-    const batchBytesMax = Math.min(settings.batchBytes, queue.batchBytesMax);
+    const { settings, cluster } = this.#options;
+    let batchBytesMax = Math.min(settings.batchBytes, queue.batchBytesMax);
+    if ((own ?? settings).compression !== "none" && cluster.keyedTopics.has(queue.topic))
+      batchBytesMax = Math.min(batchBytesMax, keyedBatchBytesMax);
     const isFull = queue.open !== undefined && queue.open.writer.sizeInBytes + bytesMax > batchBytesMax;
     if (isFull) queue.closeOpen();
     queue.open ??= new ProducerBatch({
