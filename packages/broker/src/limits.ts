@@ -32,6 +32,17 @@ export const nonProduceRequestBytesMax = 16 * 1024 * 1024;
  * processes them in one turn of the event loop.
  */
 export const requestElementsMax = 100_000;
+/** The most records of one partition, and the most bytes, in the response to a read by key. */
+export const keyReadRecordsMax = 10_000;
+export const keyReadBytesMax = 4 * 1024 * 1024;
+/** The estimated CPU time after which a read by key responds with what it has. The client then continues it. */
+export const keyReadWorkMsMax = 50;
+/** The longest wait of a read by key or a conditional append, whatever it requests. */
+export const keyRequestWaitMsMax = 60_000;
+/** The number of conditional appends in one request. */
+export const keyAppendsMax = 4096;
+/** How long an open transaction on one key may delay the response to all conditional appends of a request. */
+export const keyAppendBlockedMsMax = 200;
 /** The number of fetches that may wait for records, over all connections; any further one returns at once. */
 export const delayedFetchesMax = 100_000;
 /**

@@ -28,6 +28,8 @@ export {
   truncationFilePath,
   writeTruncation,
 } from "./files/truncation-files.ts";
+export type { KeySearchBudget, KeySearchResult } from "./keys/key-search.ts";
+export { type KeyWatch, keyChangedError } from "./keys/key-watches.ts";
 export { defaultLogConfig, type LogConfig } from "./log-config.ts";
 export { CoalescedTask } from "./long-work/coalesced-task.ts";
 export { ByteRateThrottle } from "./long-work/throttle.ts";

@@ -1,8 +1,10 @@
 /** Opens a partition directory outside of a `LogStore`: the metadata log, which raft keeps next to the partitions. */
+
 import type { BufferPool, FileSystemError, World } from "@samsa/env";
 import { AppendCoalescer } from "./appending/append-coalescer.ts";
 import { OpenFileCache } from "./files/file-cache.ts";
 import { parentDirectoryOf } from "./files/file-names.ts";
+import { KeyIndexBudget } from "./keys/key-index-budget.ts";
 import type { LogConfig } from "./log-config.ts";
 import { CoalescedTask } from "./long-work/coalesced-task.ts";
 import { TurnBudget } from "./long-work/turn-budget.ts";
@@ -34,6 +36,8 @@ export interface PartitionLogOptions {
   /** The offset up to which the log was compacted; undefined if never. */
   readonly cleanedUpTo?: number | undefined;
   readonly tailCacheBytesMax?: number;
+  /** See `KeyIndexBudget`. */
+  readonly keyIndexBytes?: number;
   /** That of the log directory which contains this log, if there is one. */
   readonly disk?: StorageContext["disk"] | undefined;
   /** Called when an operation fails permanently. */
@@ -53,6 +57,7 @@ export async function openPartitionLog(world: World, options: PartitionLogOption
     pool,
     fileCache: new OpenFileCache(world.files, { openFilesMax }),
     indexCache: new IndexCache({ bytesMax: indexCacheBytesMax }),
+    keyIndexBudget: new KeyIndexBudget(world, options.keyIndexBytes),
     tailCache: new TailCache(pool, { bytesMax: options.tailCacheBytesMax ?? tailCacheBytesMaxDefault }),
     ...createDirectoryPacing(world, directory),
     ...(options.disk !== undefined && { disk: options.disk }),

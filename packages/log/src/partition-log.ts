@@ -5,6 +5,7 @@
  * called; reads return written batches only; structural changes (truncation, raising the log start offset, closing)
  * happen one at a time, while no append is being written.
  */
+
 import assert from "node:assert";
 import { FileSystemError } from "@samsa/env";
 import { errorCode, type Int64, zeroUuid } from "@samsa/protocol";
@@ -20,6 +21,8 @@ import type { EpochEntry } from "./files/checkpoint-file.ts";
 import { writePartitionMetadataFile } from "./files/partition-metadata.ts";
 import { asFileSystemError, closedFileError, isDiskFull } from "./files/storage-error.ts";
 import { LogSyncer } from "./journal/log-syncer.ts";
+import { PartitionKeys } from "./keys/partition-keys.ts";
+import type { ReadLog } from "./keys/stored-records.ts";
 import type { LogConfig } from "./log-config.ts";
 import type {
   AbortedTransaction,
@@ -73,6 +76,7 @@ export class PartitionLog {
   readonly #changes: SegmentChangeQueue;
   readonly #start: LogStartOffsetUpdater;
   readonly #compaction: PartitionCompaction;
+  #keys: PartitionKeys | undefined;
 
   constructor(state: PartitionLogState) {
     this.#state = state;
@@ -277,12 +281,24 @@ export class PartitionLog {
     this.#state.lowestFollowerOffset = offset;
   }
 
+  /** Like `read`, for both parts of a tiered log. The key index and searches by key use it. */
+  set readAnywhere(read: ReadLog) {
+    this.#state.readAnywhere = read;
+  }
+
+  /** Searches by key, and conditional appends. */
+  get keys(): PartitionKeys {
+    this.#keys ??= new PartitionKeys(this.#state, this.#queue, (request, done) => this.read(request, done));
+    return this.#keys;
+  }
+
   /** Sets the topic's configuration. Retention and compaction start only after the first call. */
   updateConfig(config: LogConfig): void {
     const state = this.#state;
     state.config = config;
     state.isConfigKnown = true;
     if (state.isTiered !== config.remoteStorageEnable) this.#start.setTiered(config.remoteStorageEnable);
+    if (config.keyIndex !== "off" || state.hasKeyRuns) this.keys.update();
     if (!state.isCopied) state.holds.delete(remoteStorageRetentionHolder);
     // Nothing may be deleted before it is known what was copied.
     else if (!state.holds.has(remoteStorageRetentionHolder)) state.holds.set(remoteStorageRetentionHolder, 0);
@@ -514,6 +530,7 @@ export class PartitionLog {
    * partition fails.
    */
   enforceRetention(nowMs: number): Promise<void> | undefined {
+    this.#state.keyIndex?.tidy();
     return this.#start.enforceRetention(nowMs);
   }
 
@@ -598,11 +615,16 @@ export class PartitionLog {
       await copyRest(future, handOver);
       await future.#finishCopy();
       await this.#removal.stop();
+      await Promise.all([this.keys.pause(), future.keys.pause()]);
       await this.#syncer.outsideJournal(() => state.betweenEpochWrites(exchange));
       // A deletion that waits for this change may have stored its offset in the old directory.
       if (state.logStartOffset > future.logStartOffset) await state.context.checkpointLogStartOffsets();
     };
-    await this.#changes.alone(change, { keepsAppends: true });
+    await this.#changes.alone(change, { keepsAppends: true }).finally(() => {
+      // The copy has built an index of its own, which the log now finds in its directory.
+      this.keys.resume();
+      future.keys.resume();
+    });
     for (const segment of left) await segment.close();
   }
 
@@ -687,6 +709,7 @@ export class PartitionLog {
    */
   async #releaseResources(): Promise<void> {
     this.#changes.isClosed = true;
+    await this.#keys?.pause();
     await this.#appends.settled();
     await this.#removal.stop();
     await this.#syncer.close();

@@ -15,6 +15,8 @@ import { formatEpochEntries } from "./files/checkpoint-file.ts";
 import { leaderEpochCheckpointFileName, parentDirectoryOf, snapshotPath } from "./files/file-names.ts";
 import { overwriteWithLatencyGuard, replaceWithLatencyGuard } from "./files/latency-guarded-files.ts";
 import { asFileSystemError, isClosedFileError, isDiskFull } from "./files/storage-error.ts";
+import type { KeyIndex } from "./keys/key-index.ts";
+import type { ReadLog } from "./keys/stored-records.ts";
 import type { LeaderEpochCache } from "./leader-epoch-cache.ts";
 import type { LogConfig } from "./log-config.ts";
 import { encodeProducerSnapshot } from "./producers/producer-snapshot.ts";
@@ -49,6 +51,7 @@ export interface LoadedPartition {
   /** The log may lack more than an interrupted write. */
   readonly isDamaged: boolean;
   readonly gapOffset: number | undefined;
+  readonly hasKeyRuns: boolean;
   /** The epochs differ from their checkpoint. */
   readonly epochsDirty: boolean;
 }
@@ -88,6 +91,8 @@ export class PartitionLogState {
   segments: LogSegments;
   readonly producers: ProducerState;
   readonly tail: PartitionTailCache;
+  /** Undefined unless the topic has one. */
+  keyIndex: KeyIndex | undefined;
   logStartOffset: number;
   logEndOffset: number;
   highWatermark: number;
@@ -110,6 +115,10 @@ export class PartitionLogState {
   onOtherChange: () => void = nothing;
   /** See `PartitionLog.lowestFollowerOffset`. */
   lowestFollowerOffset: () => number = noFollowers;
+  /** See `PartitionLog.readAnywhere`. */
+  readAnywhere: ReadLog | undefined;
+  /** The directory may have files of a key index. */
+  hasKeyRuns: boolean;
   /** The oldest records may only be in remote storage. */
   isTiered: boolean;
   /** The log is tiered, or has been since it was loaded. */
@@ -171,6 +180,7 @@ export class PartitionLogState {
     this.replayFromOffset = loaded.recoveryPoint;
     this.cleanedUpTo = loaded.cleanedUpTo;
     this.gapOffset = loaded.gapOffset;
+    this.hasKeyRuns = loaded.hasKeyRuns;
     // The next start would not find the gap in segments that were merged or deleted.
     if (loaded.gapOffset !== undefined) this.holds.set(gapHolder, loaded.gapOffset);
     this.directoryChanged = loaded.directoryChanged;

@@ -9,6 +9,7 @@ import type { AppendCoalescer } from "./appending/append-coalescer.ts";
 import type { DiskSpaceReserve } from "./files/disk-reserve.ts";
 import type { OpenFileCache } from "./files/file-cache.ts";
 import type { Journal } from "./journal/journal.ts";
+import type { KeyIndexBudget } from "./keys/key-index-budget.ts";
 import type { CoalescedTask } from "./long-work/coalesced-task.ts";
 import type { TurnBudget } from "./long-work/turn-budget.ts";
 import type { AppendThreads } from "./pacing/append-threads.ts";
@@ -26,6 +27,7 @@ export interface StorageContext {
   readonly pool: BufferPool;
   readonly fileCache: OpenFileCache;
   readonly indexCache: IndexCache;
+  readonly keyIndexBudget: KeyIndexBudget;
   readonly tailCache: TailCache;
   readonly disk: Disk;
   readonly appendThreads: AppendThreads;

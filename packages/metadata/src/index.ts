@@ -27,6 +27,7 @@ export {
 export { groupsClaimError, registrationFeatures } from "./features/group-acls.ts";
 export { logReportsFeature } from "./features/log-reports.ts";
 export { hasVoterThatIgnoresCores } from "./features/node-cores.ts";
+export { allEnforceStrictKeys, hasStrictKeys, strictKeysFeature } from "./features/strict-keys.ts";
 export { type MetadataImageUpdateSource, MetadataLoader, type MetadataPublisher } from "./loading/metadata-loader.ts";
 export { SnapshotGenerator, type SnapshotGeneratorOptions } from "./loading/snapshot-generator.ts";
 export type { ControllerOperation, ForwardedClient, RequestContext } from "./operation/control-operation.ts";

@@ -27,7 +27,7 @@ export {
   sortInJavaHashOrder,
 } from "./java/hash-order.ts";
 export { PriorityQueue } from "./java/priority-queue.ts";
-export { murmur2, murmur2PartitionForKey } from "./murmur2.ts";
+export { murmur2, murmur2PartitionForKey, murmur2PartitionForRange } from "./murmur2.ts";
 export { ProtocolError } from "./protocol-error.ts";
 export { Reader } from "./reader.ts";
 export { nextSessionEpoch } from "./session-epoch.ts";

@@ -81,4 +81,6 @@ export interface LogConfig {
   readonly scrubEnable: boolean;
   /** `samsa.key.index` */
   readonly keyIndex: "off" | "on" | "strict";
+  /** The number of partitions of a strict topic. */
+  readonly strictPartitionCount?: number;
 }

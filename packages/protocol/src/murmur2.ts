@@ -7,11 +7,10 @@ const seed = 0x9747b28c | 0;
 const multiplier = 0x5bd1e995 | 0;
 const rotation = 24;
 
-export function murmur2(bytes: Uint8Array): number {
-  const length = bytes.length;
+export function murmur2(bytes: Uint8Array, start = 0, length: number = bytes.length): number {
   let hash = seed ^ length;
-  const wordsEnd = length & ~3;
-  for (let at = 0; at < wordsEnd; at += 4) {
+  const wordsEnd = start + (length & ~3);
+  for (let at = start; at < wordsEnd; at += 4) {
     let word =
       (bytes[at] as number) |
       ((bytes[at + 1] as number) << 8) |
@@ -21,7 +20,7 @@ export function murmur2(bytes: Uint8Array): number {
     word ^= word >>> rotation;
     hash = Math.imul(hash, multiplier) ^ Math.imul(word, multiplier);
   }
-  const left = length - wordsEnd;
+  const left = length & 3;
   if (left === 3) hash ^= (bytes[wordsEnd + 2] as number) << 16;
   if (left >= 2) hash ^= (bytes[wordsEnd + 1] as number) << 8;
   if (left >= 1) hash = Math.imul(hash ^ (bytes[wordsEnd] as number), multiplier);
@@ -32,5 +31,15 @@ export function murmur2(bytes: Uint8Array): number {
 
 /** The partition that Java's producer chooses for a key. */
 export function murmur2PartitionForKey(key: Uint8Array, partitionCount: number): number {
-  return (murmur2(key) & 0x7fffffff) % partitionCount;
+  return murmur2PartitionForRange(key, 0, key.length, partitionCount);
+}
+
+/** The same for a key within other bytes. */
+export function murmur2PartitionForRange(
+  bytes: Uint8Array,
+  start: number,
+  length: number,
+  partitionCount: number,
+): number {
+  return (murmur2(bytes, start, length) & 0x7fffffff) % partitionCount;
 }

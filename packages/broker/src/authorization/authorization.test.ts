@@ -76,6 +76,13 @@ const requests: readonly Row[] = [
   { api: "EXPORT_METADATA", version: 0, request: {}, refused: [cluster] },
   { api: "HOLD_FOR_BACKUP", version: 0, request: { topics: [] }, refused: [cluster] },
   { api: "FIND_SLOWEST_GROUPS", version: 0, request: { topics: ["t"] }, refused: [topic] },
+  {
+    api: "READ_KEY",
+    version: 0,
+    request: { topic: "t", recordsMax: 1, partitions: [{ partition: 0 }] },
+    refused: [topic],
+  },
+  { api: "APPEND_TO_KEYS", version: 0, request: { topic: "t", appends: [{ partition: 0 }] }, refused: [topic] },
   { api: "RESTORE_METADATA", version: 0, request: {}, refused: [cluster] },
   { api: "RESTORE_RECORDS", version: 0, request: {}, refused: [cluster] },
   {
@@ -319,6 +326,8 @@ const kafkaChecks: ReadonlyMap<string, readonly Check[]> = new Map([
   ["REPORT_REPLICA_LOGS", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],
   ["HOLD_FOR_BACKUP", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],
   ["FIND_SLOWEST_GROUPS", [{ resource: "TOPIC", operation: "DESCRIBE" }]],
+  ["READ_KEY", [{ resource: "TOPIC", operation: "READ" }]],
+  ["APPEND_TO_KEYS", ["WRITE", "READ"].map((operation) => ({ resource: "TOPIC", operation }))],
   ["RESTORE_METADATA", ["CLUSTER_ACTION", "ALTER"].map((operation) => ({ resource: "CLUSTER", operation }))],
   ["RESTORE_RECORDS", [{ resource: "CLUSTER", operation: "CLUSTER_ACTION" }]],
 ]);

@@ -28,6 +28,8 @@ export class TopicLogConfigs {
     if (config === undefined) {
       config = buildTopicLogConfig(overrides, effective.broker);
       if (isWindowChangelog(topic, overrides)) config = { ...config, agesByWrites: true };
+      const partitions = config.keyIndex === "strict" ? image.topics.topic(topic)?.partitions : undefined;
+      if (partitions !== undefined) config = { ...config, strictPartitionCount: partitions.size };
       effective.topics.set(key, config);
     }
     return config;

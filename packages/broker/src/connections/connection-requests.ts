@@ -12,10 +12,11 @@
  * Invariants: each frame's count is released exactly once, at the latest when its request is finished; responses leave
  * in request order; after the connection has closed nothing is started or sent.
  */
+
 import assert from "node:assert";
 import type { SharedBuffer } from "@samsa/env";
 import { normalizeHostAddress } from "@samsa/metadata/acls";
-import { apiKey, decodeRequestHeader, ProtocolError, type RequestHeader } from "@samsa/protocol";
+import { decodeRequestHeader, ProtocolError, type RequestHeader } from "@samsa/protocol";
 import { type AclOperation, unknownHost } from "@samsa/protocol/acl-codes";
 import type { FrameConnection, FrameHandler } from "@samsa/transport";
 import {
@@ -36,7 +37,7 @@ import { ConnectionThrottle } from "./connection-throttle.ts";
 import { InFlightRequest } from "./in-flight-request.ts";
 import type { ListenerContext } from "./listener-context.ts";
 import { unsupportedRequestReason } from "./refused-request.ts";
-import { removeFirstElement, WaitingRequestQueue } from "./waiting-requests.ts";
+import { isProduceApi, removeFirstElement, WaitingRequestQueue } from "./waiting-requests.ts";
 
 export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
   readonly client: ClientConnection["client"] = { name: "unknown", version: "unknown" };
@@ -217,7 +218,7 @@ export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
       if (oldest === undefined || !oldest.finished) break;
       removeFirstElement(this.#slots);
       oldest.send(this.#frames);
-      mayWait &&= oldest.header.apiKey === apiKey.PRODUCE;
+      mayWait &&= isProduceApi(oldest.header.apiKey);
     }
     if (this.#state === "closed") return;
     // Only Produce responses are sent together. A consumer gets new records before their producer gets its response,
@@ -271,7 +272,7 @@ export class ConnectionRequestLoop implements FrameHandler, ClientConnection {
     if (this.#slots.length >= concurrentProducesMax || !this.#waiting.isNextProduce) return false;
     let bytes = 0;
     for (const slot of this.#slots) {
-      if (!slot.finished && slot.header.apiKey !== apiKey.PRODUCE) return false;
+      if (!slot.finished && !isProduceApi(slot.header.apiKey)) return false;
       // No request overtakes one with an injected fault, which so stays the last one.
       if (slot.faults !== undefined) return false;
       bytes += slot.requestBytes;

@@ -2,11 +2,13 @@
  * Holds one client to its quotas: what its requests use is counted, and while it is over a quota its connection is not
  * read. Its responses are sent all the same, with the throttle time (KIP-219).
  */
+
 import type { Clock, Timer } from "@samsa/env";
 import type { QuotaClient } from "@samsa/metadata/quotas";
 import { apiKey, apis, type RequestHeader } from "@samsa/protocol";
 import type { RequestQuota } from "../handlers/handler.ts";
 import type { ClientQuotas } from "../quotas/client-quotas.ts";
+import { isProduceApi } from "./waiting-requests.ts";
 
 /** Requests between nodes, which are never throttled. */
 const interNodeConnectionOptions: ReadonlySet<number> = new Set(
@@ -74,6 +76,7 @@ export class QuotaTrackedRequest implements RequestQuota {
   readonly #begunMs: number;
   /** The handler's time until its first wait; undefined before that. Time after a wait is not counted. */
   #workedMs: number | undefined;
+  #laterWorkMs = 0;
 
   constructor(counting: Counting) {
     this.#counting = counting;
@@ -85,6 +88,10 @@ export class QuotaTrackedRequest implements RequestQuota {
     this.#workedMs ??= this.#counting.clock.monotonicMs() - this.#begunMs;
   }
 
+  addWork(ms: number): void {
+    this.#laterWorkMs += ms;
+  }
+
   get fetchBytesMax(): number {
     const { quotas, client, clock } = this.#counting;
     return quotas.fetchBytesMax(client, clock.monotonicMs());
@@ -93,15 +100,15 @@ export class QuotaTrackedRequest implements RequestQuota {
   count(responseBytes: number, throttleTimeMs: number): number {
     const { throttle, quotas, client, clock } = this.#counting;
     const nowMs = clock.monotonicMs();
-    const workMs = quotas.work(client, this.#workedMs ?? nowMs - this.#begunMs, nowMs);
+    const workMs = quotas.work(client, (this.#workedMs ?? nowMs - this.#begunMs) + this.#laterWorkMs, nowMs);
     const heldMs = Math.max(throttleTimeMs, workMs, this.#countBytes(responseBytes, nowMs));
     throttle.hold(heldMs);
     return heldMs;
   }
 
   #countBytes(responseBytes: number, nowMs: number): number {
-    const { quotas, client, requestBytes } = this.#counting;
-    if (this.#counting.apiKey === apiKey.PRODUCE) return quotas.produce(client, requestBytes, nowMs);
-    return this.#counting.apiKey === apiKey.FETCH ? quotas.fetch(client, responseBytes, nowMs) : 0;
+    const { quotas, client, requestBytes, apiKey: key } = this.#counting;
+    if (isProduceApi(key)) return quotas.produce(client, requestBytes, nowMs);
+    return key === apiKey.FETCH || key === apiKey.READ_KEY ? quotas.fetch(client, responseBytes, nowMs) : 0;
   }
 }

@@ -219,5 +219,10 @@ export function removeFirstElement<T>(list: T[]): T | undefined {
 
 /** The first two bytes of the request are enough. */
 function isProduce(request: Buffer): boolean {
-  return request.length >= 2 && request.readInt16BE(0) === apiKey.PRODUCE;
+  return request.length >= 2 && isProduceApi(request.readInt16BE(0));
+}
+
+/** Conditional appends count as Produce requests, for the order of a connection, its memory and its quota. */
+export function isProduceApi(key: number): boolean {
+  return key === apiKey.PRODUCE || key === apiKey.APPEND_TO_KEYS;
 }

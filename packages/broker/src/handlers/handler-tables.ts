@@ -2,6 +2,7 @@
  * The APIs that each kind of listener serves: this is the only list. ApiVersions shows exactly these, and a request of
  * any other API closes its connection.
  */
+
 import type { ApiName } from "@samsa/protocol";
 import { createAclsHandler } from "./acls/create-acls.ts";
 import { deleteAclsHandler } from "./acls/delete-acls.ts";
@@ -48,6 +49,8 @@ import { streamsGroupHeartbeatHandler } from "./groups/streams-group-heartbeat.t
 import { streamsGroupTopologyDescriptionUpdateHandler } from "./groups/streams-group-topology-description-update.ts";
 import { syncGroupHandler } from "./groups/sync-group.ts";
 import type { RequestHandler } from "./handler.ts";
+import { appendToKeysHandler } from "./keys/append-to-keys.ts";
+import { readKeyHandler } from "./keys/read-key.ts";
 import { saslAuthenticateHandler } from "./logins/sasl-authenticate.ts";
 import { saslHandshakeHandler } from "./logins/sasl-handshake.ts";
 import { alterPartitionReassignmentsHandler } from "./partitions/alter-partition-reassignments.ts";
@@ -193,6 +196,8 @@ const brokerHandlers = {
   RESTORE_METADATA: restoreMetadataHandler,
   RESTORE_RECORDS: restoreRecordsHandler,
   FIND_SLOWEST_GROUPS: findSlowestGroupsHandler,
+  READ_KEY: readKeyHandler,
+  APPEND_TO_KEYS: appendToKeysHandler,
 } satisfies HandlerTable;
 
 const controllerHandlers = {

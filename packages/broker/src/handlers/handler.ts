@@ -166,6 +166,8 @@ export interface RequestQuota {
    * contains; the connection is not read for that long.
    */
   count(responseBytes: number, throttleTimeMs: number): number;
+  /** Counts work after the handler's first wait, which is not measured. */
+  addWork(ms: number): void;
   /** The maximum size of a fetch response; 0 if the client is over its quota. */
   readonly fetchBytesMax: number;
 }
@@ -318,6 +320,11 @@ export class RequestResponseExchange<Q, R> {
   close(reason: string): void {
     this.#finish();
     this.#slot.close(reason);
+  }
+
+  /** See `RequestQuota.addWork`. */
+  addWork(ms: number): void {
+    this.#slot.quota?.addWork(ms);
   }
 
   /** For requests of other nodes, which are never throttled. */

@@ -8,6 +8,7 @@ import {
   hasVoterThatIgnoresCores,
   logReportsFeature,
   registrationFeatures,
+  strictKeysFeature,
 } from "@samsa/metadata";
 import { emptyMetadataImage } from "@samsa/metadata/image";
 import { coreOfBroker } from "@samsa/metadata/node-brokers";
@@ -292,7 +293,12 @@ function brokerLifecycle(
     clusterId,
     incarnationId: randomUuid(world.random.bytes(16)),
     rack: config.rack,
-    features: [...registrationFeatures(config.properties), logReportsFeature, automaticMinInSyncFeature],
+    features: [
+      ...registrationFeatures(config.properties),
+      logReportsFeature,
+      automaticMinInSyncFeature,
+      strictKeysFeature,
+    ],
     listeners: advertised.filter(({ name }) => !isControllerListener(config, name)),
     onlineDirectoryIds: () => directoriesThatAre("online"),
     offlineDirectoryIds: () => directoriesThatAre("offline"),

@@ -325,7 +325,7 @@ test("ApiVersions lists exactly the handled APIs, each with all stable versions 
         apiKey.RECOVER_TOPICS,
         // Offered only to Samsa's client.
         ...[apiKey.EXPORT_METADATA, apiKey.HOLD_FOR_BACKUP, apiKey.RESTORE_METADATA, apiKey.RESTORE_RECORDS],
-        ...[apiKey.REPORT_REPLICA_LOGS, apiKey.FIND_SLOWEST_GROUPS],
+        ...[apiKey.REPORT_REPLICA_LOGS, apiKey.FIND_SLOWEST_GROUPS, apiKey.READ_KEY, apiKey.APPEND_TO_KEYS],
       ];
       const expected = [...handlersByListenerRole[role].keys()]
         .filter((key) => !others.includes(key))

@@ -180,6 +180,7 @@ export class HostedPartition {
     this.#journal = this.#context.journal;
     // The log is new or was loaded from the store, and readers may have seen all of it.
     if (this.#journal !== undefined) log.updateHighWatermark(log.logEndOffset);
+    if (this.#context.remoteRecords !== undefined) log.readAnywhere = (request, done) => this.read(request, done);
     this.#noteImage();
     if (this.isLeader) this.#lead({ isNewEpoch: true });
     if (this.#replicaCount > 1) this.#context.leadershipChanged(this);

@@ -74,6 +74,8 @@ export class AppendQueue implements CoalescedAppendWriter<Append> {
       this.endOffset = append.lastOffset + 1;
       this.#queuedBytes += append.sizeInBytes;
       if (append.change !== undefined) this.#state.producers.queue(append.change);
+      const { keyIndex } = this.#state;
+      keyIndex?.watches.queued(append.keys, keyIndex.seed);
     }
     if (this.#phase === "scheduled") this.#turns.add(this.#slot, append);
     else if (this.#mayWrite()) this.#schedule([append]);
@@ -358,6 +360,7 @@ export class AppendQueue implements CoalescedAppendWriter<Append> {
     state.producers.endOffset = batch.lastOffset + 1;
     state.logEndOffset = batch.lastOffset + 1;
     if (batch.leaderEpoch !== state.epochs.latestEpoch) this.#noteEpoch(batch);
+    state.keyIndex?.appended(batch);
     state.tail.keep(batch, batch.owner);
   }
 

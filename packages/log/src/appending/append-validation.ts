@@ -7,6 +7,7 @@
  * Invariants: a rejected batch is unchanged; an append is exactly one batch, as Kafka requires since message format v2;
  * at most `syncContentBytesMax` are decompressed here, and only once.
  */
+
 import { errorCode, type Int64, ProtocolError } from "@samsa/protocol";
 import {
   type Compression,
@@ -32,6 +33,9 @@ import {
   syncConversionBytesMax,
   wouldDecompressionBlock,
 } from "../batches/batch-decompression.ts";
+import type { BatchKeys } from "../keys/batch-keys.ts";
+import type { KeySeed } from "../keys/key-hash.ts";
+import { KeyValidation } from "../keys/key-validation.ts";
 import type { LogConfig } from "../log-config.ts";
 import type { AppendOrigin, RecordError } from "../partition-log-api.ts";
 import type { BatchSummary } from "../threads/batch-program.ts";
@@ -58,6 +62,8 @@ export interface AppendValidationContext {
   readonly realNowMs?: number | undefined;
   /** `spend` is called for everything that is decompressed. */
   readonly turns: { spend(inflatedBytes: number, ms: number): void };
+  /** That of the partition's key index, if it has one. */
+  readonly keySeed?: KeySeed | undefined;
 }
 
 export interface ValidBatch {
@@ -69,6 +75,7 @@ export interface ValidBatch {
   readonly maxTimestamp: Int64;
   /** -1 unless the topic's timestamps are LogAppendTime. */
   readonly logAppendTimeMs: number;
+  readonly keys: BatchKeys | undefined;
 }
 
 export interface InvalidBatch {
@@ -134,11 +141,15 @@ function validateAtOnce(b: Buffer, context: AppendValidationContext): ValidBatch
     const rejection = errors.rejection();
     if (rejection !== undefined) return rejection;
   }
+  const keyed = context.config.keyIndex === "off" ? undefined : new KeyValidation(b, context);
+  if (keyed !== undefined)
+    visitRecords(b, 0, bytes, bytes.length, { at: start, index: 0 }, walk.recordCount, keyed.visit);
+  if (keyed?.rejection !== undefined) return keyed.rejection;
   const target = targetCompression(b, context.config);
-  if (target === undefined) return finishBatchValidation(b, undefined, walk, context);
+  if (target === undefined) return finishBatchValidation(b, undefined, walk, context, keyed?.keys);
   if (walk.recordsBytes > syncConversionBytesMax(b)) return undefined;
   const converted = compress(target, configuredCompressionLevel(target, context.config), [bytes.subarray(start)]);
-  return finishBatchValidation(b, rebuildBatchWithCodec(b, target, converted), walk, context);
+  return finishBatchValidation(b, rebuildBatchWithCodec(b, target, converted), walk, context, keyed?.keys);
 }
 
 /** The result is valid until anything else is decompressed. */
@@ -332,6 +343,7 @@ export function finishBatchValidation(
   convertedBytes: Buffer | undefined,
   walk: RecordFindings,
   context: AppendValidationContext,
+  keys?: BatchKeys,
 ): ValidBatch | InvalidBatch {
   const { config, nowMs } = context;
   const isAppendTime = config.messageTimestampType === "LogAppendTime";
@@ -351,7 +363,8 @@ export function finishBatchValidation(
   recordBatch.setBaseOffset(bytes, 0, context.baseOffset);
   recordBatch.setPartitionLeaderEpoch(bytes, 0, context.leaderEpoch);
   const lastOffset = context.baseOffset + recordBatch.lastOffsetDelta(bytes, 0);
-  return { valid: true, bytes, isConverted, lastOffset, maxTimestamp, logAppendTimeMs: isAppendTime ? nowMs : -1 };
+  const logAppendTimeMs = isAppendTime ? nowMs : -1;
+  return { valid: true, bytes, isConverted, lastOffset, maxTimestamp, logAppendTimeMs, keys };
 }
 
 const logAppendTimeBit = 0x08;

@@ -2,13 +2,18 @@
  * One batch on its way from a request to the file. The same object waits for its validation, stands in the append
  * queue, and has the result. What the batches of a request have in common is in their source.
  */
+
 import type { SharedBuffer } from "@samsa/env";
 import type { Int64 } from "@samsa/protocol";
+import type { BatchKeys } from "../keys/batch-keys.ts";
+import type { KeyWatch } from "../keys/key-watches.ts";
 import type { AppendRequest, AppendResult, RecordError } from "../partition-log-api.ts";
 import type { ProducerStateUpdate } from "../producers/producer-entry.ts";
 import type { BatchSummary } from "../threads/batch-program.ts";
 
 export interface AppendSource<Tag = unknown> extends Omit<AppendRequest, "records" | "leaderEpoch"> {
+  /** The condition of its only append. */
+  readonly watch?: KeyWatch;
   /** Called once for each append and never synchronously. The appends of a partition keep their order. */
   done(append: Append<Tag>): void;
 }
@@ -33,6 +38,8 @@ export class Append<Tag = unknown> implements AppendResult {
   /** So that the clock is read only once for an append. */
   appendedMs = 0;
   change: ProducerStateUpdate | undefined;
+  /** The entries for the key index, if its validation has collected them. */
+  keys: BatchKeys | undefined;
 
   error = 0;
   errorMessage: string | null = null;

@@ -5,6 +5,7 @@
  * Invariants: the result is the same as that of `validateAppend`; all memory is released when the work ends, even if it
  * is cancelled; the batch must not change until then.
  */
+
 import { errorCode, ProtocolError } from "@samsa/protocol";
 import { type Compression, compression, IncrementalRecordValidator } from "@samsa/protocol/records";
 import { appendDecompressedBytesMax, isCompressedBatch } from "../batches/batch-decompression.ts";
@@ -17,6 +18,7 @@ import {
   type MemoryAllocator,
   visitRecordsIncrementally,
 } from "../batches/large-batch.ts";
+import { KeyValidation } from "../keys/key-validation.ts";
 import {
   type AppendValidationContext,
   configuredCompressionLevel,
@@ -77,8 +79,11 @@ export class LargeBatchValidation {
       const rejection = errors.rejection();
       if (rejection !== undefined) return rejection;
     }
+    const keyed = context.config.keyIndex === "off" ? undefined : new KeyValidation(framed, context);
+    if (keyed !== undefined) yield* visitRecordsIncrementally(framed, records, keyed.visit);
+    if (keyed?.rejection !== undefined) return keyed.rejection;
     const converted = target === undefined ? undefined : yield* this.#converted(target, records);
-    return finishBatchValidation(framed, converted, walk, this.#tools.context());
+    return finishBatchValidation(framed, converted, walk, this.#tools.context(), keyed?.keys);
   }
 
   /** Returns the decompressed records. */

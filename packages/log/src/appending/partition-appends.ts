@@ -3,9 +3,11 @@
  *
  * Invariant: each append is done exactly once, never synchronously, in the order of the calls.
  */
+
 import { errorCode } from "@samsa/protocol";
 import { recordBatch, recordBatchHeaderBytes } from "@samsa/protocol/records";
 import { createMemoryAllocator } from "../batches/incremental-work-runner.ts";
+import { checkKeyWatch } from "../keys/key-watches.ts";
 import type { AppendAtOffsetsRequest, AppendResult } from "../partition-log-api.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import { Append, type AppendSource } from "./append.ts";
@@ -44,11 +46,12 @@ export class PartitionLogAppender {
     }
   }
 
-  /** A batch that is converted would be decompressed twice. */
+  /** A batch that is converted or indexed would be decompressed twice. */
   #isForThread(records: Buffer): boolean {
     const { config, context } = this.#state;
     if (records.length < recordBatchHeaderBytes || records.length > config.maxMessageBytes) return false;
     return (
+      config.keyIndex === "off" &&
       targetCompression(records, config) === undefined &&
       context.batchThreads.shouldValidate(records, this.#waiting?.isEmpty ?? true)
     );
@@ -139,6 +142,7 @@ export class PartitionLogAppender {
       nowMs: context.world.clock.nowMs(),
       realNowMs: context.world.clock.realNowMs?.(),
       turns: context.turnBudget,
+      keySeed: this.#state.keyIndex?.seed,
     };
   }
 
@@ -146,7 +150,8 @@ export class PartitionLogAppender {
   #enqueue(append: Append, outcome: ValidBatch | InvalidBatch, nowMs: number): void {
     append.logStartOffset = this.#state.logStartOffset;
     if (!outcome.valid) reject(append, outcome);
-    else if (this.#checkProducer(append, outcome.bytes)) {
+    else if (checkKeyWatch(append, outcome) && this.#checkProducer(append, outcome.bytes)) {
+      append.keys = outcome.keys;
       append.bytes = outcome.bytes;
       if (outcome.isConverted) append.owner = undefined;
       append.baseOffset = this.#queue.endOffset;

@@ -10,6 +10,8 @@ export const offsetIndexSuffix = ".index";
 export const timeIndexSuffix = ".timeindex";
 export const transactionIndexSuffix = ".txnindex";
 export const snapshotSuffix = ".snapshot";
+/** A run of the key index. Apache Kafka ignores files with this suffix. */
+export const keyRunSuffix = ".keys";
 /** Marks a file that is about to be removed. */
 export const deletedSuffix = ".deleted";
 /** A segment that compaction is writing; incomplete. */

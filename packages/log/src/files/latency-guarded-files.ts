@@ -3,8 +3,10 @@
  * directory is fast, where each takes a few microseconds; otherwise in the thread pool, where each takes forty, but
  * several partitions are loaded in parallel.
  */
+
 import { completed, type FileStatus } from "@samsa/env";
 import type { StorageContext } from "../storage-context.ts";
+import type { CachedFileHandle } from "./file-cache.ts";
 
 type Context = Pick<StorageContext, "world" | "disk">;
 
@@ -24,6 +26,23 @@ export function statWithLatencyGuard(
 /** Reads a small file. */
 export function readWithLatencyGuard({ world: { files }, disk }: Context, path: string): Buffer | Promise<Buffer> {
   return disk.isQuick(0) ? disk.timed(0, () => files.readWholeNow(path)) : files.readWhole(path);
+}
+
+/** Fills `target` from `position` on, and returns the number of bytes read. */
+export function readWithLatencyGuardAt(
+  { disk }: Context,
+  file: CachedFileHandle,
+  target: Buffer,
+  position: number,
+): number | Promise<number> {
+  if (disk.isQuick(target.length)) return disk.timed(target.length, () => file.now().readNow(target, position));
+  return new Promise((resolve, reject) => {
+    file.pin().read(target, position, (error, bytesRead) => {
+      file.unpin();
+      if (error === undefined) resolve(bytesRead);
+      else reject(error);
+    });
+  });
 }
 
 /** Like the file system's `replace`. */

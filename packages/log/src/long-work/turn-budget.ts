@@ -86,6 +86,12 @@ export class TurnBudget {
     this.#schedule();
   }
 
+  /** For work in an async function. Returns a promise if it must continue in a later turn. */
+  spendAndWait(bytes: number, ms: number): Promise<void> | undefined {
+    this.spend(bytes, ms);
+    return this.isSpent ? new Promise((resolve) => this.wait(resolve, bytes)) : undefined;
+  }
+
   /** Calls `resume` once, in a turn that has time. The work of a smaller request passes that of a larger one. */
   wait(resume: () => void, requestBytes = turnBytesMax): void {
     const waiting = this.#waiting;

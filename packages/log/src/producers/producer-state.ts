@@ -327,6 +327,17 @@ export class ProducerState {
     return first;
   }
 
+  /** Whether the producer's transaction with this offset may be open, or its marker not below the high watermark yet. */
+  isUnstable(producerId: number, offset: number): boolean {
+    if (offset < (this.firstUnstableOffset ?? Number.POSITIVE_INFINITY)) return false;
+    const openedAt = this.committed.get(producerId)?.transactionFirstOffset ?? -1;
+    if (openedAt >= 0 && openedAt <= offset) return true;
+    // Those of several producers may have been merged.
+    return (
+      this.#unreplicated?.some(({ firstOffset, lastOffset }) => firstOffset <= offset && offset < lastOffset) === true
+    );
+  }
+
   /** Releases completed transactions whose markers are below `offset`. */
   replicatedUpTo(offset: number): void {
     if (this.#unreplicated === undefined) return;

@@ -21,6 +21,7 @@ import {
 } from "../files/checkpoint-file.ts";
 import {
   cleanedSuffix,
+  keyRunSuffix,
   leaderEpochCheckpointFileName,
   logSuffix,
   offsetFileName,
@@ -176,6 +177,7 @@ export async function loadPartition(context: StorageContext, options: LoadPartit
     isNameDurable: isClean && storedTopicId !== undefined,
     isDamaged: load.isDamaged,
     gapOffset: load.gapOffset,
+    hasKeyRuns: names.values().some((name) => name.endsWith(keyRunSuffix)),
     // Entries outside the log may stay in the file for now: each load removes them, and so does the next epoch.
     epochsDirty: formatEpochEntries(epochs.entries) !== storedEpochs,
   };

@@ -48,6 +48,7 @@ async function whileTruncating(state: PartitionLogState, offset: number, truncat
   // After a failure the transactions stay incomplete, until a truncation succeeds or the log is loaded again.
   await truncate();
   state.isTruncating = false;
+  state.keyIndex?.dropFrom(Math.min(offset, state.logEndOffset));
   // Reads that began meanwhile have the old high watermark as their bound.
   forgetReads(state);
   state.onOtherChange();

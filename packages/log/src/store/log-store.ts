@@ -26,6 +26,7 @@ import { partitionDirectoryName, remoteIndexCacheDirectoryName, strayDirectoryNa
 import { statWithLatencyGuard } from "../files/latency-guarded-files.ts";
 import { LogDirectoryError } from "../files/meta-properties.ts";
 import { defaultJournalFileBytesMax } from "../journal/journal.ts";
+import { KeyIndexBudget } from "../keys/key-index-budget.ts";
 import type { LogConfig } from "../log-config.ts";
 import { TurnBudget } from "../long-work/turn-budget.ts";
 import { recoverFutureLogs } from "../moving/future-logs.ts";
@@ -70,6 +71,8 @@ export interface LogStoreLimits {
   readonly tailCacheBytesMax: number;
   readonly openFilesMax: number;
   readonly indexCacheBytesMax: number;
+  /** See `KeyIndexBudget`, which has the default. */
+  readonly keyIndexBytes?: number;
   /** `log.flush.offset.checkpoint.interval.ms` */
   readonly recoveryPointCheckpointIntervalMs: number;
   /** `replica.high.watermark.checkpoint.interval.ms` */
@@ -258,6 +261,7 @@ export class LogStore {
       pool: options.pool,
       fileCache: new OpenFileCache(world.files, limits),
       indexCache: new IndexCache({ bytesMax: scaledBudget(world, limits.indexCacheBytesMax) }),
+      keyIndexBudget: new KeyIndexBudget(world, limits.keyIndexBytes),
       tailCache: new TailCache(options.pool, { bytesMax: scaledBudget(world, limits.tailCacheBytesMax) }),
       turnBudget,
       batchThreads: new BatchThreads(world),

@@ -10,6 +10,7 @@
  * directory belongs to one broker; a new incarnation starts fenced, and its epoch is the offset of the first record of
  * its batch.
  */
+
 import { errorCode, zeroUuid } from "@samsa/protocol";
 import type { BrokerRegistrationRequest } from "@samsa/protocol/messages/broker-registration-request";
 import type { BrokerRegistrationResponse } from "@samsa/protocol/messages/broker-registration-response";
@@ -17,6 +18,7 @@ import type { ControllerRegistrationRequest } from "@samsa/protocol/messages/con
 import type { ControllerRegistrationResponse } from "@samsa/protocol/messages/controller-registration-response";
 import { kraftVersionFeature } from "../features/feature-levels.ts";
 import { groupAclsRegistrationError } from "../features/group-acls.ts";
+import { endStrictKeysRecords } from "../features/strict-keys.ts";
 import {
   type BrokerRegistration,
   type FeatureRange,
@@ -71,6 +73,7 @@ export const registerBroker: ControllerOperation<BrokerRegistrationRequest, Brok
         // A killed broker continues. If it has lost records after all, new epochs show its followers where.
         ...(sameIncarnation !== undefined && clean ? newLeaderEpochRecords(state, request.brokerId) : []),
         registerBrokerRecord(registration),
+        ...endStrictKeysRecords(state.image, registration),
       ],
       response: { throttleTimeMs: 0, errorCode: errorCode.NONE, brokerEpoch: registration.epoch },
     };

@@ -2,6 +2,7 @@
  * Changes to dynamic configuration: validates them and makes the ConfigRecords. Brokers apply the values. What only a
  * broker can validate about itself was checked before (alter-configs-preprocess.ts).
  */
+
 import { configResourceType, errorCode } from "@samsa/protocol";
 import type {
   IncrementalAlterConfigsRequest,
@@ -16,6 +17,7 @@ import {
 } from "../configuration/keys/min-insync-keys.ts";
 import { topicConfigsError } from "../configuration/topic-config.ts";
 import { elrFeature } from "../features/feature-levels.ts";
+import { hasStrictKeys } from "../features/strict-keys.ts";
 import { configRecord } from "../image/configurations-image.ts";
 import {
   type ApiError,
@@ -88,7 +90,8 @@ function alterResource(
   const error =
     cordonedDirectoriesError(state.image.features, { type, existing, changes }, context) ??
     changesError(state, { type, name, existing, changes }) ??
-    existenceError(state, type, name);
+    existenceError(state, type, name) ??
+    strictKeysError({ type, name, existing, changes });
   if (error !== undefined) return { error };
   const records = changeRecords(type, name, changes);
   // The user's own minimum replaces the automatic one, also if it is 1.
@@ -180,6 +183,14 @@ function valuesError(state: ControllerState, change: ResourceChange): ApiError |
     default:
       return withCode(errorCode.INVALID_CONFIG, groupConfigError(altered, own));
   }
+}
+
+function strictKeysError({ type, existing, changes }: ResourceChange): ApiError | undefined {
+  if (type !== configResourceType.topic || hasStrictKeys(existing)) return undefined;
+  if (!hasStrictKeys(applyConfigChanges(existing, changes))) return undefined;
+  const message =
+    "Only a new topic can have samsa.key.index=strict, because existing records may be in any partition. Use samsa.key.index=on.";
+  return { code: errorCode.INVALID_CONFIG, message };
 }
 
 function withCode(code: number, message: string | undefined): ApiError | undefined {

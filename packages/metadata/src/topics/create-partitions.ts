@@ -1,10 +1,12 @@
 /** CreatePartitions: adds partitions to existing topics, with the same number of replicas as before. */
-import { errorCode } from "@samsa/protocol";
+
+import { configResourceType, errorCode } from "@samsa/protocol";
 import type {
   CreatePartitionsRequest,
   CreatePartitionsRequestCreatePartitionsTopic,
 } from "@samsa/protocol/messages/create-partitions-request";
 import type { CreatePartitionsResponse } from "@samsa/protocol/messages/create-partitions-response";
+import { hasStrictKeys } from "../features/strict-keys.ts";
 import type { TopicImage } from "../image/topics-image.ts";
 import {
   type ApiError,
@@ -73,7 +75,7 @@ function addPartitions(
   const topic = state.image.topics.topic(request.name);
   if (topic === undefined) return noSuchTopic;
   const first = topic.partitions.size;
-  const error = countError(topic, request, room);
+  const error = countError(topic, request, room) ?? strictKeysError(state, topic);
   if (error !== undefined) return error;
   const replicationFactor = topic.partitions.get(0)?.replicas.length ?? 1;
   const assignment =
@@ -85,6 +87,12 @@ function addPartitions(
   return {
     records: assignment.replicas.map((each, index) => newPartitionRecord(cluster, topic.id, first + index, each)),
   };
+}
+
+function strictKeysError({ image }: ControllerState, { name }: TopicImage): ApiError | undefined {
+  if (!hasStrictKeys(image.configurations.properties(configResourceType.topic, name))) return undefined;
+  const message = `The topic ${name} has samsa.key.index=strict, and new partitions would move its keys. Set samsa.key.index=on first; reads by key then ask all partitions.`;
+  return { code: errorCode.INVALID_PARTITIONS, message };
 }
 
 /** `room`: how many more records this request may write. */

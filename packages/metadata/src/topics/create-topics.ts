@@ -4,6 +4,7 @@
  *
  * Invariant: the records of a topic are its TopicRecord, then its ConfigRecords, then its PartitionRecords.
  */
+
 import { errorCode, randomUuid, zeroUuid } from "@samsa/protocol";
 import type {
   CreateTopicsRequest,
@@ -14,8 +15,10 @@ import type {
   CreateTopicsResponseCreatableTopicResult,
 } from "@samsa/protocol/messages/create-topics-response";
 import { createdTopicConfigs, withAutomaticMinInSync } from "../configuration/describe-configs.ts";
+import { keyIndexKey } from "../configuration/keys/key-index-key.ts";
 import { effectiveTopicConfigValue } from "../configuration/topic-config.ts";
 import { newTopicConfigRecords } from "../configuration-changes/configuration-control.ts";
+import { allEnforceStrictKeys, hasStrictKeys } from "../features/strict-keys.ts";
 import {
   type ApiError,
   type ControllerOperation,
@@ -200,6 +203,9 @@ function createTopic(
   const identity = extractTopicIdentity(configs, state, context);
   if (identity !== undefined && "code" in identity) return identity;
   if (isTieredByDefault(state, topic.name, configs)) configs.set(tieredKey, "true");
+  // A recovered topic has records, and may lack its last partitions.
+  const mayBeStrict = identity === undefined && allEnforceStrictKeys(state.image.cluster);
+  if (hasStrictKeys(configs) && !mayBeStrict) configs.set(keyIndexKey, "on");
   const configChange = newTopicConfigRecords(state, topic.name, configs);
   if (configChange.error !== undefined) return configChange.error;
   const assignment = topic.assignments.length > 0 ? manualAssignment(state, topic) : automaticAssignment(state, topic);

@@ -135,6 +135,7 @@ const samsaOnlyApis: ReadonlySet<number> = new Set([
   ...[apiKey.EXPORT_METADATA, apiKey.HOLD_FOR_BACKUP],
   ...[apiKey.RESTORE_METADATA, apiKey.RESTORE_RECORDS],
   ...[apiKey.REPORT_REPLICA_LOGS, apiKey.FIND_SLOWEST_GROUPS],
+  ...[apiKey.READ_KEY, apiKey.APPEND_TO_KEYS],
 ]);
 
 /**

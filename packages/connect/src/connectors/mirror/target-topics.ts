@@ -10,8 +10,11 @@ import { hasCompressedBatches } from "./source-cluster.ts";
 
 const timestampSetting = "message.timestamp.type";
 const sizeSetting = "max.message.bytes";
-/** The state of a restore or a standby. It would close the copy for good, and Apache Kafka refuses it. */
-const stateSettings = /^samsa\.(?:restore\.unfinished$|retention\.resume\.timestamp$|standby\.)/;
+/**
+ * The state of a restore or a standby would close the copy for good, and a strict key index would refuse new partitions.
+ * Apache Kafka refuses them all.
+ */
+const stateSettings = /^samsa\.(?:restore\.unfinished$|retention\.resume\.timestamp$|standby\.|key\.index$)/;
 /** More than the header of a batch and the fields of its only record. */
 const batchOverheadBytes = 100;
 /** Whether the source's value of a setting keeps records that the target's value deletes. */
