@@ -194,6 +194,47 @@ test("a dump loads with its keys and views, and names each reason for no effect 
   assert.deepEqual(output.match(/no owner|serial column/g), ["no owner", "serial column"]);
 });
 
+/** What `pg_dump --clean --if-exists` writes before the dump above, for a database with further objects. */
+const cleaning = `DROP PUBLICATION IF EXISTS changes;
+DROP STATISTICS IF EXISTS public.days;
+ALTER TABLE IF EXISTS ONLY public.visits DROP CONSTRAINT IF EXISTS visits_pkey;
+ALTER TABLE IF EXISTS ONLY public.guests DROP CONSTRAINT IF EXISTS guests_pkey;
+ALTER TABLE IF EXISTS public.guests ALTER COLUMN id DROP DEFAULT;
+DROP MATERIALIZED VIEW IF EXISTS public.outside;
+DROP TABLE IF EXISTS public.visits;
+DROP VIEW IF EXISTS public.emails;
+DROP SEQUENCE IF EXISTS public.guests_id_seq;
+DROP TABLE IF EXISTS public.guests;
+DROP EXTENSION IF EXISTS pgcrypto;
+DROP SCHEMA IF EXISTS archive;
+`;
+
+test("a dump with --clean replaces its tables and views, with and without --if-exists", async () => {
+  const path = join(directory, "clean.sql");
+  const text = `${cleaning}${dump}`.replaceAll(/guests|visits|emails|outside/g, "$&3");
+  for (const each of [text, text.replaceAll("IF EXISTS ", "")]) {
+    writeFileSync(path, each);
+    await psql("-f", path);
+    const read = ["--json", "-c", "SET samsa.fresh = on", "-c", "SELECT * FROM outside3"];
+    assert.equal(await psql(...read), '{"email":"a;@b","n":1}\n');
+    await assert.rejects(psql("-c", "INSERT INTO guests3 VALUES (1, 'x')"), /Duplicate key id = 1/);
+    await psql("-c", "INSERT INTO visits3 VALUES (1, '2026-01-02')");
+  }
+});
+
+test("a table keeps its PRIMARY KEY if a producer's records need it", async () => {
+  await using kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
+  for (const [table, key, value] of [
+    ["only_in_key", '{"a":2,"b":2}', '{"n":2}'],
+    ["other_spelling", '{"b":1,"a":1}', null],
+  ] as const) {
+    await psql("-c", `CREATE TABLE ${table} (a int, b int, n int, PRIMARY KEY (a, b))`);
+    await psql("-c", `INSERT INTO ${table} VALUES (1, 1, 1)`);
+    await kafka.producer().send(table, { key, value });
+    await assert.rejects(psql("-c", `ALTER TABLE ${table} DROP CONSTRAINT ${table}_pkey`), /a producer has written/);
+  }
+});
+
 test("ADD PRIMARY KEY refuses duplicate and missing keys, and keeps the rows", async () => {
   await psql("-c", "CREATE TABLE twins (a int, b int); INSERT INTO twins VALUES (1, 1), (1, NULL)");
   await assert.rejects(psql("-c", "ALTER TABLE twins ADD PRIMARY KEY (a)"), /Duplicate key a = 1/);

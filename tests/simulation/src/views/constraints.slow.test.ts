@@ -135,7 +135,10 @@ test("a statement that could not have its effect is refused", () =>
     await servers.define("CREATE TABLE fed (id int PRIMARY KEY, n int) WITH (KAFKA_TOPIC = 'fed', PARTITIONS = 1)");
     const dropKey = "ALTER TABLE members DROP CONSTRAINT members_pkey";
     for (const texts of [
-      [dropKey],
+      [`${dropKey}, ADD note text`],
+      ["ALTER TABLE fed DROP CONSTRAINT fed_pkey"],
+      ["DROP SCHEMA public CASCADE"],
+      ["DROP EXTENSION vector CASCADE"],
       ["BEGIN", dropKey, "SAVEPOINT s", "ALTER TABLE members ADD PRIMARY KEY (id)", "ROLLBACK TO s", "COMMIT"],
       ["ALTER TABLE members ADD code int PRIMARY KEY"],
       ["CREATE TABLE few (id int GENERATED ALWAYS AS IDENTITY (MAXVALUE 9))"],
@@ -146,6 +149,27 @@ test("a statement that could not have its effect is refused", () =>
       ["SET search_path = acme, public", "CREATE TABLE orders (id int)"],
     ])
       assert.equal(await outcomeOf(runAll(one, ...texts).then(() => [])), "0A000", texts.join("; "));
+  }));
+
+test("a dropped PRIMARY KEY waits for open writes, keeps each row, and stops the views until they are refreshed", () =>
+  play(async (servers, one, two) => {
+    await servers.define("CREATE MATERIALIZED VIEW sizes AS SELECT team, count(*) AS n FROM members GROUP BY team");
+    await runAll(one, "INSERT INTO members VALUES (1, 1)", "BEGIN", "INSERT INTO members VALUES (2, 1)");
+    const dropping = two("ALTER TABLE members DROP CONSTRAINT members_pkey");
+    await sleep(servers.clock, 1000);
+    await one("COMMIT");
+    await dropping;
+    await runAll(one, "INSERT INTO members VALUES (1, 2)", "SET samsa.fresh = on");
+    for (const sql of [one, two]) assert.equal(await outcomeOf(sql("SELECT id FROM members ORDER BY 1")), "1, 1, 2");
+    await assert.rejects(one("SELECT n FROM sizes"), /has lost its PRIMARY KEY/);
+    await two("REFRESH MATERIALIZED VIEW sizes");
+    assert.equal(await outcomeOf(one("SELECT n FROM sizes ORDER BY team")), "2, 1");
+    await two("DELETE FROM members WHERE team = 1");
+    assert.equal(await outcomeOf(one("SELECT n FROM sizes")), "1");
+    await two("DROP MATERIALIZED VIEW sizes");
+    // The deleted records of the former key would be unreadable.
+    await assert.rejects(two("ALTER TABLE members ADD PRIMARY KEY (id, team)"), /has records|is not empty|has rows/);
+    assert.equal(await outcomeOf(one("SELECT id FROM members")), "1");
   }));
 
 test("a change of an empty table waits for its first rows, and a waiting write gets the new columns", () =>

@@ -10,9 +10,11 @@
  */
 
 import type { ColumnDefinition } from "../../common/parser/columns.ts";
+import { defaultSpelling } from "../../common/parser/names.ts";
 import { conditionOf } from "../../common/parser/sql-state.ts";
 import type { Identifier, SyntaxNode } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
+import { formatSqlType } from "../../common/values/sql-type.ts";
 import { matchingName } from "../../language/postgresql/binding/scope.ts";
 import {
   columnsWithRole,
@@ -27,6 +29,7 @@ import {
 import { type CreateSource, hasStoredProperty } from "../../language/statements/create-source.ts";
 import type { AlterTable, TableChange } from "../../language/statements/postgresql/alter-table.ts";
 import { withKeyOrder, withPrimaryKey } from "../../language/statements/postgresql/columns.ts";
+import { fieldNameOf } from "../../storage/formats/row-format.ts";
 import { type Catalogue, findSource, queriesUsingSource, tryFindSource, withSource } from "./catalogue.ts";
 import type { StatementOutcome, StatementScope } from "./catalogue-statement.ts";
 import { alterSource } from "./change-source.ts";
@@ -46,6 +49,7 @@ export function alterTable(statement: AlterTable, scope: StatementScope): Statem
   const old = findSource(name, catalogue);
   const message = `ALTER ${kind}`;
   if (statement.isRefresh) return refreshTable(old, statement, catalogue);
+  if (statement.keyRemoval !== undefined) return removeKey(statement, old, scope);
   if (statement.properties !== undefined) {
     const { properties, ...others } = statement;
     return alterTable(others, { ...scope, catalogue: withStorageProperties(old, properties, name, catalogue) });
@@ -89,7 +93,7 @@ export function alterTable(statement: AlterTable, scope: StatementScope): Statem
     old,
     renames,
   );
-  if (addsFirstKey(changes, old))
+  if (addsFirstKey(changes, old) && [undefined, keyLayoutOf(source, old)].includes(old.formerKey))
     return { catalogue: withSource(catalogue, { ...source, hadGeneratedKey: true }), message, rekeyedTable: old };
   const changesRecords = changes.some(changesMeaningOfRecords);
   const hasOnlyViews = writers.length === 0 && readers.every(({ plan }) => "relation" in plan);
@@ -105,6 +109,31 @@ export function alterTable(statement: AlterTable, scope: StatementScope): Statem
     warnings: changes.some(addsNotNull) ? declarationWarnings(source) : [],
     ...(changesRecords && old.ownsTopic && { emptyTopic: old.topic }),
   };
+}
+
+/** The table gets a generated key, and `drop-primary-key.ts` writes its rows again. Views need the key, and stop. */
+function removeKey(statement: AlterTable, old: DataSource, scope: StatementScope): StatementOutcome {
+  const { catalogue } = scope;
+  const declaration = old.declaration as CreateSource;
+  const columns = withKeyOrder(declaration.columns, []).map((column) =>
+    column.role === "PRIMARY KEY" ? { ...column, role: undefined, isNotNull: true } : column,
+  );
+  const formerKey = statement.keyRemoval === "with records" ? keyLayoutOf(old) : undefined;
+  const source = { ...redefineSource(old, { ...declaration, columns }, statement.name, scope), formerKey };
+  const queries = new Map(catalogue.queries);
+  const warnings = queriesUsingSource(old, catalogue).readers.map((query) => {
+    const outdatedBecause = `The view ${defaultSpelling(query.into)} has stopped, because ${defaultSpelling(old.name)} has lost its PRIMARY KEY. REFRESH the view, or drop it and create it again.`;
+    // A running query is restarted when its plan is another object.
+    queries.set(query.id, { ...query, plan: { ...query.plan }, outdatedBecause });
+    return outdatedBecause;
+  });
+  return { catalogue: withSource({ ...catalogue, queries }, source), message: "ALTER TABLE", warnings };
+}
+
+/** A table that is defined again gets its fields only later, so they are taken from `old`. */
+function keyLayoutOf(table: DataSource, old: DataSource = table): string {
+  const key = old.columns.filter(({ name }) => declaredKeyOf(table).includes(name));
+  return String(key.map((column) => `${fieldNameOf(column)} ${formatSqlType(column.type)}`));
 }
 
 const isPresentKey = (change: TableChange, table: DataSource): boolean =>
@@ -148,7 +177,11 @@ export function redefineSource(
   try {
     const { source } = defineSource(declaration, context, formats);
     if (isWrapped !== false || source.valueFormat.isWrapped === false)
-      return old.hadGeneratedKey ? { ...source, hadGeneratedKey: true } : source;
+      return {
+        ...source,
+        ...(old.hadGeneratedKey && { hadGeneratedKey: true }),
+        ...(old.formerKey !== undefined && { formerKey: old.formerKey }),
+      };
     throw new StatementError(
       node,
       "A single value that is not wrapped cannot get further columns.",

@@ -23,7 +23,7 @@ export function nondeterministicFunctions(
 }
 
 /** Sets the version and variant bits of a random UUID. */
-function randomUuid(bytes: Buffer): string {
+export function randomUuid(bytes: Buffer): string {
   bytes.writeUInt8((bytes.readUInt8(6) & 0x0f) | 0x40, 6);
   bytes.writeUInt8((bytes.readUInt8(8) & 0x3f) | 0x80, 8);
   return formatUuid(bytes);

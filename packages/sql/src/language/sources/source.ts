@@ -92,6 +92,8 @@ export interface DataSource {
   readonly missingFields?: ReadonlyMap<string, string> | undefined;
   /** It got its PRIMARY KEY later, so its topic can still have deleted rows with generated keys. */
   readonly hadGeneratedKey?: true;
+  /** The fields and types of a dropped PRIMARY KEY. Its deleted records can be unreadable with any other key. */
+  readonly formerKey?: string | undefined;
   /** Undefined if it was created without authentication. */
   readonly author?: StatementAuthor;
 }

@@ -291,6 +291,7 @@ export class SqlServiceState {
         endOffsets: await fetchExtensionOffsets(kafka, statement, checked, before),
         connector: statement.type === "create source" ? statement.connector : undefined,
         schema: statement.type === "create source" ? statement.name.schema : undefined,
+        keyRemoval: statement.type === "alter table" ? statement.keyRemoval : undefined,
         hasExactValues: true,
         fingerprint: viewFingerprintOf(checked, viewTasks),
         ...(hasCorrections(checked.catalogue.queries.get(checked.queryId ?? "")) && { hasCorrections: true }),
@@ -388,7 +389,8 @@ export class SqlServiceState {
     };
     try {
       options.functions.requireOverloads(overloads);
-      const statement = parseStoredStatement(logged);
+      const parsed = parseStoredStatement(logged);
+      const statement = parsed?.type === "alter table" ? { ...parsed, keyRemoval: logged.keyRemoval } : parsed;
       if (statement === undefined || !isCatalogueStatement(statement))
         return new Error("the statement does not change a stream, a table, a type or a query");
       const { result, overloads: called } = options.functions.recordOverloads(() =>

@@ -200,7 +200,7 @@ function alterConstraints(statement: AlterTable, given: DataSource, old: DataSou
   return table;
 }
 
-/** Drops, renames or validates one constraint. Dropping the PRIMARY KEY removes only its name; see `dropped-keys.ts`. */
+/** Drops, renames or validates one constraint. For the PRIMARY KEY, that concerns only its name; see `dropped-keys.ts`. */
 function alterConstraint(
   table: DataSource,
   change: Exclude<ConstraintChange, { type: "add" }>,

@@ -37,6 +37,8 @@ export interface AlterTable extends SyntaxNode {
   /** The properties of SET or REFRESH. */
   readonly properties?: readonly WithClauseProperty[];
   readonly isRefresh?: true;
+  /** Set by the server, if DROP CONSTRAINT leaves the table without a key. Otherwise it drops only the key's name. */
+  readonly keyRemoval?: "without records" | "with records" | undefined;
   readonly notices: readonly string[];
   readonly text: string;
 }

@@ -5,10 +5,11 @@
  * to report its results.
  */
 
+import { declaredSpelling } from "../../../common/parser/names.ts";
 import type { TokenReader } from "../../../common/parser/token-reader.ts";
 import type { SyntaxNode, WithoutTextRange } from "../../../common/parser/tree.ts";
 import { refuseUnsupported } from "../../postgresql/parser/words.ts";
-import { isAtStatementEnd, takeCascade } from "./parts.ts";
+import { inOwnDialect, isAtStatementEnd, takeCascade } from "./parts.ts";
 import {
   readRestartNumber,
   readSequenceName,
@@ -32,6 +33,8 @@ export interface StatementWithoutEffect extends SyntaxNode {
   /** The RESTART of ALTER SEQUENCE. It fails unless a serial column has the sequence. */
   readonly restart?: SequenceRestart;
   readonly droppedSequences?: readonly string[];
+  /** They must be empty, because a schema is only a part of its tables' names. */
+  readonly droppedSchemas?: { readonly names: readonly string[]; readonly isCascading: boolean };
   /** Set for GRANT and ALTER DEFAULT PRIVILEGES. */
   readonly isGrant?: true;
 }
@@ -41,11 +44,13 @@ export const storageReason = "the rows are in a topic";
 /** The first words of statements, and why these have no effect. */
 const reasons = Object.entries({
   "ALTER INDEX": "an index has no storage parameters",
-  "CREATE EXTENSION": "there are no extensions",
+  "CREATE EXTENSION,DROP EXTENSION": "there are no extensions",
   "CREATE SCHEMA": "a schema exists as soon as a table or a view names it",
+  "DROP SCHEMA": "a schema ends with its last table or view",
   "CREATE SEQUENCE,ALTER SEQUENCE,DROP SEQUENCE": sequenceReason,
   "GRANT,ALTER DEFAULT PRIVILEGES": "the ACLs of the topics give permissions",
-  "CREATE PUBLICATION,ALTER PUBLICATION,CREATE STATISTICS": storageReason,
+  "CREATE PUBLICATION,ALTER PUBLICATION,DROP PUBLICATION,CREATE STATISTICS,ALTER STATISTICS,DROP STATISTICS":
+    storageReason,
   "COMMENT ON": "comments are not stored",
 }).flatMap(([phrases, reason]) => phrases.split(",").map((phrase) => ({ phrase, reason })));
 
@@ -85,7 +90,7 @@ export function tryReadWithoutEffect(reader: TokenReader): WithoutTextRange<Stat
   return { type: "without effect", text, notices: [notice], ...details };
 }
 
-type Details = Pick<StatementWithoutEffect, "restart" | "droppedSequences" | "isGrant">;
+type Details = Pick<StatementWithoutEffect, "restart" | "droppedSequences" | "droppedSchemas" | "isGrant">;
 
 /** Parses what follows the first words. */
 function readDetails(reader: TokenReader, phrase: string): Details {
@@ -95,6 +100,14 @@ function readDetails(reader: TokenReader, phrase: string): Details {
     const droppedSequences = reader.list(() => readSequenceName(reader));
     takeCascade(reader);
     return { droppedSequences };
+  }
+  if (phrase === "DROP SCHEMA" || phrase === "DROP EXTENSION") {
+    reader.takePhrase("IF EXISTS");
+    const names = reader.list(() => declaredSpelling(inOwnDialect(reader, (own) => own.readName())));
+    // It would have to drop the columns and indexes that use the extension, and here they use built-in types.
+    if (phrase === "DROP EXTENSION") refuseUnsupported(reader, ["CASCADE"], " for an extension");
+    const isCascading = takeCascade(reader);
+    return phrase === "DROP SCHEMA" ? { droppedSchemas: { names, isCascading } } : {};
   }
   const isGrant = /GRANT|PRIVILEGES/.test(phrase);
   if (isGrant) skipWithAnyWords(reader);

@@ -15,6 +15,7 @@ import {
   type SqlSemanticsVersion,
 } from "../../../language/settings/statement-version.ts";
 import type { StatementAuthor } from "../../../language/sources/source.ts";
+import type { AlterTable } from "../../../language/statements/postgresql/alter-table.ts";
 import type { StatementTopic } from "./statement-topic.ts";
 
 /** The fields that all versions share: all releases must agree on which statements count. */
@@ -50,6 +51,7 @@ export interface StatementToLog extends LoggedFacts {
   readonly connector?: string | undefined;
   /** For a table in a schema other than `public`. Its name begins with that. */
   readonly schema?: string | undefined;
+  readonly keyRemoval?: AlterTable["keyRemoval"];
   /** Written by a server, not by a user. The statement is only a comment then. */
   readonly transition?: ViewTransition;
   /** The authenticated user. */

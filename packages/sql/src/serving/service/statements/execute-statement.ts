@@ -53,6 +53,7 @@ import { type PlannedWrite, planWrite, resolveInsert } from "../../writes/plan-w
 import { logWithConstraints } from "../constraints/add-constraints.ts";
 import { withTableLock } from "../constraints/whole-tables.ts";
 import { addPrimaryKey } from "../copy/add-primary-key.ts";
+import { dropPrimaryKey } from "../copy/drop-primary-key.ts";
 import { fillColumns } from "../copy/fill-columns.ts";
 import type { Session, StatementChange, StatementChangeListener } from "../engine.ts";
 import type { CommandStatusEntity, Entity, KsqlEntityBody } from "../entities.ts";
@@ -65,7 +66,7 @@ import type { TransientQueries } from "../selects/transient-queries.ts";
 import type { ExecutedStatement } from "../service-state.ts";
 import { controlSession } from "../sessions/control-session.ts";
 import { deferDefinition } from "../sessions/defer-definition.ts";
-import { noteDroppedKey } from "../sessions/dropped-keys.ts";
+import { noteDroppedKey, removesKey } from "../sessions/dropped-keys.ts";
 import { executeWriteStatement } from "../sessions/empty-tables.ts";
 import { applyDeferred, withPlannedCatalogue } from "../sessions/planned-catalogue.ts";
 import { changeSetting, checkedSetting, requireSessionScope, showSetting } from "../sessions/session-settings.ts";
@@ -334,6 +335,10 @@ async function changeCatalogue(statement: CatalogueStatement, context: Statement
   const { state, session, writing, signal = new AbortController().signal } = context;
   const source = ownTableOf(statement, state.catalogue);
   if (source?.kind !== "TABLE") return logChange(statement, context);
+  if (statement.type === "alter table" && !context.isDeferred && removesKey(statement, state.catalogue, session))
+    return dropPrimaryKey(statement, { ...writing, signal, source }, state.applyOptions(session.properties), (own) =>
+      state.change(own, session.properties),
+    );
   const outcome = applyStatement(statement, state.catalogue, state.applyOptions(session.properties));
   const dependsOnRows = outcome.emptyTopic ?? outcome.rekeyedTable ?? outcome.addedColumns?.notices[0];
   if (dependsOnRows === undefined || (await hasRecords(writing.kafka, source.topic)))

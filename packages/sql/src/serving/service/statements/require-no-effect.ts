@@ -10,10 +10,12 @@ import type { StatementWithoutEffect } from "../../../language/statements/postgr
 
 export function requireNoEffect(
   statement: StatementWithoutEffect,
-  { sources }: Catalogue,
+  catalogue: Catalogue,
   user: AuthenticatedUser | undefined,
 ): void {
   const { isGrant, droppedSequences = [] } = statement;
+  const { sources } = catalogue;
+  requireEmptySchemas(statement, catalogue);
   // Without logins, everybody already has each permission.
   if (isGrant && user !== undefined)
     throw new StatementError(
@@ -31,6 +33,22 @@ export function requireNoEffect(
           "dependent_objects_still_exist",
         );
     }
+}
+
+function requireEmptySchemas(statement: StatementWithoutEffect, { sources, plainViews, types }: Catalogue): void {
+  const { names = [], isCascading } = statement.droppedSchemas ?? {};
+  for (const schema of names) {
+    if (schema === "pg_catalog" || schema === "information_schema")
+      throw new StatementError(statement, `The system needs the schema ${schema}.`, "dependent_objects_still_exist");
+    const all = [...sources.keys(), ...(plainViews?.keys() ?? []), ...types.keys()];
+    // The name of an object in another schema than `public` begins with that schema.
+    const found = all.find((name) => (/^(.+?)\./.exec(defaultSpelling(name))?.[1] ?? "public") === schema);
+    if (found === undefined) continue;
+    const remedy = `First drop the objects in the schema ${schema}, such as ${nameOf({ name: found })}.`;
+    throw isCascading
+      ? new StatementError(statement, `CASCADE is not supported for a schema. ${remedy}`, "feature_not_supported")
+      : new StatementError(statement, `The schema is not empty. ${remedy}`, "dependent_objects_still_exist");
+  }
 }
 
 const nameOf = ({ name }: { readonly name: string }): string => quoteQualifiedName(defaultSpelling(name));
