@@ -97,6 +97,7 @@ export { parseRedriveHeader, withRedriveHeader } from "./dead-letters/redrive-he
 export {
   type DeadLetterRange,
   encodeResolvedMarker,
+  topicIdOfResolvedMarker,
   withResolvedOffsets,
 } from "./dead-letters/resolved-offsets.ts";
 export { processTracingChannel } from "./diagnostics/tracing.ts";
@@ -191,6 +192,7 @@ export {
   readQueueState,
 } from "./queue/queue-state.ts";
 export { readStoredSchedules } from "./queue/recurring-state.ts";
+export { topicIdOfRemovalMarker } from "./queue/removal-markers.ts";
 export {
   isScheduled,
   jobNameRule,

@@ -35,6 +35,12 @@ export async function withResolvedOffsets(kafka: Kafka, ranges: readonly Partiti
   return all;
 }
 
+/** The id of the dead letter topic that a marker names. Undefined if the record is no marker. */
+export function topicIdOfResolvedMarker(value: Buffer | null): string | undefined {
+  const { topicId, ranges } = decodeMarker(value);
+  return typeof topicId === "string" && Array.isArray(ranges) ? topicId : undefined;
+}
+
 function decodeMarker(value: Buffer | null): Readonly<Record<string, unknown>> {
   try {
     return Object(JSON.parse(String(value)));

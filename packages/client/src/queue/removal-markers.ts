@@ -29,10 +29,21 @@ async function* readMarkerRecords(kafka: Kafka, queue: string): AsyncGenerator<r
   if (range !== undefined) yield* readRange(kafka, range);
 }
 
-/** Returns the job that the marker names, if it is in these ranges of the dead topic. */
-function findMarkedJob({ value }: StoredJob, dead: readonly PartitionRange[]) {
+function decodeMarker(value: StoredJob["value"]): { topicId: string | undefined; partition: number; offset: number } {
   const [topicId, ...numbers] = String(value).split(" ");
   const [partition = -1, offset = -1] = numbers.map(Number);
+  return { topicId, partition, offset };
+}
+
+/** The id of the dead topic that a marker names. Undefined if the record is no marker. */
+export function topicIdOfRemovalMarker(value: StoredJob["value"]): string | undefined {
+  const { topicId, offset } = decodeMarker(value);
+  return offset >= 0 ? topicId : undefined;
+}
+
+/** Returns the job that the marker names, if it is in these ranges of the dead topic. */
+function findMarkedJob({ value }: StoredJob, dead: readonly PartitionRange[]) {
+  const { topicId, partition, offset } = decodeMarker(value);
   const range = dead.find((each) => each.topicId === topicId && each.partition === partition);
   return range !== undefined && offset >= range.start ? { partition, offset, isListed: offset < range.end } : undefined;
 }

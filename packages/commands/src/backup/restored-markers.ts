@@ -3,7 +3,15 @@
  * the id of the topic, and its copy has another id. So each marker is written again with that id.
  */
 import type { Kafka } from "@samsa/client";
-import { deadTopicOf, readRange, readRanges, removedTopicOf, resolvedTopicOf } from "@samsa/client/internals";
+import {
+  deadTopicOf,
+  readRange,
+  readRanges,
+  removedTopicOf,
+  resolvedTopicOf,
+  topicIdOfRemovalMarker,
+  topicIdOfResolvedMarker,
+} from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 
 export interface CopiedTopic {
@@ -45,12 +53,14 @@ async function writeMarkersAgain(
 ): Promise<void> {
   const [range, ...others] = await readRanges(kafka.admin(), markerTopic);
   if (range === undefined || others.length > 0) return;
+  const isOfDeadLetters = markerTopic.endsWith(resolvedTopicOf(""));
+  const topicIdOf = isOfDeadLetters ? topicIdOfResolvedMarker : topicIdOfRemovalMarker;
   await using producer = kafka.producer<string, string>();
   for await (const records of readRange(kafka, range)) {
-    const values = records.filter(({ timestamp }) => timestamp <= completeMs).map(({ value }) => String(value));
+    const values = records.filter(({ timestamp }) => timestamp <= completeMs).map(({ value }) => value);
     // An application's own topic can have such a name too, and may be large.
-    if (markerTopic.endsWith(resolvedTopicOf("")) && !values.some((value) => value.startsWith('{"topicId":'))) return;
-    const markers = values.filter((value) => value.includes(formerId));
+    if (isOfDeadLetters && values.every((value) => topicIdOf(value) === undefined)) return;
+    const markers = values.filter((value) => topicIdOf(value) === formerId).map(String);
     await Promise.all(markers.map((value) => producer.send(markerTopic, { value: value.replace(formerId, id) })));
   }
 }
