@@ -5,6 +5,7 @@ import { availableParallelism } from "node:os";
 import { basename, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { isRepeatable } from "./tests/repetition.ts";
+import { runScheduled, type Schedule } from "./tests/schedule.ts";
 
 export interface Step {
   /** Steps with the same name share a line. */
@@ -25,8 +26,7 @@ export interface StepResult {
   readonly output: string;
 }
 
-interface RunOptions {
-  readonly concurrency?: number;
+interface RunOptions extends Partial<Schedule<Step>> {
   /** Prints the output of each step while it runs. */
   readonly isVerbose?: boolean;
 }
@@ -39,19 +39,16 @@ const failureLinesMax = 150;
 const hasProcessGroups = process.platform !== "win32";
 const running = new Set<ChildProcess>();
 
-/** Starts the steps in their order, and continues after a failure. */
+/** Continues after a failure. The longest steps should come first. */
 export async function runSteps(steps: readonly Step[], options: RunOptions = {}): Promise<StepResult[]> {
-  const { concurrency = availableParallelism(), isVerbose = false } = options;
+  const { isVerbose = false, ...schedule } = options;
   const results: StepResult[] = [];
-  const waiting = steps.values();
-  const work = async () => {
-    for (const step of waiting) {
-      results.push(await runStep(step, isVerbose));
-      const finished = results.filter((result) => result.step.name === step.name);
-      if (finished.length === steps.filter(({ name }) => name === step.name).length) printLine(step.name, finished);
-    }
+  const run = async (step: Step): Promise<void> => {
+    results.push(await runStep(step, isVerbose));
+    const finished = results.filter((result) => result.step.name === step.name);
+    if (finished.length === steps.filter(({ name }) => name === step.name).length) printLine(step.name, finished);
   };
-  await Promise.all(Array.from({ length: concurrency }, work));
+  await runScheduled(steps, run, { concurrency: availableParallelism(), ...schedule });
   for (const [index, first] of results.entries()) {
     if (first.status !== "FAILED" || first.step.mayRepeat !== true || !isRepeatable(first.output)) continue;
     printFailure(first);

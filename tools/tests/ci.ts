@@ -1,7 +1,8 @@
 /** The program of `.ci/run`. It runs the same tests for every commit. */
-import { spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { installFor, onFirstBroker, type SuiteStep } from "../../tests/interop/src/suite-steps.ts";
-import { report, runSteps, type StepResult } from "../steps.ts";
+import { report, runSteps, type Step, type StepResult } from "../steps.ts";
 import { allSuites } from "./changed.ts";
 import { checkGuarantees } from "./guarantees.ts";
 import { leftOutOfCi, titlesInCi } from "./shortened.ts";
@@ -15,8 +16,11 @@ const concurrency = 2;
 const minutesMax = 45;
 const npmTestMinutes = 4;
 
-const usage = `.ci/run          npm test, most slow files, and the core suites
-.ci/run --list   prints the slow files and the suites, with their times`;
+const usage = `.ci/run             npm test, most slow files, and the core suites
+.ci/run --list      prints the slow files and the suites, with their times
+.ci/run --install   only installs the programs that the suites need`;
+
+const installation: Step = { name: "installations", node: [import.meta.filename, "--install"], timeoutMs: 60 * 60_000 };
 
 const leftOut = new Set(Object.values(leftOutOfCi).flat());
 
@@ -33,8 +37,8 @@ export const ciSteps: readonly SuiteStep[] = slowestFirst([
     .map(stepInCi),
 ]).map((step) => ({ ...step, mayRepeat: true, timeoutMs: testTimeoutsMs.slow }));
 
-function runNpmTest(): StepResult {
-  const { status } = spawnSync("npm", ["test"], { cwd: root, stdio: "inherit" });
+async function runNpmTest(): Promise<StepResult> {
+  const [status] = await once(spawn("npm", ["test"], { cwd: root, stdio: "inherit" }), "exit");
   const output = "Its output is above.";
   return { step: npmTestStep, status: status === 0 ? "ok" : "FAILED", seconds: process.uptime(), output };
 }
@@ -47,15 +51,22 @@ function printSteps(): void {
 
 async function main(option: string): Promise<void> {
   if (option === "--list") return printSteps();
+  if (option === "--install") return installFor(ciSteps);
   if (option !== "") {
     console.log(usage);
     process.exit(["--help", "-h"].includes(option) ? 0 : 2);
   }
-  const quick = runNpmTest();
-  installFor(ciSteps);
-  const results = await runSteps(ciSteps, { concurrency });
+  // On a new machine the installations wait many minutes for the network, and most tests need none of them.
+  let installed: StepResult[] = [];
+  const installing = runSteps([installation], { concurrency: 1, isVerbose: true }).then((ended) => {
+    installed = ended;
+  });
+  const quick = await runNpmTest();
+  const isReady = ({ needs = [] }: SuiteStep): boolean => needs.length === 0 || installed.length > 0;
+  const results = await runSteps(ciSteps, { concurrency, isReady });
+  await installing;
   recordTimes(results);
-  report(".ci/run", [quick, ...results, checkGuarantees(results, ["slow", "interop", "browser"])]);
+  report(".ci/run", [quick, ...installed, ...results, checkGuarantees(results, ["slow", "interop", "browser"])]);
 }
 
 if (import.meta.main) await main(process.argv.slice(2).join(" "));
