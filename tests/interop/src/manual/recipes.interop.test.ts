@@ -22,7 +22,7 @@ const dependencies = {
   "@nestjs/common": "12.7.2",
   "@nestjs/core": "12.7.0",
   "@nestjs/platform-express": "12.6.3",
-  "@types/node": "26.6.12",
+  "@types/node": "26.6.13",
   "reflect-metadata": "0.2.2",
   rxjs: "7.8.2",
   fastify: "5.12.10",

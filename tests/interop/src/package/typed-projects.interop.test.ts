@@ -43,7 +43,7 @@ before(async () => {
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), "{}");
   writeFileSync(join(project, "application.ts"), source);
-  const compilers = ["typescript@7.1.2", "typescript5@npm:typescript@5.9.3", "@types/node@24.19.5"];
+  const compilers = ["typescript@7.1.2", "typescript5@npm:typescript@5.9.3", "@types/node@26.6.13"];
   const packages = [await packSamsa(folder), ...compilers];
   await run("npm", ["install", "--no-audit", "--no-fund", ...packages], { cwd: project, timeoutMs: installMsMax });
 });
