@@ -6,7 +6,7 @@ import { report, runSteps, type Step, type StepResult } from "../steps.ts";
 import { allSuites } from "./changed.ts";
 import { checkGuarantees } from "./guarantees.ts";
 import { leftOutOfCi, titlesInCi } from "./shortened.ts";
-import { npmTestStep, slowStep, testArguments } from "./test-steps.ts";
+import { npmTestStep, sharedSlowSteps, testArguments } from "./test-steps.ts";
 import { filesOfTier, root, testTimeoutsMs } from "./tiers.ts";
 import { printTimes, recordTimes, secondsOf, slowestFirst } from "./times.ts";
 
@@ -22,19 +22,17 @@ const usage = `.ci/run             npm test, most slow files, and the core suite
 
 const installation: Step = { name: "installations", node: [import.meta.filename, "--install"], timeoutMs: 60 * 60_000 };
 
-const leftOut = new Set(Object.values(leftOutOfCi).flat());
+const notRunWhole = new Set([...Object.values(leftOutOfCi).flat(), ...Object.keys(titlesInCi)]);
 
-function stepInCi(file: string): SuiteStep {
-  const only = titlesInCi[file];
-  return only ? { name: file, node: testArguments("slow", `--test-name-pattern=${only}`, file) } : slowStep(file);
+function shortenedStep([file, titles]: [string, RegExp]): Step {
+  return { name: file, node: testArguments("slow", `--test-name-pattern=${titles}`, file) };
 }
 
 /** A step that hangs is killed before the default timeout of its test, so it is not repeated. */
 export const ciSteps: readonly SuiteStep[] = slowestFirst([
   ...allSuites.filter(({ core }) => core).flatMap(onFirstBroker),
-  ...filesOfTier("slow")
-    .filter((file) => !leftOut.has(file))
-    .map(stepInCi),
+  ...Object.entries(titlesInCi).map(shortenedStep),
+  ...sharedSlowSteps(filesOfTier("slow").filter((file) => !notRunWhole.has(file))),
 ]).map((step) => ({ ...step, mayRepeat: true, timeoutMs: testTimeoutsMs.slow }));
 
 async function runNpmTest(): Promise<StepResult> {

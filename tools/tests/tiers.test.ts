@@ -99,7 +99,13 @@ test("the folders that suites cover exist, and each package has a core suite", (
 });
 
 test("CI has each slow file, or the test that covers its feature", () => {
-  const isMissing = (step: string) => !ciSteps.some(({ name }) => name === step || name === `interop ${step} on samsa`);
+  const names = ciSteps.flatMap(({ name, environment }) => environment?.SAMSA_TEST_FILES?.split(",") ?? name);
+  const isMissing = (step: string) => !names.includes(step) && !names.includes(`interop ${step} on samsa`);
+  assert.equal(new Set(names).size, names.length);
+  assert.deepEqual(
+    Object.keys(titlesInCi).filter((file) => !testFiles.includes(file)),
+    [],
+  );
   assert.deepEqual(filesOfTier("slow").filter(isMissing).sort(), Object.values(leftOutOfCi).flat().sort());
   assert.deepEqual(Object.keys({ ...leftOutOfCi, ...titlesInCi }).filter(isMissing), []);
 });

@@ -9,8 +9,11 @@ const assumedSeconds = { slowFile: 12, suite: 150 };
 
 const isSuite = ({ environment }: Step): boolean => environment?.SAMSA_INTEROP_BROKER !== undefined;
 
+/** A process with several files counts as the sum of these. */
 export function secondsOf(step: Step): number {
-  return recorded[step.name] ?? assumedSeconds[isSuite(step) ? "suite" : "slowFile"];
+  const names = step.environment?.SAMSA_TEST_FILES?.split(",") ?? [step.name];
+  const assumed = assumedSeconds[isSuite(step) ? "suite" : "slowFile"];
+  return names.reduce((sum, name) => sum + (recorded[name] ?? assumed), 0);
 }
 
 export function slowestFirst<T extends Step>(steps: readonly T[]): T[] {
