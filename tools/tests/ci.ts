@@ -44,7 +44,10 @@ async function runNpmTest(): Promise<StepResult> {
 function printSteps(): void {
   printTimes(ciSteps);
   const minutes = ciSteps.reduce((sum, step) => sum + secondsOf(step), 0) / concurrency / 60;
-  console.log(`With npm test, that is about ${Math.ceil(minutes + npmTestMinutes)} of ${minutesMax} minutes.`);
+  console.log(
+    `Two at a time and with npm test, that is ${Math.ceil(minutes + npmTestMinutes)} of ${minutesMax} minutes.`,
+  );
+  console.log("Idle cores and shared processes shorten the run, and a slower machine lengthens it.");
 }
 
 async function main(option: string): Promise<void> {
