@@ -29,6 +29,20 @@ test("an interval keeps its distance while the clocks change", async () => {
   assert.deepEqual(autumn, ["10-31T00:30", "10-31T01:30", "10-31T02:30"]);
 });
 
+test("a step from a number continues to the end of its field", async () => {
+  for (const [short, long] of [
+    ["0/5 * * * *", "0-59/5 * * * *"],
+    ["7/20 3/6 * * *", "7-59/20 3-23/6 * * *"],
+    ["0 0 2/10 2/3 *", "0 0 2-31/10 2-12/3 *"],
+    ["0 0 * * 1/2", "0 0 * * 1-6/2"],
+  ] as const)
+    assert.deepEqual(
+      await dueTimes(short, "UTC", "2027-01-01T00:00Z", 14),
+      await dueTimes(long, "UTC", "2027-01-01T00:00Z", 14),
+      short,
+    );
+});
+
 test("an expression or a time zone that gives no times is refused with its reason", async () => {
   for (const [cron, timeZone, reason] of [
     ["0 3 * *", "UTC", /invalid expression "0 3 \* \*"/],

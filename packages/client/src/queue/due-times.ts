@@ -30,8 +30,14 @@ export async function parseDueTimes(what: string, cron: string, timeZone: string
   let times: DueTimes;
   let firstMs: number;
   try {
-    // With this rule, a list of hours such as 2,14 also runs once on the days when the clocks change.
-    const pattern = new Cron(cron, { timezone: timeZone, fixedTimeRule: "no-wildcard", mode: "5-or-6-parts" });
+    const pattern = new Cron(cron, {
+      timezone: timeZone,
+      // With this rule, a list of hours such as 2,14 also runs once on the days when the clocks change.
+      fixedTimeRule: "no-wildcard",
+      mode: "5-or-6-parts",
+      // A step can start at a number, as in 0/5.
+      sloppyRanges: true,
+    });
     times = {
       after: (timeMs) => pattern.nextRun(dateOf(timeMs))?.getTime() ?? Number.POSITIVE_INFINITY,
       upTo: (timeMs) => pattern.previousRuns(1, dateOf(Math.floor(timeMs / 1000) * 1000 + 1000))[0]?.getTime(),

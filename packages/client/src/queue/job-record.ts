@@ -1,6 +1,7 @@
 /** How jobs are stored: the topics of a queue, the headers of a job, and the levels of delays. */
 import type { HeaderToWrite } from "@samsa/protocol/records";
-import type { ReceivedRecord } from "../consumer/received-record.ts";
+import type { ReceivedRecord, RecordHeaders } from "../consumer/received-record.ts";
+import { KafkaError } from "../kafka-error.ts";
 
 export const delayedTopicOf = (queue: string): string => `${queue}.delayed`;
 export const deadTopicOf = (queue: string): string => `${queue}.dead`;
@@ -32,6 +33,8 @@ export interface JobFields {
   readonly error: string | undefined;
   /** The stacks of that error and of its causes. Only dead jobs have it. */
   readonly stack?: string | undefined;
+  /** The job may have killed a worker, so it runs alone. */
+  readonly isSuspect?: boolean;
 }
 
 export interface JobToWrite extends JobFields {
@@ -59,6 +62,7 @@ export function readJobFields({ partition, offset, headers }: StoredJob): JobFie
     attempt: positive(headers["samsa.job.attempt"]) ?? 1,
     error: headers["samsa.job.error"]?.toString(),
     stack: headers["samsa.job.stack"]?.toString(),
+    isSuspect: headers["samsa.job.suspect"] !== undefined,
   };
 }
 
@@ -71,11 +75,26 @@ export function withoutJobHeaders(headers: readonly HeaderToWrite[]): HeaderToWr
   return headers.filter(({ key }) => !key.startsWith(prefix));
 }
 
-export function headersOfJob({ headers, id, at, attempt, error, stack }: JobToWrite): HeaderToWrite[] {
+/** The queue writes these headers itself, so one that the caller has given would have no effect. */
+export function refuseJobHeaders(caller: string, headers: readonly HeaderToWrite[]): void {
+  const own = headers.find(({ key }) => key.startsWith(prefix));
+  if (own === undefined) return;
+  const message = `${caller}: the header ${own.key} is refused, because the queue sets the headers ${prefix}* itself`;
+  throw new KafkaError("BAD_OPTION", message);
+}
+
+/** A handler can read the queue's own headers by name. They are not enumerable, so it can pass the others to `add`. */
+export function headersForHandler({ headers }: StoredJob): RecordHeaders {
+  for (const key in headers) if (key.startsWith(prefix)) Object.defineProperty(headers, key, { enumerable: false });
+  return headers;
+}
+
+export function headersOfJob({ headers, id, at, attempt, error, stack, isSuspect }: JobToWrite): HeaderToWrite[] {
   const all = [...headers, { key: "samsa.job.id", value: id }];
   if (at > 0) all.push({ key: "samsa.job.at", value: String(at) });
   if (attempt > 1) all.push({ key: "samsa.job.attempt", value: String(attempt) });
   if (error !== undefined) all.push({ key: "samsa.job.error", value: error });
   if (stack !== undefined) all.push({ key: "samsa.job.stack", value: stack });
+  if (isSuspect) all.push({ key: "samsa.job.suspect", value: "true" });
   return all;
 }

@@ -10,7 +10,7 @@ import type { Attempt } from "../consumer/running/attempt.ts";
 import type { RecordInProgress } from "../share-consumer/locked-records.ts";
 import { lockLostReason } from "../share-consumer/share-run.ts";
 
-/** This delivery counts as a failed attempt, so the broker's delivery limit is never reached. */
+/** The job of this delivery is copied instead of run, so the broker's delivery limit is never reached. */
 export const failingDelivery = 3;
 /** The time for a new connection and a fetch. After it, another worker probably has the job. */
 const redeliveryMsMax = 5000;

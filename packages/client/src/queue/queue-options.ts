@@ -29,7 +29,7 @@ export interface QueueOptions<Value, Input = never> {
 export interface AddJobOptions extends CallOptions {
   /** The job does not start before this time has passed; 0 by default. */
   readonly delayMs?: number;
-  /** The headers of the job's record. */
+  /** The headers of the job's record. Names that start with `samsa.job.` are refused. */
   readonly headers?: RecordToSend<never, never>["headers"];
   /** The job is added only if this transaction commits. The types of its producer do not matter. */
   // biome-ignore lint/suspicious/noExplicitAny: no other type admits the transactions of all producers.

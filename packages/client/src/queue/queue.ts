@@ -15,6 +15,7 @@ import { successful } from "../admin/requests/requests.ts";
 import { checkOption, checkOptions, requiredRule } from "../check-options.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { nonEmptyNameRule } from "../consumer/consumer-option-rules.ts";
+import { backoffAfter, Sleepers } from "../consumer/running/backoff.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { copyRecord, validateHeaders, validateKeyOrValue } from "../producer/placing/encoded-record.ts";
@@ -22,7 +23,7 @@ import { json } from "../values/json.ts";
 import { createTypeHeaderAppender } from "../values/type-headers.ts";
 import { encodeValue, textOrBytes, type ValueType } from "../values/value-type.ts";
 import { type DeadJob, DeadJobs, type DeadJobsOptions, type Removal } from "./dead-jobs.ts";
-import { deadTopicOf, delayedTopicOf, type JobToWrite, withoutJobHeaders } from "./job-record.ts";
+import { deadTopicOf, delayedTopicOf, type JobToWrite, refuseJobHeaders } from "./job-record.ts";
 import { errorCharactersMax } from "./job-runner.ts";
 import { JobWriter, jobProducerOptions } from "./job-writer.ts";
 import { readRanges } from "./offset-ranges.ts";
@@ -64,6 +65,9 @@ const idBytes = 16;
 const idsAtOnce = 256;
 /** The time for jobs that are being stored, after the deadline of `close`. */
 const closeGraceMs = 2000;
+const startBackoffMs = 500;
+/** The wait before a worker's next start stops doubling after so many attempts. */
+const startDoublingsMax = 4;
 
 /** Adds and runs jobs. `kafka.queue()` creates it. */
 export class Queue<Value, Input = never> {
@@ -78,6 +82,7 @@ export class Queue<Value, Input = never> {
   /** Aborts when `close` waits no longer for jobs that are being stored. */
   readonly #givingUp = new AbortController();
   readonly #workers = new Set<QueueWorker<Value>>();
+  readonly #sleepers: Sleepers;
   #setUp: Promise<number> | undefined;
   /** Known when the topics exist. */
   #recordBytesMax: number | undefined;
@@ -95,6 +100,7 @@ export class Queue<Value, Input = never> {
     this.valueType = options.value ?? json<Value>();
     this.#completeHeaders = createTypeHeaderAppender({ key: textOrBytes, value: this.valueType });
     this.#writer = new JobWriter(name, kafka.producer(jobProducerOptions), world, logger);
+    this.#sleepers = new Sleepers(world.clock);
     this.#dead = new DeadJobs(kafka, name, this.#writer);
   }
 
@@ -134,47 +140,56 @@ export class Queue<Value, Input = never> {
 
   /**
    * Calls `handler` for each due job until `close()`. A job whose handler throws is retried after a backoff, and is
-   * dead after its last attempt or a `PermanentError`.
+   * dead after its last attempt or a `PermanentError`. The worker waits for brokers that are down, also at its start.
    * @example
    * await mails.work(({ value, signal }) => sendMail(value.to, signal), { concurrency: 5 });
    */
   async work(handler: (job: Job<Value>) => unknown, options: WorkOptions<Value | Input> = {}): Promise<void> {
-    const { kafka, world, logger, workers } = this.#context;
+    const { kafka, world, logger } = this.#context;
     checkOptions("queue.work", options, workOptionRules);
     if (this.#closing !== undefined) throw new KafkaError("CLOSED", "the queue is closed");
-    let waitsLongWhenIdle = false;
     const schedules: Schedule[] = [];
-    try {
-      for (const [name, job] of Object.entries(options.recurring ?? {})) {
-        checkOptions(`queue.work: the recurring job ${name}`, job, recurringJobRules);
-        const value = (job.value === undefined ? {} : job.value) as Value;
-        schedules.push(await parseSchedule(name, job, this.#createJob(value, {}), world.clock.nowMs()));
-      }
-      const recordBytesMax = await this.#createTopics();
-      for (const { job } of schedules) this.#checkSize(job, recordBytesMax - reservedBytes);
-      const refusal = await configureQueueGroup(kafka.admin(), this.name);
-      if (refusal !== undefined) logger.warn(refusal.message);
-      // Apache Kafka does not read from a connection while its fetch waits, so that fetch could acquire jobs after its
-      // worker has stopped.
-      waitsLongWhenIdle = await isSamsaCluster(kafka.cluster);
-    } catch (error) {
-      if (this.#closing === undefined) throw error;
+    for (const [name, job] of Object.entries(options.recurring ?? {})) {
+      checkOptions(`queue.work: the recurring job ${name}`, job, recurringJobRules);
+      const value = (job.value === undefined ? {} : job.value) as Value;
+      schedules.push(await parseSchedule(name, job, this.#createJob(value, {}), world.clock.nowMs()));
     }
-    if (this.#closing !== undefined) return;
-    const context = {
-      kafka,
-      world,
-      logger,
-      queue: this.name,
-      writer: this.#writer,
-      type: this.valueType,
-      waitsLongWhenIdle,
-      schedules,
-    };
-    const worker = new QueueWorker(context, handler, options);
+    // Brokers can also fail between the setup and the first requests of the worker.
+    for (let attempt = 1; this.#closing === undefined; attempt++) {
+      let worker: QueueWorker<Value> | undefined;
+      try {
+        const waitsLongWhenIdle = await this.#prepareWorker(schedules);
+        if (this.#closing !== undefined) return;
+        const context = { kafka, world, logger, queue: this.name, writer: this.#writer, type: this.valueType };
+        worker = new QueueWorker({ ...context, waitsLongWhenIdle, schedules }, handler, options);
+        return await this.#untilEnded(worker);
+      } catch (error) {
+        if (this.#closing !== undefined && worker === undefined) return;
+        if (!KafkaError.is(error) || !error.retriable) throw error;
+        if (this.#closing !== undefined) return;
+        logger.warn("A worker could not start, which will be retried", { queue: this.name, error });
+        await this.#sleepers.sleep(backoffAfter(Math.min(attempt, startDoublingsMax), startBackoffMs, world.random));
+      }
+    }
+  }
+
+  /** Resolves with whether the worker's fetches may wait long. */
+  async #prepareWorker(schedules: readonly Schedule[]): Promise<boolean> {
+    const { kafka, logger } = this.#context;
+    const recordBytesMax = await this.#createTopics();
+    for (const { job } of schedules) this.#checkSize(job, recordBytesMax - reservedBytes);
+    const refusal = await configureQueueGroup(kafka.admin(), this.name);
+    if (refusal !== undefined) logger.warn(refusal.message);
+    // Apache Kafka does not read from a connection while its fetch waits, so that fetch could acquire jobs after its
+    // worker has stopped.
+    return isSamsaCluster(kafka.cluster);
+  }
+
+  #untilEnded(worker: QueueWorker<Value>): Promise<void> {
+    const { workers } = this.#context;
     this.#workers.add(worker);
     workers.add(worker);
-    await worker.ended.finally(() => {
+    return worker.ended.finally(() => {
       this.#workers.delete(worker);
       workers.delete(worker);
     });
@@ -263,6 +278,7 @@ export class Queue<Value, Input = never> {
     const workers = [...this.#workers];
     const stopping = Promise.all(workers.map((worker) => worker.stop(deadline)));
     this.#closing ??= stopping.then(() => this.#closeWriter());
+    this.#sleepers.wakeAll();
     const closing = this.#closing;
     const limited = stopping.then(async () => {
       await deadline.wait(closing);
@@ -326,6 +342,8 @@ export class Queue<Value, Input = never> {
   #createJob(value: Value, { delayMs, headers }: AddJobOptions): JobToWrite {
     const { clock, random } = this.#context.world;
     const what = (): string => `a job for ${this.name}`;
+    const given = validateHeaders(headers, this.name) ?? [];
+    refuseJobHeaders("queue.add", given);
     if (this.#random.length === 0) this.#random = random.bytes(idBytes * idsAtOnce);
     const id = this.#random.toString("hex", 0, idBytes);
     this.#random = this.#random.subarray(idBytes);
@@ -336,7 +354,7 @@ export class Queue<Value, Input = never> {
       error: undefined,
       key: null,
       value: validateKeyOrValue(encodeValue(this.valueType, value, what), what),
-      headers: this.#completeHeaders(withoutJobHeaders(validateHeaders(headers, this.name) ?? [])),
+      headers: this.#completeHeaders([...given]),
     };
   }
 

@@ -54,6 +54,8 @@ export interface ShareConsumerContext {
 export interface UndecodedRecordHandler {
   /** The number of records whose lock was lost a moment ago, and that `absorb` would take. */
   readonly redeliveriesExpected: number;
+  /** Lowers the concurrency for now. It may rise only when `run` is called. */
+  readonly recordsMax: number;
   /** Returns true if the record needs no slot, because an earlier delivery of it is running or has finished. */
   absorb(taken: RecordInProgress): boolean;
   /** Acknowledges the record, and never rejects. */
@@ -203,7 +205,8 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     settings.regainsLocks = true;
     settings.waitsLongWhenIdle = waitsLongWhenIdle;
     let unfinished = 0;
-    this.#recordsWanted = () => Math.max(0, concurrency - unfinished + handler.redeliveriesExpected);
+    this.#recordsWanted = () =>
+      Math.max(0, Math.min(concurrency, handler.recordsMax) - unfinished + handler.redeliveriesExpected);
     const run = async (taken: RecordInProgress): Promise<void> => {
       await handler.run(taken);
       // Handlers that end in this turn free their slots first, so that one fetch fills them all.

@@ -29,6 +29,7 @@ export function toHeaderList(byName: HeadersByName): HeaderToWrite[] {
   const received = byName[listKey];
   if (received === undefined) return given;
   const last = new Map(received.map(({ key, value }) => [key, value]));
-  const isUnchanged = ({ key }: HeaderToWrite): boolean => last.has(key) && last.get(key) === byName[key];
+  const isUnchanged = ({ key }: HeaderToWrite): boolean =>
+    Object.prototype.propertyIsEnumerable.call(byName, key) && last.has(key) && last.get(key) === byName[key];
   return [...received.filter(isUnchanged), ...given.filter((header) => !isUnchanged(header))];
 }

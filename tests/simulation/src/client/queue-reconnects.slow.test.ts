@@ -65,14 +65,14 @@ test("a job whose connection closes again and again fails attempts, and is not d
     await add("flapping", [60_000]);
     await using worker = startWorker("flapping");
     await until("the job runs", () => worker.runs.length === 1);
-    for (let round = 1; round <= 7; round++) {
+    for (let round = 1; worker.runs.at(-1)?.attempt === 1; round++) {
+      assert(round < 50, "the job fails an attempt");
       worker.disconnect();
       await sleep(6000);
-      assert.equal(worker.runs.length, 1 + Math.floor(round / 3));
     }
     await untilEmpty("flapping");
     const outcomes = worker.runs.map(({ attempt, signal }) => `${attempt} ${signal.aborted ? "aborted" : "finished"}`);
-    assert.deepEqual(outcomes, ["1 aborted", "2 aborted", "3 finished"]);
+    assert.deepEqual(outcomes, ["1 aborted", "1 aborted", "2 finished"]);
   }));
 
 test("the signal of a job aborts if another worker gets it, and that worker finishes it", () =>

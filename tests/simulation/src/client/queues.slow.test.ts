@@ -205,7 +205,7 @@ test("a job that outlasts the close timeout of worker after worker loses no atte
     await untilCounts("long", { pending: 1, delayed: 0, dead: 0 });
   }));
 
-test("a job whose workers are lost twice fails an attempt before another handler can kill the third worker", () =>
+test("a job whose workers are lost twice is copied before another handler can kill the third worker", () =>
   scene.play(async () => {
     const queue = scene.kafka.queue("lost");
     await queue.add("killer");
@@ -221,9 +221,55 @@ test("a job whose workers are lost twice fails an attempt before another handler
     });
     await until("both jobs have run", () => events.length === 2);
     await Promise.all([kafka.close(), working]);
-    assert.equal(events[0], "next 1 after 1 copies");
-    assert.match(String(events[1]), /^killer 2/);
+    assert.match(events.sort().join(), /^killer 1 after [12] copies,next 1 after [12] copies$/);
   }));
+
+for (const [killsAfterMs, queues] of [
+  [0, ["crash-at-once"]],
+  [500, ["crash-later"]],
+  [500, ["crash-here", "crash-beside"]],
+] as const)
+  test(`only the jobs that kill their workers become dead, each once: ${queues.join(" and ")}`, () =>
+    scene.play(async () => {
+      const healthy = queues.flatMap((name) => ["a", "b", "c", "d", "e"].map((value) => `${name} ${value}`));
+      const first = scene.kafka.queue(queues[0]);
+      await first.add("killer 1");
+      for (const job of healthy) await scene.kafka.queue(job.split(" ")[0] as string).add(job);
+      await first.add("killer 2");
+      const done = new Set<string>();
+      const endMs = simulation.nowMs + 200_000;
+      for (let isOver = false; !isOver; simulation.restart("worker")) {
+        const world = simulation.world("worker");
+        const kafka = scene.connect({ world, logger: silentLogger });
+        const wait = (ms: number) => new Promise<void>((resolve) => void world.clock.setTimer(ms, resolve));
+        let isKilled = false;
+        const handler = async ({ value }: Job<string>): Promise<void> => {
+          const isKiller = value.startsWith("killer");
+          await wait(isKiller ? killsAfterMs : 5000);
+          if (!isKiller) return void done.add(value);
+          isKilled = true;
+          simulation.kill("worker");
+          await new Promise(() => {});
+        };
+        for (const name of queues) void kafka.queue<string>(name).work(handler, { attempts: 1 });
+        while (!isKilled && !isOver) {
+          assert(simulation.nowMs < endMs, "all jobs succeed or become dead");
+          await sleep(1000);
+          const counts = await Promise.all(queues.map((name) => scene.kafka.queue(name).counts()));
+          isOver = counts.every(({ pending, delayed }) => pending + delayed === 0);
+        }
+        if (!isKilled) simulation.kill("worker");
+      }
+      const dead = await Promise.all(queues.map((name) => scene.kafka.queue(name).deadJobs()));
+      assert.deepEqual(
+        dead
+          .flat()
+          .map(({ value }) => value)
+          .sort(),
+        ['"killer 1"', '"killer 2"'],
+      );
+      assert.deepEqual([...done].sort(), healthy.sort());
+    }));
 
 test("a minute's outage of the handler's database or of the broker makes no job dead", () =>
   scene.play(async () => {
