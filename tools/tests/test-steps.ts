@@ -14,6 +14,9 @@ const usesRealWorld = /startNode|RealWorld|count-calls|\bprocess\.|"node:(child_
 /** By the recorded times. A longer file gains little from a shared process. */
 const sharing = { fileSecondsMax: 8, stepSecondsMax: 40 };
 
+/** These have most of the simulations. */
+const sharingPackages = ["tests/simulation", "packages/broker", "packages/sql"];
+
 const sourceOf = (file: string): string => readFileSync(join(root, file), "utf8");
 
 export const seedProperties: string = `--import=${import.meta.resolve("./seed-properties.ts")}`;
@@ -51,6 +54,7 @@ export function sharedSlowSteps(files: readonly string[]): Step[] {
 }
 
 function isShortSimulation(file: string): boolean {
+  if (!sharingPackages.includes(packageOf(file))) return false;
   const source = sourceOf(file);
   if (needsOwnProcess.test(source) || usesRealWorld.test(source)) return false;
   return usesSimulation.test(file + source) && secondsOf(slowStep(file)) <= sharing.fileSecondsMax;
