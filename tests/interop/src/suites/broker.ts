@@ -119,6 +119,7 @@ export const brokerSuites: readonly Suite[] = [
       { name: "compaction", needs: ["kafka"] },
       { name: "log-directories", needs: ["kafka", "kcat"], brokers: both },
       { name: "taken-over-directories", needs: ["kafka", "kcat"] },
+      { name: "key-indexes", needs: ["kafka"] },
       { name: "releases-both-ways", needs: ["kafka", "newer-kafka", "kcat"] },
       { name: "directories-at-start", needs: ["kafka"], brokers: both },
       { name: "power-failures", needs: ["xfsprogs"] },
