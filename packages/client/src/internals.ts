@@ -87,6 +87,7 @@ export { type BatchLocation, iterateCompleteBatches } from "./consumer/reading/b
 export { copyHeaderBytes, type RawRecord } from "./consumer/reading/batches/raw-record.ts";
 export { DeletionWatch, type ReaderPhase } from "./consumer/reading/deletion-watch.ts";
 export { type FetchOnceResult, fetchOnce } from "./consumer/reading/fetch-once.ts";
+export { IndexedKey, type IndexedRange } from "./consumer/reading/indexed-key.ts";
 export type { PartitionReader, PartitionReaderOptions } from "./consumer/reading/partition-reader.ts";
 export type { ConsumedPartitionState } from "./consumer/reading/partition-state.ts";
 export { ReplacedLogDetector } from "./consumer/reading/replaced-logs.ts";
