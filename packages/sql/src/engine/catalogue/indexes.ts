@@ -13,6 +13,7 @@ import { intType } from "../../common/values/sql-type.ts";
 import { isIndexable } from "../../language/postgresql/binding/condition-bounds.ts";
 import { indexedCollationOf } from "../../language/postgresql/binding/sources.ts";
 import { compileSearchIndex } from "../../language/postgresql/text-search/search-index.ts";
+import { exactKeyColumnOf } from "../../language/sources/exact-key.ts";
 import {
   type DataSource,
   type IndexColumn,
@@ -22,6 +23,7 @@ import {
   type ViewIndex,
 } from "../../language/sources/source.ts";
 import type { CreateIndex, DropIndex } from "../../language/statements/postgresql/indexes.ts";
+import { statementNameOf } from "../status/remedies.ts";
 import { type Catalogue, findSource, withSource } from "./catalogue.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
 import { columnSpellingOf } from "./constraints/define-constraint.ts";
@@ -41,8 +43,7 @@ export function createIndex(
   const catalogue = isReplayed ? withoutSearchIndexNamed(create, given) : given;
   const source = findSource(create.on, catalogue);
   if (source.view === undefined && source.stored === undefined) {
-    const reason =
-      "only a stored table or a materialized view has indexes. Run ALTER TABLE … SET (STORED = true) first";
+    const reason = `only a stored table or a materialized view has indexes. ${indexRemedyOf(create, source)}`;
     return withoutEffect(create, withSkippedIndex(catalogue, create.name), reason);
   }
   const { search, reasons, columns: read } = defineSearch(create.searched ?? [], source);
@@ -89,6 +90,15 @@ export function createIndex(
       ...reasons.map(([item, reason]) => `The index leaves out ${item}: ${reason}.`),
     ],
   };
+}
+
+function indexRemedyOf({ columns = [] }: CreateIndex, source: DataSource): string {
+  if (source.kind === "TABLE") return "Run ALTER TABLE … SET (STORED = true) first";
+  const key = exactKeyColumnOf(source)?.name.toUpperCase();
+  if (columns.length === 1 && columns[0]?.name.name.toUpperCase() === key)
+    return `The brokers can index this stream's key. Run: samsa configs alter topic ${source.topic} samsa.key.index=on`;
+  const view = `CREATE MATERIALIZED VIEW … WITH (STORED = true) AS SELECT * FROM ${statementNameOf(source)}`;
+  return `Run ${view}, and then index and query that view`;
 }
 
 /** A server without search indexes can give the name of one to an ordered index. The ordered index then counts. */

@@ -14,13 +14,13 @@ import { evaluateOrLog, type ProcessingLog } from "../../../engine/records/graph
 import { createRowReader } from "../../../engine/records/row-reader.ts";
 import type { RunningQuery } from "../../../engine/running/running-query.ts";
 import { createCompactionCheck } from "../../../engine/topics/compacted-topics.ts";
-import { readTopicRecords } from "../../../engine/topics/topic-records.ts";
 import { expressionsOfSelect, type SelectStatement } from "../../../language/ksqldb/parser/select.ts";
 import type { ReadNode } from "../../../language/planning/plan-nodes.ts";
 import type { MemoryAccount } from "../query-memory.ts";
 import type { RowBatches } from "./execute-node.ts";
 import { createRemoteKeyLookup, type QueryForwarder, recordPositionColumns } from "./forward-query.ts";
 import type { NeededKeys } from "./key-lookup.ts";
+import { readNeededRecords } from "./key-records.ts";
 import { decodeRecordsToRows } from "./record-rows.ts";
 import {
   hasSmallTopic,
@@ -111,14 +111,9 @@ async function* storedRows({ source, time }: ReadNode, options: SourceRowsOption
 }
 
 function topicRows(node: ReadNode, options: TopicRowsOptions, keys: NeededKeys): RowBatches {
-  const { kafka, signal, log, memory, passBytesMax } = options;
+  const { kafka, log, memory, passBytesMax } = options;
   if (passBytesMax !== undefined && keys === undefined && node.source.kind === "TABLE")
     return readTableInPasses(node, options, passBytesMax);
-  const records = readTopicRecords(kafka, new Map([[node.source.topic, "earliest"]]), {
-    endsWithLast: true,
-    signal,
-    log,
-    memory,
-  });
+  const records = readNeededRecords(node.source, keys, options);
   return decodeRecordsToRows(node, records, { log, memory, keys, checkCompaction: createCompactionCheck(kafka, log) });
 }
