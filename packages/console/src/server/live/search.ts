@@ -16,7 +16,7 @@ import {
   toRecordDto,
 } from "../records/to-record-dto.ts";
 import { knownKeyWindows } from "../records/windowed-keys.ts";
-import { compileSearchQuery, searchQuerySchema } from "../search/query.ts";
+import { compileSearchQuery, searchQuerySchema, withKeyIndex } from "../search/query.ts";
 import { searchNewestFirst } from "../search/search-topic.ts";
 
 /** Records that one search returns. A following search continues from `next`. */
@@ -50,9 +50,9 @@ export const search = defineLiveFeed({
   }),
   async run(context, input, push: (state: RecordSearchState) => void, signal) {
     const numberFallback = { isUsed: false };
-    const query = { ...compileSearchQuery(input, context), numberFallback };
     const turns = new TimeSlice(context.clock, foregroundSliceMs);
     const reader = new RandomAccessReader(context, { ...input, signal });
+    const query = await withKeyIndex({ ...compileSearchQuery(input, context), numberFallback }, reader);
     const windowOf = knownKeyWindows(context, input.topic);
     const keep = (partition: number, record: RawRecord) => toRecordDto(partition, record, context.schemas, windowOf);
     const matches = await searchNewestFirst(reader, input, { query, countMax: foundMax, turns, keep });

@@ -1,15 +1,15 @@
 /**
- * Finds the newest record with a key by searching backwards from the end of the log.
+ * Finds the newest record with a key with the topic's key index, or by searching backwards from the end of the log.
  *
- * The partition that the default partitioner chooses for the key is searched first, and the others only if the key is
- * not in it. With a custom partitioner, a newer record may be in another partition.
+ * Without an index, the partition that the default partitioner chooses is searched first, and the others only if the
+ * key is not in it. With a custom partitioner, a newer record may be in another partition.
  */
 
 import { murmur2PartitionForKey, type RawRecord } from "@samsa/client/internals";
 import type { TimeSlice } from "@samsa/env";
 import { BackwardRecordSource } from "./backward-record-source.ts";
 import { fetchBytesPerPartition } from "./open-record-sources.ts";
-import type { PartitionBounds, RecordReader } from "./random-access-reader.ts";
+import type { KeyPageReader, PartitionBounds, RandomAccessReader } from "./random-access-reader.ts";
 
 export interface FoundRecord {
   readonly partition: number;
@@ -17,7 +17,7 @@ export interface FoundRecord {
 }
 
 export interface KeySearchOptions {
-  readonly reader: RecordReader;
+  readonly reader: RandomAccessReader;
   readonly key: Buffer;
   readonly partitions: readonly number[];
   readonly turns: TimeSlice;
@@ -31,6 +31,9 @@ const firstRange = 1000;
 export async function findNewestRecordByKey(options: KeySearchOptions): Promise<FoundRecord | undefined> {
   const { reader, key, partitions, progress } = options;
   const bounds = await reader.bounds(partitions);
+  const readKey = await reader.openKey(key);
+  if (readKey !== undefined)
+    return newestOf(await Promise.all(Array.from(bounds, (each) => lastWithKey(readKey, ...each))));
   const total = [...bounds.values()].reduce((sum, { start, end }) => sum + end - start, 0);
   const own = murmur2PartitionForKey(key, partitions.length);
   let searched = 0;
@@ -49,8 +52,24 @@ export async function findNewestRecordByKey(options: KeySearchOptions): Promise<
   };
   const found = await searchOne(own);
   if (found !== undefined) return found;
-  const others = await Promise.all(partitions.filter((each) => each !== own).map(searchOne));
-  return others
+  return newestOf(await Promise.all(partitions.filter((each) => each !== own).map(searchOne)));
+}
+
+async function lastWithKey(
+  readKey: KeyPageReader,
+  partition: number,
+  { start: from, end }: PartitionBounds,
+): Promise<FoundRecord | undefined> {
+  for (let before = end; before > from;) {
+    const { records, next } = await readKey({ partition, from, end: before }, { newestFirst: true, recordsMax: 1 });
+    if (records[0] !== undefined) return { partition, record: records[0] };
+    before = next;
+  }
+  return undefined;
+}
+
+function newestOf(found: readonly (FoundRecord | undefined)[]): FoundRecord | undefined {
+  return found
     .filter((each) => each !== undefined)
     .toSorted((a, b) => b.record.timestamp - a.record.timestamp)
     .at(0);

@@ -4,7 +4,17 @@
  * No request waits for records that are not written yet.
  */
 import { KafkaError } from "@samsa/client";
-import { Deadline, type FetchOnceResult, fetchOnce } from "@samsa/client/internals";
+import {
+  Deadline,
+  FetchedRecords,
+  type FetchOnceResult,
+  fetchOnce,
+  IndexedKey,
+  type IndexedRange,
+  type RawKeyRecord,
+  type RawRecord,
+} from "@samsa/client/internals";
+import { buildRecordBatch } from "@samsa/protocol/records";
 import type { ConsoleContext } from "../context.ts";
 
 export type IsolationLevel = "read_committed" | "read_uncommitted";
@@ -25,6 +35,12 @@ export interface FetchResult extends Pick<FetchOnceResult, "bytes" | "aborted" |
   /** The offset where reading started: later than requested if the records there were deleted. */
   readonly from: number;
 }
+
+/** Reads the next records of one key in a range. `next` is the `from` of its rest, or with `newestFirst` the `end`. */
+export type KeyPageReader = (
+  range: IndexedRange,
+  options?: Parameters<IndexedKey["page"]>[1],
+) => Promise<{ readonly records: RawRecord[]; readonly next: number }>;
 
 /** The part that paging needs. */
 export type RecordReader = Pick<RandomAccessReader, "bounds" | "read">;
@@ -73,6 +89,30 @@ export class RandomAccessReader {
       const start = (await this.offsets([partition], "earliest")).get(partition) ?? 0;
       return start > offset ? this.#readAt(partition, start, bytesMax) : undefined;
     }
+  }
+
+  /** Returns undefined if the key must be found by scanning. The index returns only committed records. */
+  async openKey(key: Buffer | undefined): Promise<KeyPageReader | undefined> {
+    const { topic, isolation, signal } = this.#options;
+    if (key === undefined || isolation === "read_uncommitted") return undefined;
+    const indexed = await IndexedKey.open(this.#context.kafka, topic, key, signal);
+    if (indexed === undefined) return undefined;
+    return async (range, options) => {
+      const { records, next } = await indexed.page(range, options);
+      return { next, records: await Array.fromAsync(records, (record) => this.#withHeaderBytes(record)) };
+    };
+  }
+
+  async #withHeaderBytes(record: RawKeyRecord): Promise<RawRecord> {
+    const { partition, offset, headers } = record;
+    if (headers.length === 0) return { ...record, headers: undefined };
+    // Only the log has the bytes of a name with invalid UTF-8, which a copy must not change.
+    if (headers.some(({ key }) => key.includes("\ufffd"))) {
+      const stored = (await this.read(partition, offset, 1))?.records.take()[0];
+      if (stored?.offset === offset) return stored;
+    }
+    const batch = buildRecordBatch({ records: [{ timestamp: 0, key: null, value: null, headers }] });
+    return { ...record, headers: new FetchedRecords("headers", batch, 0).take()[0]?.headers };
   }
 
   async #readAt(partition: number, offset: number, bytesMax: number): Promise<FetchResult> {

@@ -1,7 +1,8 @@
 /** The matches in a partition before a position, the newest first. */
 import type { RawRecord } from "@samsa/client/internals";
+import type { KeyPageReader } from "../records/random-access-reader.ts";
 import { type BackwardReadChunk, readPartitionBackwards } from "../records/read-backwards.ts";
-import { findMatchesInBatches } from "./find-in-batches.ts";
+import { findMatchesInBatches, findMatchesInRecords } from "./find-in-batches.ts";
 import type { SearchMatchSourceOptions } from "./forward-match-source.ts";
 
 export interface SearchMatch {
@@ -59,7 +60,7 @@ export class BackwardSearchMatchSource<Kept extends SearchMatch> {
 
   /** Sends the next fetch. The last one is sent while the previous response is searched. */
   prefetch(): void {
-    if (this.#coming !== undefined || this.left === 0) return;
+    if (this.#coming !== undefined || this.left === 0 || this.#options.query.readKey !== undefined) return;
     this.#coming = this.#readings.next();
     // The error is handled where the promise is awaited.
     this.#coming.catch(() => {});
@@ -67,6 +68,8 @@ export class BackwardSearchMatchSource<Kept extends SearchMatch> {
 
   /** Searches the next response. New matches are ready at the end of a range. */
   async search(): Promise<void> {
+    const { readKey } = this.#options.query;
+    if (readKey !== undefined) return this.#searchKey(readKey);
     this.prefetch();
     const next = await this.#coming;
     this.#coming = undefined;
@@ -87,5 +90,14 @@ export class BackwardSearchMatchSource<Kept extends SearchMatch> {
     this.searched = this.#isWhole ? low : (this.#ready[0]?.offset ?? low);
     this.#isWhole = true;
     this.time = time ?? this.time;
+  }
+
+  async #searchKey(readKey: KeyPageReader): Promise<void> {
+    const { partition, from, query, keep, countMax: recordsMax } = this.#options;
+    const { records, next } = await readKey({ partition, from, end: this.searched }, { newestFirst: true, recordsMax });
+    const matches = await findMatchesInRecords(records, partition, query);
+    this.#ready = matches.map((record) => keep(partition, record)).reverse();
+    this.searched = next;
+    this.time = records.at(-1)?.timestamp ?? this.time;
   }
 }

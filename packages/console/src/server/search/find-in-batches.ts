@@ -72,6 +72,20 @@ export async function findMatchesInBatches(
   }
 }
 
+/** The same for the records that the key index has returned. */
+export async function findMatchesInRecords(
+  records: readonly RawRecord[],
+  partition: number,
+  query: SearchQuery,
+): Promise<RawRecord[]> {
+  const found: RawRecord[] = [];
+  const candidates = records.map((record) => ({ record, namesSchema: true }));
+  await takeMatches(candidates, query, (record, readable = record) => {
+    if (query.matches?.(partition, readable) !== false) found.push(record);
+  });
+  return found;
+}
+
 async function findInBatch(
   batches: Buffer,
   { at, end }: BatchLocation,

@@ -5,9 +5,9 @@
 
 import { nextFetchOffset, type RawRecord } from "@samsa/client/internals";
 import type { TimeSlice } from "@samsa/env";
-import type { FetchResult, RecordReader } from "../records/random-access-reader.ts";
+import type { FetchResult, KeyPageReader, RecordReader } from "../records/random-access-reader.ts";
 import type { RecordSource } from "../records/record-source.ts";
-import { findMatchesInBatches } from "./find-in-batches.ts";
+import { findMatchesInBatches, findMatchesInRecords } from "./find-in-batches.ts";
 import type { SearchQuery } from "./query.ts";
 
 export interface SearchMatchSourceOptions {
@@ -54,7 +54,17 @@ export class ForwardSearchMatchSource implements RecordSource {
   }
 
   async fill(): Promise<void> {
-    while (this.head === undefined && !this.isOver) await this.#searchNext();
+    const { readKey } = this.#options.query;
+    while (this.head === undefined && !this.isOver) await (readKey ? this.#searchKey(readKey) : this.#searchNext());
+  }
+
+  async #searchKey(readKey: KeyPageReader): Promise<void> {
+    const { partition, end, query } = this.#options;
+    const { records, next } = await readKey({ partition, from: this.#searched, end });
+    this.#ready = await findMatchesInRecords(records, partition, query);
+    this.#index = 0;
+    this.#searched = next;
+    if (this.#ready.length === 0) this.position = next;
   }
 
   async #searchNext(): Promise<void> {

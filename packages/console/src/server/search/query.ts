@@ -2,8 +2,9 @@
 import type { RawRecord } from "@samsa/client/internals";
 import { type Static, Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
+import type { KeyPageReader, RandomAccessReader } from "../records/random-access-reader.ts";
 import type { SchemalessNumberFallback } from "../records/record-schemas.ts";
-import { parseJsonOrNull } from "../records/record-value.ts";
+import { parseJsonOrNull, parseJsonWithBigints } from "../records/record-value.ts";
 import { compileJsonMemberPattern } from "./json-members.ts";
 import { compileRecordFilter } from "./record-filter.ts";
 import { compileTextPattern, type TextPattern } from "./text-pattern.ts";
@@ -32,6 +33,10 @@ export interface SearchQuery {
   readonly numberFallback?: SchemalessNumberFallback;
   /** A further condition for records with all texts, in the form in which they are read. */
   readonly matches: ((partition: number, record: RawRecord) => boolean) | undefined;
+  /** The bytes of the key that all matches have. */
+  readonly key?: Buffer | undefined;
+  /** Reads the records with that key from the topic's index, in place of a scan. */
+  readonly readKey?: KeyPageReader | undefined;
 }
 
 export interface TextSearchQuery {
@@ -61,11 +66,23 @@ export function compileSearchQuery(
   return {
     context,
     texts: [...ofText, ...ofFilter],
+    key: onlyBytesOf(condition?.key, context),
     matches:
       members === undefined
         ? condition?.matches
         : (partition, record) => hasMembers(record) && condition?.matches(partition, record) !== false,
   };
+}
+
+export async function withKeyIndex(query: SearchQuery, reader: RandomAccessReader): Promise<SearchQuery> {
+  return { ...query, readKey: await reader.openKey(query.key) };
+}
+
+/** Other bytes can have the same text: invalid UTF-8 is read as U+FFFD, and a key with a schema is read as JSON. */
+function onlyBytesOf(text: string | undefined, context: SearchQuery["context"]): Buffer | undefined {
+  if (text === undefined || text.toWellFormed().includes("\ufffd")) return undefined;
+  const mayHaveSchema = context?.schemas !== undefined && (text === "null" || parseJsonWithBigints(text) !== null);
+  return mayHaveSchema ? undefined : Buffer.from(text);
 }
 
 function partsOf({ key, value, headers }: RawRecord, parts: readonly RecordPart[]): (Buffer | null)[] {

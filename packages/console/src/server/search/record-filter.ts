@@ -19,6 +19,8 @@ export interface RecordFilter {
   readonly matches: (partition: number, record: RawRecord) => boolean;
   /** Texts that each matching record contains. Without them, the filter need not be evaluated. */
   readonly texts: readonly string[];
+  /** The text that the key of each matching record is equal to. */
+  readonly key: string | undefined;
 }
 
 export interface FilterError extends TextSpan {
@@ -70,8 +72,10 @@ const refused: ReadonlySet<string> = new Set(["matches", "bind"]);
 export function compileRecordFilter(filter: string): RecordFilter {
   const parsed = parse(filter);
   if ("message" in parsed) throw new KafkaError("BAD_VALUE", `Invalid filter: ${parsed.message}`);
+  const equalities = equalitiesIn(parsed.ast);
   return {
-    texts: textsIn(parsed.ast),
+    texts: equalities.map(({ text }) => text).filter(needsNoJsonEscape),
+    key: equalities.find(({ field }) => field.op === "id" && field.args === "key")?.text,
     matches: (partition, record) => {
       try {
         return parsed(new FilteredRecord(partition, record)) === true;
@@ -172,14 +176,13 @@ function nodesIn(args: unknown): ASTNode[] {
 }
 
 /** The texts with which fields have to be equal. */
-function textsIn({ op, args }: ASTNode): string[] {
-  if (op === "&&") return args.flatMap(textsIn);
+function equalitiesIn({ op, args }: ASTNode): { readonly field: ASTNode; readonly text: string }[] {
+  if (op === "&&") return args.flatMap(equalitiesIn);
   if (op !== "==") return [];
   const [left, right] = args;
   const [field, text] = left.op === "value" ? [right, left] : [left, right];
   const isField = field.op === "." || field.op === "[]" || field.op === "id";
-  const isText = text.op === "value" && typeof text.args === "string" && needsNoJsonEscape(text.args);
-  return isField && isText ? [text.args as string] : [];
+  return isField && text.op === "value" && typeof text.args === "string" ? [{ field, text: text.args }] : [];
 }
 
 /** The variables of a filter. Each is decoded on first use. */

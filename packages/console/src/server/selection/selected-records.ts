@@ -8,7 +8,7 @@ import { RandomAccessReader } from "../records/random-access-reader.ts";
 import type { RecordSource } from "../records/record-source.ts";
 import { partitionPositionSchema } from "../records/to-record-dto.ts";
 import { ForwardSearchMatchSource } from "../search/forward-match-source.ts";
-import { compileSearchQuery, hasSearchCriteria, searchQuerySchema } from "../search/query.ts";
+import { compileSearchQuery, hasSearchCriteria, searchQuerySchema, withKeyIndex } from "../search/query.ts";
 import { searchNewestFirst } from "../search/search-topic.ts";
 
 /** Their positions are kept while they are counted. */
@@ -42,7 +42,7 @@ export async function openSelectedRecords(
 ): Promise<SelectedRecords> {
   const reader = new RandomAccessReader(context, { topic, isolation, signal });
   const turns = new TimeSlice(context.clock, foregroundSliceMs);
-  const requested = compileSearchQuery(query, context);
+  const requested = await withKeyIndex(compileSearchQuery(query, context), reader);
   const starts = new Map(from.map(({ partition, offset }) => [partition, offset]));
   const ends = new Map(until.map(({ partition, offset }) => [partition, offset]));
   const ranges = Array.from(await reader.bounds([...starts.keys()]), ([partition, { start, end }]) => ({
