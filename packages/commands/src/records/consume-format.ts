@@ -15,7 +15,11 @@ import {
 import type { ConsumedWindows } from "./consume-windows.ts";
 import { type DecodedValue, SchemaDecodedValue } from "./registry-values.ts";
 
-type Record = ConsumedRecord<DecodedValue, DecodedValue>;
+export type PrintedRecord = Pick<
+  ConsumedRecord<DecodedValue, DecodedValue>,
+  "topic" | "partition" | "offset" | "timestamp" | "timestampType" | "leaderEpoch" | "key" | "value" | "headerList"
+>;
+type Record = PrintedRecord;
 export type RecordFormatter = (record: Record) => string | Buffer;
 
 const defaults = {

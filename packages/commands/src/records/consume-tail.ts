@@ -1,17 +1,19 @@
 /** `samsa consume --tail`: the last records of a topic. Partitions are merged by the records' timestamps. */
 import type { ConsumerOptions, Kafka, TopicPartition } from "@samsa/client";
 import { StartError } from "../calling/start-error.ts";
-import type { RecordFormatter } from "./consume-format.ts";
+import type { PrintedRecord, RecordFormatter } from "./consume-format.ts";
 import type { DecodedValue } from "./registry-values.ts";
 
 type Options = ConsumerOptions<DecodedValue, DecodedValue>;
+
+type OpenConsumer = (settings: Options) => AsyncIterable<PrintedRecord> & AsyncDisposable;
 
 interface FormattedRecord {
   readonly timestamp: number;
   readonly text: string | Buffer;
 }
 
-interface PartitionTail extends TopicPartition {
+export interface PartitionTail extends TopicPartition {
   readonly earliest: number;
   readonly end: number;
   /** The last ones that were read, in the order of their offsets. */
@@ -22,7 +24,7 @@ interface PartitionTail extends TopicPartition {
 const tailBytesMax = 256 * 1024 * 1024;
 /** The memory of a record besides its text. */
 const overheadBytes = 200;
-/** Transaction markers and compaction leave offsets without records, so the range grows until it has enough. */
+/** Transaction markers, compaction and other keys leave offsets without records, so the range grows until it has enough. */
 const rangeFactor = 4;
 
 /** `settings` name one topic or one partition. Returns the formatted records, the oldest first. */
@@ -31,6 +33,7 @@ export async function readTail(
   { topics, partitions, ...settings }: Options,
   count: number,
   format: (...record: Parameters<RecordFormatter>) => string | Promise<string | Buffer>,
+  open: OpenConsumer = (own) => kafka.consumer(own),
 ): Promise<(string | Buffer)[]> {
   const tails = await findRanges(kafka, partitions ?? (await partitionsOf(kafka, String(topics))), settings);
   let pending = count === 0 ? [] : tails.filter(({ earliest, end }) => end > earliest);
@@ -40,7 +43,7 @@ export async function readTail(
     const byPartition = new Map(pending.map((tail) => [tail.partition, tail]));
     for (const tail of pending) tail.records = [];
     let heldBytes = tails.flatMap(({ records }) => records).reduce((sum, record) => sum + bytesOf(record), 0);
-    await using consumer = kafka.consumer({ ...settings, partitions: starts, from: "earliest", until: "end" });
+    await using consumer = open({ ...settings, partitions: starts, from: "earliest", until: "end" });
     for await (const record of consumer) {
       const tail = byPartition.get(record.partition);
       if (tail === undefined || record.offset >= tail.end) continue;
@@ -66,7 +69,7 @@ export async function partitionsOf(kafka: Kafka, topic: string): Promise<TopicPa
   return (described?.partitions ?? []).map(({ partition }) => ({ topic, partition }));
 }
 
-async function findRanges(
+export async function findRanges(
   kafka: Kafka,
   partitions: readonly TopicPartition[],
   { isolation = "read_committed" }: Options,

@@ -93,3 +93,30 @@ function guessed(bytes: Buffer): string | undefined {
   const size = Math.abs(bytes.readDoubleBE());
   return size >= plausibleDouble.min && size < plausibleDouble.max ? read.float64(bytes) : undefined;
 }
+
+/** `--key` names the type of the keys, or else the only key to print. If it is given twice, the type comes first. */
+export function parseKeyOption(given: readonly string[]): {
+  readonly type: ValueTypeName | undefined;
+  readonly text: string | undefined;
+} {
+  const type = valueTypeNames.find((name) => name === given[0]);
+  const [text, another] = given.slice(type === undefined ? 0 : 1);
+  if (another !== undefined)
+    throw new StartError("--key selects only one key. Its type comes first, as in --key int64 --key 5.");
+  return { type, text };
+}
+
+/** Throws `StartError` unless the text is a value of the type. Bytes are in base64, as `--json` prints them. */
+export function encodeKey(text: string, type: ValueTypeName = "text"): Buffer {
+  if (type === "text") return Buffer.from(text);
+  try {
+    if (type === "bytes") return Buffer.from(Uint8Array.fromBase64(text));
+    if (text.trim() === "" || Number.isNaN(Number(text))) throw new Error("it is not a number");
+    const bytes = type === "int64" ? bigint64.encode(BigInt(text)) : numberTypes[type].encode(Number(text));
+    return Buffer.from(bytes as Uint8Array);
+  } catch (error) {
+    throw new StartError(`--key ${text} is not of the type ${type}: ${messageOf(error)}`);
+  }
+}
+
+const numberTypes = { int16, int32, float32, float64 };

@@ -3,7 +3,7 @@ import type { ConsumedRecord, Kafka } from "@samsa/client";
 import { mayHaveWindow, type ReadableKey, WindowedKeyReader } from "@samsa/streams/admin";
 import type { DecodedValue } from "./registry-values.ts";
 
-type Record = ConsumedRecord<DecodedValue, DecodedValue>;
+type Record = Pick<ConsumedRecord<DecodedValue, DecodedValue>, "topic" | "key" | "headerList">;
 
 export class ConsumedWindows {
   readonly #reader = new WindowedKeyReader();

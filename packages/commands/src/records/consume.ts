@@ -27,8 +27,10 @@ import {
   createJsonRecordFormatter,
   createRecordFormatter,
   formatterPropertyKeys,
+  type PrintedRecord,
   type RecordFormatter,
 } from "./consume-format.ts";
+import { KeyConsumer, type KeySelection } from "./consume-key.ts";
 import {
   type ConsumerSettingOptions,
   consumerSettingKeys,
@@ -37,7 +39,9 @@ import {
 } from "./consume-settings.ts";
 import { readTail } from "./consume-tail.ts";
 import {
+  encodeKey,
   numberTypeForDeserializerClass,
+  parseKeyOption,
   type ValueTypeName,
   valueTypeForDeserializerClass,
   valueTypeNames,
@@ -60,7 +64,7 @@ interface ConsumeOptions extends ClusterOptions, ConsumerSettingOptions {
   readonly property?: readonly string[];
   readonly formatterConfig?: string;
   readonly formatter?: string;
-  readonly key?: ValueTypeName;
+  readonly key?: readonly string[];
   readonly value?: ValueTypeName;
   readonly registry?: RegistryFlagValue;
   readonly keyDeserializer?: string;
@@ -94,7 +98,11 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         "the type of values; by default text, or numbers if the bytes look like one",
       ).choices(valueTypeNames),
     )
-    .addOption(new Option("--key <type>", "also print keys, with this type").choices(valueTypeNames))
+    .option(
+      "--key <key>",
+      "only the records with this key. A type as for --value prints all keys instead; give both for a key that is no text or is named like a type, as in --key int64 --key 5",
+      collectRepeatedOption,
+    )
     .option("--registry [url]", "decode keys and values by their schemas in the cluster's registry, or in this one")
     .option("--no-registry", "do not decode by schemas, which is the default unless the output is a terminal")
     .option("--group <name>", "join this consumer group, which commits offsets")
@@ -142,7 +150,9 @@ export function defineCommand(command: Command, terminal: Terminal): void {
       argumentOrOption(name, "--topic", options.topic),
       options.include,
     );
-    const { key, keyDeserializer, value, valueDeserializer } = options;
+    const { value, valueDeserializer } = options;
+    const { type: key, text: keyText } = parseKeyOption(options.key ?? []);
+    const keyDeserializer = options.key === undefined ? options.keyDeserializer : undefined;
     const [ofRegistry, properties] = splitOffRegistryProperties(
       propertiesFromPairsAndFile(
         [
@@ -170,6 +180,7 @@ export function defineCommand(command: Command, terminal: Terminal): void {
           : undefined,
     };
     const logger = createTerminalWarningLogger(terminal);
+    const selection = keyText === undefined ? undefined : { key: encodeKey(keyText, types.keyType), logger };
     const format =
       options.json === true ? createJsonRecordFormatter(types, properties) : createRecordFormatter(properties, types);
     const pairs = [...(options.commandProperty ?? []), ...(options.consumerProperty ?? [])];
@@ -191,18 +202,23 @@ export function defineCommand(command: Command, terminal: Terminal): void {
           ...(type === undefined || types.valueType !== undefined ? {} : { value: type }),
         };
         const settings = { ...(await consumerOptions(kafka, topic, options, given, logger)), ...read };
+        if (selection !== undefined && settings.group !== undefined)
+          throw new StartError("--key cannot select a key in a group, which would skip the records of all other keys.");
         if (options.tail === undefined)
           return await printRecords(terminal, kafka, settings, {
             ...options,
             format,
             isHinted,
+            selection,
             windows: types.windows,
           });
         if (settings.group !== undefined) throw new StartError("--tail and group.id cannot be combined.");
-        const texts = await readTail(kafka, settings, options.tail, async (record) => {
+        const formatPrepared = async (record: PrintedRecord): Promise<string | Buffer> => {
           await types.windows?.prepare(kafka, record);
           return format(record);
-        });
+        };
+        const open = selection && ((own: Options) => new KeyConsumer(kafka, own, selection));
+        const texts = await readTail(kafka, settings, options.tail, formatPrepared, open);
         for (const each of texts) terminal.write(each);
         terminal.writeMessage(`Processed a total of ${texts.length} messages`);
       },
@@ -273,16 +289,22 @@ async function printRecords(
   {
     format,
     isHinted,
+    selection,
     windows,
     maxMessages,
     timeoutMs,
   }: ConsumeOptions & {
     readonly format: RecordFormatter;
     readonly isHinted: boolean;
+    readonly selection: KeySelection | undefined;
     readonly windows: ConsumedWindows | undefined;
   },
 ): Promise<void> {
-  const consumer = kafka.consumer<DecodedValue, DecodedValue>({ onBadRecord: "stop", ...settings });
+  const consumer =
+    selection === undefined
+      ? kafka.consumer<DecodedValue, DecodedValue>({ onBadRecord: "stop", ...settings })
+      : new KeyConsumer(kafka, settings, selection);
+  const member = consumer instanceof KeyConsumer ? undefined : consumer;
   const end = () => void consumer.close();
   const ignoreNoMore = terminal.onInterrupt(end);
   // A member of a group must commit and leave, or its successor waits for its session and repeats its records.
@@ -304,12 +326,13 @@ async function printRecords(
     end();
   };
   const timer = timeoutMs === undefined ? undefined : setTimeout(endInTime, Math.min(timeoutMs, timerMsMax));
+  if (consumer instanceof KeyConsumer) consumer.onProgress = () => timer?.refresh();
   let count = 0;
   // In a pipe, nobody looks at the bytes.
   let isHintUseful = terminal.isOutputTty && isHinted;
   try {
     if (maxMessages === 0) return;
-    for await (const record of consumer as AsyncIterable<ConsumedRecord<DecodedValue, DecodedValue>>) {
+    for await (const record of consumer) {
       const name = `${record.topic}-${record.partition}`;
       if (!firstOffsets.has(name)) firstOffsets.set(name, record.offset);
       const preparing = windows?.prepare(kafka, record);
@@ -323,14 +346,14 @@ async function printRecords(
       drain = terminal.waitForDrain?.();
       if (drain !== undefined) await drain;
       drain = undefined;
-      if (hasOutputFailed && group !== undefined) {
-        await seekToCommitted(consumer, await kafka.admin().groups.offsets(group), firstOffsets);
+      if (hasOutputFailed && group !== undefined && member !== undefined) {
+        await seekToCommitted(member, await kafka.admin().groups.offsets(group), firstOffsets);
         break;
       }
       timer?.refresh();
       if (++count === maxMessages) {
         // Commits the last record explicitly, because the loop ends before it counts as processed.
-        if (settings.autoCommit === true) await consumer.commit(record);
+        if (settings.autoCommit === true) await member?.commit(record as ConsumedRecord<DecodedValue, DecodedValue>);
         break;
       }
     }
