@@ -40,6 +40,7 @@ export {
   kafkaOptionsOf,
   parseApplicationUrl,
 } from "./application/application-url.ts";
+export { readingRoleComment } from "./application/reading-role.ts";
 export {
   checkCall,
   checkMethods,

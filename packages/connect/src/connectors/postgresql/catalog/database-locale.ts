@@ -1,5 +1,6 @@
 /** The settings and collations of a database that change the results of its queries. */
 import type { DatabaseLocale } from "../../../connector/rows/comparable.ts";
+import { applicationSettingsQuery } from "../connections/application-settings.ts";
 import type { Queries } from "../connections/statements.ts";
 
 /** Each with the values that need no mention. */
@@ -18,6 +19,8 @@ const usualValues: Readonly<Record<string, RegExp>> = {
   transform_null_equals: /^off$/,
 };
 
+const settingNames = ["timezone", "default_text_search_config", ...Object.keys(usualValues)];
+
 /** Takes a row of `pg_database` or `pg_collation` as JSON, since their columns differ among versions. */
 const nameOfCollation = (prefix: "dat" | "coll"): string =>
   `CASE j->>'${prefix}${prefix === "dat" ? "loc" : ""}provider' WHEN 'b' THEN 'C'
@@ -28,7 +31,7 @@ const nameOfCollation = (prefix: "dat" | "coll"): string =>
 
 // Our sessions SET some settings, which leaves `reset_val`. With musl, every locale has the order of code points.
 const localeQuery = `SELECT (SELECT json_object_agg(lower(name), reset_val) FROM pg_catalog.pg_settings
-      WHERE lower(name) = ANY('{timezone,default_text_search_config,${Object.keys(usualValues)}}')) AS settings,
+      WHERE lower(name) = ANY('{${settingNames}}')) AS settings,
     CASE WHEN 'a' < 'B' THEN ${nameOfCollation("dat")} END AS collation, 'a c' < 'ab' AS "sortsSpaces",
     pg_catalog.to_tsvector('pg_catalog.english', 'added')::text LIKE '%add%' AS "keepsDoubles",
     current_setting('server_encoding') AS encoding
@@ -51,7 +54,9 @@ export async function readDatabaseLocale(database: Queries): Promise<DatabaseLoc
     await database.query<LocaleRow>(localeQuery)
   )[0] as LocaleRow;
   const [cases] = encoding === "UTF8" ? await database.query<{ lower: string; lexeme: string }>(caseQuery) : [];
-  const { timezone = "UTC", default_text_search_config: configuration = "", ...others } = settings;
+  const ofApplication = await database.query<{ name: string; value: string }>(applicationSettingsQuery(settingNames));
+  const effective = { ...settings, ...Object.fromEntries(ofApplication.map(({ name, value }) => [name, value])) };
+  const { timezone = "UTC", default_text_search_config: configuration = "", ...others } = effective;
   const unusual = Object.entries(others).filter(([name, value]) => !usualValues[name]?.test(value));
   return {
     time_zone: timezone,

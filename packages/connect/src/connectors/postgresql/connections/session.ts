@@ -9,6 +9,7 @@ import type { Clock } from "@samsa/env";
 import type { ISql, Options, Sql } from "postgres";
 import { rejectIfSilent, type SilenceProbe } from "../../silent-connection.ts";
 import { type PostgresAddress, postgresConnectionOptions } from "./address.ts";
+import { applicationSettingsQuery } from "./application-settings.ts";
 import { createPostgresSilenceProbe } from "./silence-probe.ts";
 import { type Parameter, type Queries, quoteLiteral, type Statement, sendStatements } from "./statements.ts";
 import { PostgresTransaction, type TransactionOptions } from "./transaction.ts";
@@ -71,6 +72,8 @@ export interface SessionOptions {
   readonly clock?: Clock | undefined;
   readonly connectionsMax?: number;
   readonly settings?: SessionSettings;
+  /** Whether `moneyScale` is that of the application's role. */
+  readonly isOfSource?: boolean;
 }
 
 export class PostgresSession implements Queries, AsyncDisposable {
@@ -91,18 +94,19 @@ export class PostgresSession implements Queries, AsyncDisposable {
   static async open(
     address: PostgresAddress,
     applicationName: string,
-    { clock, connectionsMax = 1, settings = {} }: SessionOptions,
+    { clock, connectionsMax = 1, settings = {}, isOfSource = false }: SessionOptions,
   ): Promise<PostgresSession> {
     const sql = await createPool(address, applicationName, { max: connectionsMax });
     const probe = clock && createPostgresSilenceProbe(sql, () => createPool(address, applicationName), clock);
     await using stack = new AsyncDisposableStack();
     const session = stack.use(new PostgresSession(sql, probe, settings));
     const statements = [
+      ...(isOfSource ? [{ text: applicationSettingsQuery(["lc_monetary"]) }] : []),
       { text: "SELECT scale(0::pg_catalog.money::numeric)" },
       settingsStatement(settings, "transaction"),
       { text: sampleQuery },
     ];
-    const [money, , sample] = await rejectIfSilent(sendStatements(sql, statements), probe);
+    const [money, , sample] = (await rejectIfSilent(sendStatements(sql, statements), probe)).slice(-3);
     requireTextForms(sample);
     session.#moneyScale = (money?.[0] as { readonly scale: number } | undefined)?.scale ?? 2;
     stack.move();

@@ -14,5 +14,10 @@ export function openSourceSession(
   connector: string,
   clock?: Clock,
 ): Promise<PostgresSession> {
-  return PostgresSession.open(address, connector, { clock, connectionsMax, settings: withoutTimeouts });
+  return PostgresSession.open(address, connector, {
+    clock,
+    connectionsMax,
+    settings: withoutTimeouts,
+    isOfSource: true,
+  });
 }
