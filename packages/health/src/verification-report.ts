@@ -48,6 +48,11 @@ export interface SourceSnapshots {
   readonly unseen?: readonly string[];
 }
 
+export interface SourceOutbox {
+  /** The age of the oldest row that the source has not passed. Null if there is none, or if it delivers no outbox. */
+  readonly waiting_ms: number | null;
+}
+
 /** What keeps a database source from reading all its tables. */
 export interface SourceRepairs {
   /** Why it cannot continue at its offsets, so that they must be reset. */

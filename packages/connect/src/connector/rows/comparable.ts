@@ -98,6 +98,8 @@ export interface DatabaseTables extends AsyncDisposable {
   unseen?(offsetOf: OffsetReader): readonly string[];
   /** Changes nothing. The position can seem lost if the source commits a later one meanwhile. */
   findRepairs?(offsetOf: OffsetReader): Promise<SourceRepairs>;
+  /** The age of the oldest row of the outbox after this position. Null if there is none. */
+  readOutboxWaitingMs?(position: string): Promise<number | null>;
   listOtherRelations?(): Promise<readonly OtherRelation[]>;
   readLocale?(): Promise<DatabaseLocale>;
   /** Returns a test of whether the source has committed all changes that the database has now. */

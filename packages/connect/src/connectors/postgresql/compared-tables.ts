@@ -28,6 +28,7 @@ import { withColumnGrants } from "./column-grants.ts";
 import type { PostgresAddress } from "./connections/address.ts";
 import { atOneMoment, openSourceSession } from "./connections/source-session.ts";
 import { keyStatementOf } from "./key-advice.ts";
+import { readOutboxWaitingMs } from "./outbox/outbox-backlog.ts";
 import { sourceOffsetToWalPosition } from "./position.ts";
 import { findProvider } from "./providers.ts";
 import { findMissingValues, MissingValues } from "./reading/missing-values.ts";
@@ -149,6 +150,10 @@ export async function openPostgresTables(
     unfinished: (offsetOf) => positionIn(offsetOf)?.unfinished ?? tables.map((table) => table.name),
     unseen: (offsetOf) => listUnseenTables({ offsetOf }, prefix, tables),
     findRepairs: (offsetOf) => findPostgresRepairs(context, { database, address }, offsetOf({ server: prefix })),
+    readOutboxWaitingMs: async (position) =>
+      config["outbox.enabled"] && config["snapshot.mode"] !== "initial_only"
+        ? readOutboxWaitingMs(database, position)
+        : null,
     readLocale: () => readDatabaseLocale(database),
     listOtherRelations: async () =>
       (await listOtherRelations(database))

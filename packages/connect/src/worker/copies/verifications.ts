@@ -2,6 +2,7 @@
 import type { Timer } from "@samsa/env";
 import type {
   CopyResult,
+  SourceOutbox,
   SourceRepairs,
   SourceSnapshots,
   TableCopies,
@@ -11,6 +12,7 @@ import { readConnectorConfiguration } from "../../configuration/connector-config
 import { ConnectError, messageWithCauses } from "../../connect-error.ts";
 import type { ComparableSource, DatabaseTables, OffsetReader } from "../../connector/rows/comparable.ts";
 import type { ConfiguredConnector } from "../../storage/configurations.ts";
+import { outboxConnectorName } from "../../storage/notes.ts";
 import { createConnectorContext } from "../../tasks/task-context.ts";
 import { formatConfigurationErrors } from "../check-configuration.ts";
 import type { WorkerContext } from "../connector-setup.ts";
@@ -154,6 +156,21 @@ export class Verifications {
       });
     // A source that still commits has not lost its position.
     return (await readOffsets()) === before ? repairs : { ...repairs, lost_position: undefined };
+  }
+
+  /** Rejects with ConnectError. */
+  async outboxOf(connector: ConfiguredConnector): Promise<SourceOutbox> {
+    const { storage } = this.#setup;
+    const opened = await this.#open(connector, new AbortController().signal);
+    await using database = opened.database;
+    await storage.ofSources.caughtUp();
+    const stored = storage.offsets
+      .of(outboxConnectorName)
+      .find(({ partition }) => partition.connector === connector.name);
+    const waitingMs = await database.readOutboxWaitingMs?.(String(stored?.offset.position ?? 0)).catch((error) => {
+      throw new ConnectError(500, `The outbox could not be read: ${opened.source.hide(messageWithCauses(error))}`);
+    });
+    return { waiting_ms: waitingMs ?? null };
   }
 
   close(): void {

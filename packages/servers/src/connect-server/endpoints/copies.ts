@@ -12,6 +12,9 @@ export const serveCopies: ConnectRouteRegistration = (route) => {
   route("GET", "/connectors/:name/repairs", async ({ worker, name }) =>
     okResponse(await worker.verifications.repairsOf(worker.connector(name))),
   );
+  route("GET", "/connectors/:name/outbox", async ({ worker, name }) =>
+    okResponse(await worker.verifications.outboxOf(worker.connector(name))),
+  );
   route("GET", "/connectors/:name/tables", async (call) =>
     okResponse(await call.worker.describeTables(call.name, call.query("topic"))),
   );
