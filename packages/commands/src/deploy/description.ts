@@ -23,6 +23,8 @@ export interface Description {
   readonly name: string;
   readonly source: StatementOf<"create connector">;
   readonly sourceConfig: Readonly<Record<string, string>>;
+  /** Of the source and the sinks, by their names, with the variables as they are written. */
+  readonly connectorConfigs: ReadonlyMap<string, Readonly<Record<string, string>>>;
   readonly imports: readonly StatementOf<"import schema">[];
   readonly sinks: readonly string[];
 }
@@ -61,7 +63,8 @@ export function parseDescription(text: string): Description {
   const foreign = sinks.find((sink) => !sink.startsWith(`${name}.`));
   if (foreign !== undefined) refuse(`A sink's name begins with that of its application. Write "${name}.${foreign}".`);
   const imports = statements.filter((each) => each.type === "import schema");
-  return { text, statements, name, source, sourceConfig, imports, sinks };
+  const connectorConfigs = new Map(connectors.map((each) => [each.name.name, configOf(each.properties)]));
+  return { text, statements, name, source, sourceConfig, connectorConfigs, imports, sinks };
 }
 
 /** Returns the value of a variable, or undefined if it is not set. */

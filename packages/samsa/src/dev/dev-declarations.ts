@@ -16,6 +16,7 @@ import {
   variableEdits,
 } from "@samsa/commands/deploy";
 import { defaultSpelling, postgresqlSession, printIdentifier, type SqlRestClient } from "@samsa/commands/sql-service";
+import { findDeployRefusals } from "./deploy-refusals.ts";
 import type { DevOutput } from "./dev-output.ts";
 
 interface DeclarationsOptions {
@@ -57,7 +58,7 @@ export class DevDeclarations {
     const topics = readTopicsFile();
     const inputs = [description, topics, catalog];
     if (inputs.every((each, at) => each === this.#last.inputs[at]) && performance.now() < this.#last.repeatAtMs) return;
-    const warnings: string[] = [];
+    const warnings = await findDeployRefusals(description);
     let repeatAtMs = Number.POSITIVE_INFINITY;
     try {
       if (topics !== undefined) await this.#applyTopics(topics);
