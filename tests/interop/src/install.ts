@@ -30,6 +30,10 @@ const mysqlReleases: Readonly<Record<string, string>> = {
 export const mysqlDirectory = (version: string): string => join(cacheDirectory, `mysql-${version}`);
 /** PostgreSQL refuses to run as root, and other users may not read root's home. */
 const postgresDirectory = join(process.getuid?.() === 0 ? "/var/tmp/samsa-interop" : cacheDirectory, "postgres-server");
+/** The versions before that of `postgres-server`. */
+export const olderPostgresVersions = ["14.23", "15.18", "16.14", "17.10"] as const;
+export const olderPostgresDirectory = (version: string): string =>
+  join(dirname(postgresDirectory), `postgres-${Number.parseInt(version, 10)}`);
 const sourceDirectory = join(import.meta.dirname, "..", "clients");
 export const guestScript: string = join(sourceDirectory, "platforms", "guest.sh");
 
@@ -551,6 +555,8 @@ export type Prerequisite =
   | "postgres-drivers"
   | "postgres-tools"
   | "postgres-server"
+  | "older-postgres"
+  | "strace"
   | "redis"
   | "nginx"
   | "search"
@@ -598,6 +604,9 @@ export function install(needs: readonly Prerequisite[], log: (line: string) => v
     if (need === "bullmq") installBullMq();
     if (need === "confluent-client") installConfluentClient();
     if (need === "postgres-server") installPostgresServer();
+    if (need === "older-postgres")
+      for (const each of olderPostgresVersions) installConda(olderPostgresDirectory(each), [`postgresql==${each}`]);
+    if (need === "strace") debian("strace", ["strace"]);
     if (need === "search") installSearch();
     if (need === "iceberg-catalog") installIcebergCatalog();
     if (need === "spark") installSpark();

@@ -29,20 +29,33 @@ const startAgainMs = 200;
 export class PostgresServer {
   readonly port: number;
   readonly #directory: string;
+  readonly #home: string;
   #daemon: Daemon | undefined;
 
-  private constructor(port: number, directory: string) {
+  private constructor(port: number, directory: string, home: string) {
+    this.#home = home;
     this.port = port;
     this.#directory = directory;
   }
 
-  static async start(own: Readonly<Record<string, string>> = {}): Promise<PostgresServer> {
+  /** `home` has the programs in its `bin`. */
+  static async start(own: Readonly<Record<string, string>> = {}, home = paths.postgresServer): Promise<PostgresServer> {
     const [port = 0] = await freePorts(1);
     const directory = mkdtempSync(join(tmpdir(), "samsa-postgres-"));
     if (process.getuid?.() === 0) chownSync(directory, nobody, nobody);
-    const server = new PostgresServer(port, directory);
+    const server = new PostgresServer(port, directory, home);
     const data = join(directory, "data");
-    const [command, args] = asUser("initdb", ["-D", data, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-sync"]);
+    const [command, args] = asUser(home, "initdb", [
+      "-D",
+      data,
+      "-U",
+      "postgres",
+      "-A",
+      "trust",
+      "-E",
+      "UTF8",
+      "--no-sync",
+    ]);
     const made = spawnSync(command, args, { encoding: "utf8", cwd: directory });
     if (made.status !== 0) throw new Error(`initdb: ${made.stderr}${made.stdout}`);
     await server.start(own);
@@ -107,7 +120,7 @@ export class PostgresServer {
 
   async start(own: Readonly<Record<string, string>> = {}): Promise<void> {
     const options = Object.entries({ ...settings, ...own }).flatMap(([name, value]) => ["-c", `${name}=${value}`]);
-    const [command, args] = asUser("postgres", [
+    const [command, args] = asUser(this.#home, "postgres", [
       ...["-D", join(this.#directory, "data"), "-p", String(this.port), "-k", this.#directory],
       ...options,
     ]);
@@ -130,8 +143,8 @@ export class PostgresServer {
   }
 }
 
-function asUser(program: string, args: readonly string[]): [string, string[]] {
-  const file = join(paths.postgresServer, "bin", program);
+function asUser(home: string, program: string, args: readonly string[]): [string, string[]] {
+  const file = join(home, "bin", program);
   if (process.getuid?.() !== 0) return [file, [...args]];
   return ["setpriv", [`--reuid=${nobody}`, `--regid=${nobody}`, "--clear-groups", file, ...args]];
 }
