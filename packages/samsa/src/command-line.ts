@@ -63,6 +63,7 @@ export async function buildCommandLine(
   addStart(program);
   addDev(program);
   addSetup(program);
+  addRestoreMachine(program);
   addStorage(program);
   addSecurity(program);
   addDumpLog(program);
@@ -202,6 +203,27 @@ function addSetup(program: Command): void {
     .action(async (application: string, options) => {
       const { runSetupCommand: run } = await import("./commands/setup.ts");
       await run(application, options);
+    });
+}
+
+function addRestoreMachine(program: Command): void {
+  program
+    .command("restore-machine")
+    .description(
+      "restore a machine of samsa setup from a backup, and wait until its tables, views and sinks are current",
+    )
+    .argument("[location]", "a folder, or s3://BUCKET/PREFIX (default: that of this machine's hourly backups)")
+    .option("--backup <number>", "the backup to restore (default: the latest)", count)
+    .option("--replace", "move the data that the machine still has aside")
+    .option("--dry-run", "only show the plan, and check the backup")
+    .option("--timeout <ms>", "how long tables, views and sinks may need after the snapshots (default: 600000)", count)
+    .option("--host <name>", "for a machine without /etc/samsa: the name under which the application reaches it")
+    .option("--port <number>", "for such a machine: the first port of the broker instead of 9092", count)
+    .option("--override <key=value>", "for such a machine: a setting for the node's file; may be repeated", collect)
+    .option("--root <folder>", "restore the folder of samsa setup --root, and install no user and no unit", path)
+    .action(async (location: string | undefined, options) => {
+      const { runRestoreMachineCommand: run } = await import("./commands/restore-machine.ts");
+      await run(location, options);
     });
 }
 

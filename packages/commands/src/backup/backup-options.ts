@@ -10,7 +10,7 @@ export interface StoreOptions {
   readonly storeTimeout: number;
 }
 
-const storeTimeoutMsDefault = 600_000;
+export const storeTimeoutMsDefault = 600_000;
 const messageIntervalMs = 10_000;
 
 export function addStoreOptions(command: Command): void {

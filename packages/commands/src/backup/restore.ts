@@ -110,7 +110,8 @@ export function defineCommand(command: Command, terminal: Terminal): void {
   });
 }
 
-async function chosenManifest(location: BackupLocation, requested: number | undefined): Promise<BackupManifest> {
+/** Rejects with `StartError`. */
+export async function chosenManifest(location: BackupLocation, requested: number | undefined): Promise<BackupManifest> {
   const numbers = await location.numbers();
   const number = requested ?? numbers.at(-1) ?? 1;
   if (!numbers.includes(number)) {
@@ -135,9 +136,9 @@ async function check({ terminal, location, manifest, options }: RestoreRun): Pro
 }
 
 async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
-  const { terminal, location, manifest, options } = run;
-  const { topics: planned, schemasToMerge, groups } = await planRestore(client, manifest, options);
+  const { terminal, manifest, options } = run;
   if (options.dryRun) {
+    const { topics: planned, schemasToMerge, groups } = await planRestore(client, manifest, options);
     const names = { topics: planned.map(({ saved }) => saved.name), groups: groups.map(({ groupId }) => groupId) };
     return printDryRun(terminal, options, { backup: manifest.number, ...names }, [
       ...names.topics.map((name) => `restore topic ${name}`),
@@ -146,6 +147,18 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
       ...(options.topics === undefined ? ["restore the cluster's settings and access"] : []),
     ]);
   }
+  const { topics, result } = await writeBackup(client, run);
+  const { groups, savedOffsets, pausedConnectors, pausedRetention } = result;
+  printResult(terminal, options, result, () => {
+    const restored = `Restored backup ${manifest.number} of ${formatTimestamp(manifest.timestamp)}. Topics: ${topics.length}, groups: ${groups.length}, records: ${readableSize(result.sizeInBytes)}.`;
+    return `${[restored, ...savedOffsets.map(describeSavedOffsets), ...nextSteps(topics, pausedConnectors, pausedRetention)].join("\n")}\n`;
+  });
+}
+
+/** Rejects with `StartError` or the client's error. */
+export async function writeBackup(client: BackupClient, run: RestoreRun) {
+  const { terminal, location, manifest, options } = run;
+  const { topics: planned, schemasToMerge } = await planRestore(client, manifest, options);
   const checked = await verifyBackupRecords(terminal, location, [
     ...planned.map(({ saved }) => saved),
     ...(schemasToMerge ? [schemasToMerge] : []),
@@ -240,10 +253,7 @@ async function restore(client: BackupClient, run: RestoreRun): Promise<void> {
     pausedRetention,
     warnings,
   };
-  printResult(terminal, options, result, () => {
-    const restored = `Restored backup ${manifest.number} of ${formatTimestamp(manifest.timestamp)}. Topics: ${topics.length}, groups: ${plan.groups.length}, records: ${readableSize(result.sizeInBytes)}.`;
-    return `${[restored, ...savedOffsets.map(describeSavedOffsets), ...nextSteps(topics, pausedConnectors, pausedRetention)].join("\n")}\n`;
-  });
+  return { topics, result };
 }
 
 async function mergeSchemas(

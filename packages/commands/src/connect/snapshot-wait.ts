@@ -11,6 +11,8 @@ import { formatSnapshotProgress } from "./connector-table.ts";
 const pollIntervalMs = 1000;
 /** A task finds an added table within seconds, unless it cannot read it. */
 const discoveryPollsMax = 30;
+/** PostgreSQL releases the slot of a machine that has vanished after `wal_sender_timeout`, which is a minute. */
+const retryingPollsMax = 90;
 
 export async function connectorsNamed(
   service: ConnectRestClient,
@@ -23,12 +25,14 @@ export async function connectorsNamed(
   return names.flatMap((name) => all[name] ?? []);
 }
 
-/** Returns the tables, or undefined if the source does not run. */
+/** Returns the tables, or undefined if the source does not run. With `endsAtRetry`, that includes one that keeps failing. */
 export async function waitForSnapshot(
   service: ConnectRestClient,
   name: string,
   terminal: Terminal,
+  { endsAtRetry = false } = {},
 ): Promise<readonly string[] | undefined> {
+  let retryingPolls = 0;
   const print = createProgressPrinter(terminal);
   let hasBegun = false;
   for (let poll = 0; ; poll++, await sleep(pollIntervalMs)) {
@@ -40,6 +44,8 @@ export async function waitForSnapshot(
     const [source] = await connectorsNamed(service, [name]);
     const state = source && mostSevereConnectorState(source);
     if (source === undefined || state === "FAILED" || state === "STOPPED" || state === "PAUSED") return undefined;
+    retryingPolls = state === "RESTARTING" ? retryingPolls + 1 : 0;
+    if (endsAtRetry && retryingPolls > retryingPollsMax) return undefined;
     // A new source has the finished snapshot of a deleted one with its name, until it finds that position lost.
     hasBegun ||=
       unfinished.length > 0 || (source.progress?.behind_records ?? source.progress?.behind_bytes ?? null) !== null;

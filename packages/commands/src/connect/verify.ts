@@ -9,7 +9,7 @@ import { printResult } from "../terminal/output.ts";
 import { createProgressPrinter } from "../terminal/progress.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
-import { connectorPath, type WorkerOpener } from "./connect-service.ts";
+import { type ConnectRestClient, connectorPath, type WorkerOpener } from "./connect-service.ts";
 
 interface VerifyOptions {
   readonly repair?: boolean;
@@ -31,16 +31,7 @@ export function defineVerifyCommand(command: Command, terminal: Terminal, open: 
     .action(async (name: string, tables: string[], { repair = false, strict }: VerifyOptions, called: Command) => {
       await using worker = await open(called, terminal);
       const { options, service } = worker;
-      const path = `${connectorPath(name)}/verifications`;
-      const print = createProgressPrinter(terminal);
-      let report = await service.request<VerificationReport>("POST", path, { repair, tables });
-      while (!report.is_done) {
-        print(`${formatCount(report.rows, "row", "en")} read, ${report.activity}.`);
-        await sleep(pollIntervalMs);
-        report = await service.request<VerificationReport>("GET", `${path}/${report.id}`);
-      }
-      if (report.error !== undefined) throw new StartError(report.error);
-      const { results } = report;
+      const results = await verifyCopies(service, name, { repair, tables }, terminal);
       const has = (state: CopyResult["state"]): boolean => results.some((each) => each.state === state);
       const hint = `To repair them: ${commandLinePrefix()} connect verify ${[name, ...tables].join(" ")} --repair\n`;
       printResult(terminal, options, results, () => formatResults(results) + (has("different") && !repair ? hint : ""));
@@ -48,6 +39,25 @@ export function defineVerifyCommand(command: Command, terminal: Terminal, open: 
       else if (results.some(hasUndecidedRows) || (strict && (has("skipped") || has("not compared"))))
         terminal.writeError("A copy was not compared completely.");
     });
+}
+
+/** Prints its progress. Rejects with `StartError`. */
+export async function verifyCopies(
+  service: ConnectRestClient,
+  name: string,
+  request: { readonly repair: boolean; readonly tables: readonly string[] },
+  terminal: Terminal,
+): Promise<readonly CopyResult[]> {
+  const path = `${connectorPath(name)}/verifications`;
+  const print = createProgressPrinter(terminal);
+  let report = await service.request<VerificationReport>("POST", path, request);
+  while (!report.is_done) {
+    print(`${formatCount(report.rows, "row", "en")} read, ${report.activity}.`);
+    await sleep(pollIntervalMs);
+    report = await service.request<VerificationReport>("GET", `${path}/${report.id}`);
+  }
+  if (report.error !== undefined) throw new StartError(report.error);
+  return report.results;
 }
 
 function formatResults(results: readonly CopyResult[]): string {

@@ -114,7 +114,7 @@ async function run(deploy: Deploy): Promise<void> {
   if (dryRun) return printResult(terminal, options, { name, dryRun, changes }, () => "");
   await carryOut(deploy, plan);
   const complete = await listDescribedObjects(sql, description);
-  await requireComplete(sql, description, complete, { timeoutMs: options.timeout, terminal });
+  await requireComplete(sql, [name, ...description.sinks], complete, { timeoutMs: options.timeout, terminal });
   const [tables, views, sinks] = ["table", "view", "sink"].map((kind) =>
     formatCount(complete.filter((each) => each.kind === kind).length, kind, "en"),
   );

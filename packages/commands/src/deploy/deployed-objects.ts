@@ -45,6 +45,17 @@ export async function listDescribedObjects(sql: SqlRestClient, description: Desc
   ];
 }
 
+/** The stored tables and the materialized views of all applications. */
+export async function listAllObjects(sql: SqlRestClient): Promise<DeployedObject[]> {
+  const { tables: views = [] } = await execute<SourcesEntity>(sql, "SHOW VIEWS;");
+  const { tables = [] } = await execute<SourcesEntity>(sql, "SHOW TABLES;");
+  const stored = tables.filter(({ name, stored }) => stored && views.every((view) => view.name !== name));
+  return [
+    ...stored.map(({ name }) => ({ kind: "table", name }) as const),
+    ...views.map(({ name }) => ({ kind: "view", name }) as const),
+  ];
+}
+
 const labelOf = ({ kind, name }: DeployedObject): string => `${kind} ${kind === "sink" ? name : defaultSpelling(name)}`;
 
 /** Why those of the connectors that are in one of these states do not run. */
@@ -83,11 +94,10 @@ async function waitForAll(
 /** Rejects with `StartError` unless all objects catch up, and all connectors run. */
 export async function requireComplete(
   sql: SqlRestClient,
-  { name, sinks }: Description,
+  connectors: readonly string[],
   objects: readonly DeployedObject[],
   { timeoutMs, terminal }: { readonly timeoutMs: number; readonly terminal: Terminal },
 ): Promise<void> {
-  const connectors = [name, ...sinks];
   const unfinished = new Set(objects);
   const ending = new AbortController();
   using _ended = { [Symbol.dispose]: () => ending.abort() };

@@ -104,6 +104,8 @@ interface Search {
   readonly isOptional?: boolean;
   /** If true, the search neither waits for a server that is starting nor creates a delegation token. */
   readonly isForHint?: boolean;
+  /** How long to wait for a server that is starting. A command that has just started the node needs more than the default. */
+  readonly startMsMax?: number;
 }
 
 const startWait = { msMax: 20_000, pollMs: 100 };
@@ -218,8 +220,8 @@ export async function waitForServer(
   kafka: Kafka,
   search: ClusterSearch,
 ): Promise<SidecarOnBroker & { readonly url: string }> {
-  const { kind, waitsForIdle = false, isOptional = false, brokerId } = search;
-  const endMs = performance.now() + startWait.msMax;
+  const { kind, waitsForIdle = false, isOptional = false, brokerId, startMsMax = startWait.msMax } = search;
+  const endMs = performance.now() + startMsMax;
   let queriesAllBrokers = brokerId !== undefined;
   for (;;) {
     const { brokers: all } = await describeBrokersWithSidecars(kafka, (first) =>

@@ -4,7 +4,7 @@ import type { Command } from "commander";
 
 const commandsByTask: Readonly<Record<string, readonly string[]>> = {
   "Everyday:": ["start", "dev", "topics", "produce", "consume", "groups", "health", "status", "console"],
-  "To production:": ["setup", "deploy"],
+  "To production:": ["setup", "deploy", "restore-machine"],
   "Applications and data:": [
     "streams",
     "queues",
@@ -37,6 +37,7 @@ const examples = [
   "samsa start --brokers 3",
   "samsa dev --exclude audit_log",
   "samsa setup shop --host samsa.example.com --root ./machine",
+  "samsa restore-machine s3://safe/shop --dry-run",
   "samsa security init ./secure --host kafka.example.com",
   "samsa security certificate shop --directory ./secure",
   "samsa storage random-uuid",

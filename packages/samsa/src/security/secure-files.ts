@@ -75,6 +75,7 @@ export async function writeSecurityFiles(request: SecurityFilesOptions): Promise
     }
     await writeNew(join(folder, "server.properties"), textOf(settings));
     await writeNew(join(folder, "node.properties"), textOf(joinSettings(settings)));
+    if (request.withoutStorage) continue;
     const own = machines.length === 0 ? "standalone" : index < voterCount ? voters : undefined;
     await formatStorage(
       world,

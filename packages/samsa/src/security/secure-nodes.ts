@@ -32,6 +32,8 @@ export interface SecurityFilesOptions {
   readonly nodeDirectory?: string | undefined;
   /** The log directory of a single node, if that is not beside its other files. */
   readonly dataDirectory?: string | undefined;
+  /** The log directory is not formatted, because a restore fills it. */
+  readonly withoutStorage?: boolean | undefined;
   readonly overrides?: readonly Setting[] | undefined;
 }
 

@@ -12,6 +12,7 @@ import { databaseVariable, deployUrlVariable } from "@samsa/commands/deploy";
 import { parse } from "dotenv";
 import { deployUserOf, grantApplication, hasPassword, setPassword } from "./application-users.ts";
 import { type ApplicationDatabase, databaseStatements, urlOfRole } from "./database-role.ts";
+import type { MachinePaths } from "./machine.ts";
 
 export interface KeyRequest {
   readonly application: string;
@@ -20,30 +21,54 @@ export interface KeyRequest {
   readonly database: ApplicationDatabase | undefined;
 }
 
+export interface KeyLogin {
+  readonly username: string;
+  readonly file: string;
+  readonly variable: string;
+}
+
 export const keyFiles = { server: "app.env", deploy: "deploy.env", database: "database.sql" } as const;
 
 const secretMode = 0o600;
 const newPassword = (): string => randomBytes(24).toString("base64url");
 const readIfPresent = (path: string): string => (existsSync(path) ? readFileSync(path, "utf8") : "");
 
-/** Resolves with the statements for the database, if the request has one. */
-export async function writeApplicationKeys(admin: Admin, request: KeyRequest): Promise<string | undefined> {
-  const { application, folder, address, database } = request;
-  await mkdir(folder, { recursive: true, mode: 0o700 });
-  await grantApplication(admin, application);
-  const logins = [
+export const keyFolderOf = ({ settings }: MachinePaths, application: string): string =>
+  join(settings, "applications", application);
+
+export function keyLoginsOf(application: string, folder: string): readonly KeyLogin[] {
+  return [
     { username: application, file: join(folder, keyFiles.server), variable: "SAMSA_APP_URL" },
     { username: deployUserOf(application), file: join(folder, keyFiles.deploy), variable: deployUrlVariable },
   ];
-  for (const { username, file, variable } of logins) {
-    const earlier = parse(readIfPresent(file))[variable];
-    const kept = earlier && parseApplicationUrl(earlier).login?.password;
+}
+
+export function readKey({ file, variable }: KeyLogin): ApplicationAddress | undefined {
+  const url = parse(readIfPresent(file))[variable];
+  return url ? parseApplicationUrl(url) : undefined;
+}
+
+/** Gives a new deploy key the URL of its restored source. Returns false if the file has another URL. */
+export async function keepDatabaseUrl(folder: string, url: string | undefined): Promise<boolean> {
+  const file = join(folder, keyFiles.deploy);
+  const own = parse(readIfPresent(file))[databaseVariable];
+  if (url !== undefined && own === undefined) await setVariable(file, databaseVariable, url);
+  return url === undefined || (own ?? url) === url;
+}
+
+export async function writeApplicationKeys(admin: Admin, request: KeyRequest): Promise<void> {
+  const { application, folder, address, database } = request;
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  await grantApplication(admin, application);
+  for (const login of keyLoginsOf(application, folder)) {
+    const { username, file, variable } = login;
+    const kept = readKey(login)?.login?.password;
     const password = kept || newPassword();
     // Setting the same password again would end the user's sessions.
     if (!kept || !(await hasPassword(admin, username))) await setPassword(admin, username, password);
     await setVariable(file, variable, formatApplicationUrl({ ...address, login: { username, password } }));
   }
-  if (database === undefined) return undefined;
+  if (database === undefined) return;
   const file = join(folder, keyFiles.deploy);
   const password = decodeURIComponent(
     URL.parse(parse(readIfPresent(file))[databaseVariable] ?? "")?.password || newPassword(),
@@ -51,7 +76,6 @@ export async function writeApplicationKeys(admin: Admin, request: KeyRequest): P
   await setVariable(file, databaseVariable, urlOfRole(database, application, password));
   const statements = databaseStatements(database, application, password);
   await writeFile(join(folder, keyFiles.database), statements, { mode: secretMode });
-  return statements;
 }
 
 /** The file's other lines stay, such as the secrets of sinks. */

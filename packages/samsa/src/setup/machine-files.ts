@@ -1,11 +1,12 @@
 /** Writes the certificates, the settings and the units of a machine. A file that exists stays, because users edit them. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { chmod, mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { StartError } from "@samsa/commands/calling";
 import { isLoopback } from "@samsa/servers/open-listener";
 import { installedPackageDirectory } from "@samsa/servers/package-paths";
+import { parse } from "dotenv";
 import { writeSecurityFiles } from "../security/secure-files.ts";
 import { coresKey } from "../settings/samsa-keys.ts";
 import { type MachinePaths, timerNames } from "./machine.ts";
@@ -18,15 +19,25 @@ export interface NodeRequest {
 
 const unitNames = ["samsa.service", ...timerNames.flatMap((timer) => [timer, timer.replace(".timer", ".service")])];
 
+export const dataDirectoryOf = ({ state }: MachinePaths): string => join(state, "data");
+const backupVariablesFileOf = ({ defaults }: MachinePaths): string => join(defaults, "samsa-backup");
+
+/** The environment of the hourly backup. */
+export function readBackupVariables(paths: MachinePaths): Readonly<Record<string, string>> {
+  const file = backupVariablesFileOf(paths);
+  return existsSync(file) ? parse(readFileSync(file, "utf8")) : {};
+}
+
 export const hasNodeFiles = ({ settings }: MachinePaths): boolean => existsSync(join(settings, "server.properties"));
 
 /** Rejects with `StartError`. Resolves with the warnings about settings. */
 export async function writeNodeFiles(
   paths: MachinePaths,
   { host, port, overrides }: NodeRequest,
+  { withoutStorage = false } = {},
 ): Promise<readonly string[]> {
-  const dataDirectory = join(paths.state, "data");
-  if (existsSync(dataDirectory))
+  const dataDirectory = dataDirectoryOf(paths);
+  if (existsSync(dataDirectory) && !withoutStorage)
     throw new StartError(
       `${dataDirectory} exists, but ${paths.settings} has no server.properties for it. Move one of them.`,
     );
@@ -43,6 +54,7 @@ export async function writeNodeFiles(
   return writeSecurityFiles({
     directory: paths.settings,
     dataDirectory,
+    withoutStorage,
     hosts: [host],
     port,
     overrides: [...own, ...overrides],
@@ -60,16 +72,18 @@ export async function writeUnits(paths: MachinePaths, address: string, location:
     const moved = text.replaceAll(/(?<=[ =]-?)\/(?:etc|var)\//g, (start) => join(root, start));
     await writeFile(join(units, name), moved, { mode: 0o644 });
   }
-  const file = join(defaults, "samsa-backup");
-  const earlier = existsSync(file)
-    ? await readFile(file, "utf8")
-    : `SAMSA_BOOTSTRAP_SERVER=${address}\nSAMSA_BACKUP=${backups}\n`;
-  const text =
-    location === undefined
-      ? earlier
-      : `${earlier.replace(/^SAMSA_BACKUP=.*\n?/m, "").trimEnd()}\nSAMSA_BACKUP=${location}\n`;
-  // It also gets the keys of a bucket.
-  await writeFile(file, text, { mode: 0o600 });
+  // The file also has the keys of a bucket. Before a restore on a new machine, it has nothing else.
+  const file = backupVariablesFileOf(paths);
+  const earlier = readBackupVariables(paths);
+  const own = {
+    SAMSA_BOOTSTRAP_SERVER: earlier.SAMSA_BOOTSTRAP_SERVER ?? address,
+    SAMSA_BACKUP: location ?? earlier.SAMSA_BACKUP ?? backups,
+  };
+  const others = existsSync(file) ? await readFile(file, "utf8") : "";
+  const lines = Object.entries(own).map(([name, value]) => `${name}=${value}\n`);
+  const kept = others.replaceAll(/^SAMSA_(?:BOOTSTRAP_SERVER|BACKUP)=.*\n?/gm, "");
+  await writeFile(file, lines.join("") + kept, { mode: 0o600 });
+  await chmod(file, 0o600);
 }
 
 function deployDirectory(): string {

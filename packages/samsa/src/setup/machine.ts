@@ -22,6 +22,10 @@ export interface Machine {
   addServiceUser(): Promise<void>;
   /** Starts the node, unless it runs. Disposing the result stops a node that no systemd keeps. */
   startNode(isRunning: boolean): Promise<AsyncDisposable>;
+  /** Stops the service and its hourly backup. The node of a folder is the user's to stop. */
+  stopNode(): Promise<void>;
+  /** For a folder into which root has written. */
+  giveToService(folder: string): Promise<void>;
   /** Where the reason is if the node does not start. */
   readonly logHint: string;
 }
@@ -30,7 +34,7 @@ export type ProgramRunner = (program: string, ...args: string[]) => Promise<unkn
 
 export const timerNames = ["samsa-backup.timer", "samsa-certificates.timer"];
 /** The node reads these. Only root can read the CA's key, the administrator's login and the keys of applications. */
-const filesOfNode = ["server.properties", "node.properties", "node.pem", "ca.pem"];
+export const filesOfNode = ["server.properties", "node.properties", "node.pem", "ca.pem"];
 const pathOfServices = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin";
 
 export function pathsBelow(root: string): MachinePaths {
@@ -75,10 +79,15 @@ export function systemdMachine(paths: MachinePaths, run: ProgramRunner): Machine
       await run("systemctl", "enable", "--now", "samsa.service", ...timerNames);
       return new AsyncDisposableStack();
     },
+    async stopNode() {
+      await run("systemctl", "daemon-reload");
+      await run("systemctl", "stop", "samsa-backup.timer", "samsa-backup.service", "samsa.service");
+    },
+    giveToService: async (folder) => void (await run("chown", "-R", "samsa:samsa", folder)),
   };
 }
 
-/** The node of a folder runs only while the command creates users in it. */
+/** The node of a folder runs only as long as the command. */
 export function folderMachine(root: string): Machine {
   const paths = pathsBelow(root);
   const file = join(paths.settings, "server.properties");
@@ -86,6 +95,8 @@ export function folderMachine(root: string): Machine {
     paths,
     logHint: `samsa start ${file} prints its log.`,
     addServiceUser: async () => {},
+    stopNode: async () => {},
+    giveToService: async () => {},
     async startNode(isRunning) {
       const stack = new AsyncDisposableStack();
       if (isRunning) return stack;

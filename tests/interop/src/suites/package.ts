@@ -73,7 +73,16 @@ export const packageSuites: readonly Suite[] = [
     ["packages/commands/src/deploy", "packages/samsa/src/setup", "packages/client/src/application", "deploy"],
     [
       { name: "deploy-application", needs: ["postgres-server"], brokers: both, short: { only: /^(?!a later)/ } },
+      { name: "restore-machine", needs: ["postgres-server"], short: { only: /without its data/ } },
+      { name: "unit-permissions", needs: ["systemd", "strace"] },
       { name: "database-role", needs: ["postgres-server"], core: true },
+      { name: "provider-roles", needs: ["postgres-server"], core: true },
+      {
+        name: "older-provider-roles",
+        file: "provider-roles",
+        needs: ["older-postgres"],
+        environment: { SAMSA_POSTGRES: "older" },
+      },
     ],
   ),
   ...covering(

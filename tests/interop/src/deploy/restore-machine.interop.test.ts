@@ -1,0 +1,173 @@
+/** `samsa restore-machine`: an application in production loses its data, or its whole machine, while its database goes on. */
+import assert from "node:assert/strict";
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { parseEnv } from "node:util";
+import { applicationOptions, Kafka, silentLogger } from "@samsa/client";
+import { firstPortOfCluster } from "@samsa/env/free-ports";
+import { connectSql } from "@samsa/sql/live";
+import { eventuallyEquals } from "../connect/conditions.ts";
+import { PostgresServer } from "../connect/postgres-server.ts";
+import { type Daemon, run, startDaemon } from "../processes.ts";
+import { samsaCommand } from "../targets.ts";
+
+const postgres = await PostgresServer.start();
+const folder = mkdtempSync(join(tmpdir(), "samsa-restore-"));
+const port = await firstPortOfCluster();
+const ofNewMachine = [
+  ...["--host", "127.0.0.1", "--port", String(port), "--override", "samsa.sql.host=0.0.0.0"],
+  ...["sql", "connect", "console"].flatMap((name, at) => ["--override", `samsa.${name}.port=${port + 3 + at}`]),
+];
+let root = join(folder, "first");
+let node: Daemon | undefined;
+after(async () => {
+  await node?.end("SIGTERM");
+  await postgres.close();
+  rmSync(folder, { recursive: true });
+});
+
+const keyFile = (name: string): string => join(root, "etc/samsa/applications/shop", name);
+const appUrl = (): string | undefined => parseEnv(readFileSync(keyFile("app.env"), "utf8")).SAMSA_APP_URL;
+const backups = (): string => join(root, "var/backups/samsa");
+const asAdministrator = (): string[] => [
+  ...["--bootstrap-server", `127.0.0.1:${port}`, "--command-config", join(root, "etc/samsa/client.properties")],
+];
+
+async function inDatabase(statements: string, database = "shop", user = "app"): Promise<string[]> {
+  const sql = postgres.connect(database, user);
+  return (await sql.unsafe(statements).finally(() => sql.end())).map((row) => Object.values(row).join());
+}
+
+/** Resolves with the exit code and all output. */
+async function samsa(...args: string[]): Promise<string> {
+  const env = { INIT_CWD: folder, REPORT_URL: postgres.url("report") };
+  const options = { cwd: folder, env, exitCodes: [0, 1], timeoutMs: 600_000 };
+  const { exitCode, stdout, stderr } = await run(...samsaCommand(args), options);
+  if (process.env.SAMSA_SHOW) console.log(`$ ${args.join(" ")}\n${stderr}${stdout}`);
+  return `${exitCode} ${stderr}${stdout}`;
+}
+const restore = (...args: string[]): Promise<string> => samsa("restore-machine", "--root", root, ...args);
+
+async function startNode(): Promise<void> {
+  node = startDaemon(...samsaCommand(["start", join(root, "etc/samsa/server.properties")]));
+  await node.printed(/(?=.*SQL server is ready)(?=.*worker is ready)/s, 300_000);
+}
+
+const order = (id: number): Promise<unknown> =>
+  inDatabase(
+    `INSERT INTO orders VALUES (${id}, 'city ${id % 2}');
+     INSERT INTO samsa_outbox.messages (kind, topic, value) VALUES ('job', 'shop.mails', convert_to('${id}', 'UTF8'))`,
+  );
+
+/** The ids of the jobs that have run, by their orders. */
+const jobs = new Map<number, Set<string>>();
+
+/** Checks the screen, runs the jobs, and compares the sink. */
+async function assertEqualsDatabase(): Promise<void> {
+  const options = applicationOptions(appUrl());
+  const db = connectSql(options.sql);
+  const rows = async (found: Promise<readonly object[]>) => (await found).map((row) => Object.values(row).join());
+  const orders = await inDatabase("SELECT id, city FROM orders ORDER BY id");
+  await eventuallyEquals(() => rows(db.all`SELECT id, city FROM orders ORDER BY id`).catch(String), orders, 60_000);
+  const totals = await inDatabase("SELECT city, count(*) FROM orders GROUP BY city ORDER BY city");
+  await eventuallyEquals(() => rows(db.all`SELECT city, n FROM totals ORDER BY city`).catch(String), totals, 60_000);
+  await using kafka = new Kafka({ ...options.kafka, logger: silentLogger });
+  void kafka.queue("shop.mails").work(({ id, value }) => void jobs.getOrInsert(Number(value), new Set()).add(id));
+  const written = await inDatabase("SELECT convert_from(value, 'UTF8'), id FROM samsa_outbox.messages");
+  const ran = () => Array.from(jobs, ([id, ids]) => `${id},${[...ids]}`).sort();
+  await eventuallyEquals(ran, written.sort(), 60_000);
+}
+
+const inSink = (): Promise<string[]> => inDatabase("SELECT id, city FROM orders ORDER BY id", "report", "postgres");
+
+test("a machine without its data is restored with its keys, and is current although the database has gone on", async () => {
+  await inDatabase("CREATE ROLE app LOGIN CREATEROLE CREATEDB REPLICATION", "postgres", "postgres");
+  for (const name of ["shop", "report"]) await inDatabase(`CREATE DATABASE ${name}`, "postgres");
+  await inDatabase("CREATE TABLE orders (id int PRIMARY KEY, city text NOT NULL)");
+  const database = postgres.url("shop").replace("postgres@", "app@");
+  assert.match(await samsa("setup", "shop", "--root", root, ...ofNewMachine, "--database", database), /^0 /);
+  await inDatabase(readFileSync(keyFile("database.sql"), "utf8"));
+  await startNode();
+  writeFileSync(
+    join(folder, "samsa.sql"),
+    `CREATE SOURCE CONNECTOR shop WITH ("connector.class" = 'postgresql', url = '\${env:SAMSA_DATABASE_URL}');
+     IMPORT FOREIGN SCHEMA ALL FROM SERVER shop OPTIONS (keep_schemas 'true');
+     SET 'ksql.output.topic.name.prefix' = 'shop.';
+     CREATE MATERIALIZED VIEW totals AS SELECT city, count(*)::int AS n FROM orders GROUP BY city;
+     CREATE SINK CONNECTOR "shop.report" WITH ("connector.class" = 'postgresql-sink', url = '\${env:REPORT_URL}',
+       topics = 'shop.public.orders', "table.name.format" = 'orders');`,
+  );
+  for (const id of [1, 2]) await order(id);
+  assert.match(await samsa("deploy", "--key", keyFile("deploy.env")), /^0 /);
+  assert.match(await samsa("backup", backups(), ...asAdministrator()), /^0 /);
+  await order(3);
+  await inDatabase("DELETE FROM orders WHERE id = 1");
+  await assertEqualsDatabase();
+  const key = appUrl();
+  await node?.end("SIGTERM");
+  await order(4);
+  await inDatabase("UPDATE orders SET city = 'moved' WHERE id = 2");
+  rmSync(join(root, "var/lib/samsa/data"), { recursive: true });
+
+  const output = await restore();
+  assert.match(output, /^0 .*Plan:.*restore backup 1 .*1 source, 1 table, 1 view and 1 sink are current/s);
+  assert.match(output, /SAMSA_APP_URL of shop stays valid\.\nSAMSA_DEPLOY_URL of shop stays valid\./);
+  assert.equal(appUrl(), key);
+  // The node of a folder has stopped with the command, so the sink was current by then.
+  assert.deepEqual(await inSink(), ["2,moved", "3,city 1", "4,city 0"]);
+  await startNode();
+  await assertEqualsDatabase();
+  assert.match(await samsa("backup", backups(), ...asAdministrator()), /^0 Backup 3 /);
+});
+
+test("data is only replaced on request and is kept, a killed restore is repeated, and a replaced key stays invalid", async () => {
+  const leaked = appUrl();
+  writeFileSync(keyFile("app.env"), "");
+  assert.match(await samsa("setup", "shop", "--root", root), /^0 /);
+  await order(5);
+  assert.match(await restore("--dry-run"), /^0 .*The backup is intact/s);
+  assert.match(await restore(), /^1 Nothing was changed, because .* has data.*--replace/s);
+  assert.match(await restore("--replace"), /^1 A program listens on the port/);
+  await node?.end("SIGTERM");
+  const killed = startDaemon(...samsaCommand(["restore-machine", "--root", root, "--replace"]));
+  await eventuallyEquals(
+    () => existsSync(join(root, "var/lib/samsa/restoring/data/__consumer_offsets-0")),
+    true,
+    120_000,
+  );
+  await killed.end("SIGKILL");
+
+  // The database refuses the source, so the command stops after the copy.
+  await inDatabase("ALTER ROLE samsa_shop NOLOGIN");
+  assert.match(await restore("--replace"), /^1 .*The source shop does not run.*not permitted to log in/s);
+  await inDatabase("ALTER ROLE samsa_shop LOGIN");
+  const output = await restore("--replace");
+  assert.match(output, /^0 .*continue the restore of backup 3 .*SAMSA_APP_URL of shop stays valid as it is in/s);
+  const state = join(root, "var/lib/samsa");
+  const kept = readdirSync(state).filter((name) => existsSync(join(state, name, "data/meta.properties")));
+  assert.match(kept.join(), /^replaced-[^,]*$/);
+  await startNode();
+  await assertEqualsDatabase();
+  await assert.rejects(connectSql(applicationOptions(leaked).sql).all`SELECT id FROM orders`);
+});
+
+test("a new machine gets new keys, and a sink that has kept a deleted row fails the restore until it is repaired", async () => {
+  await order(6);
+  await eventuallyEquals(async () => (await inSink()).at(-1), "6,city 0");
+  await node?.end("SIGTERM");
+  await inDatabase("DELETE FROM orders WHERE id = 6");
+  await order(7);
+  const [earlierKey, earlierBackups] = [appUrl(), backups()];
+  root = join(folder, "second");
+  cpSync(earlierBackups, backups(), { recursive: true });
+  assert.match(await restore(), /^1 .*has no settings. Copy that folder .* --host/);
+  assert.match(await restore(...ofNewMachine), /^1 .*public.orders differs in shop.report.*verify shop --repair/s);
+  await startNode();
+  assert.match(await samsa("connect", "verify", "shop", "--repair", ...asAdministrator()), /^0 /);
+  assert.match(await restore(...ofNewMachine), /^0 .*are current.\nSAMSA_APP_URL of shop is replaced/s);
+  assert.notEqual(appUrl(), earlierKey);
+  await assertEqualsDatabase();
+  assert.match(await samsa("deploy", "--key", keyFile("deploy.env")), /^0 .*Nothing to change/s);
+});
