@@ -150,6 +150,7 @@ for (const { postgres, version } of servers) {
   });
 
   test(`PostgreSQL ${version}: a file that cannot run names the remedy, and changes nothing`, async () => {
+    await asSuperuser("DROP ROLE IF EXISTS rds_replication");
     await asSuperuser("CREATE ROLE weak LOGIN CREATEROLE CREATEDB; CREATE ROLE nobody LOGIN");
     await run("postgres", "weak", "CREATE DATABASE refused");
     await assert.rejects(run("refused", "weak", fileOf("refused", "weak")), /weak may not let samsa_refused replicate/);
