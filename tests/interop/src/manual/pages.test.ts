@@ -55,7 +55,16 @@ test("each guide has tested steps, unless it is listed here", () => {
     "streams-examples",
     "testing",
   ];
-  const needOtherSystems = ["to-production", "compose", "docker", "platforms", "production", "apache-kafka", "copies"];
+  const needOtherSystems = [
+    "to-production",
+    "restoring-a-machine",
+    "compose",
+    "docker",
+    "platforms",
+    "production",
+    "apache-kafka",
+    "copies",
+  ];
   const withoutSteps = ["capacity", "concepts", "glossary", "health", "other-clients", "server-access"];
   const runAsDrills = ["standby"];
   const listed = [...examplesInOtherTests, ...runAsDrills, ...needOtherSystems, ...withoutSteps];
