@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { both, covering, type Suite, type SuiteRow } from "@samsa/interop-tests/suite";
 import { filesOfTier, stemOf } from "../../../tools/tests/tiers.ts";
 
-const core: readonly string[] = ["safety", "topics", "live-prices", "readings"];
+const core: readonly string[] = ["answers", "safety", "topics", "live-prices", "readings"];
 /**
  * These also run on Apache Kafka, because their results depend on the broker's responses. The other suites start no
  * broker, need a feature of Samsa, or only send requests that these suites or the interop suites send to Kafka too.
@@ -44,6 +44,7 @@ const covered: Readonly<Record<string, Suite["covers"]>> = {
   "web-gateway": webPages,
   shop: ["examples/shop", "packages/sql/src/live-client", "packages/console/src/browser/console/pages/sql"],
   chat: ["examples/chat", "docs/develop/database-to-page.md", "packages/sql/src/live-client"],
+  answers: ["examples/answers", "packages/client/src/keys"],
   tracker: ["docs/develop/live-queries.md", "packages/sql/src/live-client"],
   "live-tabs": ["packages/sql/src/live-client"],
   manual: ["docs/contents.md", "packages/console/src/browser/manual", "packages/console/tools/manual"],

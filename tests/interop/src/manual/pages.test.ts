@@ -75,3 +75,12 @@ test("each guide has tested steps, unless it is listed here", () => {
 test("the guide to events and jobs has the statements of the outbox", () => {
   assert(read("docs/develop/events-and-jobs.md").includes(outboxStatements.join("\n")));
 });
+
+test("the fragments of the guide to streaming answers are the code of its example", () => {
+  const unindented = (code: string): string => code.replaceAll(/^ +/gm, "");
+  const example = unindented(globSync("examples/answers/*.{ts,html}", { cwd: root }).map(read).join(""));
+  const blocks = read("docs/develop/streaming-answers.md").matchAll(/```[jt]s\n(?!import)(.*?)```/gs);
+  const fragments = Array.from(blocks, ([, code = ""]) => unindented(code));
+  assert(fragments.length > 0);
+  for (const fragment of fragments) assert(example.includes(fragment), fragment);
+});

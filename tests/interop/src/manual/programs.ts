@@ -24,6 +24,7 @@ export const guidesWithPrograms = [
   "share-groups",
   "sql",
   "sql-programs",
+  "streaming-answers",
   "streams",
   "streams-debugging",
   "streams-joins",
