@@ -115,6 +115,12 @@ switch (name) {
     await runQueuesBench(words.includes("--short"));
     break;
   }
+  case "keys": {
+    const { runKeysBench } = await import("./peers/keys.ts");
+    useTemporaryDirectory();
+    await runKeysBench(words.includes("--short"));
+    break;
+  }
   case "fetches": {
     const { runFetchesBench } = await import("./peers/fetches.ts");
     useTemporaryDirectory();

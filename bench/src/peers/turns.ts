@@ -1,4 +1,4 @@
-/** The warm-up and the rounds of `clients`, `queues` and `fetches`. */
+/** The warm-up and the rounds of `clients`, `queues`, `keys` and `fetches`. */
 import { inTurns } from "../beside-kafka.ts";
 import type { Measurements } from "../broker-turn.ts";
 import { geometricMean, type Rounds } from "../report.ts";

@@ -15,6 +15,7 @@ export const kafkaVersion = "4.3.1";
 export const newerKafkaVersion = "4.4.0";
 const javaVersion = 25;
 export const flinkVersion = "2.2.1";
+export const natsVersion = "2.15.4";
 /** The last release of Kafka 3, from which many users move. */
 export const olderKafkaVersion = "3.9.1";
 const cacheDirectory = process.env.SAMSA_INTEROP_CACHE ?? join(homedir(), ".cache", "samsa-interop");
@@ -69,6 +70,7 @@ export const paths = {
   pgx: join(cacheDirectory, "pgx", "pgx"),
   registryClients: join(cacheDirectory, "registry-clients"),
   bullmq: join(cacheDirectory, "bullmq"),
+  nats: join(cacheDirectory, "nats"),
   confluentClient: join(cacheDirectory, "confluent-client"),
   librdkafka: join(cacheDirectory, "librdkafka"),
   flink: join(cacheDirectory, "flink"),
@@ -432,6 +434,17 @@ function installBullMq(): void {
   once(paths.bullmq, packages.join(), () => sh("npm", [...options, ...packages]));
 }
 
+/** Debian's server is too old to read a subject's history in one request. The folder also gets the client for Node. */
+function installNats(): void {
+  debian("go", ["golang-go"]);
+  const program = `github.com/nats-io/nats-server/v2@v${natsVersion}`;
+  const packages = ["@nats-io/transport-node@3.5.0", "@nats-io/jetstream@3.5.0"];
+  once(paths.nats, [program, ...packages].join(), () => {
+    sh("go", ["install", program], { env: { GOBIN: paths.nats } });
+    sh("npm", ["install", "--silent", "--ignore-scripts", "--no-audit", "--prefix", paths.nats, ...packages]);
+  });
+}
+
 /**
  * Confluent publishes the binaries of its client only on GitHub, and librdkafka takes long to compile. So only the
  * binding is compiled, for this Node and conda-forge's librdkafka. Its process needs that `lib` in `LD_LIBRARY_PATH`.
@@ -548,6 +561,7 @@ export type Prerequisite =
   | "postgres"
   | "registry-clients"
   | "bullmq"
+  | "nats"
   | "confluent-client"
   | "node-drivers"
   | "builders"
@@ -602,6 +616,7 @@ export function install(needs: readonly Prerequisite[], log: (line: string) => v
     if (need === "postgres") installPostgres();
     if (need === "registry-clients") installRegistryClients();
     if (need === "bullmq") installBullMq();
+    if (need === "nats") installNats();
     if (need === "confluent-client") installConfluentClient();
     if (need === "postgres-server") installPostgresServer();
     if (need === "older-postgres")
