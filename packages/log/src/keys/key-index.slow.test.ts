@@ -60,7 +60,7 @@ test("at ten times the records, a start reads no more, and a key's last record a
     await readKeys();
     return { startBytes, lastBytes: t.simulation.costs().fileBytesRead / 50 };
   };
-  const [small, large] = await assertGrowth(23, costs, { startBytes: "constant", lastBytes: "linear" });
+  const { small, large } = await assertGrowth(23, costs, { startBytes: "constant", lastBytes: "linear" });
   // A lookup reads one page of each run, and their number is logarithmic.
   assert(large.lastBytes <= 2 * small.lastBytes, `${small.lastBytes} and ${large.lastBytes} bytes for one record`);
 });
