@@ -10,6 +10,7 @@ import {
 import type { Cluster } from "../cluster/cluster.ts";
 import { Deadline } from "../cluster/deadline.ts";
 import { formatBrokerAddress } from "../connections/broker-address.ts";
+import type { BrokerConnection } from "../connections/broker-connection.ts";
 import { KafkaError } from "../kafka-error.ts";
 
 export interface QueuedAppend {
@@ -59,6 +60,17 @@ export class AppendQueue {
     return append.deadline.within(result, `broker ${this.#destination.broker} did not respond`);
   }
 
+  /** Rejects with UNSUPPORTED_VERSION if the broker has no conditional appends. */
+  async connect(deadline: Deadline): Promise<BrokerConnection> {
+    const { topic, broker, purpose } = this.#destination;
+    const connection = await this.#cluster.connection({ broker }, deadline, purpose);
+    if (connection.offers(api)) return connection;
+    throw new KafkaError(
+      "UNSUPPORTED_VERSION",
+      `append to ${topic} needs Samsa 0.14 or later, but ${formatBrokerAddress(connection.address)} does not support AppendToKeys. Apache Kafka has no conditional appends; use send, or a decider of a streams application`,
+    );
+  }
+
   #schedule(): void {
     if (this.#isScheduled || this.#waiting.length === 0) return;
     this.#isScheduled = true;
@@ -80,13 +92,12 @@ export class AppendQueue {
 
   /** Never rejects. */
   async #request(taken: readonly Waiting[]): Promise<void> {
-    const { topic, broker, purpose } = this.#destination;
+    const { topic } = this.#destination;
     this.#requestsInFlight++;
     try {
       // Connecting and the request have their own timeouts.
       const deadline = new Deadline(this.#cluster.world.clock, Number.POSITIVE_INFINITY);
-      const connection = await this.#cluster.connection({ broker }, deadline, purpose);
-      if (!connection.offers(api)) throw unsupportedAppendError(topic, formatBrokerAddress(connection.address));
+      const connection = await this.connect(deadline);
       // The callers of the others have given up.
       const sent = taken.filter(({ append }) => !append.deadline.hasEnded);
       if (sent.length === 0) return;
@@ -100,11 +111,4 @@ export class AppendQueue {
       this.#schedule();
     }
   }
-}
-
-function unsupportedAppendError(topic: string, broker: string): KafkaError {
-  return new KafkaError(
-    "UNSUPPORTED_VERSION",
-    `append to ${topic} needs Samsa 0.14 or later, but ${broker} does not support AppendToKeys. Apache Kafka has no conditional appends; use send, or a decider of a streams application`,
-  );
 }

@@ -181,15 +181,14 @@ export class EventStreams {
 
   #sweep(): void {
     this.#scheduleSweep();
-    for (const stream of this.#streams)
-      if (this.#isStalled(stream)) this.#end(stream);
-      else if (stream.draining !== undefined) continue;
-      else if (this.#connections.isServerClosed(stream.id)) {
-        // A closed server waits for its responses, as at a deploy.
-        this.#connections.closeAfter(stream.id);
-        this.#end(stream);
-      } else if (this.#sweptMs >= stream.endMs) this.#end(stream);
-      else if (this.#sweptMs - stream.writtenMs >= heartbeatMs) this.#write(stream, ":\n\n");
+    for (const stream of this.#streams) {
+      // A closed server waits for its responses, as at a deploy.
+      const isServerClosed = this.#connections.isServerClosed(stream.id);
+      if (isServerClosed) this.#connections.closeAfter(stream.id);
+      if (isServerClosed || this.#sweptMs >= stream.endMs || this.#isStalled(stream)) this.#end(stream);
+      else if (stream.draining === undefined && this.#sweptMs - stream.writtenMs >= heartbeatMs)
+        this.#write(stream, ":\n\n");
+    }
   }
 }
 

@@ -11,9 +11,9 @@ import type { Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { requirePartitionLeader } from "../offsets/list-offsets.ts";
 import type { AtomicWriteRecord } from "../producer/placing/encoded-record.ts";
-import { type AppendDestination, AppendQueue, type QueuedAppend } from "./append-queue.ts";
+import { AppendQueue } from "./append-queue.ts";
 import { LayoutChangedError } from "./key-page.ts";
-import type { KeyReader, KeyTarget } from "./key-reader.ts";
+import { hashedPartition, type KeyReader, type KeyTarget } from "./key-reader.ts";
 
 export type RawAppendRecord = Pick<AtomicWriteRecord, "value"> & Partial<Pick<AtomicWriteRecord, "headers">>;
 
@@ -31,11 +31,13 @@ interface Append {
   readonly batch: Buffer;
   readonly expectedOffset: number;
   readonly deadline: Deadline;
-  /** Whether an earlier attempt may have written the records. */
-  wasSent: boolean;
+  /** The number of attempts that may have written the records. */
+  sends: number;
 }
 
 const appendIdHeader = "samsa.append";
+/** The leader learns a moment later than the client that a topic has got its index. */
+const sendsWithoutIndexMax = 5;
 /** The size of all unfinished appends of a topic. */
 const pendingBytesMax = 64 * 1_048_576;
 
@@ -68,12 +70,12 @@ export class KeyAppender {
       const message = `appends of ${pendingBytesMax} bytes are already waiting for ${this.#topic}; await their results to limit them`;
       throw new KafkaError("BAD_OPTION", message, { retriable: true });
     }
-    const append = { key, id, count: records.length, batch, expectedOffset: after ?? -1, deadline, wasSent: false };
+    const append = { key, id, count: records.length, batch, expectedOffset: after ?? -1, deadline, sends: 0 };
     this.#pendingBytes += batch.length;
     try {
       return await this.#cluster.persist(`appending to a key of ${this.#topic}`, deadline, () => this.#attempt(append));
     } catch (error) {
-      if (!append.wasSent || !KafkaError.is(error) || (error.code !== "TIMED_OUT" && error.code !== "ABORTED"))
+      if (append.sends === 0 || !KafkaError.is(error) || (error.code !== "TIMED_OUT" && error.code !== "ABORTED"))
         throw error;
       throw new KafkaError(error.code, `${error.message}; the records may have been appended`, { cause: error });
     } finally {
@@ -115,19 +117,22 @@ export class KeyAppender {
   }
 
   async #appendTo(target: KeyTarget, append: Append): Promise<AppendResult> {
-    const { batch: records, expectedOffset, deadline, wasSent: isRetry } = append;
+    const { batch: records, expectedOffset, deadline } = append;
+    const isRetry = append.sends > 0;
+    // Apache Kafka refuses the append before the whole topic is scanned for the key.
+    if (!target.layout.isStrict) await this.#queue(hashedPartition(target), isRetry).connect(deadline);
     const partition = await this.#reader.locate(target);
-    const broker = requirePartitionLeader(this.#cluster, this.#topic, partition);
-    const purpose = isRetry ? "repeated key appends" : "key appends";
-    append.wasSent = true;
-    const queued: QueuedAppend = { partition, expectedOffset, records, deadline };
-    const result = await this.#queue({ topic: this.#topic, broker, purpose }).send(queued);
+    const queue = this.#queue(partition, isRetry);
+    append.sends++;
+    const result = await queue.send({ partition, expectedOffset, records, deadline });
     const offset = Number(result.offset);
     if (result.errorCode !== errorCode.NONE) {
       const what = `appending to a key of ${this.#topic}-${partition}`;
       const error = KafkaError.ofCode(result.errorCode, what, result.errorMessage, {
         topic: "READ and WRITE on the topic",
       });
+      if (error.code === "INVALID_CONFIG" && append.sends < sendsWithoutIndexMax)
+        throw new KafkaError(error.code, error.message, { retriable: true });
       if (!error.retriable) await this.#checkLayout(target);
       throw error;
     }
@@ -160,9 +165,11 @@ export class KeyAppender {
     return undefined;
   }
 
-  #queue(destination: AppendDestination): AppendQueue {
-    const name = `${destination.purpose} ${destination.broker}`;
-    const queue = this.#queues.get(name) ?? new AppendQueue(this.#cluster, destination);
+  #queue(partition: number, isRetry: boolean): AppendQueue {
+    const broker = requirePartitionLeader(this.#cluster, this.#topic, partition);
+    const purpose = isRetry ? "repeated key appends" : "key appends";
+    const name = `${purpose} ${broker}`;
+    const queue = this.#queues.get(name) ?? new AppendQueue(this.#cluster, { topic: this.#topic, broker, purpose });
     this.#queues.set(name, queue);
     return queue;
   }

@@ -55,7 +55,7 @@ export interface RespondOptions<Key, Value> {
   /** Returns what the page gets as JSON, or undefined to leave the record out. By default the page gets the value. */
   readonly data?: (record: KeyRecord<Key, Value>) => unknown;
   /**
-   * A response ends after this time at the latest. The page reconnects, so that the route checks its login again. The
+   * A response ends after about this time. The page reconnects, so that the route checks its login again. The
    * default is five minutes.
    */
   readonly recheckMs?: number;

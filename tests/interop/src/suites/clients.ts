@@ -31,6 +31,7 @@ export const clientSuites: readonly Suite[] = [
       { name: "share-faults", needs: ["kafka"], brokers: both },
     ],
   ),
+  ...covering(["packages/client/src/keys"], [{ name: "keyed-topics", needs: ["kafka", "kcat"], brokers: both }]),
   ...covering(
     ["packages/servers/src/web-gateway"],
     [{ name: "web-gateway", needs: ["kafka"], brokers: ["apache-kafka"] }],

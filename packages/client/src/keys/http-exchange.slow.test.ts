@@ -1,0 +1,49 @@
+/** `respond` in Node's `http`, with a real `EventSource`. */
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { createServer, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { createInterface } from "node:readline";
+import { test } from "node:test";
+import { startNode } from "samsa";
+import { Kafka } from "../index.ts";
+
+const page = `
+  const source = new EventSource(process.argv[1]);
+  source.onmessage = ({ data }) => console.log(data);
+  source.addEventListener("gone", () => console.log('"gone"'));`;
+
+test("an EventSource continues through a deploy, and stops when its topic is replaced", async (t) => {
+  await using node = await startNode();
+  await using kafka = new Kafka(node.clientOptions);
+  const chats = kafka.topic("chats", { keyed: true });
+  const listen = async (port: number): Promise<Server> => {
+    const server = createServer((request, response) => void chats.respond(request, response, "ann"));
+    t.after(() => server.close().closeAllConnections());
+    await once(server.listen(port, "127.0.0.1"), "listening");
+    return server;
+  };
+  const old = await listen(0);
+  const { port } = old.address() as AddressInfo;
+  const url = `http://127.0.0.1:${port}/`;
+  const child = spawn(process.execPath, ["--experimental-eventsource", "--no-warnings", "-e", page, url]);
+  t.after(() => child.kill());
+  const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
+  const received = async (): Promise<unknown> => JSON.parse((await lines.next()).value);
+
+  const forged = "one\n\ndata: 1\r\rdata: 2";
+  await chats.send({ key: "ann", value: forged });
+  assert.equal(await received(), forged);
+  const { status, headers } = await fetch(url, { method: "HEAD" });
+  assert.deepEqual([status, headers.get("content-type")], [200, "text/event-stream"]);
+  // The server closes although a response is open.
+  await once(old.close(), "close");
+  await chats.send({ key: "ann", value: "missed" });
+  await listen(port);
+  assert.equal(await received(), "missed");
+  await kafka.admin().topics.delete(["chats"]);
+  await chats.send(["a", "b", "c"].map((value) => ({ key: "ann", value })));
+  assert.equal(await received(), "gone");
+  assert.equal((await lines.next()).done, true, "the page has stopped reconnecting");
+});
