@@ -133,12 +133,12 @@ export class Topic<Key, Value, KeyInput = Key, ValueInput = Value> {
    * for (const { offset, value } of await accounts.history("alice")) console.log(offset, value.cents);
    */
   history(key: KeyInput, options: HistoryOptions = {}): KeyHistory<Key, Value> {
-    return new LazyHistory(async () => (await this.#keys("history")).history(key, options));
+    return new LazyHistory(() => this.#withKeys("history", (keys) => keys.history(key, options)));
   }
 
   /** Returns the last committed record of a key, or undefined if the key has none. */
-  async last(key: KeyInput, options: CallOptions = {}): Promise<KeyRecord<Key, Value> | undefined> {
-    return (await this.#keys("last")).last(key, options);
+  last(key: KeyInput, options: CallOptions = {}): Promise<KeyRecord<Key, Value> | undefined> {
+    return this.#withKeys("last", (keys) => keys.last(key, options));
   }
 
   /**
@@ -149,7 +149,7 @@ export class Topic<Key, Value, KeyInput = Key, ValueInput = Value> {
    * for await (const { value } of chats.follow("conversation-7")) console.log(value);
    */
   follow(key: KeyInput, options: FollowOptions = {}): AsyncIterableIterator<KeyRecord<Key, Value>> {
-    return flattenPages(async () => (await this.#keys("follow")).follow(key, options), options?.signal);
+    return flattenPages(() => this.#withKeys("follow", (keys) => keys.follow(key, options)), options?.signal);
   }
 
   /**
@@ -160,8 +160,8 @@ export class Topic<Key, Value, KeyInput = Key, ValueInput = Value> {
    * const events = await accounts.history("alice");
    * await accounts.append("alice", [{ cents: -700 }], { after: events.at(-1)?.offset ?? null });
    */
-  async append(key: KeyInput, values: readonly ValueInput[], options: AppendOptions): Promise<AppendResult> {
-    return (await this.#keys("append")).append(key, values, options);
+  append(key: KeyInput, values: readonly ValueInput[], options: AppendOptions): Promise<AppendResult> {
+    return this.#withKeys("append", (keys) => keys.append(key, values, options));
   }
 
   /**
@@ -179,14 +179,18 @@ export class Topic<Key, Value, KeyInput = Key, ValueInput = Value> {
     key: KeyInput,
     options?: RespondOptions<Key, Value>,
   ): Promise<void>;
-  async respond(...given: readonly unknown[]): Promise<unknown> {
-    return (await this.#keys("respond")).respond(given);
+  respond(...given: readonly unknown[]): Promise<unknown> {
+    return this.#withKeys("respond", (keys) => keys.respond(given));
   }
 
-  async #keys(method: string): Promise<TypedKeys<Key, Value>> {
+  /** It awaits only once, so that an `append` begins before a `kafka.close()` that directly follows it. */
+  async #withKeys<Result>(
+    method: string,
+    use: (keys: TypedKeys<Key, Value>) => Result | Promise<Result>,
+  ): Promise<Result> {
     if (!this.#isKeyed)
       throw new KafkaError("BAD_OPTION", `topic.${method} needs kafka.topic("${this.name}", { keyed: true })`);
-    return (await this.#context.kafka.keys()).typed(this.name, this.#encoding);
+    return use((await this.#context.kafka.keys()).typed(this.name, this.#encoding));
   }
 
   /** The records wait for a missing topic, and fail by themselves if it never comes. */

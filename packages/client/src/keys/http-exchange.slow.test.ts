@@ -45,5 +45,10 @@ test("an EventSource continues through a deploy, and stops when its topic is rep
   await kafka.admin().topics.delete(["chats"]);
   await chats.send(["a", "b", "c"].map((value) => ({ key: "ann", value })));
   assert.equal(await received(), "gone");
+  // The broker would have created the topic with its default retention.
+  const [described] = await kafka
+    .admin()
+    .configs.describe([{ type: "topic", name: "chats" }], { keys: ["retention.ms"] });
+  assert.equal(described?.configs?.[0]?.value, "-1");
   assert.equal((await lines.next()).done, true, "the page has stopped reconnecting");
 });

@@ -126,6 +126,7 @@ test("concurrent appends share a request, a read takes one, and followers share 
 test("a producer keeps compressed batches small in a keyed topic", (t) =>
   onOneNode(t, "index", async ({ kafka, simulation }) => {
     kafka.topic("keyed", keyed);
+    await kafka.admin().topics.create([{ name: "plain" }]);
     const producer = kafka.producer({ compression: "gzip" });
     const batchesOf = async (topic: string): Promise<number> => {
       await producer.send(

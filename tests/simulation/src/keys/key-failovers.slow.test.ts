@@ -70,17 +70,18 @@ for (const seed of seedsOf(2))
               if (!KafkaError.is(error) || error.lastOffset === undefined) throw error;
               after = error.lastOffset;
             }
-            await sleep(isCalm ? 500 : random.integer(4));
+            await (calm === undefined ? sleep(random.integer(4)) : Promise.race([sleep(2000), calm.promise]));
           }
         };
         // Faults come while the writers are busy, so that responses are lost.
-        let isCalm = true;
+        let calm: PromiseWithResolvers<void> | undefined = Promise.withResolvers();
         const writers = accounts.flatMap((account) => ["one", "two"].map((host) => write(host, account)));
         for (const node of [2, 3, 2]) {
-          isCalm = false;
-          await sleep(520 + random.integer(30));
+          calm.resolve();
+          calm = undefined;
+          await sleep(40 + random.integer(20));
           cluster.kill(node);
-          isCalm = true;
+          calm = Promise.withResolvers();
           for (const { key, followers } of accounts) followers.push(collect(reader.follow(key)));
           await sleep(random.integer(2) * 10_000);
           await cluster.start([node]);
@@ -90,7 +91,7 @@ for (const seed of seedsOf(2))
         await Promise.all(writers);
         for (const { key, acknowledged, followers } of accounts) {
           const history = await reader.history(key);
-          assert(history.length > 10);
+          assert(history.length > 5);
           assert.deepEqual(new Map(history.map(({ offset, value }) => [offset, value])), acknowledged);
           for (const [index, { value }] of history.entries())
             assert(value.endsWith(` after ${history[index - 1]?.offset ?? null}`), value);

@@ -12,7 +12,7 @@ export async function onOneNode(
   play: (scene: OneNode) => Promise<void>,
 ): Promise<void> {
   if (mode === "scan") hideApis(t, /^(READ_KEY|APPEND_TO_KEYS)$/);
-  const scene = new OneNode({ "auto.create.topics.enable": "true" });
+  const scene = new OneNode();
   await scene.start();
   await scene.play(() => play(scene));
   await scene.stop();
