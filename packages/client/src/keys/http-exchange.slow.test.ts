@@ -12,7 +12,10 @@ import { Kafka } from "../index.ts";
 const page = `
   const source = new EventSource(process.argv[1]);
   source.onmessage = ({ data }) => console.log(data);
-  source.addEventListener("gone", () => console.log('"gone"'));`;
+  source.addEventListener("gone", () => console.log('"gone"'));
+  // The pause before a reconnect does not keep Node alive.
+  process.stdin.resume();
+  source.onerror = () => source.readyState === EventSource.CLOSED && process.exit();`;
 
 test("an EventSource continues through a deploy, and stops when its topic is replaced", async (t) => {
   await using node = await startNode();
