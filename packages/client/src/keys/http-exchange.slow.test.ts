@@ -33,7 +33,7 @@ test("an EventSource continues through a deploy, and stops when its topic is rep
   const child = spawn(process.execPath, ["--experimental-eventsource", "--no-warnings", "-e", page, url]);
   t.after(() => child.kill());
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
-  const received = async (): Promise<unknown> => JSON.parse((await lines.next()).value);
+  const received = async (): Promise<unknown> => JSON.parse((await lines.next()).value ?? "null");
 
   const forged = "one\n\ndata: 1\r\rdata: 2";
   await chats.send({ key: "ann", value: forged });

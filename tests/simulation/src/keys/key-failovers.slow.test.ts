@@ -62,7 +62,7 @@ for (const seed of seedsOf(2))
           const topic = topicOf(host);
           let after: number | null = null;
           for (let count = 0; !isOver; count++) {
-            const value = `${host} ${count} after ${after}`;
+            const value: string = `${host} ${count} after ${after}`;
             try {
               after = (await topic.append(key, [value], { after })).offset;
               acknowledged.set(after, value);
