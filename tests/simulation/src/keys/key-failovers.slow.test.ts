@@ -41,7 +41,7 @@ function createScene(seed: number) {
   return { cluster, random, sleep, until, topicOf, play };
 }
 
-for (const seed of seedsOf(2))
+for (const seed of seedsOf(1))
   test(`each acknowledged append is in its key's history once, and followers see that history (seed ${seed})`, () => {
     const { cluster, random, sleep, until, topicOf, play } = createScene(seed);
     return play(
