@@ -18,7 +18,7 @@ import { largeAppendBytes } from "../pacing/append-threads.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import type { LogFlusher } from "../segments/flusher.ts";
 import type { LogSegment } from "../segments/segment.ts";
-import type { Append } from "./append.ts";
+import { type Append, singleAppend } from "./append.ts";
 import type { AppendCoalescer, CoalescedAppendWriter } from "./append-coalescer.ts";
 
 /** With more bytes than this waiting for a slow disk, further appends are refused. */
@@ -116,6 +116,13 @@ export class AppendQueue implements CoalescedAppendWriter<Append> {
   /** Resolves when nothing is queued and no write is in progress. */
   async drain(): Promise<void> {
     while (this.#phase !== "idle" || this.#queue !== undefined) await this.#nextIdle();
+  }
+
+  /** Unlike `drain`, it does not wait for later appends. */
+  async whenQueuedAreWritten(): Promise<void> {
+    if (this.endOffset === this.#state.logEndOffset) return;
+    const empty = { records: Buffer.alloc(0), owner: undefined, leaderEpoch: -1, origin: "client" } as const;
+    await new Promise((resolve) => this.push(singleAppend(empty, resolve).refuse(errorCode.NONE)));
   }
 
   #nextIdle(): Promise<void> {

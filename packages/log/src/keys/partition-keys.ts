@@ -1,6 +1,4 @@
 /** What a partition's log offers for keys, and the lifetime of its index, which follows `samsa.key.index`. */
-import { errorCode } from "@samsa/protocol";
-import { singleAppend } from "../appending/append.ts";
 import type { AppendQueue } from "../appending/append-queue.ts";
 import type { PartitionLogState } from "../partition-state.ts";
 import { hashKey } from "./key-hash.ts";
@@ -42,10 +40,8 @@ export class PartitionKeys {
   }
 
   /** Resolves when the batches that are queued now are written, or have failed. A watch only sees later ones. */
-  async whenQueuedAreWritten(): Promise<void> {
-    if (this.#queue.endOffset === this.#state.logEndOffset) return;
-    const empty = { records: Buffer.alloc(0), owner: undefined, leaderEpoch: -1, origin: "client" } as const;
-    await new Promise((resolve) => this.#queue.push(singleAppend(empty, resolve).refuse(errorCode.NONE)));
+  whenQueuedAreWritten(): Promise<void> {
+    return this.#queue.whenQueuedAreWritten();
   }
 
   /** Opens the index, or deletes it, as the configuration says. */
