@@ -5,6 +5,7 @@ import { int32 } from "@samsa/client";
 import { withBytesRead } from "@samsa/client/read-bytes";
 import { silentLogger } from "@samsa/env";
 import { startTestNodeFixture, waitUntil } from "../../../../tools/node-fixture.ts";
+import type { Row } from "../../../common/values/sql-value.ts";
 import { openSqlService } from "../../service/open-service.ts";
 
 const { brokers, kafka, directory } = await startTestNodeFixture();
@@ -69,6 +70,24 @@ test("a SELECT of one key of a stream uses the key index, and returns the rows o
     await producer.send("indexed", others);
     for (const dialect of dialects) assert((await bytesOf("indexed", dialect)) < 5000, dialect);
     assert((await bytesOf("plain")) > 500_000);
+  });
+
+  await t.test("a prepared SELECT reads the key of each run, also with a parameter of a wider type", async () => {
+    const rowsOf = async (text: string, values: Row): Promise<string[]> => {
+      const statement = await service.prepare(text, sessionOf("postgresql"));
+      const rows: string[] = [];
+      for (const value of values)
+        rows.push((await Array.fromAsync(statement.run([value], { signal: t.signal }))).flat(2).sort().join());
+      return rows;
+    };
+    const byText = () => rowsOf("SELECT n FROM indexed WHERE id = $1", ["ann", "bo", null, "ann"]);
+    assert.deepEqual(await byText(), ["0,1", "2", "", "0,1"]);
+    assert((await withBytesRead(() => rowsOf("SELECT n FROM indexed WHERE id = $1", ["ann", "bo"])))[1] < 5000);
+    assert.deepEqual(await rowsOf("SELECT n FROM numbers WHERE id = $1::bigint", [5, 2 ** 40]), ["0,1", ""]);
+    assert.deepEqual(await rowsOf("SELECT n FROM numbers WHERE id = $1::float8", [6, 5.5]), ["2", ""]);
+    for (const [value, rows] of Object.entries({ "5.0": "[0][1]", "5.5": "", "5000000000": "" }))
+      for (const dialect of dialects)
+        assert.equal(await select(`SELECT n FROM numbers WHERE id = ${value}`, dialect), rows);
   });
 
   await t.test("the advice for an index on a stream can be followed", async () => {

@@ -39,6 +39,11 @@ function bytesOfOnlyKey(source: DataSource, keys: NeededKeys): Buffer | undefine
   const [value] = key.values;
   // All invalid UTF-8 is read as U+FFFD.
   if (typeof value === "string" && value.toWellFormed().includes("\ufffd")) return undefined;
+  // A parameter can have a wider type than the key.
+  const fits = (number: number): boolean =>
+    column.type.kind === "INT" ? (number | 0) === number : Number.isSafeInteger(number);
+  if (typeof value === "bigint" ? column.type.kind === "INT" : typeof value === "number" && !fits(value))
+    return undefined;
   const bytes = createKeyWriter({ format: source.keyFormat, columns: [column] })(key.values);
   return bytes === null ? undefined : toBufferView(bytes);
 }
