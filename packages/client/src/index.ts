@@ -141,13 +141,22 @@ export type { DeadJob, DeadJobsOptions } from "./queue/dead-jobs.ts";
 export type { Queue } from "./queue/queue.ts";
 export type {
   AddJobOptions,
+  DeadJobNotice,
   EmptyQueueOptions,
+  FollowJobOptions,
   Job,
+  JobGroupsOptions,
   QueueOptions,
   RecurringJob,
+  TransactionalCancelOptions,
   WorkOptions,
 } from "./queue/queue-options.ts";
 export type { QueueCounts } from "./queue/queue-state.ts";
+export { RetryLater } from "./queue/retry-later.ts";
+export type { JobScheduling } from "./queue/scheduler/job-events.ts";
+export type { JobStatus } from "./queue/scheduler/job-status.ts";
+export type { JobRate } from "./queue/scheduler/schedule.ts";
+export type { JobGroup } from "./queue/scheduler/scheduled-jobs.ts";
 export type { ShareConsumer } from "./share-consumer/share-consumer.ts";
 export type { ShareConsumerOptions } from "./share-consumer/share-consumer-options.ts";
 export type { ShareRecord } from "./share-consumer/share-record.ts";

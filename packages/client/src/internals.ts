@@ -204,6 +204,9 @@ export {
   recordOfCancel,
   schedulerTopicOf,
 } from "./queue/scheduler/job-events.ts";
+export type { JobState } from "./queue/scheduler/job-state.ts";
+export { statusOfJob } from "./queue/scheduler/job-status.ts";
+export { ScheduledJobs } from "./queue/scheduler/scheduled-jobs.ts";
 export { createSchedulerTopics } from "./queue/scheduler/scheduler-topics.ts";
 export { createTopic } from "./replay/create-topic.ts";
 export { DeleteRetentions } from "./replay/delete-retentions.ts";

@@ -156,6 +156,14 @@ export class Kafka {
     });
   }
 
+  /**
+   * The deadline of one request, within a call that can have any number of them.
+   * @internal
+   */
+  requestDeadline({ leftMs, signal }: Deadline): Deadline {
+    return new Deadline(this.#cluster.world.clock, Math.min(leftMs, this.#settings.timeoutMs), signal);
+  }
+
   /** Manages topics, configurations, groups and everything else in the cluster. */
   admin(options: AdminOptions = {}): Admin {
     return new Admin(this.#cluster, { ...options, timeoutMs: this.#settings.timeoutMs, logger: this.#logger });

@@ -13,15 +13,17 @@ export function traceRecordHandler<Item extends Received, Context>(
   handler: (record: Item, context: Context) => unknown,
   group: string | undefined,
 ): (record: Item, context: Context) => unknown {
-  const traced = async (record: Item, context: Context): Promise<void> => {
+  const traced = async (record: Item, context: Context): Promise<unknown> => {
     const event = startProcessing(record, group);
+    let result: unknown;
     try {
-      await (event.run === undefined ? handler(record, context) : event.run(() => handler(record, context)));
+      result = await (event.run === undefined ? handler(record, context) : event.run(() => handler(record, context)));
     } catch (error) {
       processTracingChannel.fail(event, error);
       throw error;
     }
     processTracingChannel.finish(event);
+    return result;
   };
   return (record, context) =>
     processTracingChannel.hasSubscribers ? traced(record, context) : handler(record, context);

@@ -29,6 +29,11 @@ export class LazyProxyCallResult implements Promise<unknown> {
     return this.then(null, onFailed);
   }
 
+  /** For a method that returns an iterator. */
+  async *[Symbol.asyncIterator](): AsyncGenerator<unknown> {
+    yield* (await this) as AsyncIterable<unknown>;
+  }
+
   finally(onSettled?: (() => void) | null): Promise<unknown> {
     return this.then().finally(onSettled);
   }

@@ -13,10 +13,12 @@ import type { JobWriter } from "./job-writer.ts";
 import { type PartitionRange, readRange, readRanges } from "./offset-ranges.ts";
 import { isSamsaCluster } from "./queue-setup.ts";
 import { deleteObsoleteMarkers, prepareMarkers, readRemovedOffsets, writeMarker } from "./removal-markers.ts";
+import { recordOfAdd } from "./scheduler/job-events.ts";
 
 /** A job that gets no further attempt, with its last error. */
 export interface DeadJob {
   readonly id: string;
+  readonly group?: string;
   readonly attempts: number;
   /** The message of the last error. */
   readonly error: string;
@@ -67,8 +69,10 @@ export class DeadJobs {
   readonly #queue: string;
   readonly #topic: string;
   readonly #writer: JobWriter;
+  readonly #prepareScheduler: () => Promise<unknown>;
 
-  constructor(kafka: Kafka, queue: string, writer: JobWriter) {
+  constructor(kafka: Kafka, queue: string, writer: JobWriter, prepareScheduler: () => Promise<unknown>) {
+    this.#prepareScheduler = prepareScheduler;
     this.#kafka = kafka;
     this.#queue = queue;
     this.#topic = deadTopicOf(queue);
@@ -90,9 +94,9 @@ export class DeadJobs {
     for (const range of await this.#readRanges())
       for await (const records of this.#batches(range, deadline))
         for (const record of records) {
-          const { id, attempt, error = "", stack = null } = readJobFields(record);
+          const { id, group, attempt, error = "", stack = null } = readJobFields(record);
           const value = record.value?.toString("utf8", 0, shownValueBytesMax) ?? null;
-          yield { id, attempts: attempt, error, stack, timestamp: record.timestamp, value };
+          yield { id, ...(group && { group }), attempts: attempt, error, stack, timestamp: record.timestamp, value };
         }
   }
 
@@ -175,7 +179,6 @@ export class DeadJobs {
     deadline: Deadline,
   ): Promise<number> {
     const writer = this.#writer;
-    const fresh = { attempt: 1, at: 0, error: undefined, stack: undefined };
     // This deletes nothing, but fails without the permission, and during a long backup. Otherwise each call would add
     // the jobs again.
     successful(
@@ -188,7 +191,7 @@ export class DeadJobs {
         const isDeleted = record.offset < deleteBelow;
         if (isChosen(record)) {
           count++;
-          if (action === "retry") await writer.write(copyJob(record, fresh));
+          if (action === "retry") await this.#addAgain(record);
           if (!isDeleted) await writeMarker(writer, this.#queue, range, record.offset);
         } else if (isDeleted) await writer.write({ ...copyJob(record), timestamp: record.timestamp }, true);
       });
@@ -201,6 +204,13 @@ export class DeadJobs {
     }
     if (deleteBelow > deleted) await this.#deleteBelow(range.partition, deleteBelow, deadline);
     return count;
+  }
+
+  async #addAgain(record: StoredJob): Promise<unknown> {
+    const job = copyJob(record, { attempt: 1, at: 0, error: undefined, stack: undefined });
+    if (job.priority === undefined) return this.#writer.write(job);
+    await this.#prepareScheduler();
+    return this.#writer.writeEvent(recordOfAdd(this.#queue, job, job));
   }
 
   /** The copies are written, so this outwaits a backup that has started meanwhile. */

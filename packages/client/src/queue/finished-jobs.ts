@@ -20,6 +20,7 @@ export async function removeFinishedJobs(
   { kafka, queue, world, logger }: Omit<DelayMoverContext, "writer">,
   receivedJobs: () => number,
   signal: AbortSignal,
+  topic: string = queue,
 ): Promise<void> {
   const stopping = new Deadline(world.clock, Number.POSITIVE_INFINITY, signal);
   const processed = new ProcessedRecords(kafka, { ignoredGroupId: queue, hiddenGroupsLogger: logger });
@@ -29,7 +30,7 @@ export async function removeFinishedJobs(
   const remove = async (): Promise<void> => {
     const received = receivedJobs();
     try {
-      if (await removeOnce(kafka.admin(), processed, queue, { signal })) doneAt = received;
+      if (await removeOnce(kafka.admin(), processed, { group: queue, topic }, { signal })) doneAt = received;
     } catch (error) {
       const isRefused = KafkaError.is(error) && /AUTHORIZATION_FAILED|POLICY_VIOLATION/.test(error.code);
       const level = isRefused && !hasWarned ? "warn" : "debug";
@@ -48,7 +49,7 @@ export async function removeFinishedJobs(
 async function removeOnce(
   admin: Admin,
   processed: ProcessedRecords,
-  topic: string,
+  { group, topic }: { readonly group: string; readonly topic: string },
   options: CallOptions,
 ): Promise<boolean> {
   const ranges = (await readRanges(admin, topic, { isolation: "read_committed" })).filter(
@@ -56,7 +57,7 @@ async function removeOnce(
   );
   if (ranges.length === 0) return true;
   // The stored start offset is one acknowledgement behind. A lag of 0 covers all that was there before this request.
-  const states = successful(await admin.shareGroups.offsets(topic, options));
+  const states = successful(await admin.shareGroups.offsets(group, options));
   const finished = ranges.flatMap(({ partition, start, end }) => {
     const state = states.find((each) => each.topic === topic && each.partition === partition);
     const offset = state?.lag === 0 ? end : Math.min(end, state?.startOffset ?? 0);

@@ -35,6 +35,11 @@ export interface JobFields {
   readonly stack?: string | undefined;
   /** The job may have killed a worker, so it runs alone. */
   readonly isSuspect?: boolean;
+  readonly group?: string | undefined;
+  /** Exactly the jobs of the scheduler have one, so a dead job returns there. */
+  readonly priority?: number | undefined;
+  /** The record is no job, but asks for a call of `onDead`. The job became dead after so many attempts. */
+  readonly deadAfter?: number | undefined;
 }
 
 export interface JobToWrite extends JobFields {
@@ -56,6 +61,7 @@ export function readJobFields({ partition, offset, headers }: StoredJob): JobFie
     const number = Math.ceil(Number(bytes?.toString()));
     return Number.isSafeInteger(number) && number > 0 ? number : undefined;
   };
+  const priority = headers["samsa.job.priority"];
   return {
     id: headers["samsa.job.id"]?.toString() || `${partition}-${offset}`,
     at: positive(headers["samsa.job.at"]) ?? 0,
@@ -63,6 +69,9 @@ export function readJobFields({ partition, offset, headers }: StoredJob): JobFie
     error: headers["samsa.job.error"]?.toString(),
     stack: headers["samsa.job.stack"]?.toString(),
     isSuspect: headers["samsa.job.suspect"] !== undefined,
+    group: headers["samsa.job.group"]?.toString(),
+    priority: priority ? Number(priority.toString()) | 0 : undefined,
+    deadAfter: positive(headers["samsa.job.dead.after"]),
   };
 }
 
@@ -89,12 +98,16 @@ export function headersForHandler({ headers }: StoredJob): RecordHeaders {
   return headers;
 }
 
-export function headersOfJob({ headers, id, at, attempt, error, stack, isSuspect }: JobToWrite): HeaderToWrite[] {
+export function headersOfJob(job: JobToWrite): HeaderToWrite[] {
+  const { headers, id, at, attempt, error, stack, isSuspect, group, priority, deadAfter } = job;
   const all = [...headers, { key: "samsa.job.id", value: id }];
   if (at > 0) all.push({ key: "samsa.job.at", value: String(at) });
   if (attempt > 1) all.push({ key: "samsa.job.attempt", value: String(attempt) });
   if (error !== undefined) all.push({ key: "samsa.job.error", value: error });
   if (stack !== undefined) all.push({ key: "samsa.job.stack", value: stack });
   if (isSuspect) all.push({ key: "samsa.job.suspect", value: "true" });
+  if (group !== undefined) all.push({ key: "samsa.job.group", value: group });
+  if (priority !== undefined) all.push({ key: "samsa.job.priority", value: String(priority) });
+  if (deadAfter !== undefined) all.push({ key: "samsa.job.dead.after", value: String(deadAfter) });
   return all;
 }

@@ -1,7 +1,7 @@
 /**
- * Runs the jobs that a worker has acquired.
+ * Runs the jobs that a worker has acquired: plain ones, and those that the scheduler has passed on.
  *
- * Invariant: a job is accepted only after its handler has succeeded, or its copy is acknowledged.
+ * Invariant: a job is accepted only after its handler has succeeded, or its copy or its outcome is acknowledged.
  */
 
 import { type Logger, messageOf, type World } from "@samsa/env";
@@ -9,31 +9,28 @@ import { CallContext } from "#callers";
 import { traceRecordHandler } from "#traced-processing";
 import { Deadline } from "../cluster/deadline.ts";
 import { HandlerPacer } from "../consumer/handler-pacer.ts";
-import { ReceivedRecord } from "../consumer/received-record.ts";
 import { Attempt } from "../consumer/running/attempt.ts";
 import { backoffAfter, reasonForGivingUp } from "../consumer/running/backoff.ts";
 import { isPermanentError, PermanentError } from "../consumer/running/retries.ts";
 import type { Kafka } from "../kafka.ts";
+import { KafkaError } from "../kafka-error.ts";
 import type { RecordInProgress } from "../share-consumer/locked-records.ts";
 import type { ShareConsumer, UndecodedRecordHandler } from "../share-consumer/share-consumer.ts";
 import { messageOfThrown, stackOf } from "../stack-of.ts";
 import { createRecordOrigin, prepareDeserialization } from "../values/prepare-record.ts";
 import { bytes, decodeValue, type ValueType } from "../values/value-type.ts";
-import {
-  copyJob,
-  dueTimeHeader,
-  headersForHandler,
-  type JobFields,
-  readJobFields,
-  type StoredJob,
-} from "./job-record.ts";
+import type { HeldJob } from "./held-job.ts";
+import { dueTimeHeader, headersForHandler, type JobFields, type StoredJob } from "./job-record.ts";
 import { failingDelivery, type JobRun, JobRuns } from "./job-runs.ts";
+import { JobSlots } from "./job-slots.ts";
 import type { JobWriter } from "./job-writer.ts";
 import type { Job, WorkOptions } from "./queue-options.ts";
+import { isRetryLater } from "./retry-later.ts";
 import { SuspectJobs } from "./suspect-jobs.ts";
 
 const rescueMsMax = 10_000;
 const handOverMsMax = 2000;
+const progressBytesMax = 4096;
 export const errorCharactersMax = 1000;
 
 export interface JobRunnerContext<Value> {
@@ -45,21 +42,50 @@ export interface JobRunnerContext<Value> {
   readonly type: ValueType<Value>;
 }
 
-type WorkSettings = Required<Omit<WorkOptions, "recurring" | "removeFinished" | "timeoutMs">>;
+/** A pause and a rate limit. */
+export interface StartGate {
+  /** The most jobs that the worker should fetch now. */
+  readonly jobsWanted: number;
+  /** Whether a job may start. Otherwise it goes back to the queue. */
+  admit(): boolean | Promise<boolean>;
+  /** Called when `jobsWanted` may have risen. */
+  onChange: (() => void) | undefined;
+}
+
+/** One of the worker's two consumers. */
+export interface JobSource {
+  readonly consumer: ShareConsumer<unknown, unknown>;
+  readonly isOpen: () => boolean;
+  /** Returns a promise instead if the record is no job that can run. That promise acknowledges the record. */
+  readonly hold: (taken: RecordInProgress) => HeldJob | Promise<void>;
+}
+
+interface WorkSettings<Value>
+  extends Required<Pick<WorkOptions, "concurrency" | "attempts" | "backoffMs" | "handlerTimeoutMs" | "onBadJob">> {
+  readonly onDead: WorkOptions<Value>["onDead"];
+}
 
 interface Running {
   readonly run: JobRun;
-  readonly record: StoredJob;
-  readonly id: string;
+  readonly job: HeldJob;
 }
 
-export class JobRunner<Value> implements UndecodedRecordHandler {
+/** A job from its arrival on. */
+interface Arrival {
+  readonly taken: RecordInProgress;
+  readonly job: HeldJob;
+  hasSlot: boolean;
+}
+
+export class JobRunner<Value> {
   readonly #context: JobRunnerContext<Value>;
-  readonly #consumer: ShareConsumer<unknown, unknown>;
-  readonly #options: WorkSettings;
+  readonly #options: WorkSettings<Value>;
+  readonly #gate: StartGate;
   readonly #call: (record: StoredJob, running: Running) => unknown;
   readonly #callers = new CallContext<Attempt>();
   readonly #runs: JobRuns;
+  readonly #slots: JobSlots;
+  readonly #consumers = new Set<JobSource["consumer"]>();
   readonly #pacer: HandlerPacer;
   /** The jobs whose handlers are running. */
   readonly #running = new Map<Attempt, Running>();
@@ -74,20 +100,23 @@ export class JobRunner<Value> implements UndecodedRecordHandler {
 
   constructor(
     context: JobRunnerContext<Value>,
-    consumer: ShareConsumer<unknown, unknown>,
+    gate: StartGate,
     handler: (job: Job<Value>) => unknown,
-    options: WorkSettings,
+    options: WorkSettings<Value>,
   ) {
+    const { clock } = context.world;
     this.#context = context;
-    this.#consumer = consumer;
+    this.#gate = gate;
     this.#options = options;
-    this.#runs = new JobRuns(context.world.clock);
+    this.#runs = new JobRuns(clock);
+    this.#slots = new JobSlots(clock, options.concurrency, this.#consumers);
     this.#suspects = new SuspectJobs(context.kafka);
-    this.#pacer = new HandlerPacer(context.world.clock);
-    const call = (record: StoredJob, running: Running): Promise<unknown> => {
+    this.#pacer = new HandlerPacer(clock);
+    gate.onChange = () => this.#slots.wake();
+    const call = (_record: StoredJob, running: Running): Promise<unknown> => {
       const { attempt } = running.run;
-      const handling = this.#callers.run(attempt, () => this.#handle(handler, record, running));
-      return attempt.within(context.world.clock, options.handlerTimeoutMs, handling, () => "the job");
+      const handling = this.#callers.run(attempt, () => this.#handle(handler, running));
+      return attempt.within(clock, options.handlerTimeoutMs, handling, () => "the job");
     };
     this.#call = traceRecordHandler(call, context.queue);
   }
@@ -98,58 +127,70 @@ export class JobRunner<Value> implements UndecodedRecordHandler {
     return attempt !== undefined && this.#running.has(attempt);
   }
 
-  /** The running jobs are left to other workers; closing the consumer releases them. Never rejects. */
+  /** Runs the jobs of the source until `stopping` has aborted, and those that it has acquired have ended. */
+  async runJobsOf(source: JobSource, waitsLongWhenIdle: boolean, stopping: AbortSignal): Promise<void> {
+    const { consumer } = source;
+    const handler: UndecodedRecordHandler = {
+      recordsWanted: () =>
+        this.#slots.wanted(consumer, {
+          heldMax: this.#suspects.jobsMax,
+          extra: this.#runs.countExpectedRedeliveries(consumer),
+          jobsMax: source.isOpen() ? this.#gate.jobsWanted : 0,
+        }),
+      absorb: (taken) => this.#runs.absorb(taken),
+      run: (taken) => {
+        const job = source.hold(taken);
+        return job instanceof Promise ? job : this.#receive(consumer, { taken, job, hasSlot: false });
+      },
+    };
+    this.#consumers.add(consumer);
+    await consumer
+      .runUndecoded(handler, { waitsLongWhenIdle }, stopping)
+      .finally(() => this.#consumers.delete(consumer));
+  }
+
+  /** The running jobs are left to other workers; closing the consumers releases them. Never rejects. */
   async abandon(): Promise<void> {
-    const { world, writer } = this.#context;
     this.#isAbandoned = true;
-    const handOvers = Array.from(this.#running.values(), async ({ run: { taken, attempt }, record }) => {
+    const handOvers = Array.from(this.#running.values(), async ({ run: { taken, attempt }, job }) => {
       attempt.interrupt("the queue is closed");
-      // A rolling deploy can interrupt a job several times. The deliveries of a copy count from the start.
-      if ((taken.deliveryCount + 1 < failingDelivery && !readJobFields(record).isSuspect) || taken.locked.isLost)
-        return;
-      await writer.write(copyJob(record));
-      taken.settle("accept");
+      if (await job.handOver(taken)) taken.settle("accept");
     });
-    await new Deadline(world.clock, handOverMsMax).wait(Promise.allSettled(handOvers));
-  }
-
-  get redeliveriesExpected(): number {
-    return this.#runs.redeliveriesExpected;
-  }
-
-  absorb(taken: RecordInProgress): boolean {
-    return this.#runs.absorb(taken);
-  }
-
-  get recordsMax(): number {
-    return this.#suspects.jobsMax;
+    await new Deadline(this.#context.world.clock, handOverMsMax).wait(Promise.all(handOvers));
   }
 
   /** Never rejects. */
-  async run(taken: RecordInProgress): Promise<void> {
+  async #receive(consumer: JobSource["consumer"], arrival: Arrival): Promise<void> {
+    const { taken, job } = arrival;
     this.receivedJobs++;
-    const { topic, partition } = taken.locked.partition;
-    const { offset, timestamp, key, value, leaderEpoch, headers } = taken.raw;
-    const record = new ReceivedRecord({ topic, partition, offset, timestamp, key, value, leaderEpoch }, headers);
-    const fields = readJobFields(record);
+    const acquiring = this.#slots.acquire(consumer);
+    arrival.hasSlot = acquiring === true || (await acquiring);
     this.#heldJobs++;
-    if (taken.deliveryCount >= failingDelivery) await this.#rescue(taken, record, fields);
+    if (taken.deliveryCount >= failingDelivery) await this.#rescue(consumer, arrival);
     else {
-      this.#suspects.receive(taken, fields.isSuspect === true, this.#running.size > 0);
+      const heldMax = this.#suspects.jobsMax;
+      if (arrival.hasSlot) this.#suspects.receive(taken, job.fields.isSuspect === true, this.#running.size > 0);
+      if (this.#suspects.jobsMax > heldMax) this.#slots.wake();
       if (this.#suspects.hasTurn(taken)) await this.#untilAlone();
       else if (this.#rescues.size > 0 || taken.deliveryCount > 1) await this.#untilRescued();
-      await this.#run(taken, record, fields);
+      await this.#run(consumer, arrival);
       this.#suspects.release(taken);
     }
+    this.#releaseSlot(arrival);
     if (--this.#heldJobs === 1) this.#onAlone?.();
+  }
+
+  #releaseSlot(arrival: Arrival): void {
+    if (arrival.hasSlot) this.#slots.release();
+    arrival.hasSlot = false;
   }
 
   /**
    * Other jobs wait until this one is copied and accepted. If their handlers kill the process too, the broker would
    * otherwise reach its delivery limit, and discard the job.
    */
-  async #rescue(taken: RecordInProgress, record: StoredJob, fields: JobFields): Promise<void> {
-    const rescuing = this.#run(taken, record, fields).then(() => this.#flush());
+  async #rescue(consumer: JobSource["consumer"], arrival: Arrival): Promise<void> {
+    const rescuing = this.#run(consumer, arrival).then(() => this.#flush());
     this.#rescues.add(rescuing);
     await rescuing;
     this.#rescues.delete(rescuing);
@@ -174,17 +215,17 @@ export class JobRunner<Value> implements UndecodedRecordHandler {
     return new Promise((resolve) => this.#context.world.clock.defer(resolve));
   }
 
-  #flush(): Promise<void> {
-    return this.#consumer.flush({ timeoutMs: rescueMsMax }).catch(() => {});
+  async #flush(): Promise<void> {
+    await Promise.allSettled(Array.from(this.#consumers, (consumer) => consumer.flush({ timeoutMs: rescueMsMax })));
   }
 
-  /** Returns the changes with which the job is written again instead of run, or undefined if it runs. */
-  #changesInsteadOfRun(taken: RecordInProgress, fields: JobFields): Partial<JobFields> | undefined {
+  /** Returns the changes with which the job is put back instead of run, or undefined if it runs. */
+  #changesInsteadOfRun({ taken, job: { fields }, hasSlot }: Arrival): Partial<JobFields> | undefined {
     const { queue, world, logger } = this.#context;
     const nowMs = world.clock.nowMs();
     if (fields.at > nowMs) return {};
     if (taken.deliveryCount < failingDelivery) {
-      const delayMs = this.#suspects.putBackMs(taken, fields.isSuspect === true);
+      const delayMs = hasSlot ? this.#suspects.putBackMs(taken, fields.isSuspect === true) : 0;
       return delayMs === undefined ? undefined : { at: delayMs > 0 ? nowMs + delayMs : fields.at };
     }
     if (fields.isSuspect) return undefined;
@@ -192,59 +233,76 @@ export class JobRunner<Value> implements UndecodedRecordHandler {
     return { isSuspect: true };
   }
 
-  async #run(taken: RecordInProgress, record: StoredJob, fields: JobFields): Promise<void> {
+  async #run(consumer: JobSource["consumer"], arrival: Arrival): Promise<void> {
+    const { taken, job } = arrival;
     for (let pause = this.#pacer.pause(); pause !== undefined; pause = this.#pacer.pause()) await pause;
     // While the job waited for its slot, its lock may have been lost, or another delivery of it may have started.
     if (taken.locked.isLost) return taken.supersede();
-    if (this.absorb(taken)) return;
-    const attempt = new Attempt(fields.attempt);
-    const run = this.#runs.begin(taken, attempt);
-    const isHeld = (): boolean => !run.taken.locked.isLost && !run.taken.isSettled && !this.#isAbandoned;
-    let isDone = false;
-    const changes = this.#changesInsteadOfRun(taken, fields);
-    if (changes !== undefined) isDone = await this.#context.writer.writeCopy(copyJob(record, changes), isHeld);
-    else if (isHeld()) {
-      const running = { run, record, id: fields.id };
-      this.#running.set(attempt, running);
-      try {
-        await this.#call(record, running);
-        this.#running.delete(attempt);
-        // A handler may return early when its signal aborts.
-        isDone = !attempt.isInterrupted;
-      } catch (error) {
-        this.#running.delete(attempt);
-        // A job that has ended with an error has not killed its worker.
-        const failed = { ...fields, isSuspect: taken.deliveryCount >= failingDelivery };
-        // An aborted run costs no attempt, also if its lock was renewed meanwhile.
-        isDone = !attempt.isInterrupted && isHeld() && (await this.#retryOrGiveUp(record, failed, error, isHeld));
+    if (this.#runs.absorb(taken)) return;
+    const attempt = new Attempt(job.fields.attempt);
+    const run = this.#runs.begin(taken, attempt, consumer);
+    const isHeld = (): boolean =>
+      !run.taken.locked.isLost && !run.taken.isSettled && !this.#isAbandoned && job.isWanted;
+    const changes = this.#changesInsteadOfRun(arrival);
+    // A pause and a rate are for the calls of the handler.
+    const isFree = changes !== undefined || job.hasKilledWorkers || job.fields.deadAfter !== undefined;
+    const admitting = isFree || this.#gate.admit();
+    const isAdmitted = admitting instanceof Promise ? await admitting.finally(() => this.#slots.wake()) : admitting;
+    let outcome: Promise<boolean> | boolean = false;
+    if (changes !== undefined || !isAdmitted) outcome = job.putBack(changes ?? {}, isHeld);
+    else if (isHeld() && (job.begin === undefined || (await job.begin(attempt)))) {
+      if (job.begin !== undefined || admitting !== true)
+        for (let pause = this.#pacer.pause(); pause !== undefined; pause = this.#pacer.pause()) await pause;
+      if (isHeld()) {
+        const running = { run, job };
+        this.#running.set(attempt, running);
+        try {
+          const result = await this.#call(job.record, running);
+          this.#running.delete(attempt);
+          // A handler may return early when its signal aborts.
+          outcome = !attempt.isInterrupted && job.complete(result);
+          // The next job can be fetched while the outcome is stored.
+          if (outcome instanceof Promise && !this.#suspects.hasTurn(taken)) this.#releaseSlot(arrival);
+        } catch (error) {
+          this.#running.delete(attempt);
+          // An aborted run costs no attempt, also if its lock was renewed meanwhile.
+          outcome = !attempt.isInterrupted && isHeld() && this.#retryOrGiveUp(job, error, isHeld);
+        }
       }
     }
+    const isDone = outcome === true || (await outcome) || (await job.release());
     this.#runs.end(run, isDone);
     if (isDone) run.taken.settle("accept");
     else if (!this.#isAbandoned) run.taken.settle("release");
   }
 
-  async #handle(handler: (job: Job<Value>) => unknown, record: StoredJob, { run, id }: Running): Promise<unknown> {
+  async #handle(handler: (job: Job<Value>) => unknown, { run, job }: Running): Promise<unknown> {
     const { type } = this.#context;
-    const { taken, attempt } = run;
-    if (taken.deliveryCount >= failingDelivery)
-      throw new Error("the job's worker was lost twice while the job ran alone");
-    const preparing = prepareDeserialization({ key: bytes, value: type }, taken.raw);
+    const { raw, record, fields } = job;
+    const { id, attempt, group, deadAfter, error = "" } = fields;
+    if (job.hasKilledWorkers) throw new Error("the job's worker was lost twice while the job ran alone");
+    if (job.refusal !== undefined) throw job.refusal;
+    const preparing = prepareDeserialization({ key: bytes, value: type }, raw);
     for (let pause = preparing; pause !== undefined; pause = this.#pacer.pause()) await pause;
-    let value: Value;
+    let value: Value | undefined;
     try {
-      value = decodeValue(type, record.value, () => "the job", createRecordOrigin(type, "value", taken.raw.headers));
-    } catch (error) {
-      if (this.#options.onBadJob === "retry") throw error;
-      throw new PermanentError(messageOf(error), { cause: error });
+      value = decodeValue(type, record.value, () => "the job", createRecordOrigin(type, "value", raw.headers));
+    } catch (cause) {
+      if (deadAfter === undefined)
+        throw this.#options.onBadJob === "retry" ? cause : new PermanentError(messageOf(cause), { cause });
     }
+    const headers = headersForHandler(record);
+    if (deadAfter !== undefined)
+      return this.#options.onDead?.({ id, value, headers, attempts: deadAfter, error, ...(group && { group }) });
     const runs = this.#runs;
     const dueTime = record.headers[dueTimeHeader];
     return handler({
       id,
-      value,
-      headers: headersForHandler(record),
-      attempt: attempt.attempt,
+      value: value as Value,
+      headers,
+      attempt,
+      progress: job.progress === undefined ? formatProgress : (progress) => job.progress?.(formatProgress(progress)),
+      ...(group && { group }),
       ...(dueTime && { dueAtMs: Number(dueTime.toString()) }),
       get signal() {
         return runs.signalOf(run);
@@ -252,18 +310,32 @@ export class JobRunner<Value> implements UndecodedRecordHandler {
     });
   }
 
-  #retryOrGiveUp(record: StoredJob, fields: JobFields, thrown: unknown, isHeld: () => boolean): Promise<boolean> {
-    const { queue, world, logger, writer } = this.#context;
-    const { id, attempt, isSuspect = false } = fields;
-    const error = messageOfThrown(thrown).slice(0, errorCharactersMax);
+  #retryOrGiveUp(job: HeldJob, thrown: unknown, isHeld: () => boolean): Promise<boolean> | boolean {
+    const { queue, world, logger } = this.#context;
+    const { id, attempt, deadAfter } = job.fields;
+    // A job that has ended with an error has not killed its worker.
+    const isSuspect = job.hasKilledWorkers;
+    if (isRetryLater(thrown))
+      return job.retry({ at: world.clock.nowMs() + Math.max(0, Math.ceil(thrown.afterMs)), isSuspect }, isHeld);
+    // The notice of a dead job keeps the error of that job.
+    const error = deadAfter === undefined ? messageOfThrown(thrown).slice(0, errorCharactersMax) : job.fields.error;
     const logged = { queue, job: id, attempt, error: thrown };
     if (attempt >= this.#options.attempts || isPermanentError(thrown)) {
-      logger.error(`A job is dead, because ${reasonForGivingUp(thrown)}`, logged);
-      return writer.writeCopy(copyJob(record, { error, stack: stackOf(thrown), isSuspect }), isHeld, true);
+      const what = deadAfter === undefined ? "A job is dead" : "onDead is not called again";
+      logger.error(`${what}, because ${reasonForGivingUp(thrown)}`, logged);
+      return deadAfter !== undefined || job.die({ error, stack: stackOf(thrown), isSuspect }, isHeld);
     }
     const backoffMs = backoffAfter(attempt, this.#options.backoffMs, world.random);
-    logger.warn("A job failed, and will be retried", { ...logged, backoffMs });
-    const at = world.clock.nowMs() + backoffMs;
-    return writer.writeCopy(copyJob(record, { error, attempt: attempt + 1, at, isSuspect }), isHeld);
+    logger.warn(`${deadAfter === undefined ? "A job" : "onDead"} failed, and will be retried`, {
+      ...logged,
+      backoffMs,
+    });
+    return job.retry({ error, attempt: attempt + 1, at: world.clock.nowMs() + backoffMs, isSuspect }, isHeld);
   }
+}
+
+function formatProgress(progress: unknown): string {
+  const json = JSON.stringify(progress) ?? "null";
+  if (Buffer.byteLength(json) <= progressBytesMax) return json;
+  throw new KafkaError("MESSAGE_TOO_LARGE", `the progress of a job may have at most ${progressBytesMax} bytes as JSON`);
 }

@@ -20,6 +20,7 @@ const finishedJobsMin = 2000;
 export interface JobRun {
   readonly key: string;
   readonly attempt: Attempt;
+  readonly consumer: object;
   /** The latest delivery. */
   taken: RecordInProgress;
 }
@@ -41,12 +42,15 @@ export class JobRuns {
     this.#clock = clock;
   }
 
-  get redeliveriesExpected(): number {
-    return this.#unlocked.size;
+  /** The jobs of this consumer whose lock was lost a moment ago, and that `absorb` would take. */
+  countExpectedRedeliveries(consumer: object): number {
+    let count = 0;
+    for (const run of this.#unlocked.keys()) if (run.consumer === consumer) count++;
+    return count;
   }
 
-  begin(taken: RecordInProgress, attempt: Attempt): JobRun {
-    const run = { key: keyOf(taken), attempt, taken };
+  begin(taken: RecordInProgress, attempt: Attempt, consumer: object): JobRun {
+    const run = { key: keyOf(taken), attempt, consumer, taken };
     this.#running.set(run.key, run);
     this.#watchLock(run);
     return run;

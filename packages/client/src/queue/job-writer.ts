@@ -5,6 +5,7 @@ import { KafkaError } from "../kafka-error.ts";
 import type { Producer, RecordToSend, SendOptions } from "../producer/producer.ts";
 import type { ProducerOptions } from "../producer/producer-options.ts";
 import { deadTopicOf, delayedTopicOf, headersOfJob, type JobToWrite, levelOf } from "./job-record.ts";
+import type { EventRecord } from "./scheduler/job-events.ts";
 
 type Bytes = string | Uint8Array | null;
 
@@ -28,6 +29,8 @@ export class JobWriter {
   readonly #producer: Producer<Bytes, Bytes>;
   readonly #world: World;
   readonly #logger: Logger;
+  /** Whether each job that becomes dead also gets a notice in the queue, for which a worker calls `onDead`. */
+  writesNotices = false;
 
   constructor(queue: string, producer: Producer<Bytes, Bytes>, world: World, logger: Logger) {
     this.#queue = queue;
@@ -52,9 +55,8 @@ export class JobWriter {
     return { topic: delayedTopicOf(this.#queue), record: { ...record, partition: levelOf(leftMs) } };
   }
 
-  write(job: JobToWrite, isDead = false, options?: SendOptions): Promise<unknown> {
-    const { topic, record } = this.place(job, isDead);
-    return this.#producer.send(topic, record, options);
+  write(job: JobToWrite, isDead = false): Promise<unknown> {
+    return this.send(this.place(job, isDead));
   }
 
   /**
@@ -62,8 +64,13 @@ export class JobWriter {
    * rejects. A job from another producer may have no room for the headers; it then becomes dead.
    */
   async writeCopy(copy: JobToWrite, isWanted: () => boolean, toDead = false): Promise<boolean> {
-    for (let job = copy, isDead = toDead; isWanted();) {
+    for (let job = copy, isDead = toDead, hasNotice = false; isWanted();) {
       try {
+        // A notice that has no room for another attempt is dropped, since its job is dead already.
+        if (isDead && job.deadAfter !== undefined) return true;
+        // The notice comes first, so that no dead job lacks one.
+        if (isDead && this.writesNotices && !hasNotice) await this.write(noticeOf(job));
+        hasNotice ||= isDead;
         await this.write(job, isDead);
         return true;
       } catch (error) {
@@ -86,6 +93,15 @@ export class JobWriter {
     return false;
   }
 
+  /** Writes to a topic of the scheduler. The record belongs to the trace of its job, if it has one. */
+  writeEvent({ topic, partition, key, value, headers }: EventRecord): Promise<{ readonly offset: number }> {
+    return this.#producer.send(topic, { partition, key, value, headers, isCopy: true });
+  }
+
+  send({ topic, record }: PlacedJob, options?: SendOptions): Promise<{ readonly offset: number }> {
+    return this.#producer.send(topic, record, options);
+  }
+
   /** Writes a record that is not a job. */
   writeText(topic: string, value: string): Promise<{ readonly offset: number }> {
     return this.#producer.send(topic, { value, partition: 0 });
@@ -94,4 +110,8 @@ export class JobWriter {
   close(signal: AbortSignal): Promise<void> {
     return this.#producer.close({ signal });
   }
+}
+
+function noticeOf(job: JobToWrite): JobToWrite {
+  return { ...job, deadAfter: job.attempt, attempt: 1, at: 0, stack: undefined, isSuspect: false };
 }

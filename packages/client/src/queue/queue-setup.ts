@@ -68,17 +68,27 @@ export async function refuseTopicOfEvents(admin: Admin, name: string): Promise<v
 
 /** A job for a deleted topic creates the queue again. A broker would create the topic with the wrong settings. */
 export function recreateDeletedTopics(kafka: Kafka, name: string, logger: Logger): void {
+  const topics = [name, delayedTopicOf(name), deadTopicOf(name)];
+  recreateTopics(kafka, topics, () => createQueueTopics(kafka, name, logger), logger);
+}
+
+export function recreateTopics(
+  kafka: Kafka,
+  topics: readonly string[],
+  create: () => Promise<unknown>,
+  logger: Logger,
+): void {
   const { topicCreators, world } = kafka.cluster;
   let pausedUntilMs = Number.NEGATIVE_INFINITY;
-  const create = async (): Promise<void> => {
+  const recreate = async (): Promise<void> => {
     if (world.clock.monotonicMs() < pausedUntilMs) return;
     pausedUntilMs = Number.POSITIVE_INFINITY;
-    await createQueueTopics(kafka, name, logger).catch((error: unknown) =>
-      logger.warn("The deleted topics of a queue could not be created again", { queue: name, error }),
+    await create().catch((error: unknown) =>
+      logger.warn("The deleted topics of a queue could not be created again", { topics, error }),
     );
     pausedUntilMs = world.clock.monotonicMs() + recreationPauseMs;
   };
-  for (const topic of [name, delayedTopicOf(name), deadTopicOf(name)]) topicCreators.set(topic, () => void create());
+  for (const topic of topics) topicCreators.set(topic, () => void recreate());
 }
 
 /** Whether the brokers are Samsa's, which alone have this API. */

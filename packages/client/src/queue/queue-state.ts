@@ -2,6 +2,7 @@
 import type { Admin } from "../admin/admin.ts";
 import { describeGroupOf, findSlowestGroups } from "../admin/groups/slowest-groups.ts";
 import { successful } from "../admin/requests/requests.ts";
+import { Deadline } from "../cluster/deadline.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { formatTopicPartition } from "../offsets/topic-partition.ts";
@@ -9,6 +10,7 @@ import { deadTopicOf, delayedTopicOf, delayLevels, recurringTopicOf, removedTopi
 import { type PartitionRange, readRanges } from "./offset-ranges.ts";
 import { readRemovedOffsets } from "./removal-markers.ts";
 import { readyTopicOf, schedulerTopicOf } from "./scheduler/job-events.ts";
+import { ScheduledJobs } from "./scheduler/scheduled-jobs.ts";
 
 /** The number of a queue's jobs in each state. */
 export interface QueueCounts {
@@ -22,6 +24,9 @@ export interface QueueCounts {
 export interface QueueState extends QueueCounts {
   readonly name: string;
   readonly workers: number;
+  readonly isPaused: boolean;
+  /** Whether a worker is elected to run the jobs with ids, groups and priorities. Most queues have no such jobs. */
+  readonly scheduler: "unused" | "running" | "missing";
   /** Whether the oldest pending job has used half of its topic's retention. */
   readonly isExpiring: boolean;
   /** A sentence that names another group for which the workers have kept a job for an hour; null without one. */
@@ -49,13 +54,21 @@ export async function listQueueNames(admin: Admin): Promise<string[]> {
 }
 
 export async function readQueueCounts(kafka: Kafka, name: string, admin: Admin = kafka.admin()): Promise<QueueCounts> {
-  const [pending, delayed, dead] = await Promise.all([
+  const [pending, delayed, dead, scheduled] = await Promise.all([
     readPendingRanges(admin, name),
     readDelayedRanges(admin, name),
     readDead(kafka, admin, name),
+    new ScheduledJobs(kafka, name).count(withoutEnd(kafka)),
   ]);
-  return { pending: sum(pending.map(({ count }) => count)), delayed: sum(delayed.map(({ count }) => count)), dead };
+  return {
+    pending: sum(pending.map(({ count }) => count)) + scheduled.pending,
+    delayed: sum(delayed.map(({ count }) => count)) + scheduled.delayed,
+    dead,
+  };
 }
+
+/** Each request still has the client's timeout. */
+const withoutEnd = (kafka: Kafka): Deadline => new Deadline(kafka.cluster.world.clock, Number.POSITIVE_INFINITY);
 
 export async function readQueueState(kafka: Kafka, name: string, admin: Admin = kafka.admin()): Promise<QueueState> {
   const nowMs = kafka.cluster.world.clock.nowMs();
@@ -66,7 +79,24 @@ export async function readQueueState(kafka: Kafka, name: string, admin: Admin = 
   if (group?.error !== undefined) withoutGroup(group.error);
   const isExpiring = counts.pending > 0 && (await hasExpiringJob(admin, name, nowMs));
   const keptJobs = (await findKeptJobs(kafka, admin, name)) ?? (await findKeptJobs(kafka, admin, delayedTopicOf(name)));
-  return { name, ...counts, workers: group?.members?.length ?? 0, isExpiring, keptJobs };
+  // A worker has a second member for the jobs of the scheduler.
+  const workers = group?.members?.filter(({ topics }) => !topics.includes(readyTopicOf(name))).length ?? 0;
+  return { name, ...counts, workers, ...(await readScheduler(kafka, admin, name)), isExpiring, keptJobs };
+}
+
+async function readScheduler(
+  kafka: Kafka,
+  admin: Admin,
+  name: string,
+): Promise<Pick<QueueState, "isPaused" | "scheduler">> {
+  const jobs = new ScheduledJobs(kafka, name);
+  if (!(await jobs.isUsed())) return { isPaused: false, scheduler: "unused" };
+  const [group] = await admin.groups.describe([schedulerTopicOf(name)]);
+  if (group?.error !== undefined) withoutGroup(group.error);
+  return {
+    isPaused: await jobs.isPaused(withoutEnd(kafka)),
+    scheduler: group?.members?.length ? "running" : "missing",
+  };
 }
 
 /** The workers' own group has the name of its topic. */

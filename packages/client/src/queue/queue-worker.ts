@@ -1,13 +1,17 @@
-/** One call of `work`: it runs the due jobs, moves the delayed ones, and adds the recurring ones. */
+/** One call of `work`: it runs the due jobs, moves the delayed ones, adds the recurring ones, and may be the scheduler. */
 import { Deadline } from "../cluster/deadline.ts";
 import { defaultBackoffMs } from "../consumer/running/backoff.ts";
 import { defaultConcurrency } from "../consumer/running/retries.ts";
-import type { ShareConsumer } from "../share-consumer/share-consumer.ts";
+import type { RecordInProgress } from "../share-consumer/locked-records.ts";
 import { DelayMover, type DelayMoverContext } from "./delay-mover.ts";
 import { removeFinishedJobs } from "./finished-jobs.ts";
-import { JobRunner, type JobRunnerContext } from "./job-runner.ts";
+import { PlainJob } from "./held-job.ts";
+import { JobRunner, type JobRunnerContext, type JobSource } from "./job-runner.ts";
 import type { Job, WorkOptions } from "./queue-options.ts";
 import { RecurringJobs, type Schedule } from "./recurring-jobs.ts";
+import { readyTopicOf } from "./scheduler/job-events.ts";
+import { PassedJob } from "./scheduler/passed-job.ts";
+import { ScheduledWork } from "./scheduler/scheduled-work.ts";
 
 /** A fetch reads this much of the log, however few jobs it acquires. */
 const fetchBytesMin = 32_768;
@@ -29,6 +33,8 @@ export class QueueWorker<Value> {
   readonly ended: Promise<void>;
   readonly #context: QueueWorkerContext<Value>;
   readonly #runner: JobRunner<Value>;
+  readonly #scheduled: ScheduledWork;
+  readonly #concurrency: number;
   readonly #stopping = new AbortController();
   readonly #abandoned = Promise.withResolvers<void>();
   #leaving: Promise<void> | undefined;
@@ -37,27 +43,28 @@ export class QueueWorker<Value> {
   constructor(
     context: QueueWorkerContext<Value>,
     handler: (job: Job<Value>) => unknown,
-    options: WorkOptions<unknown>,
+    options: WorkOptions<Value, unknown>,
   ) {
-    const { kafka, queue } = context;
-    this.#context = context;
     const concurrency = options.concurrency ?? defaultConcurrency;
-    const fetchBytesMax = Math.max(fetchBytesMin, Math.min(concurrency, 1024) * fetchBytesPerSlot);
-    const consumer = kafka.shareConsumer({
-      group: queue,
-      topics: queue,
-      configureGroup: false,
-      handlerTimeoutMs: 0,
-      fetchBytesMax,
-    });
-    this.#runner = new JobRunner(context, consumer, handler, {
+    // Null stands for the default too.
+    const limits = {
+      groupConcurrency: options.groupConcurrency ?? undefined,
+      groupRate: options.groupRate ?? undefined,
+      rate: options.rate ?? undefined,
+    };
+    this.#context = context;
+    this.#concurrency = concurrency;
+    this.#scheduled = new ScheduledWork(context, { ...limits, concurrency });
+    context.writer.writesNotices ||= typeof options.onDead === "function";
+    this.#runner = new JobRunner(context, this.#scheduled, handler, {
+      onDead: options.onDead,
       concurrency,
       attempts: options.attempts ?? 10,
       backoffMs: options.backoffMs ?? defaultBackoffMs,
       handlerTimeoutMs: options.handlerTimeoutMs ?? options.timeoutMs ?? 900_000,
       onBadJob: options.onBadJob ?? "dead",
     });
-    this.ended = this.#run(consumer, concurrency);
+    this.ended = this.#run();
     if (options.removeFinished !== false)
       void removeFinishedJobs(context, () => this.#runner.receivedJobs, this.#stopping.signal);
   }
@@ -78,22 +85,46 @@ export class QueueWorker<Value> {
     await this.#leaving;
   }
 
-  async #run(consumer: ShareConsumer<unknown, unknown>, concurrency: number): Promise<void> {
+  async #run(): Promise<void> {
     const { signal } = this.#stopping;
-    const { waitsLongWhenIdle, schedules } = this.#context;
-    const running = consumer.runUndecoded(this.#runner, { concurrency, waitsLongWhenIdle }, signal);
+    const { queue, writer, schedules } = this.#context;
+    const plain = { isOpen: () => true, hold: (taken: RecordInProgress) => new PlainJob(writer, taken) };
     // If one of them fails, the others end too.
     const outcomes = await Promise.allSettled([
-      Promise.race([running, this.#abandoned.promise]).finally(async () => {
-        this.#stopping.abort();
-        await this.#handingOver;
-        await consumer.close();
-      }),
+      this.#runJobsOf(queue, plain, () => this.#stopping.abort()),
+      this.#scheduled.run(signal, () => this.#runPasses()),
       this.#moveDelayedJobs(signal).finally(() => this.#stopping.abort()),
       schedules.length > 0 &&
         new RecurringJobs(this.#context, schedules).run(signal).finally(() => this.#stopping.abort()),
     ]);
     for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+  }
+
+  #runPasses(): Promise<void> {
+    const { follower } = this.#scheduled;
+    const hold = (taken: RecordInProgress): PassedJob | Promise<void> => {
+      const job = new PassedJob(this.#context, follower, taken);
+      return job.isVoid ? job.reject().then((isStored) => void taken.settle(isStored ? "accept" : "release")) : job;
+    };
+    return this.#runJobsOf(readyTopicOf(this.#context.queue), { isOpen: () => follower.isOpen, hold });
+  }
+
+  /** Each topic has its own member in the share group, so that neither waits behind the jobs of the other. */
+  async #runJobsOf(topic: string, source: Omit<JobSource, "consumer">, onEnd?: () => void): Promise<void> {
+    const { kafka, queue, waitsLongWhenIdle } = this.#context;
+    const consumer = kafka.shareConsumer({
+      group: queue,
+      topics: topic,
+      configureGroup: false,
+      handlerTimeoutMs: 0,
+      fetchBytesMax: Math.max(fetchBytesMin, Math.min(this.#concurrency, 1024) * fetchBytesPerSlot),
+    });
+    const running = this.#runner.runJobsOf({ ...source, consumer }, waitsLongWhenIdle, this.#stopping.signal);
+    await Promise.race([running, this.#abandoned.promise]).finally(async () => {
+      onEnd?.();
+      await this.#handingOver;
+      await consumer.close();
+    });
   }
 
   /** A mover ends by itself when its topic is created again. */

@@ -1,5 +1,6 @@
 /**
- * A queue of jobs with delays, retries and dead jobs, over three ordinary topics.
+ * A queue of jobs with delays, retries and dead jobs, over three ordinary topics. Jobs with an id, a group or a priority
+ * go through the scheduler, which has two more.
  *
  * ```ts
  * await mails.add(mail, { delayMs: 60_000 });
@@ -12,12 +13,13 @@
 
 import type { Logger, World } from "@samsa/env";
 import { successful } from "../admin/requests/requests.ts";
-import { checkOption, checkOptions, requiredRule } from "../check-options.ts";
+import { abortSignalRule, checkOption, checkOptions, requiredRule } from "../check-options.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { nonEmptyNameRule } from "../consumer/consumer-option-rules.ts";
 import { backoffAfter, Sleepers } from "../consumer/running/backoff.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
+import { type HttpRequest, type HttpResponse, splitHttpArguments } from "../keys/http-exchange.ts";
 import { copyRecord, validateHeaders, validateKeyOrValue } from "../producer/placing/encoded-record.ts";
 import { json } from "../values/json.ts";
 import { createTypeHeaderAppender } from "../values/type-headers.ts";
@@ -25,16 +27,22 @@ import { encodeValue, textOrBytes, type ValueType } from "../values/value-type.t
 import { type DeadJob, DeadJobs, type DeadJobsOptions, type Removal } from "./dead-jobs.ts";
 import { deadTopicOf, delayedTopicOf, type JobToWrite, refuseJobHeaders } from "./job-record.ts";
 import { errorCharactersMax } from "./job-runner.ts";
-import { JobWriter, jobProducerOptions } from "./job-writer.ts";
+import { JobWriter, jobProducerOptions, type PlacedJob } from "./job-writer.ts";
 import { readRanges } from "./offset-ranges.ts";
 import {
   type AddJobOptions,
   addJobOptionRules,
+  cancelOptionRules,
   type EmptyQueueOptions,
+  type FollowJobOptions,
+  groupsOptionRules,
   type Job,
+  type JobGroupsOptions,
   type QueueOptions,
   queueOptionRules,
+  rateRules,
   recurringJobRules,
+  type TransactionalCancelOptions,
   type WorkOptions,
   workOptionRules,
 } from "./queue-options.ts";
@@ -49,6 +57,19 @@ import { type QueueCounts, readQueueCounts } from "./queue-state.ts";
 import { QueueWorker, type StoppableWorker } from "./queue-worker.ts";
 import { parseSchedule, type Schedule } from "./recurring-jobs.ts";
 import { withRemovalLock } from "./removal-markers.ts";
+import {
+  controlKey,
+  type EventRecord,
+  isScheduled,
+  jobNameRule,
+  recordOfAdd,
+  recordOfCancel,
+  recordOfEvent,
+} from "./scheduler/job-events.ts";
+import { isFinal, type JobStatus, stateOfJob } from "./scheduler/job-status.ts";
+import { type JobGroup, ScheduledJobs } from "./scheduler/scheduled-jobs.ts";
+import { announceSchedulerTopics, discoveryMs } from "./scheduler/scheduled-work.ts";
+import { createSchedulerTopics, recreateDeletedSchedulerTopics } from "./scheduler/scheduler-topics.ts";
 
 export interface QueueContext {
   readonly kafka: Kafka;
@@ -65,6 +86,9 @@ const idBytes = 16;
 const idsAtOnce = 256;
 /** The time for jobs that are being stored, after the deadline of `close`. */
 const closeGraceMs = 2000;
+/** The time in which running workers find the new topics of the scheduler, and read them. */
+const noticeMs = discoveryMs + 1000;
+const removalsAtOnce = 5000;
 const startBackoffMs = 500;
 /** The wait before a worker's next start stops doubling after so many attempts. */
 const startDoublingsMax = 4;
@@ -79,11 +103,16 @@ export class Queue<Value, Input = never> {
   readonly #completeHeaders: (headers: JobToWrite["headers"]) => JobToWrite["headers"];
   readonly #writer: JobWriter;
   readonly #dead: DeadJobs;
+  readonly #scheduled: ScheduledJobs;
   /** Aborts when `close` waits no longer for jobs that are being stored. */
   readonly #givingUp = new AbortController();
+  /** Aborts at the first call of `close`. */
+  readonly #closed = new AbortController();
   readonly #workers = new Set<QueueWorker<Value>>();
   readonly #sleepers: Sleepers;
   #setUp: Promise<number> | undefined;
+  #schedulerSetUp: Promise<number> | undefined;
+  #hasScheduler = false;
   /** Known when the topics exist. */
   #recordBytesMax: number | undefined;
   /** Random bytes for the next ids. */
@@ -101,7 +130,8 @@ export class Queue<Value, Input = never> {
     this.#completeHeaders = createTypeHeaderAppender({ key: textOrBytes, value: this.valueType });
     this.#writer = new JobWriter(name, kafka.producer(jobProducerOptions), world, logger);
     this.#sleepers = new Sleepers(world.clock);
-    this.#dead = new DeadJobs(kafka, name, this.#writer);
+    this.#dead = new DeadJobs(kafka, name, this.#writer, () => this.#createSchedulerTopics());
+    this.#scheduled = new ScheduledJobs(kafka, name);
   }
 
   /**
@@ -109,6 +139,7 @@ export class Queue<Value, Input = never> {
    * timeout the job may still be stored.
    * @example
    * await mails.add({ to: "ann@example.org" }, { delayMs: 60_000 });
+   * await mails.add({ to: "bob@example.org" }, { id: "reminder-7", group: "acme" });
    */
   add(value: Value | Input, options: AddJobOptions = {}): Promise<string> {
     const transaction = options?.transaction;
@@ -121,21 +152,147 @@ export class Queue<Value, Input = never> {
     checkOptions("queue.add", options, addJobOptionRules);
     const deadline = (options.timeoutMs ?? options.signal) === undefined ? undefined : this.#deadline(options);
     deadline?.check();
+    if (options.replace && (options.id ?? null) === null)
+      throw new KafkaError("BAD_OPTION", "queue.add: replace needs the id of the job that it replaces");
+    const needsScheduler = isScheduled(options);
+    const { group, priority, replace, transaction } = options;
     let job = this.#createJob(value, options);
-    let recordBytesMax = this.#recordBytesMax;
+    let recordBytesMax = needsScheduler && !this.#hasScheduler ? undefined : this.#recordBytesMax;
     if (recordBytesMax === undefined) {
       // The caller may change the bytes while the topics are created.
       const { value: bytes, headers = [] } = copyRecord({ ...job, topic: this.name, partition: 0, timestamp: 0 });
       job = { ...job, value: bytes, headers };
-      const creating = this.#createTopics();
-      recordBytesMax = await (deadline?.within(creating, `the topics of ${this.name} were not found`) ?? creating);
+      recordBytesMax = await this.#awaitTopics(
+        needsScheduler ? this.#createSchedulerTopics() : this.#createTopics(),
+        deadline,
+      );
     }
-    this.#checkSize(job, recordBytesMax - reservedBytes);
-    const { topic, record } = this.#writer.place(job);
-    const sending = options.transaction?.sendEncoded(topic, record);
-    if (sending === undefined) await this.#writer.write(job, false, deadline?.remaining);
-    else await (deadline?.within(sending, `a job for ${this.name} was not stored`) ?? sending);
+    const nameBytes = needsScheduler ? Buffer.byteLength(job.id) + Buffer.byteLength(group ?? "") : 0;
+    this.#checkSize(job, recordBytesMax - reservedBytes - nameBytes);
+    const placed = needsScheduler
+      ? placeEvent(recordOfAdd(this.name, job, { group, priority, replace }))
+      : this.#writer.place(job);
+    await this.#send(placed, transaction, deadline);
     return job.id;
+  }
+
+  /** All calls continue in the order in which they were made, with a deadline or without. */
+  #awaitTopics(creating: Promise<number>, deadline: Deadline | undefined): Promise<number> {
+    return deadline?.within(creating, `the topics of ${this.name} were not found`) ?? creating.then((bytes) => bytes);
+  }
+
+  #send(placed: PlacedJob, transaction: AddJobOptions["transaction"], deadline: Deadline | undefined) {
+    const sending = transaction?.sendEncoded(placed.topic, placed.record);
+    if (sending === undefined) return this.#writer.send(placed, deadline?.remaining);
+    return deadline?.within(sending, `a job for ${this.name} was not stored`) ?? sending;
+  }
+
+  /** Cancels a job if the transaction commits. The outcome is not known before that. */
+  cancel(id: string, options: TransactionalCancelOptions): Promise<void>;
+  /**
+   * Cancels a job that has an id, a group or a priority. Resolves with true if the job was waiting, and so will not start.
+   * A running job gives false: its signal aborts, and it gets no further attempt.
+   * @example
+   * if (await mails.cancel("reminder-7")) console.log("No reminder is sent.");
+   */
+  cancel(id: string, options?: CallOptions): Promise<boolean>;
+  cancel(id: string, options: Partial<TransactionalCancelOptions> = {}): Promise<unknown> {
+    const transaction = options?.transaction;
+    if (transaction?.sendEncoded === undefined) return this.#cancel(id, options);
+    return transaction.including(() => this.#cancel(id, options));
+  }
+
+  async #cancel(id: string, options: Partial<TransactionalCancelOptions>): Promise<boolean | undefined> {
+    checkOption("queue.cancel", "id", id, requiredRule(jobNameRule));
+    checkOptions("queue.cancel", options as TransactionalCancelOptions, cancelOptionRules);
+    const { transaction } = options;
+    const deadline = this.#deadline(options);
+    deadline.check();
+    // A later `add` must not overtake the cancellation, so both wait for the topics in the same way.
+    if (!this.#hasScheduler) await this.#awaitTopics(this.#createSchedulerTopics(), deadline);
+    const { offset } = await this.#send(placeEvent(recordOfCancel(this.name, id)), transaction, deadline);
+    return transaction ? undefined : this.#scheduled.wasWaiting(id, offset, deadline);
+  }
+
+  /**
+   * Returns the state of a job that has an id, a group or a priority, until a day after its end. It needs no worker.
+   * @example
+   * const job = await mails.get("reminder-7");
+   * console.log(job?.state, job?.attempts);
+   */
+  async get(id: string, options: CallOptions = {}): Promise<JobStatus | undefined> {
+    checkOption("queue.get", "id", id, requiredRule(jobNameRule));
+    return this.#within(options, "read", (deadline) => this.#scheduled.get(id, deadline));
+  }
+
+  /**
+   * Yields the state of a job, and then each change. It ends when the job is completed, dead or cancelled, and waits for
+   * a job that does not exist yet.
+   * @example
+   * for await (const { state, progress } of mails.follow("reminder-7")) console.log(state, progress);
+   */
+  async *follow(id: string, options: FollowJobOptions = {}): AsyncGenerator<JobStatus, void> {
+    checkOption("queue.follow", "id", id, requiredRule(jobNameRule));
+    checkOptions("queue.follow", options, { signal: abortSignalRule });
+    yield* this.#scheduled.follow(id, AbortSignal.any([this.#closed.signal, options.signal ?? []].flat()));
+  }
+
+  /**
+   * Answers a request with the states that `follow` yields, as server-sent events. The route must check that its user may
+   * see the job, including its result and its error.
+   * @example
+   * export const GET = (request: Request) => mails.respond(request, "reminder-7");
+   */
+  respond(request: Request, id: string): Promise<Response>;
+  /** The same for `node:http`, Express and Fastify. It resolves when the response has ended. */
+  respond(request: HttpRequest, response: HttpResponse, id: string): Promise<void>;
+  async respond(...given: readonly unknown[]): Promise<unknown> {
+    const [exchange, id] = splitHttpArguments("queue.respond", given);
+    checkOption("queue.respond", "id", id, requiredRule(jobNameRule));
+    const { eventStreams } = await this.#context.kafka.keys();
+    return eventStreams.respond(exchange, (_lastEventId, signal) => this.#eventsOf(id as string, signal));
+  }
+
+  /** Each event has the whole state, so a page that reconnects needs no position. */
+  async *#eventsOf(id: string, signal: AbortSignal): AsyncGenerator<{ readonly data: JobStatus }> {
+    for await (const data of this.follow(id, { signal })) {
+      yield { data };
+      if (isFinal(data)) return;
+    }
+    // The end of the events would tell the page that the job has ended.
+    throw new KafkaError("CLOSED", "the queue is closed");
+  }
+
+  /** No worker starts a job until `resume`. Running jobs continue, and jobs can still be added. */
+  async pause(options: CallOptions = {}): Promise<void> {
+    await this.#within(options, "paused", async (deadline) => {
+      await this.#createSchedulerTopics();
+      await this.#writer.writeEvent(recordOfEvent(this.name, controlKey, { kind: "pause" }));
+      if (!(await this.#scheduled.isNew(noticeMs))) return;
+      const [group] = await this.#context.kafka.admin().shareGroups.describe([this.name]);
+      if (group?.error?.code !== "GROUP_ID_NOT_FOUND" && group?.members?.length !== 0) await deadline.sleep(noticeMs);
+    });
+  }
+
+  /** Ends a pause. */
+  async resume(options: CallOptions = {}): Promise<void> {
+    await this.#within(options, "resumed", async () => {
+      if (this.#schedulerSetUp === undefined && !(await this.#scheduled.exists())) return;
+      await this.#createSchedulerTopics();
+      await this.#writer.writeEvent(recordOfEvent(this.name, controlKey, { kind: "resume" }));
+    });
+  }
+
+  /** Whether the queue is paused. */
+  isPaused(options: CallOptions = {}): Promise<boolean> {
+    return this.#within(options, "read", (deadline) => this.#scheduled.isPaused(deadline));
+  }
+
+  /** Returns the groups that have unfinished jobs, the largest first. It reads all those jobs. */
+  async groups(options: JobGroupsOptions = {}): Promise<JobGroup[]> {
+    checkOptions("queue.groups", options, groupsOptionRules);
+    const groups = await this.#within(options, "counted", (deadline) => this.#scheduled.groups(deadline));
+    return groups.filter(({ group }) => group !== "").slice(0, options.groupsMax ?? 100);
   }
 
   /**
@@ -144,9 +301,11 @@ export class Queue<Value, Input = never> {
    * @example
    * await mails.work(({ value, signal }) => sendMail(value.to, signal), { concurrency: 5 });
    */
-  async work(handler: (job: Job<Value>) => unknown, options: WorkOptions<Value | Input> = {}): Promise<void> {
+  async work(handler: (job: Job<Value>) => unknown, options: WorkOptions<Value, Input> = {}): Promise<void> {
     const { kafka, world, logger } = this.#context;
     checkOptions("queue.work", options, workOptionRules);
+    for (const name of ["rate", "groupRate"] as const)
+      if (options[name]) checkOptions(`queue.work: ${name}`, options[name], rateRules);
     if (this.#closing !== undefined) throw new KafkaError("CLOSED", "the queue is closed");
     const schedules: Schedule[] = [];
     for (const [name, job] of Object.entries(options.recurring ?? {})) {
@@ -159,6 +318,7 @@ export class Queue<Value, Input = never> {
       let worker: QueueWorker<Value> | undefined;
       try {
         const waitsLongWhenIdle = await this.#prepareWorker(schedules);
+        if (options.rate) await this.#createSchedulerTopics();
         if (this.#closing !== undefined) return;
         const context = { kafka, world, logger, queue: this.name, writer: this.#writer, type: this.valueType };
         worker = new QueueWorker({ ...context, waitsLongWhenIdle, schedules }, handler, options);
@@ -260,6 +420,7 @@ export class Queue<Value, Input = never> {
       const partitions = (await Promise.all(chosen.map((topic) => readRanges(admin, topic)))).flat();
       successful(await admin.records.delete(partitions.map((each) => ({ ...each, offset: 0 }))));
       const counts = await readQueueCounts(this.#context.kafka, this.name);
+      if (only !== "dead") await this.#removeScheduledJobs(only, deadline);
       for (const topic of chosen) {
         const ends = (await readRanges(admin, topic)).map(({ partition, end }) => ({ topic, partition, offset: end }));
         deadline.throwIfEnded(`emptying ${topic}`);
@@ -267,6 +428,20 @@ export class Queue<Value, Input = never> {
       }
       return only ? { pending: 0, delayed: 0, dead: 0, [only]: counts[only] } : counts;
     });
+  }
+
+  async #removeScheduledJobs(only: "pending" | "delayed" | undefined, deadline: Deadline): Promise<void> {
+    const jobs = await this.#scheduled.list(deadline);
+    const nowMs = this.#context.world.clock.nowMs();
+    const removals: Promise<unknown>[] = [];
+    for (const first of jobs.values()) {
+      const job = first.run === undefined ? first : first.next;
+      if (job === undefined || (only && (stateOfJob(job, nowMs) === "delayed") !== (only === "delayed"))) continue;
+      deadline.throwIfEnded(`emptying ${this.name}`);
+      removals.push(this.#writer.writeEvent(recordOfEvent(this.name, job.id, { kind: "remove" })));
+      if (removals.length === removalsAtOnce) await Promise.all(removals.splice(0));
+    }
+    await Promise.all(removals);
   }
 
   /**
@@ -279,6 +454,7 @@ export class Queue<Value, Input = never> {
     const stopping = Promise.all(workers.map((worker) => worker.stop(deadline)));
     this.#closing ??= stopping.then(() => this.#closeWriter());
     this.#sleepers.wakeAll();
+    this.#closed.abort();
     const closing = this.#closing;
     const limited = stopping.then(async () => {
       await deadline.wait(closing);
@@ -297,7 +473,8 @@ export class Queue<Value, Input = never> {
   /** Jobs that wait for the topics are still written. */
   async #closeWriter(): Promise<void> {
     const { signal } = this.#givingUp;
-    if (this.#setUp !== undefined) await this.#deadline({ signal }).wait(this.#setUp.catch(() => {}));
+    const settingUp = [this.#setUp, this.#schedulerSetUp].filter((each) => each !== undefined);
+    if (settingUp.length > 0) await this.#deadline({ signal }).wait(Promise.allSettled(settingUp));
     await this.#writer.close(signal).finally(() => this.#context.closed(this as unknown as Queue<never>));
   }
 
@@ -329,6 +506,24 @@ export class Queue<Value, Input = never> {
     return this.#setUp;
   }
 
+  #createSchedulerTopics(): Promise<number> {
+    this.#schedulerSetUp ??= this.#setUpScheduler().catch((error: unknown) => {
+      this.#schedulerSetUp = undefined;
+      throw error;
+    });
+    return this.#schedulerSetUp;
+  }
+
+  async #setUpScheduler(): Promise<number> {
+    const { kafka, logger } = this.#context;
+    const bytesMax = await this.#createTopics();
+    await createSchedulerTopics(kafka, this.name, bytesMax);
+    recreateDeletedSchedulerTopics(kafka, this.name, logger);
+    announceSchedulerTopics(kafka);
+    this.#hasScheduler = true;
+    return bytesMax;
+  }
+
   async #setUpTopics(): Promise<number> {
     const { kafka, logger } = this.#context;
     await refuseTopicOfEvents(kafka.admin(), this.name);
@@ -339,16 +534,13 @@ export class Queue<Value, Input = never> {
     return bytesMax;
   }
 
-  #createJob(value: Value, { delayMs, headers }: AddJobOptions): JobToWrite {
-    const { clock, random } = this.#context.world;
+  #createJob(value: Value, { id, delayMs, headers }: AddJobOptions): JobToWrite {
+    const { clock } = this.#context.world;
     const what = (): string => `a job for ${this.name}`;
     const given = validateHeaders(headers, this.name) ?? [];
     refuseJobHeaders("queue.add", given);
-    if (this.#random.length === 0) this.#random = random.bytes(idBytes * idsAtOnce);
-    const id = this.#random.toString("hex", 0, idBytes);
-    this.#random = this.#random.subarray(idBytes);
     return {
-      id,
+      id: id ?? this.#createId(),
       at: delayMs !== undefined && delayMs > 0 ? clock.nowMs() + Math.ceil(delayMs) : 0,
       attempt: 1,
       error: undefined,
@@ -356,6 +548,13 @@ export class Queue<Value, Input = never> {
       value: validateKeyOrValue(encodeValue(this.valueType, value, what), what),
       headers: this.#completeHeaders([...given]),
     };
+  }
+
+  #createId(): string {
+    if (this.#random.length === 0) this.#random = this.#context.world.random.bytes(idBytes * idsAtOnce);
+    const id = this.#random.toString("hex", 0, idBytes);
+    this.#random = this.#random.subarray(idBytes);
+    return id;
   }
 
   #checkSize({ value, headers }: JobToWrite, bytesMax: number): void {
@@ -368,3 +567,8 @@ export class Queue<Value, Input = never> {
     throw new KafkaError("MESSAGE_TOO_LARGE", message);
   }
 }
+
+const placeEvent = ({ topic, partition, key, value, headers }: EventRecord): PlacedJob => ({
+  topic,
+  record: { partition, key, value, headers },
+});

@@ -52,10 +52,8 @@ export interface ShareConsumerContext {
 }
 
 export interface UndecodedRecordHandler {
-  /** The number of records whose lock was lost a moment ago, and that `absorb` would take. */
-  readonly redeliveriesExpected: number;
-  /** Lowers the concurrency for now. It may rise only when `run` is called. */
-  readonly recordsMax: number;
+  /** The number of records that the next fetch should acquire. If it rises from 0, call `wakeFetcher`. */
+  recordsWanted(): number;
   /** Returns true if the record needs no slot, because an earlier delivery of it is running or has finished. */
   absorb(taken: RecordInProgress): boolean;
   /** Acknowledges the record, and never rejects. */
@@ -189,37 +187,34 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   }
 
   /**
-   * For queues: acquires only as many records as there are free slots, and those that the handler expects again. After
-   * `stopping` aborts, the acquired records are still handled, because a release counts as a delivery.
+   * For queues: acquires as many records as the handler wants, and gives them to it at once. After `stopping` aborts,
+   * the acquired records are still handled, because a release counts as a delivery.
    * @internal
    */
   async runUndecoded(
     handler: UndecodedRecordHandler,
-    { concurrency, waitsLongWhenIdle }: { readonly concurrency: number; readonly waitsLongWhenIdle: boolean },
+    { waitsLongWhenIdle }: { readonly waitsLongWhenIdle: boolean },
     stopping: AbortSignal,
   ): Promise<void> {
     await this.#start();
-    const { cluster, settings } = this.#context;
-    const runner = new KeyOrderedRunner(concurrency, () => {});
+    const { settings } = this.#context;
+    const runner = new KeyOrderedRunner(Number.POSITIVE_INFINITY, () => {});
     settings.acceptsGaps = true;
     settings.regainsLocks = true;
     settings.waitsLongWhenIdle = waitsLongWhenIdle;
-    let unfinished = 0;
-    this.#recordsWanted = () =>
-      Math.max(0, Math.min(concurrency, handler.recordsMax) - unfinished + handler.redeliveriesExpected);
-    const run = async (taken: RecordInProgress): Promise<void> => {
-      await handler.run(taken);
-      // Handlers that end in this turn free their slots first, so that one fetch fills them all.
-      if (this.#recordsWanted?.() === 0) cluster.world.clock.defer(() => this.#fetcher.wake());
-      unfinished--;
-    };
+    this.#recordsWanted = () => handler.recordsWanted();
     const add = (taken: RecordInProgress): void => {
       if (handler.absorb(taken)) return;
-      unfinished++;
-      void runner.add(undefined, () => run(taken));
+      const running = handler.run(taken);
+      void runner.add(undefined, () => running);
     };
     stopping.addEventListener("abort", () => this.#wake());
     await this.#dispatch(runner, add, stopping);
+  }
+
+  /** @internal */
+  wakeFetcher(): void {
+    this.#fetcher.wake();
   }
 
   async #dispatch(

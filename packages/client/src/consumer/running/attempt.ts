@@ -51,7 +51,10 @@ export class Attempt implements HandlerContext {
         this.#abort(error);
       });
       handling.then(
-        () => resolve(timer.cancel()),
+        (result) => {
+          timer.cancel();
+          resolve(result);
+        },
         (error: unknown) => {
           timer.cancel();
           reject(error);

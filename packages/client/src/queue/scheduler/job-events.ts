@@ -81,7 +81,13 @@ export type RunEvent = { readonly pass: number } & (
   | { readonly kind: "start"; readonly group?: string | undefined }
   | { readonly kind: "progress" | "expire" }
   | { readonly kind: "complete"; readonly error?: string | undefined }
-  | { readonly kind: "retry"; readonly at: number; readonly attempt: number; readonly error?: string | undefined }
+  | {
+      readonly kind: "retry";
+      readonly at: number;
+      readonly attempt: number;
+      readonly losses: number;
+      readonly error?: string | undefined;
+    }
   | { readonly kind: "die"; readonly error: string }
   | { readonly kind: "release"; readonly isLost?: boolean | undefined }
 );
@@ -97,7 +103,8 @@ export interface CopyEvent {
   readonly state?: object | undefined;
 }
 
-export type JobEvent = AddEvent | { readonly kind: "cancel" } | RunEvent | CopyEvent;
+/** `remove` is like `cancel`, but lets a running job continue. */
+export type JobEvent = AddEvent | { readonly kind: "cancel" | "remove" } | RunEvent | CopyEvent;
 
 /**
  * - `lead`: a worker becomes the scheduler, which voids the passes of all others.
@@ -145,7 +152,12 @@ export interface EventRecord extends EventContent {
 
 const noContent: EventContent = { value: null, headers: [] };
 
-export function recordOfEvent(queue: string, key: string, event: LogEvent, content = noContent): EventRecord {
+export function recordOfEvent(
+  queue: string,
+  key: string,
+  event: LogEvent,
+  content: EventContent = noContent,
+): EventRecord {
   const headers = [...content.headers, { key: eventHeader, value: JSON.stringify(event) }];
   return { topic: schedulerTopicOf(queue), partition: 0, key, value: content.value, headers };
 }
@@ -179,11 +191,12 @@ const optional =
 const jobFields: Readonly<Record<JobEvent["kind"], Readonly<Record<string, Check>>>> = {
   add: { group: optional(text), priority: optional(whole), at: optional(whole), replace: optional(flag) },
   cancel: {},
+  remove: {},
   start: { pass: whole, group: optional(text) },
   progress: { pass: whole },
   expire: { pass: whole },
   complete: { pass: whole, error: optional(text) },
-  retry: { pass: whole, at: whole, attempt: whole, error: optional(text) },
+  retry: { pass: whole, at: whole, attempt: whole, losses: whole, error: optional(text) },
   die: { pass: whole, error: text },
   release: { pass: whole, isLost: optional(flag) },
   copy: { basis: whole, from: whole },

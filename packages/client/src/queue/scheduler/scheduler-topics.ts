@@ -1,14 +1,21 @@
 /** Creates and finds the two topics of a queue's scheduler. A queue has them only after it has used the scheduler. */
+import type { Logger } from "@samsa/env";
 import type { Admin } from "../../admin/admin.ts";
 import { noRetention } from "../../admin/keep-records.ts";
+import type { CallOptions } from "../../cluster/deadline.ts";
 import type { Kafka } from "../../kafka.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { readRanges } from "../offset-ranges.ts";
+import { createQueueTopics, recreateTopics } from "../queue-setup.ts";
 import { readyTopicOf, schedulerTopicOf } from "./job-events.ts";
 
 /** `hidden`: this user may not see the topics, or their names would be too long. */
-export async function findSchedulerTopics(admin: Admin, queue: string): Promise<"found" | "missing" | "hidden"> {
-  for (const { error } of await admin.topics.describe([schedulerTopicOf(queue), readyTopicOf(queue)])) {
+export async function findSchedulerTopics(
+  admin: Admin,
+  queue: string,
+  options: CallOptions = {},
+): Promise<"found" | "missing" | "hidden"> {
+  for (const { error } of await admin.topics.describe([schedulerTopicOf(queue), readyTopicOf(queue)], options)) {
     if (error?.code === "UNKNOWN_TOPIC_OR_PARTITION") return "missing";
     if (error?.code === "TOPIC_AUTHORIZATION_FAILED" || error?.code === "INVALID_TOPIC_EXCEPTION") return "hidden";
     if (error !== undefined) throw error;
@@ -44,4 +51,9 @@ export async function createSchedulerTopics(kafka: Kafka, queue: string, recordB
   if (error === undefined) return;
   const need = `Ids, groups, priorities, a pause and a rate need the topics ${log} and ${ready}`;
   throw new KafkaError(error.code, `${need}: ${error.message}`, { cause: error, retriable: error.retriable });
+}
+
+export function recreateDeletedSchedulerTopics(kafka: Kafka, queue: string, logger: Logger): void {
+  const create = async () => createSchedulerTopics(kafka, queue, await createQueueTopics(kafka, queue, logger));
+  recreateTopics(kafka, [schedulerTopicOf(queue), readyTopicOf(queue)], create, logger);
 }
