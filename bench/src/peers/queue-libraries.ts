@@ -42,7 +42,7 @@ export const queueLibraries = {
   },
 
   async bullmq(address, name, concurrency, handle) {
-    const { Queue, Worker } = createRequire(join(paths.bullmq, "index.js"))("bullmq");
+    const { Queue, Worker } = createRequire(join(paths.queueLibraries, "index.js"))("bullmq");
     const [host, port] = address.split(":");
     const connection = { host, port: Number(port) };
     const queue = new Queue(name, { connection, defaultJobOptions: { removeOnComplete: true } });

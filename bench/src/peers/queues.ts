@@ -33,7 +33,7 @@ const concurrencies = [1, 100];
 const roundMs = 500;
 
 export async function runQueuesBench(isShort: boolean): Promise<void> {
-  install(["redis", "bullmq"]);
+  install(["redis", "queue-libraries"]);
   bundleSamsa();
   await using started = new AsyncDisposableStack();
   const participants: Participant[] = [];

@@ -69,7 +69,7 @@ export const paths = {
   jdbc: join(cacheDirectory, "jdbc"),
   pgx: join(cacheDirectory, "pgx", "pgx"),
   registryClients: join(cacheDirectory, "registry-clients"),
-  bullmq: join(cacheDirectory, "bullmq"),
+  queueLibraries: join(cacheDirectory, "queue-libraries"),
   nats: join(cacheDirectory, "nats"),
   confluentClient: join(cacheDirectory, "confluent-client"),
   librdkafka: join(cacheDirectory, "librdkafka"),
@@ -428,10 +428,10 @@ function installRegistryClients(): void {
   once(paths.registryClients, packages.join(), () => sh("npm", [...options, ...packages]));
 }
 
-function installBullMq(): void {
-  const packages = ["bullmq@6.9.14", "ioredis@6.2.0"];
-  const options = ["install", "--silent", "--ignore-scripts", "--no-audit", "--prefix", paths.bullmq];
-  once(paths.bullmq, packages.join(), () => sh("npm", [...options, ...packages]));
+function installQueueLibraries(): void {
+  const packages = ["bullmq@6.9.14", "ioredis@6.2.0", "pg-boss@12.45.0"];
+  const options = ["install", "--silent", "--ignore-scripts", "--no-audit", "--prefix", paths.queueLibraries];
+  once(paths.queueLibraries, packages.join(), () => sh("npm", [...options, ...packages]));
 }
 
 /** Debian's server is too old to read a subject's history in one request. The folder also gets the client for Node. */
@@ -560,7 +560,7 @@ export type Prerequisite =
   | "pgbouncer"
   | "postgres"
   | "registry-clients"
-  | "bullmq"
+  | "queue-libraries"
   | "nats"
   | "confluent-client"
   | "node-drivers"
@@ -615,7 +615,7 @@ export function install(needs: readonly Prerequisite[], log: (line: string) => v
     if (need === "pgbouncer") debian(paths.pgbouncer, ["pgbouncer"]);
     if (need === "postgres") installPostgres();
     if (need === "registry-clients") installRegistryClients();
-    if (need === "bullmq") installBullMq();
+    if (need === "queue-libraries") installQueueLibraries();
     if (need === "nats") installNats();
     if (need === "confluent-client") installConfluentClient();
     if (need === "postgres-server") installPostgresServer();
