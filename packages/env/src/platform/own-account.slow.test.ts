@@ -42,6 +42,14 @@ test("a server closes the connection of another account", needsRoot, async () =>
   assert.match(logged.join(), /not known to be from your account/);
 });
 
+test("a client of PostgreSQL from another account is told the option that admits it", needsRoot, async () => {
+  await using server = await listen("127.0.0.1", (socket) => socket.end("rows"));
+  const [sslRequest, startup] = ["\\0\\0\\0\\x08\\x04\\xd2\\x16\\x2f", "\\0\\0\\0\\x10\\0\\x03\\0\\0user\\0a\\0\\0"];
+  const script = `exec 3<>/dev/tcp/127.0.0.1/${server.port}; printf '${sslRequest}' >&3; head -c1 <&3; printf '${startup}' >&3; cat <&3`;
+  const { stdout } = await promisify(execFile)("bash", ["-c", script], { uid: nobody, cwd: "/" });
+  assert.match(stdout, /^NE.*SFATAL.*samsa dev --all-accounts admits it/s);
+});
+
 test(
   "a request is not read if another account has closed its connection before it is accepted",
   needsRoot,

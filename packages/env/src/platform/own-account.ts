@@ -19,9 +19,14 @@ export const ownAccountVariable = "SAMSA_ONLY_OWN_ACCOUNT";
 
 /** A list of sockets is not read at one moment, so it can lack one while others are closed. */
 const attempts = 3;
+const remedy = "samsa dev --all-accounts admits it.";
+/** The time in which a client of PostgreSQL sends its first messages. */
+const refusalMsMax = 1000;
+/** The codes of PostgreSQL's SSLRequest and GSSENCRequest. */
+const encryptionRequests = [80_877_103, 80_877_104];
 
 /**
- * From now on, each TCP server of this thread closes the connections of other accounts before it reads from them. That
+ * From now on, each TCP server of this thread closes the connections of other accounts before the server sees them. That
  * includes those whose owner cannot be found. No server has to take part, so none can be forgotten.
  */
 export function admitOnlyOwnAccount(logger: Pick<Logger, "error">): void {
@@ -35,14 +40,32 @@ export function admitOnlyOwnAccount(logger: Pick<Logger, "error">): void {
     const peer = findPeer(socket);
     if (peer === "own") return Reflect.apply(emit, this, [event, ...args]);
     const { localPort } = socket;
-    socket.destroy();
+    if (peer === "closed") socket.destroy();
+    else refuse(socket);
     if (peer === "closed" || hasLogged) return false;
     logger.error(
-      `A connection to port ${localPort} was closed, because it is not known to be from your account. samsa dev --all-accounts admits it.`,
+      `A connection to port ${localPort} was closed, because it is not known to be from your account. ${remedy}`,
     );
     hasLogged = true;
     return false;
   };
+}
+
+/** A client of PostgreSQL shows the reason, but only in the response to its startup message. Other clients get nothing. */
+function refuse(socket: net.Socket): void {
+  const timer = setTimeout(() => socket.destroy(), refusalMsMax).unref();
+  socket.on("close", () => clearTimeout(timer)).on("error", () => {});
+  socket.on("data", (bytes: Buffer) => {
+    const code = bytes.length >= 8 && bytes.readInt32BE(0) === bytes.length ? bytes.readInt32BE(4) : 0;
+    if (encryptionRequests.includes(code)) return void socket.write("N");
+    if (code >> 16 !== 3 || !bytes.includes("user\0")) return void socket.destroy();
+    const reason = `The connection is not known to be from the account that runs Samsa. ${remedy}`;
+    const response = Buffer.from(`E\0\0\0\0SFATAL\0VFATAL\0C28000\0M${reason}\0\0`);
+    response.writeInt32BE(response.length - 1, 1);
+    socket.end(response);
+  });
+  // The server may have been created with pauseOnConnect.
+  socket.resume();
 }
 
 type Peer = "own" | "other" | "closed";
