@@ -24,6 +24,8 @@ import { OutboxRows, type RefusedRows, readOutboxAccess } from "./outbox-rows.ts
 /** The time between two queries for new rows while the database's log moves. It doubles while the log stands still. */
 const pauseMsMin = 50;
 const pauseMsMax = 5000;
+/** A batch in turns reads the whole backlog, so such batches get at most this share of the time. */
+const turnsShareMax = 0.25;
 const removalIntervalMs = 60_000;
 /** How often the refused rows are counted while there are some, since a user can delete them. */
 const recountIntervalMs = 5000;
@@ -58,6 +60,7 @@ export class OutboxDelivery implements AsyncDisposable {
   #recountAtMs: number | undefined;
   /** Whether this source has a temporary slot, and last saw a permanent connector. */
   #isShared = false;
+  #nextTurnsAtMs = 0;
 
   /** Returns undefined if the connector delivers no outbox. */
   static start(context: Context, options: OutboxDeliveryOptions): OutboxDelivery | undefined {
@@ -172,10 +175,10 @@ export class OutboxDelivery implements AsyncDisposable {
   }
 
   async #deliverBatch(rows: OutboxRows): Promise<boolean> {
-    const { hasNew, last } = await rows.probe();
+    const { hasNew, hasBacklog, last } = await rows.probe();
     const isBehind = last !== null && BigInt(last.position) > BigInt(this.#position);
     if (!isBehind && !hasNew) return false;
-    if (!isBehind) await rows.assignPositions(this.#position);
+    if (!isBehind) await this.#assignPositions(rows, hasBacklog);
     const batch = await rows.read(this.#position);
     if (batch === undefined) return false;
     if (batch.removedUntil !== undefined) {
@@ -185,6 +188,15 @@ export class OutboxDelivery implements AsyncDisposable {
     }
     await this.#commit(rows, batch.messages, batch.end);
     return true;
+  }
+
+  /** Behind a backlog, the queues and topics take turns, so that a mail does not wait for another queue's import. */
+  async #assignPositions(rows: OutboxRows, hasBacklog: boolean): Promise<void> {
+    const { clock } = this.#context;
+    const startMs = clock.monotonicMs();
+    if (!hasBacklog || startMs < this.#nextTurnsAtMs) return rows.assignPositions(this.#position, "oldest");
+    await rows.assignPositions(this.#position, "in turns");
+    this.#nextTurnsAtMs = startMs + (clock.monotonicMs() - startMs) / turnsShareMax;
   }
 
   async #commit(rows: OutboxRows, messages: readonly OutboxMessage[], end: OutboxPosition): Promise<void> {

@@ -37,6 +37,13 @@ export interface OutboxBatch {
   readonly removedUntil: string | undefined;
 }
 
+export interface OutboxProbe {
+  readonly hasNew: boolean;
+  /** There are more new rows than a batch has. */
+  readonly hasBacklog: boolean;
+  readonly last: OutboxPosition | null;
+}
+
 export interface RefusedRows extends OutboxDestination {
   readonly count: number;
   /** Of the first row. */
@@ -95,27 +102,37 @@ export class OutboxRows {
   }
 
   /** Writes nothing, because each write moves the log, which wakes the connector again. */
-  async probe(): Promise<{ readonly hasNew: boolean; readonly last: OutboxPosition | null }> {
-    const [row] = await this.#database.query<{ hasNew: boolean; last: OutboxPosition | null }>(
-      `SELECT (SELECT number FROM ${outboxTable} WHERE position IS NULL ORDER BY position, number LIMIT 1) IS NOT NULL AS "hasNew",
+  async probe(): Promise<OutboxProbe> {
+    const hasNewAt = (offset: number): string =>
+      `(SELECT number FROM ${outboxTable} WHERE position IS NULL ORDER BY position, number OFFSET ${offset} LIMIT 1) IS NOT NULL`;
+    const [row] = await this.#database.query<OutboxProbe>(
+      `SELECT ${hasNewAt(0)} AS "hasNew", ${hasNewAt(batchRowsMax)} AS "hasBacklog",
               (SELECT json_build_object('position', position::text, 'id', id) FROM ${outboxTable}
                 WHERE position IS NOT NULL ORDER BY position DESC LIMIT 1) AS last`,
     );
-    return row ?? { hasNew: false, last: null };
+    return row ?? { hasNew: false, hasBacklog: false, last: null };
   }
 
   /**
    * Gives positions to a batch of new rows, in the order of their inserts. Positions are at least the time in
    * microseconds, so they also grow for other connectors after the table was emptied or restored.
+   *
+   * The batch has the oldest rows, or the oldest rows of each queue and topic in turns. The latter reads all new rows.
    */
-  async assignPositions(after: string): Promise<void> {
+  async assignPositions(after: string, choice: "oldest" | "in turns"): Promise<void> {
+    const chosen =
+      choice === "oldest"
+        ? `position IS NULL ORDER BY position, number LIMIT ${batchRowsMax}`
+        : `id = ANY(ARRAY(
+             SELECT id FROM ${outboxTable} WHERE position IS NULL
+              ORDER BY row_number() OVER (PARTITION BY topic COLLATE "C" ORDER BY number), number LIMIT ${batchRowsMax}))
+           AND position IS NULL`;
     await this.#database.transaction({ mode: "ISOLATION LEVEL READ COMMITTED" }, async (transaction) => {
       transaction.send(`SELECT FROM pg_advisory_xact_lock(hashtext('${outboxTable}'))`);
       transaction.send(
         `WITH batch AS (
            SELECT id, row_number() OVER (ORDER BY number) AS place FROM (
-             SELECT id, number FROM ${outboxTable} WHERE position IS NULL
-              ORDER BY position, number LIMIT ${batchRowsMax} FOR UPDATE SKIP LOCKED) unplaced)
+             SELECT id, number FROM ${outboxTable} WHERE ${chosen} FOR UPDATE SKIP LOCKED) unplaced)
          UPDATE ${outboxTable} message SET delivered_at = now(), position = place + (
            SELECT greatest(max(position), $1::int8, (extract(epoch FROM now()) * 1e6)::int8) FROM ${outboxTable})
            FROM batch WHERE message.id = batch.id`,
