@@ -128,7 +128,7 @@ export type {
 } from "./keys/key-options.ts";
 export type { GroupIdentity, OffsetToCommit } from "./offsets/group-identity.ts";
 export type { TopicPartition, TopicPartitionOffset } from "./offsets/topic-partition.ts";
-export type { OutboxEvent, OutboxJob } from "./outbox/add-to-outbox.ts";
+export type { OutboxCancellation, OutboxEvent, OutboxJob } from "./outbox/add-to-outbox.ts";
 export type { DatabaseTransaction } from "./outbox/database-transaction.ts";
 export { outboxStatements } from "./outbox/outbox-table.ts";
 export type { Delivery, SentRecord } from "./producer/delivery.ts";

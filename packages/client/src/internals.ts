@@ -115,7 +115,7 @@ export { listOffsetsForTimestamp, listOffsetsTimestamps } from "./offsets/list-o
 export { resolvedTopicOf } from "./offsets/resolved-topic.ts";
 export { isRetriableGroupError } from "./offsets/retriable-errors.ts";
 export { formatTopicPartition } from "./offsets/topic-partition.ts";
-export { parseOutboxHeaders } from "./outbox/outbox-headers.ts";
+export { type OutboxHeaders, parseOutboxHeaders } from "./outbox/outbox-headers.ts";
 export { outboxGrants, outboxSchema, outboxStatements, outboxTable } from "./outbox/outbox-table.ts";
 export type { FencedWriter, FencedWriterOptions, RecordToAppend } from "./producer/fenced-writer.ts";
 export { kafkajsLegacyHash } from "./producer/partitioners/kafkajs-legacy-hash.ts";
@@ -207,7 +207,7 @@ export {
 export type { JobState } from "./queue/scheduler/job-state.ts";
 export { statusOfJob } from "./queue/scheduler/job-status.ts";
 export { ScheduledJobs } from "./queue/scheduler/scheduled-jobs.ts";
-export { createSchedulerTopics } from "./queue/scheduler/scheduler-topics.ts";
+export { createSchedulerTopics, recreateDeletedSchedulerTopics } from "./queue/scheduler/scheduler-topics.ts";
 export { createTopic } from "./replay/create-topic.ts";
 export { DeleteRetentions } from "./replay/delete-retentions.ts";
 export { FetchPause } from "./replay/fetch-pause.ts";

@@ -64,6 +64,7 @@ export const paths = {
   nextBuilders: join(cacheDirectory, "next-builders"),
   driversPython: join(cacheDirectory, "python-drivers", "bin", "python"),
   orms: join(cacheDirectory, "orms"),
+  prisma: join(cacheDirectory, "prisma"),
   toolsPython: join(cacheDirectory, "python-tools", "bin", "python"),
   jdbcMetadata: join(cacheDirectory, "jdbc-metadata"),
   jdbc: join(cacheDirectory, "jdbc"),
@@ -330,6 +331,13 @@ function installOrms(): void {
   });
 }
 
+/** The folder `orms` has the former Prisma. */
+function installPrisma(): void {
+  const packages = ["pg@8.23.1", "@prisma/orm-postgres@8.1.0"];
+  const options = ["install", "--silent", "--ignore-scripts", "--no-audit", "--prefix", paths.prisma];
+  once(paths.prisma, packages.join(), () => sh("npm", [...options, ...packages]));
+}
+
 const jdbcDriver = dependency("org.postgresql", "postgresql", "42.7.15");
 
 function installPostgresTools(): void {
@@ -565,6 +573,7 @@ export type Prerequisite =
   | "confluent-client"
   | "node-drivers"
   | "builders"
+  | "prisma"
   | "orms"
   | "postgres-drivers"
   | "postgres-tools"
@@ -605,6 +614,7 @@ export function install(needs: readonly Prerequisite[], log: (line: string) => v
     if (need === "franz") installGoProgram(paths.franz, "go");
     if (need === "node-drivers") installNodeDrivers();
     if (need === "builders") installBuilders();
+    if (need === "prisma") installPrisma();
     if (need === "orms") installOrms();
     if (need === "postgres-tools") installPostgresTools();
     if (need === "postgres-drivers") installPostgresDrivers();

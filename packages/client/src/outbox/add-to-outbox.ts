@@ -1,12 +1,14 @@
 /** Writes a job or an event into the outbox table, in a transaction of the application's database. */
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import { checkCall } from "../check-calls.ts";
-import { checkOption, checkOptions, type OptionRules, objectRule, requiredRule } from "../check-options.ts";
+import { checkOptions, isObject, type OptionRules, requiredRule } from "../check-options.ts";
 import { functions } from "../generated/calls.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { validateHeaders, validateKeyOrValue } from "../producer/placing/encoded-record.ts";
+import { refuseJobHeaders } from "../queue/job-record.ts";
 import type { Queue } from "../queue/queue.ts";
 import { type AddJobOptions, addJobOptionRules } from "../queue/queue-options.ts";
+import { isScheduled, type JobScheduling, jobNameRule, jobSchedulingRules } from "../queue/scheduler/job-events.ts";
 import type { Topic } from "../topic.ts";
 import { json } from "../values/json.ts";
 import { createTypeHeaderAppender } from "../values/type-headers.ts";
@@ -16,7 +18,7 @@ import { formatOutboxHeaders } from "./outbox-headers.ts";
 import { outboxTable } from "./outbox-table.ts";
 
 /** A job for `addToOutbox`. */
-export interface OutboxJob<Value = unknown, Input = never> {
+export interface OutboxJob<Value = unknown, Input = never> extends JobScheduling {
   /** The queue's name, whose values are then JSON, or a queue of `kafka.queue()`. */
   readonly queue: string | Queue<Value, Input>;
   readonly value: NoInfer<Value | Input>;
@@ -24,6 +26,15 @@ export interface OutboxJob<Value = unknown, Input = never> {
   readonly delayMs?: number;
   /** The headers of the job's record. */
   readonly headers?: AddJobOptions["headers"];
+}
+
+/** A cancellation for `addToOutbox`. It acts like `queue.cancel` when it is delivered. */
+export interface OutboxCancellation {
+  /** The queue's name, or a queue of `kafka.queue()`. */
+  // biome-ignore lint/suspicious/noExplicitAny: a cancellation has no value.
+  readonly queue: string | Queue<any, any>;
+  /** The id of a job that has an own id, a group or a priority. */
+  readonly cancel: string;
 }
 
 /** An event for `addToOutbox`. */
@@ -44,6 +55,7 @@ interface Message {
   readonly types: { readonly key: ValueType<unknown>; readonly value: ValueType<unknown> };
   readonly key?: unknown;
   readonly delayMs?: number | undefined;
+  readonly scheduling?: JobScheduling | undefined;
 }
 
 const anyRule = { admits: () => true, expected: "anything" };
@@ -53,10 +65,15 @@ const destinationRule = requiredRule({
 });
 const { delayMs: delayRule, headers: headersRule } = addJobOptionRules;
 const jobRules: OptionRules<OutboxJob> = {
+  ...jobSchedulingRules,
   queue: destinationRule,
   value: anyRule,
   delayMs: delayRule,
   headers: headersRule,
+};
+const cancellationRules: OptionRules<OutboxCancellation> = {
+  queue: destinationRule,
+  cancel: requiredRule(jobNameRule),
 };
 const eventRules: OptionRules<OutboxEvent> = {
   topic: destinationRule,
@@ -66,18 +83,19 @@ const eventRules: OptionRules<OutboxEvent> = {
 };
 
 /**
- * Writes a job or an event in a transaction of the application's PostgreSQL database, and resolves with its id. The
- * connector that copies the database delivers it once if the transaction commits. It needs no connection to Kafka.
+ * Writes a job, its cancellation or an event in a transaction of the application's PostgreSQL database, and resolves with
+ * the id of the job or event. The connector that copies the database delivers it once if the transaction commits. It needs
+ * no connection to Kafka.
  * @example
  * await addToOutbox(transaction, { queue: "mails", value: { to: "ann@example.org" } });
  */
 export async function addToOutbox<Value = unknown, Input = never, Key = string>(
   transaction: DatabaseTransaction,
-  message: OutboxJob<Value, Input> | OutboxEvent<Key, Value>,
+  message: OutboxJob<Value, Input> | OutboxEvent<Key, Value> | OutboxCancellation,
 ): Promise<string> {
   checkCall(functions.addToOutbox, [transaction, message]);
-  checkOption("addToOutbox", "transaction", transaction, requiredRule(objectRule));
-  const { kind, topic, types, key, delayMs = 0 } = readMessage(message as OutboxJob | OutboxEvent);
+  if (isObject(message) && "cancel" in message) return cancelJob(transaction, message);
+  const { kind, topic, types, key, delayMs = 0, scheduling } = readMessage(message as OutboxJob | OutboxEvent);
   const encode = (part: "key" | "value", given: unknown): string | null => {
     const what = (): string => `the ${part} of ${kind === "job" ? "a job" : "an event"} for ${topic}`;
     const bytes = validateKeyOrValue(encodeValue(types[part], given, what), what);
@@ -85,37 +103,52 @@ export async function addToOutbox<Value = unknown, Input = never, Key = string>(
   };
   if (message.value === undefined) throw new KafkaError("BAD_VALUE", `addToOutbox: the value for ${topic} is missing`);
   const withTypes = createTypeHeaderAppender<readonly HeaderToWrite[]>(types);
-  const row = {
-    // biome-ignore lint/style/noRestrictedGlobals: the call has no client, and so no world.
-    id: crypto.randomUUID(),
+  const headers = validateHeaders(message.headers, topic) ?? [];
+  if (kind === "job") refuseJobHeaders("addToOutbox", headers);
+  const rowId = await insertRow(transaction, {
     kind,
     topic,
     key: key === undefined || key === null ? null : encode("key", key),
     value: encode("value", message.value),
-    headers: formatOutboxHeaders(withTypes(validateHeaders(message.headers, topic) ?? [])),
+    headers: formatOutboxHeaders({ headers: withTypes(headers), scheduling }),
     delay_ms: delayMs > 0 ? delayMs : null,
-  };
-  await executeInTransaction(transaction, insertStatement, JSON.stringify(row)).catch((error: unknown) => {
-    throw explainMissingTable(error);
   });
-  return row.id;
+  return scheduling?.id ?? rowId;
+}
+
+async function cancelJob(transaction: DatabaseTransaction, message: OutboxCancellation): Promise<string> {
+  checkOptions("addToOutbox", message, cancellationRules);
+  const { queue, cancel } = message;
+  const headers = formatOutboxHeaders({ headers: [], scheduling: { cancel } });
+  await insertRow(transaction, { kind: "job", topic: nameOf(queue), headers });
+  return cancel;
 }
 
 /** It returns nothing, so the application's role needs only INSERT. */
-const insertStatement = (row: string): string =>
-  `INSERT INTO ${outboxTable} (id, kind, topic, key, value, headers, due_at)
+const insertStatement = `INSERT INTO ${outboxTable} (id, kind, topic, key, value, headers, due_at)
    SELECT id, kind, topic, decode(key, 'base64'), decode(value, 'base64'), headers::json,
           clock_timestamp() + delay_ms * interval '1 millisecond'
-     FROM json_to_record(${row}::json)
+     FROM json_to_record($1::text::json)
        AS given (id uuid, kind text, topic text, key text, value text, headers text, delay_ms float8)`;
+
+/** Resolves with the row's id. */
+async function insertRow(transaction: DatabaseTransaction, columns: object): Promise<string> {
+  // biome-ignore lint/style/noRestrictedGlobals: the call has no client, and so no world.
+  const id = crypto.randomUUID();
+  await executeInTransaction(transaction, insertStatement, JSON.stringify({ id, ...columns }));
+  return id;
+}
 
 function readMessage(message: OutboxJob | OutboxEvent): Message {
   const defaults = { key: text as ValueType<unknown>, value: json<unknown>() };
   if ("queue" in message) {
     checkOptions("addToOutbox", message, jobRules);
-    const { queue, delayMs } = message;
+    const { queue, delayMs, value: _, headers: __, ...options } = message;
+    if (options.replace && (options.id ?? null) === null)
+      throw new KafkaError("BAD_OPTION", "addToOutbox: replace needs the id of the job that it replaces");
+    const scheduling = isScheduled(options) ? options : undefined;
     const value = typeof queue === "string" ? defaults.value : queue.valueType;
-    return { kind: "job", topic: nameOf(queue) ?? "", types: { ...defaults, value }, delayMs };
+    return { kind: "job", topic: nameOf(queue) ?? "", types: { ...defaults, value }, delayMs, scheduling };
   }
   checkOptions("addToOutbox", message, eventRules);
   const { topic, key } = message;
@@ -125,14 +158,4 @@ function readMessage(message: OutboxJob | OutboxEvent): Message {
 function nameOf(destination: unknown): string | undefined {
   const name = typeof destination === "string" ? destination : (destination as { name?: unknown } | null)?.name;
   return typeof name === "string" ? name : undefined;
-}
-
-/** Other errors stay as they are, since applications retry transactions by their codes. */
-function explainMissingTable(error: unknown): unknown {
-  const { code, cause, message } = (error ?? {}) as { code?: unknown; cause?: { code?: unknown }; message?: unknown };
-  // Drizzle has PostgreSQL's error as the cause, and Prisma has its code in the message.
-  const isMissing = (cause?.code ?? code) === "42P01" || (code === "P2010" && String(message).includes("42P01"));
-  if (!isMissing) return error;
-  const remedy = "Create it in a migration, with the statements in outboxStatements of samsa/client";
-  return new KafkaError("BAD_OPTION", `The database has no table ${outboxTable}. ${remedy}`, { cause: cause ?? error });
 }

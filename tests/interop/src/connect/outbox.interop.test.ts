@@ -7,6 +7,7 @@ import {
   int32,
   json,
   type Kafka,
+  type OutboxCancellation,
   type OutboxEvent,
   type OutboxJob,
   outboxStatements,
@@ -34,10 +35,15 @@ async function connect(shop: CopiedDatabase) {
   });
 }
 
-async function add(shop: CopiedDatabase, ...messages: readonly (OutboxJob | OutboxEvent)[]): Promise<string[]> {
+async function add(
+  shop: CopiedDatabase,
+  ...messages: readonly (OutboxJob | OutboxEvent | OutboxCancellation)[]
+): Promise<string[]> {
   await using client = await connect(shop);
   const ids: string[] = [];
+  await client.query("BEGIN");
   for (const message of messages) ids.push(await addToOutbox(client, message));
+  await client.query("COMMIT");
   return ids;
 }
 
@@ -52,27 +58,33 @@ const untilValues = (kafka: Kafka, topic: string, expected: readonly unknown[]) 
 const untilHealthy = (shop: CopiedDatabase) =>
   eventually(async () => assert.match(await shop.status(), /^(?!.*trace).*RUNNING.*RUNNING/));
 
-cases.set("pg, Drizzle, Kysely and Prisma add a job only if their transaction commits", async (create, { kafka }) => {
-  const [shop, bare] = [await create(schema), await create(orders)];
-  await copy(shop, { "outbox.topics": "mails" });
+cases.set("each library adds a job only if its transaction commits", async (create, { kafka }) => {
+  const shop = await create(schema);
   const program = join(import.meta.dirname, "../../clients/tools/outbox.mjs");
   const ids: string[] = [];
-  for (const [library, folder] of Object.entries({
-    pg: paths.orms,
-    Drizzle: paths.builders,
-    Kysely: paths.builders,
-    Prisma: paths.orms,
-  })) {
-    const call = async (url: string) =>
-      JSON.parse(String((await run(process.execPath, [program, folder, library, url])).stdout));
-    const { committed, rolledBack, outside, mysql } = await call(shop.url);
-    assert.match(committed, /^[\da-f-]{36}$/, library);
-    assert.equal(rolledBack, "declined");
-    assert.match(outside, /so the row would commit by itself/);
-    if (library !== "Prisma") assert.match(mysql, /needs PostgreSQL. With MySQL or MariaDB/);
-    assert.match((await call(bare.url)).committed, /has no table samsa_outbox.messages. Create it in a migration/);
+  const libraries = [
+    ["pg", paths.builders],
+    ["function", paths.builders],
+    ["postgres.js", paths.builders],
+    ["Drizzle", paths.builders],
+    ["Drizzle", paths.nextBuilders],
+    ["Kysely", paths.builders],
+    ["Knex", paths.orms],
+    ["TypeORM", paths.orms],
+    ["Prisma", paths.prisma],
+    ["Prisma 7", paths.orms],
+  ];
+  const { stdout } = await run(process.execPath, [program, shop.url, JSON.stringify(libraries)]);
+  for (const outcomes of JSON.parse(String(stdout))) {
+    const { committed, rolledBack, outside, missing } = outcomes;
+    const said = JSON.stringify(outcomes);
+    assert.match(committed, /^[\da-f-]{36}$/, said);
+    assert.equal(rolledBack, "declined", said);
+    for (const each of outside) assert.match(each, /so the row would commit by itself/, said);
+    assert.match(missing, /has no table samsa_outbox.messages. Create it in a migration/, said);
     ids.push(committed);
   }
+  await copy(shop, { "outbox.topics": "mails" });
   const jobs: unknown[] = [];
   const mails = kafka.queue("mails");
   const working = mails.work(({ id, value, headers }) => jobs.push([id, value, String(headers.tenant), headers.raw]), {
@@ -81,7 +93,63 @@ cases.set("pg, Drizzle, Kysely and Prisma add a job only if their transaction co
   const expected = ids.map((id) => [id, { text: "it's $1 \\ ? \0 ø" }, "a'b", Buffer.of(0, 255)]);
   await eventually(async () => assert.deepEqual(jobs, expected));
   await Promise.all([mails.close(), working]);
-  assert.equal((await shop.sql.unsafe("SELECT FROM samsa_outbox.messages")).length, 4);
+  assert.equal((await shop.sql.unsafe("SELECT FROM samsa_outbox.messages")).length, libraries.length);
+});
+
+cases.set("a mail does not wait for another queue's import, which keeps its order", async (create, { kafka }) => {
+  const shop = await create(schema);
+  const [imports, mails] = [`${shop.name}.import`, `${shop.name}.mails`];
+  await shop.sql`INSERT INTO samsa_outbox.messages (kind, topic, value)
+                 SELECT 'job', ${imports}, convert_to(i::text, 'UTF8') FROM generate_series(0, 3499) i`;
+  await add(shop, { queue: mails, value: 1 });
+  await copy(shop);
+  await untilValues(
+    kafka,
+    imports,
+    Array.from({ length: 3500 }, (_, index) => index),
+  );
+  const rows = await shop.sql.unsafe("SELECT topic FROM samsa_outbox.messages ORDER BY position LIMIT 1000");
+  assert.equal(rows.at(-1)?.topic, mails);
+});
+
+cases.set("jobs with ids are replaced, cancelled and run by their priorities", async (create, { kafka }) => {
+  const shop = await create(schema);
+  const queue = `${shop.name}.index`;
+  const ids = await add(
+    shop,
+    { queue, id: "edited", value: "first" },
+    { queue, id: "edited", value: "second", replace: true, headers: { tenant: "a" } },
+    { queue, id: "edited", value: "ignored" },
+    { queue, id: "reminder", value: "cancelled" },
+    { queue, cancel: "reminder" },
+    { queue, id: "tomorrow", value: "delayed", delayMs: 86_400_000 },
+    { queue, group: "acme", priority: -1, value: "urgent" },
+    { queue, id: "large", value: "x".repeat(2 ** 20 - 2000) },
+  );
+  assert.deepEqual(ids.slice(0, 5), ["edited", "edited", "edited", "reminder", "reminder"]);
+  await shop.sql`INSERT INTO samsa_outbox.messages (kind, topic, headers) VALUES ('job', ${queue}, '{"cancel":7}')`;
+  await copy(shop);
+  await eventually(async () => assert.equal((await readTopicRecords(kafka, `${queue}.scheduler`)).length, 7));
+  const refused = await shop.sql.unsafe(
+    "SELECT refusals::text FROM samsa_outbox.messages WHERE refusals IS NOT NULL ORDER BY number",
+  );
+  assert.match(refused.map(({ refusals }) => refusals).join(), /for the headers of retries.*The field cancel/);
+  const index = kafka.queue(queue);
+  const runs: unknown[] = [];
+  const working = index.work(
+    ({ id, value, group, headers }) => runs.push([id, value, group, headers.tenant?.toString()]),
+    { concurrency: 1 },
+  );
+  const expected = [
+    [ids[6], "urgent", "acme", undefined],
+    ["edited", "second", undefined, "a"],
+  ];
+  await eventually(async () => assert.deepEqual(runs, expected));
+  assert.deepEqual(
+    [(await index.get("reminder"))?.state, (await index.get("tomorrow"))?.state],
+    ["cancelled", "delayed"],
+  );
+  await Promise.all([index.close(), working]);
 });
 
 cases.set(
@@ -106,7 +174,7 @@ cases.set(
     const last = (await readTopicRecords(kafka, paid.name)).at(-1);
     assert.deepEqual([last?.key, String(last?.headers["samsa.event.id"])], [Buffer.of(0, 0, 0, 7), lateId]);
     const queue = kafka.queue<number>(`${shop.name}.later`);
-    await addToOutbox(fast, { queue, value: Date.now() + 2000, delayMs: 2000 });
+    await add(shop, { queue: queue.name, value: Date.now() + 2000, delayMs: 2000 });
     const lateness = Promise.withResolvers<number>();
     const working = queue.work(({ value }) => lateness.resolve(Date.now() - value));
     assert((await lateness.promise) >= 0);
@@ -150,6 +218,7 @@ cases.set(
       (await shop.sql.unsafe("SELECT topic FROM samsa_outbox.messages WHERE refusals IS NOT NULL ORDER BY number")).map(
         ({ topic }) => topic,
       );
+    await shop.untilStatus(/topic of a table. Use a name such as \w+\.public-later\./);
     assert.deepEqual(await refused(), [...forbidden, own("good"), own("good"), own("small")]);
     // The outbox does not wait for the snapshot, which would otherwise contain the new row.
     await shop.operations("orders", "r1");

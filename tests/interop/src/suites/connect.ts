@@ -126,7 +126,7 @@ export const connectSuites: readonly Suite[] = [
       { name: "database-partitions", needs: ["postgres-server"] },
       { name: "removed-sources", needs: ["postgres-server"], core: true },
       { name: "database-repairs", needs: ["postgres-server"], core: true },
-      { name: "outbox", needs: ["postgres-server", "builders", "orms"] },
+      { name: "outbox", needs: ["postgres-server", "builders", "orms", "prisma"] },
       {
         name: "outbox-kills",
         needs: ["postgres-server", "builders"],

@@ -22,16 +22,20 @@ export function findNameRefusal(
   const ownName = topic.startsWith(`${topicPrefix}.`) ? topic.slice(topicPrefix.length + 1) : undefined;
   const isListed = patterns.includes(topic);
   const isPermitted = isListed || /^[^.]+$/.test(ownName ?? "") || patterns.some((each) => matches(each, topic));
+  // The advice is a name, because a deploy key may not set outbox.topics, and `samsa dev` sets it itself.
+  const advice = `Use a name such as ${topicPrefix}.${(ownName ?? topic).replaceAll(".", "-")}.`;
   if (!isPermitted)
-    return `The connector may not write it. Add the name to its setting outbox.topics, or use a name such as ${topicPrefix}.NAME. If another connector delivers this outbox, set outbox.enabled=false.`;
+    return `The connector may not write it. ${advice} An administrator can also add the name to the setting outbox.topics, or set outbox.enabled=false if another connector delivers this outbox.`;
   if (tableTopics().includes(topic) || sourcesOf(topic).length > 0) return "A source connector writes that topic.";
   if (isListed) return undefined;
-  if (ownName?.includes(".")) return `It can be the topic of a table. ${listAdvice}`;
-  if (/\.(?:delayed|dead|dead\.removed|recurring)$/.test(topic)) return `It can be a part of a queue. ${listAdvice}`;
+  if (ownName?.includes(".")) return `It can be the topic of a table. ${advice}`;
+  if (
+    /\.(?:delayed|dead|dead\.removed|recurring)$/.test(topic) ||
+    (ownName === undefined && /\.scheduler(?:\.ready)?$/.test(topic))
+  )
+    return `It can be a part of a queue. Use a name such as ${topicPrefix}.NAME that does not end like this one.`;
   return undefined;
 }
-
-export const listAdvice = "If it is yours, add its exact name to the connector's setting outbox.topics.";
 
 const matches = (pattern: string, topic: string): boolean =>
   RE2JS.matches(pattern.split("*").map(RE2JS.quote).join(".*"), topic);

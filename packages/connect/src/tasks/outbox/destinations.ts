@@ -2,15 +2,18 @@
 import { type Kafka, KafkaError } from "@samsa/client";
 import {
   createQueueTopics,
+  createSchedulerTopics,
   missingTopicOperations,
+  recreateDeletedSchedulerTopics,
   recreateDeletedTopics,
   refuseTopicOfEvents,
+  schedulerTopicOf,
 } from "@samsa/client/internals";
 import { BoundedMap, type Logger } from "@samsa/env";
 import type { OutboxDestination, OutboxScope } from "../../connector/rows/outbox.ts";
 import { isTopicCompacted } from "../../connector/topics/topic-records.ts";
 import { MissingTopicCreator } from "../topics.ts";
-import { type ClusterTopics, findNameRefusal, listAdvice } from "./destination-names.ts";
+import { type ClusterTopics, findNameRefusal } from "./destination-names.ts";
 
 const knownDestinationsMax = 1000;
 /** A refused destination is examined again after this time, for later rows. */
@@ -36,14 +39,18 @@ export class OutboxDestinations {
   }
 
   /** Resolves with the reason if the destination cannot be written. */
-  async prepare(destination: OutboxDestination, scope: OutboxScope): Promise<string | undefined> {
+  async prepare(
+    destination: OutboxDestination,
+    scope: OutboxScope,
+    needsScheduler: boolean,
+  ): Promise<string | undefined> {
     const forbidden = findNameRefusal(destination, scope, this.#cluster);
     if (forbidden !== undefined) return forbidden;
     const { clock } = this.#kafka.cluster.world;
-    const id = `${destination.kind} ${destination.topic}`;
+    const id = `${destination.kind} ${destination.topic} ${needsScheduler}`;
     const known = this.#known.get(id);
     if (known !== undefined && known.untilMs > clock.monotonicMs()) return known.refusal;
-    const refusal = await this.#create(destination, scope).catch((error: unknown) => {
+    const refusal = await this.#create(destination, scope, needsScheduler).catch((error: unknown) => {
       if (KafkaError.is(error) && !error.retriable && refusalCodes.test(error.code)) return error.message;
       throw error;
     });
@@ -52,18 +59,27 @@ export class OutboxDestinations {
     return refusal;
   }
 
-  async #create({ kind, topic }: OutboxDestination, { patterns }: OutboxScope): Promise<string | undefined> {
+  async #create(
+    { kind, topic }: OutboxDestination,
+    { patterns }: OutboxScope,
+    needsScheduler: boolean,
+  ): Promise<string | undefined> {
     const kafka = this.#kafka;
-    const missing = (await missingTopicOperations(kafka, [topic], ["WRITE"])).get(topic);
-    if (missing !== undefined) return `The worker's user lacks ${missing.join(" and ")} on that topic.`;
+    const written = needsScheduler ? schedulerTopicOf(topic) : topic;
+    if (this.#cluster.sourcesOf(written).length > 0) return `A source connector writes the topic ${written}.`;
+    const missing = (await missingTopicOperations(kafka, [written], ["WRITE"])).get(written);
+    if (missing !== undefined) return `The worker's user lacks ${missing.join(" and ")} on the topic ${written}.`;
     const [found] = await kafka.admin().topics.describe([topic]);
     if (found?.error === undefined && !patterns.includes(topic) && (await isTopicCompacted(kafka, topic)))
-      return `It is compacted, like the topic of a table or a view. ${listAdvice}`;
+      return `It is compacted, like the topic of a table or a view. Use another name.`;
     if (kind === "event") await this.topics.require(topic);
     else {
       await refuseTopicOfEvents(kafka.admin(), topic);
-      await createQueueTopics(kafka, topic, this.#logger);
+      const recordBytesMax = await createQueueTopics(kafka, topic, this.#logger);
       recreateDeletedTopics(kafka, topic, this.#logger);
+      if (!needsScheduler) return undefined;
+      await createSchedulerTopics(kafka, topic, recordBytesMax);
+      recreateDeletedSchedulerTopics(kafka, topic, this.#logger);
     }
     return undefined;
   }

@@ -5,7 +5,14 @@
  * which rows the log has, also in a restored backup.
  */
 import type { Producer } from "@samsa/client";
-import { headersOfJob, parseOutboxHeaders, withoutJobHeaders } from "@samsa/client/internals";
+import {
+  headersOfJob,
+  type OutboxHeaders,
+  parseOutboxHeaders,
+  recordOfAdd,
+  recordOfCancel,
+  withoutJobHeaders,
+} from "@samsa/client/internals";
 import type {
   OutboxDestination,
   OutboxMessage,
@@ -21,6 +28,8 @@ import { type ClusterTopics, findNameRefusal } from "./destination-names.ts";
 import { OutboxDestinations } from "./destinations.ts";
 
 const eventIdHeader = "samsa.event.id";
+/** As much as `queue.add` leaves free. A larger job would become dead at its first retry. */
+const retryHeaderBytes = 4096;
 
 export interface TaskOutboxOptions extends ClusterTopics {
   /** The positions of all connectors, as read after the task's predecessor was fenced. */
@@ -91,9 +100,15 @@ export class TaskOutboxWriter implements OutboxWriter {
     const records: OutboxRecord[] = [];
     const prepared = new Map<string, string | undefined>();
     for (const message of messages) {
-      const destination = `${message.kind} ${message.topic}`;
-      if (!prepared.has(destination)) prepared.set(destination, await this.#destinations.prepare(message, scope));
-      const result = prepared.get(destination) ?? message.refusal ?? (await this.#recordOf(message));
+      const column = parseOutboxHeaders(message.headers);
+      const needsScheduler = message.kind === "job" && typeof column !== "string" && column.scheduling !== undefined;
+      const destination = `${message.kind} ${message.topic} ${needsScheduler}`;
+      if (!prepared.has(destination))
+        prepared.set(destination, await this.#destinations.prepare(message, scope, needsScheduler));
+      const result =
+        prepared.get(destination) ??
+        message.refusal ??
+        (typeof column === "string" ? column : await this.#recordOf(message, column));
       if (typeof result === "string") refusals.set(message.id, result);
       else records.push(result);
     }
@@ -101,18 +116,41 @@ export class TaskOutboxWriter implements OutboxWriter {
   }
 
   /** Returns the reason if the row is refused. */
-  async #recordOf({ id, kind, topic, key, value, ...row }: OutboxMessage): Promise<OutboxRecord | string> {
-    const parsed = parseOutboxHeaders(row.headers);
-    if (parsed === undefined) return 'Its headers are not a list such as [["name", "value"]].';
-    const own = withoutJobHeaders(parsed).filter((header) => header.key !== eventIdHeader);
-    // A worker moves a job that is not due to the queue's topic for delayed jobs.
-    const headers =
-      kind === "job"
-        ? headersOfJob({ id, key, value, headers: own, at: row.dueAtMs, attempt: 1, error: undefined })
-        : [...own, { key: eventIdHeader, value: id }];
-    const record = { key, value, headers };
-    const bytesMax = await this.#destinations.topics.exceededLimit(topic, recordSizeInBytes(record));
+  async #recordOf(message: OutboxMessage, column: OutboxHeaders): Promise<OutboxRecord | string> {
+    const { id, kind } = message;
+    if (kind !== "job" && column.scheduling !== undefined) return "Its headers have the options of a job.";
+    const { topic, record } = routeRow(message, column);
+    const bytes = recordSizeInBytes(record);
+    const reserved = kind === "job" ? retryHeaderBytes : 0;
+    const bytesMax = await this.#destinations.topics.exceededLimit(topic, bytes + reserved);
     if (bytesMax === undefined) return { id, topic, record };
-    return `It has ${recordSizeInBytes(record)} bytes, and the topic has max.message.bytes=${bytesMax}.`;
+    const room = reserved > 0 ? ` A job leaves ${reserved} of them for the headers of retries.` : "";
+    return `It has ${bytes} bytes, and the topic has max.message.bytes=${bytesMax}.${room}`;
   }
+}
+
+function routeRow({ id, kind, topic, key, value, dueAtMs: at }: OutboxMessage, column: OutboxHeaders): RoutedRecord {
+  const { scheduling } = column;
+  const headers = withoutJobHeaders(column.headers).filter((header) => header.key !== eventIdHeader);
+  if (kind !== "job")
+    return { topic, record: { key, value, headers: [...headers, { key: eventIdHeader, value: id }] } };
+  // A worker moves a job that is not due to the queue's topic for delayed jobs.
+  if (scheduling === undefined)
+    return {
+      topic,
+      record: { key, value, headers: headersOfJob({ id, key, value, headers, at, attempt: 1, error: undefined }) },
+    };
+  const event =
+    scheduling.cancel !== undefined
+      ? recordOfCancel(topic, scheduling.cancel)
+      : recordOfAdd(topic, { id: scheduling.id ?? id, at, value, headers }, scheduling);
+  return {
+    topic: event.topic,
+    record: {
+      partition: event.partition,
+      key: Buffer.from(event.key),
+      value: event.value === null ? null : value,
+      headers: event.headers,
+    },
+  };
 }

@@ -1,0 +1,15 @@
+/** node-postgres. */
+import type { Adapter } from "./adapter.ts";
+
+interface Client {
+  query(text: string, parameters: string[]): Promise<unknown>;
+  connect(): unknown;
+  /** Pools and older clients lack it. It does not know a BEGIN that is still on its way. */
+  getTransactionStatus?(): string | null;
+}
+
+export const pgAdapter: Adapter<Client> = {
+  methods: ["query", "connect"],
+  isInTransaction: (client) => client.getTransactionStatus?.() === "T",
+  run: (client, text, parameters) => client.query(text, parameters),
+};

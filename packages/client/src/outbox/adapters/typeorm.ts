@@ -1,0 +1,15 @@
+/** TypeORM. */
+import type { Adapter } from "./adapter.ts";
+
+interface EntityManager {
+  query(text: string, parameters: string[]): Promise<unknown>;
+  /** The manager of a data source has none. */
+  readonly queryRunner?: { readonly isTransactionActive: boolean };
+  getRepository(): unknown;
+}
+
+export const typeOrmAdapter: Adapter<EntityManager> = {
+  methods: ["query", "getRepository"],
+  isInTransaction: (manager) => manager.queryRunner?.isTransactionActive === true,
+  run: (manager, text, parameters) => manager.query(text, parameters),
+};
