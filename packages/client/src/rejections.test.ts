@@ -35,6 +35,9 @@ const throwing: ReadonlySet<string> = new Set([
   "seekInTopic",
   "hasTransactions",
   "requireDurableRecords",
+  "requestDeadline",
+  "wakeFetcher",
+  "follow",
 ]);
 const wrong: readonly unknown[] = [undefined, null, 5, "orders", {}, [null], [{}]];
 

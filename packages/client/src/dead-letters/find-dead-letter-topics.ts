@@ -14,6 +14,7 @@ import { formatTopicPartition } from "../offsets/topic-partition.ts";
 import { deadTopicOf, delayedTopicOf } from "../queue/job-record.ts";
 import type { PartitionRange } from "../queue/offset-ranges.ts";
 import { findQueueNames } from "../queue/queue-state.ts";
+import { readyTopicOf, schedulerTopicOf } from "../queue/scheduler/job-events.ts";
 import { parseDeadLetter } from "./dead-letter.ts";
 import { withResolvedOffsets } from "./resolved-offsets.ts";
 
@@ -75,7 +76,13 @@ async function readCandidates(kafka: Kafka, { admin, deadline }: DeadLetterSearc
   const topics = await admin.topics.list(deadline().remaining);
   const queues = findQueueNames(new Map(topics.map(({ name, partitions }) => [name, partitions.length])));
   const excluded = new Set([
-    ...queues.flatMap((queue) => [queue, delayedTopicOf(queue), deadTopicOf(queue)]),
+    ...queues.flatMap((queue) => [
+      queue,
+      delayedTopicOf(queue),
+      deadTopicOf(queue),
+      schedulerTopicOf(queue),
+      readyTopicOf(queue),
+    ]),
     ...topics.map(({ name }) => resolvedTopicOf(name)),
   ]);
   const names = topics.map(({ name }) => name).filter((name) => !excluded.has(name) && !name.startsWith("_"));

@@ -84,7 +84,7 @@ export interface RecurringJob<Value = unknown> {
 }
 
 /** The options of `queue.work`. */
-export interface WorkOptions<Value = never, Input = never> {
+export interface WorkOptions<Value = never> {
   /** The number of jobs that this worker runs at a time; 10 by default. */
   readonly concurrency?: number;
   /** After so many failed attempts a job is dead; 10 by default. */
@@ -109,7 +109,7 @@ export interface WorkOptions<Value = never, Input = never> {
    * Jobs that are added once for each due time, however many workers have them, by their names. There are none by
    * default. Such a job has the id `NAME@TIME`.
    */
-  readonly recurring?: Readonly<Record<string, RecurringJob<Value | Input>>>;
+  readonly recurring?: Readonly<Record<string, RecurringJob<Value>>>;
   /**
    * The number of jobs of one group that run at a time, in all workers together. With 1 they run in order. There is no
    * limit by default.

@@ -43,7 +43,7 @@ export class QueueWorker<Value> {
   constructor(
     context: QueueWorkerContext<Value>,
     handler: (job: Job<Value>) => unknown,
-    options: WorkOptions<Value, unknown>,
+    options: WorkOptions<unknown>,
   ) {
     const concurrency = options.concurrency ?? defaultConcurrency;
     // Null stands for the default too.

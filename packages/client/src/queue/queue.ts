@@ -301,7 +301,7 @@ export class Queue<Value, Input = never> {
    * @example
    * await mails.work(({ value, signal }) => sendMail(value.to, signal), { concurrency: 5 });
    */
-  async work(handler: (job: Job<Value>) => unknown, options: WorkOptions<Value, Input> = {}): Promise<void> {
+  async work(handler: (job: Job<Value>) => unknown, options: WorkOptions<Value | Input> = {}): Promise<void> {
     const { kafka, world, logger } = this.#context;
     checkOptions("queue.work", options, workOptionRules);
     for (const name of ["rate", "groupRate"] as const)

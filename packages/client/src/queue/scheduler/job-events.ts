@@ -25,7 +25,7 @@ export const permitsKey = "\0permits";
 export const countsKey = "\0counts";
 
 /** The limit of an id and of a group's name, in UTF-8. */
-export const nameBytesMax = 256;
+const nameBytesMax = 256;
 const priorityMax = 2 ** 30;
 
 /** A job with an id, a group or a priority is run by the scheduler. */
