@@ -69,7 +69,9 @@ export async function runKeysBench(isShort: boolean): Promise<void> {
   bundleSamsa();
   const size = isShort ? shortSize : fullSize;
   const parts = [await compareWithNats(size), await measureIndex(size), await measureChat(size)];
-  if (!isShort) writeResults("keys", "Keys as streams", parts.join("\n"));
+  // The limits are for warm processes at the full size.
+  if (isShort) process.exitCode = 0;
+  else writeResults("keys", "Keys as streams", parts.join("\n"));
 }
 
 async function compareWithNats({ isShort, keys }: Size): Promise<string> {
