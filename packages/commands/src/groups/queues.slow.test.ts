@@ -30,7 +30,17 @@ test("samsa queues counts jobs, shows and redrives dead ones, and samsa health n
 
   assert.equal(await samsa("queues", "redrive", "mails"), "Redrove 1 dead job of mails.\n");
   assert.deepEqual(JSON.parse(await samsa("queues", "--json")), [
-    { name: "mails", pending: 1, delayed: 1, dead: 0, workers: 0, isExpiring: false, keptJobs: null },
+    {
+      name: "mails",
+      pending: 1,
+      delayed: 1,
+      dead: 0,
+      workers: 0,
+      isPaused: false,
+      scheduler: "unused",
+      isExpiring: false,
+      keptJobs: null,
+    },
   ]);
   assert(!(await samsa("health", "--json")).includes("jobs-dead"));
 

@@ -25,8 +25,7 @@ function startWorker<Value = string>(
   options: WorkOptions<Value> = {},
 ) {
   const host = `worker-${++hosts}`;
-  const logger = process.env.SAMSA_LOG ? {} : { logger: silentLogger };
-  const kafka = scene.connect({ world: simulation.world(host), ...logger });
+  const kafka = scene.connect({ world: simulation.world(host), logger: silentLogger });
   simulation.skewClock(host, skippedMs);
   void kafka.queue<Value>(name).work(handler, options);
   workers.set(host, kafka);
@@ -353,7 +352,8 @@ test("plain jobs need no further topic, and their running worker notices a pause
 for (const [ending, withinMs] of [
   ["stops", 3000],
   ["is killed", 15_000],
-  ["freezes", 15_000],
+  // The frozen worker's fetch can get the first pass, which then waits for its lock.
+  ["freezes", 60_000],
 ] as const)
   test(`scheduled jobs continue within ${withinMs} ms after the scheduler's worker ${ending}, and each runs once`, () =>
     scene.play(async () => {
@@ -370,8 +370,7 @@ for (const [ending, withinMs] of [
       else simulation.freeze(first);
       await sleep(10);
       await times(20, (value) => queue.add(value, { group: "all" }));
-      // The frozen worker's fetch can get the first pass, which then waits for its lock.
-      await until("the jobs continue", () => ran.length > 1, ending === "freezes" ? 60_000 : withinMs);
+      await until("the jobs continue", () => ran.length > 1, withinMs);
       if (ending === "freezes") simulation.thaw(first);
       await until("all have run", () => ran.length >= 21);
       await sleep(5000);
