@@ -49,12 +49,22 @@ test("consumers, sends and commits refuse an unknown option", async () => {
   await assert.rejects(committing, /did you mean timeoutMs/);
 });
 
-test("the client rejects an invalid timeoutMs or signal, and caps an infinite timeout at three weeks", () => {
+test("the client rejects an invalid timeoutMs or signal, and caps the time that is left at three weeks", () => {
   const { clock } = createSimulation({ seed: 1 }).world("client");
   for (const timeoutMs of [Number.NaN, -1, "5", undefined])
     assert.throws(() => new Deadline(clock, timeoutMs as never), { code: "BAD_OPTION", message: /timeoutMs/ });
   assert.throws(() => new Deadline(clock, 1, {} as never), { code: "BAD_OPTION", message: /signal/ });
   assert(new Deadline(clock, Number.POSITIVE_INFINITY).leftMs < 2 ** 31);
+});
+
+test("a deadline without a timeout has not expired after a month, so the loops of a worker still sleep", async () => {
+  const simulation = createSimulation({ seed: 1 });
+  const { clock } = simulation.world("client");
+  const deadline = new Deadline(clock, Number.POSITIVE_INFINITY);
+  const [startMs, dayMs] = [clock.monotonicMs(), 86_400_000];
+  for (let day = 0; day < 30; day++) await simulation.settle(deadline.sleep(dayMs), { eventsMax: 10 });
+  assert.equal(Math.round((clock.monotonicMs() - startMs) / dayMs), 30);
+  assert(!deadline.isOver);
 });
 
 test("the client option ssl without tls is refused, because the connection would not be encrypted", () => {

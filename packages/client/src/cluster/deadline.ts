@@ -15,7 +15,7 @@ export interface CallOptions {
 }
 
 const timeoutRule = requiredRule(minimumRule(0));
-/** About three weeks. Requests carry the time that is left, in a field with room for a few days more. */
+/** The longest single wait, about three weeks. Requests and timers have room for only a few days more. */
 const longestMs = 2_000_000_000;
 
 export class Deadline {
@@ -33,12 +33,12 @@ export class Deadline {
     checkOption("the call", "signal", signal, abortSignalRule);
     this.#clock = clock;
     this.#timeoutMs = timeoutMs;
-    this.#endMs = clock.monotonicMs() + Math.min(timeoutMs, longestMs);
+    this.#endMs = clock.monotonicMs() + timeoutMs;
     this.signal = signal;
   }
 
   get leftMs(): number {
-    return Math.max(0, this.#endMs - this.#clock.monotonicMs());
+    return Math.min(longestMs, Math.max(0, this.#endMs - this.#clock.monotonicMs()));
   }
 
   get isOver(): boolean {
