@@ -41,7 +41,10 @@ export const keyReadWorkMsMax = 50;
 export const keyRequestWaitMsMax = 60_000;
 /** The number of conditional appends in one request. */
 export const keyAppendsMax = 4096;
-/** How long an open transaction on one key may delay the response to all conditional appends of a request. */
+/**
+ * How long a conditional append waits for an open transaction, for remote storage or for the index. It delays the other
+ * appends of its request and of its connection meanwhile.
+ */
 export const keyAppendBlockedMsMax = 200;
 /** The number of fetches that may wait for records, over all connections; any further one returns at once. */
 export const delayedFetchesMax = 100_000;

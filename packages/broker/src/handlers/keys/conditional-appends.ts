@@ -37,6 +37,10 @@ interface RequestContext {
 
 /** How often a request looks whether the index is built, or a transaction has ended. */
 const pollMs = 5;
+const stillLoading: KeyAppendResult = {
+  errorCode: errorCode.REQUEST_TIMED_OUT,
+  errorMessage: "The last record of the key is still being read.",
+};
 
 export class ConditionalAppends {
   readonly #partition: HostedPartition;
@@ -46,12 +50,14 @@ export class ConditionalAppends {
   readonly #decided = new Map<ConditionalAppend, KeyAppendResult>();
   #neededOffset = 0;
   #isBlocked = false;
-  #blockedUntilMs: number | undefined;
+  /** After this time an append that would have to wait fails, and its client tries again. */
+  readonly #blockedUntilMs: number;
 
   constructor(partition: HostedPartition, context: RequestContext) {
     this.#partition = partition;
     this.#context = context;
     this.#leaderEpoch = partition.leaderEpoch;
+    this.#blockedUntilMs = Math.min(context.deadlineMs, context.clock.monotonicMs() + keyAppendBlockedMsMax);
   }
 
   async run(appends: readonly ConditionalAppend[]): Promise<void> {
@@ -70,8 +76,9 @@ export class ConditionalAppends {
         await sleep(clock, pollMs);
       }
       const errorMessage = isIndexed ? null : "The key index of the partition is being built.";
+      const endMs = isIndexed ? deadlineMs : this.#blockedUntilMs;
       refusal =
-        clock.monotonicMs() < deadlineMs ? this.#refusal() : { errorCode: errorCode.REQUEST_TIMED_OUT, errorMessage };
+        clock.monotonicMs() < endMs ? this.#refusal() : { errorCode: errorCode.REQUEST_TIMED_OUT, errorMessage };
     }
     if (refusal !== undefined) for (const { finish } of left) finish(refusal);
     const error = this.#decided.size === 0 ? errorCode.NONE : await this.#whenDurable();
@@ -128,7 +135,7 @@ export class ConditionalAppends {
     const { clock, exchange, deadlineMs } = this.#context;
     const { log } = this.#partition;
     for (let toOffset = log.logEndOffset; ;) {
-      const budget = { bytes: 0, hasRecords: false, workMs: keyReadWorkMsMax, deadlineMs };
+      const budget = { bytes: 0, hasRecords: false, workMs: keyReadWorkMsMax, deadlineMs: this.#blockedUntilMs };
       const search = { key: append.key, fromOffset: 0, toOffset, newestFirst: true, recordsMax: 1, budget };
       const { error, records, outcome, nextOffset } = await log.keys.search(search);
       exchange.addWork(keyReadWorkMsMax - budget.workMs);
@@ -136,15 +143,16 @@ export class ConditionalAppends {
       if (records.length > 0 || outcome === "complete") return records[0]?.offset ?? -1;
       if (outcome === "blocked") return void this.#blocked(append);
       if (clock.monotonicMs() >= deadlineMs || this.#leaderError() !== errorCode.NONE) return undefined;
-      if (nextOffset === toOffset) await sleep(clock, 1);
+      if (nextOffset === toOffset) {
+        if (clock.monotonicMs() >= this.#blockedUntilMs) return void this.#decided.set(append, stillLoading);
+        await sleep(clock, 1);
+      }
       toOffset = nextOffset;
     }
   }
 
   #blocked(append: ConditionalAppend): void {
-    const nowMs = this.#context.clock.monotonicMs();
-    this.#blockedUntilMs ??= nowMs + keyAppendBlockedMsMax;
-    this.#isBlocked = nowMs < this.#blockedUntilMs;
+    this.#isBlocked = this.#context.clock.monotonicMs() < this.#blockedUntilMs;
     const errorMessage = "The last record of the key is in an open transaction.";
     if (!this.#isBlocked) this.#decided.set(append, { errorCode: errorCode.CONCURRENT_TRANSACTIONS, errorMessage });
   }

@@ -18,7 +18,7 @@ import { type ReadKeyRequest, readKeyRequest } from "@samsa/protocol/messages/re
 import { readKeyResponse } from "@samsa/protocol/messages/read-key-response";
 import { type BatchToWrite, buildControlBatch, buildRecordBatch } from "@samsa/protocol/records";
 import { connectFrameClient } from "@samsa/transport";
-import { keyAppendsMax } from "../../limits.ts";
+import { keyAppendBlockedMsMax, keyAppendsMax } from "../../limits.ts";
 import { TestClient, withTestNode } from "../../node/test-node.ts";
 import type { HostedPartition } from "../../partitions/partition.ts";
 import { TieredCluster } from "../../remote-storage/test-tiered-cluster.ts";
@@ -288,6 +288,11 @@ test("a read by key never misses an acknowledged record, and a conflict waits un
     const next = await cluster.client(2);
     assert.strictEqual((await read(next, "a")).errorCode, errorCode.OFFSET_NOT_AVAILABLE);
     assert.deepStrictEqual((await read(next, "b")).offsets, [0]);
+    // The client has seen offset 1 at the old leader, so a lower end would look like a truncation.
+    for (const range of [{ toOffset: 2 }, { fromOffset: 2 }]) {
+      const { errorCode: code } = await read(next, "b", { partitions: [{ partition: 0, ...range }] });
+      assert.strictEqual(code, errorCode.OFFSET_NOT_AVAILABLE);
+    }
     cluster.change(0, { isr: [1, 2] });
     assert.deepStrictEqual((await read(next, "a")).offsets, [1]);
     assert.deepStrictEqual(
@@ -301,6 +306,49 @@ test("a read by key never misses an acknowledged record, and a conflict waits un
     await sleep(clock, 200);
     assert.deepStrictEqual(await append(next, [[batch(["b"]), 2]]), ["NOT_ENOUGH_REPLICAS"]);
   }));
+
+async function connectToLeader({ leader, simulation }: TieredCluster): Promise<TestClient> {
+  const options = {
+    host: simulatedHostName(leader),
+    port: simulatedClientPort,
+    frameBytesMax: 1 << 20,
+    inFlightMax: 9,
+  };
+  const pool = createBufferPool({ bytesMax: 1 << 24 });
+  return new TestClient(await connectFrameClient(simulation.world("client"), { ...options, pool, clientId: "" }));
+}
+
+test("an append that waits for remote storage or for the index holds up its connection only briefly", async () => {
+  const tiered = new TieredCluster({}, 3, { partitions: 1 });
+  await tiered.run(async () => {
+    const { clock } = tiered.simulation.world("client");
+    const topic = tiered.kafka.topic("orders", { keyed: true });
+    await topic.append("a", ["old"], { after: null });
+    await tiered.send(60);
+    await tiered.until(async () => (await tiered.offset("earliest-local")) > 0);
+    const client = await connectToLeader(tiered);
+    const appendBoth = async () => {
+      const startMs = clock.monotonicMs();
+      const results = await append(
+        client,
+        [
+          [batch(["a"]), 0],
+          [batch(["b"]), -1],
+        ],
+        "orders",
+      );
+      assert(clock.monotonicMs() - startMs < 2 * keyAppendBlockedMsMax);
+      return results;
+    };
+    tiered.bucket.faultOf = ({ kind }) => (kind === "get" ? "late" : undefined);
+    assert.deepStrictEqual(await appendBoth(), ["REQUEST_TIMED_OUT", 61]);
+    for (const value of ["off", "on"]) await setIndex(client, value, "orders").then(() => sleep(clock, 500));
+    assert.deepStrictEqual(await appendBoth(), ["REQUEST_TIMED_OUT", "REQUEST_TIMED_OUT"]);
+    tiered.bucket.faultOf = () => undefined;
+    assert.strictEqual((await topic.append("a", ["new"], { after: 0, timeoutMs: 120_000 })).offset, 62);
+    client.frames.close();
+  });
+});
 
 test("records in remote storage are found by scanning and by an index, without aborted ones", async () => {
   const tiered = new TieredCluster({}, 3, { partitions: 1 });
@@ -316,16 +364,7 @@ test("records in remote storage are found by scanning and by an index, without a
     await producer.close();
     await tiered.send(60);
     await tiered.until(async () => (await tiered.offset("earliest-local")) > 12);
-    const options = {
-      host: simulatedHostName(tiered.leader),
-      port: simulatedClientPort,
-      frameBytesMax: 1 << 20,
-      inFlightMax: 9,
-    };
-    const pool = createBufferPool({ bytesMax: 1 << 24 });
-    const client = new TestClient(
-      await connectFrameClient(tiered.simulation.world("client"), { ...options, pool, clientId: "" }),
-    );
+    const client = await connectToLeader(tiered);
     const offsets = async (newestFirst: boolean) =>
       (await read(client, "a", { topic: "orders", newestFirst, maxWaitMs: 20_000 })).offsets;
     assert.deepStrictEqual(

@@ -98,7 +98,7 @@ class KeyRead {
     const { log, index } = partition;
     const toOffset = range.toOffset < 0 ? Number.POSITIVE_INFINITY : Number(range.toOffset);
     const fromOffset = Math.min(Math.max(0, Number(range.fromOffset)), Number.MAX_SAFE_INTEGER);
-    const endOffset = await this.#endOffset(partition, toOffset);
+    const endOffset = await this.#endOffset(partition, fromOffset, toOffset);
     if (endOffset === undefined) return { partition: index, errorCode: errorCode.OFFSET_NOT_AVAILABLE };
     let found = await this.#search(partition, fromOffset, endOffset);
     while (found.outcome === "blocked" && !this.budget.hasRecords && (await this.#wait(partition)))
@@ -120,23 +120,29 @@ class KeyRead {
 
   /**
    * Acknowledged records can be above the high watermark: with `acks=1`, and on a new leader. The read waits for those,
-   * unless none of them has the key. Returns undefined if they are not committed in time.
+   * unless none of them has the key and the request names none of their offsets. A client takes a lower end than an
+   * offset that it has seen for a truncation. Returns undefined if the records are not committed in time.
    */
-  async #endOffset(partition: HostedPartition, toOffset: number): Promise<number | undefined> {
+  async #endOffset(partition: HostedPartition, fromOffset: number, toOffset: number): Promise<number | undefined> {
     const { log } = partition;
     const { highWatermark } = log;
     const acknowledged = partition.isHighWatermarkLate ? log.logEndOffset : partition.acknowledgedEndOffset;
     const needed = Math.min(acknowledged, toOffset);
     if (needed <= highWatermark) return Math.min(highWatermark, toOffset);
+    const namesLateOffset = fromOffset > highWatermark || Number.isFinite(toOffset);
+    if (!namesLateOffset && (await this.#lacksKey(partition, highWatermark, needed))) return highWatermark;
+    while (log.highWatermark < needed) if (!(await this.#wait(partition))) return undefined;
+    return Math.min(log.highWatermark, toOffset);
+  }
+
+  /** False also if a short search cannot tell. */
+  async #lacksKey({ log }: HostedPartition, fromOffset: number, toOffset: number): Promise<boolean> {
     const { key } = this.#exchange.request;
     const budget = { ...this.budget, workMs: Math.min(this.budget.workMs, keyReadWorkMsMax / 10) };
     this.budget.workMs -= budget.workMs;
-    const range = { fromOffset: highWatermark, toOffset: needed };
-    const late = await log.keys.search({ key, ...range, newestFirst: true, recordsMax: 1, budget });
+    const found = await log.keys.search({ key, fromOffset, toOffset, newestFirst: true, recordsMax: 1, budget });
     this.budget.workMs += budget.workMs;
-    if (late.outcome === "complete" && late.records.length === 0) return highWatermark;
-    while (log.highWatermark < needed) if (!(await this.#wait(partition))) return undefined;
-    return Math.min(log.highWatermark, toOffset);
+    return found.outcome === "complete" && found.records.length === 0;
   }
 
   #search({ log }: HostedPartition, fromOffset: number, toOffset: number): Promise<KeySearchResult> {
