@@ -6,6 +6,7 @@ import type { Consumer } from "./consumer/consumer.ts";
 import type { ConsumerOptions } from "./consumer/consumer-options.ts";
 import type { Kafka } from "./kafka.ts";
 import { KafkaError } from "./kafka-error.ts";
+import { closableIterator } from "./keys/closable-iterator.ts";
 import type { HttpRequest, HttpResponse } from "./keys/http-exchange.ts";
 import type { AppendResult } from "./keys/key-appender.ts";
 import type {
@@ -149,7 +150,9 @@ export class Topic<Key, Value, KeyInput = Key, ValueInput = Value> {
    * for await (const { value } of chats.follow("conversation-7")) console.log(value);
    */
   follow(key: KeyInput, options: FollowOptions = {}): AsyncIterableIterator<KeyRecord<Key, Value>> {
-    return flattenPages(() => this.#withKeys("follow", (keys) => keys.follow(key, options)), options?.signal);
+    return closableIterator((closed) =>
+      flattenPages(() => this.#withKeys("follow", (keys) => keys.follow(key, options, closed)), options?.signal),
+    );
   }
 
   /**

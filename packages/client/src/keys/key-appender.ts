@@ -66,7 +66,8 @@ export class KeyAppender {
   ): Promise<AppendResult> {
     const id = `${this.#idPrefix}${(this.#count++).toString(36)}`;
     const batch = this.#encode(key, records, id);
-    if (this.#pendingBytes > 0 && this.#pendingBytes + batch.length > pendingBytesMax) {
+    if (batch.length > pendingBytesMax) throw this.#tooLargeError(batch);
+    if (this.#pendingBytes + batch.length > pendingBytesMax) {
       const message = `appends of ${pendingBytesMax} bytes are already waiting for ${this.#topic}; await their results to limit them`;
       throw new KafkaError("BAD_OPTION", message, { retriable: true });
     }
@@ -106,6 +107,11 @@ export class KeyAppender {
     return writer.finish({ ...identity, compression: compression.NONE, isTransactional: false });
   }
 
+  #tooLargeError({ length }: Buffer): KafkaError {
+    const message = `the values of an append to ${this.#topic} have ${length} bytes together; the limits are the topic's max.message.bytes and ${pendingBytesMax} bytes`;
+    return new KafkaError("MESSAGE_TOO_LARGE", message);
+  }
+
   async #attempt(append: Append): Promise<AppendResult> {
     const { key, deadline } = append;
     try {
@@ -126,6 +132,7 @@ export class KeyAppender {
     append.sends++;
     const result = await queue.send({ partition, expectedOffset, records, deadline });
     const offset = Number(result.offset);
+    if (result.errorCode === errorCode.MESSAGE_TOO_LARGE) throw this.#tooLargeError(records);
     if (result.errorCode !== errorCode.NONE) {
       const what = `appending to a key of ${this.#topic}-${partition}`;
       const error = KafkaError.ofCode(result.errorCode, what, result.errorMessage, {

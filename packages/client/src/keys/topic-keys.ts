@@ -1,5 +1,6 @@
 /** The keys of one topic as streams of bytes. A client has one such object for each topic, which all callers share. */
 import type { Logger } from "@samsa/env";
+import { keepRecords } from "../admin/keep-records.ts";
 import type { TopicInfo } from "../cluster/cluster-metadata.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import type { Kafka } from "../kafka.ts";
@@ -38,6 +39,9 @@ export class TopicKeys {
   #tail: TopicTail | undefined;
   #preparing: Promise<TopicInfo> | undefined;
   #preparedId: string | undefined;
+  /** The id of the prepared topic whose retention an append has checked, and that check. */
+  #keptId: string | undefined;
+  #keeping: Promise<void> = Promise.resolve();
   #pausedUntilMs = 0;
   #isClosed = false;
 
@@ -113,7 +117,24 @@ export class TopicKeys {
     options: CallOptions & { readonly after: number | null },
   ): Promise<AppendResult> {
     if (this.#isClosed) throw new KafkaError("CLOSED", "the client is closed");
-    return await this.#appender.append(key, records, options.after, this.#deadline(options));
+    const deadline = this.#deadline(options);
+    const result = await this.#appender.append(key, records, options.after, deadline);
+    if (this.#keptId !== this.#preparedId) await deadline.wait(this.#keepRecords());
+    return result;
+  }
+
+  /**
+   * A decision that rests on a key's history would be wrong once the cluster's retention has deleted a part of it. A
+   * reader leaves the retention alone, because its topic may be large and belong to others. Never rejects.
+   */
+  #keepRecords(): Promise<void> {
+    const { kafka, logger } = this.#context;
+    this.#keptId = this.#preparedId;
+    this.#keeping = keepRecords(kafka, [this.name], logger).catch((error: unknown) => {
+      this.#keptId = undefined;
+      logger.debug("The retention of a keyed topic is checked again at the next append", { topic: this.name, error });
+    });
+    return this.#keeping;
   }
 
   /** Prepares the topic for `send`, which does not wait for that. It rejects at most once in a while. */
@@ -134,7 +155,7 @@ export class TopicKeys {
   async close(options: CallOptions): Promise<void> {
     this.#isClosed = true;
     for (const follower of this.#followers) follower.end();
-    await this.#deadline(options).wait(this.#appender.whenIdle());
+    await this.#deadline(options).wait(this.#appender.whenIdle().then(() => this.#keeping));
   }
 
   async #prepare(): Promise<TopicInfo> {

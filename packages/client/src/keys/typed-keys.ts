@@ -64,9 +64,10 @@ export class TypedKeys<Key, Value> {
     return this.#decode(raw);
   }
 
-  follow(key: unknown, options: FollowOptions): AsyncGenerator<KeyRecord<Key, Value>[], void> {
+  follow(key: unknown, options: FollowOptions, closed: AbortSignal): AsyncGenerator<KeyRecord<Key, Value>[], void> {
     checkOptions("topic.follow", options, followRules);
-    return this.#convert(this.#keys.follow(this.#encodeKey(key), options), (record) => record);
+    const signal = AbortSignal.any([closed, options.signal ?? []].flat());
+    return this.#convert(this.#keys.follow(this.#encodeKey(key), { ...options, signal }), (record) => record);
   }
 
   append(key: unknown, values: readonly unknown[], options: AppendOptions): Promise<AppendResult> {

@@ -19,6 +19,7 @@ import { nonEmptyNameRule } from "../consumer/consumer-option-rules.ts";
 import { backoffAfter, Sleepers } from "../consumer/running/backoff.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
+import { closableIterator } from "../keys/closable-iterator.ts";
 import { type HttpRequest, type HttpResponse, splitHttpArguments } from "../keys/http-exchange.ts";
 import { copyRecord, validateHeaders, validateKeyOrValue } from "../producer/placing/encoded-record.ts";
 import { json } from "../values/json.ts";
@@ -231,10 +232,14 @@ export class Queue<Value, Input = never> {
    * @example
    * for await (const { state, progress } of mails.follow("reminder-7")) console.log(state, progress);
    */
-  async *follow(id: string, options: FollowJobOptions = {}): AsyncGenerator<JobStatus, void> {
+  follow(id: string, options: FollowJobOptions = {}): AsyncGenerator<JobStatus, void> {
+    return closableIterator((closed) => this.#follow(id, options, closed));
+  }
+
+  async *#follow(id: string, options: FollowJobOptions, closed: AbortSignal): AsyncGenerator<JobStatus, void> {
     checkOption("queue.follow", "id", id, requiredRule(jobNameRule));
     checkOptions("queue.follow", options, { signal: abortSignalRule });
-    yield* this.#scheduled.follow(id, AbortSignal.any([this.#closed.signal, options.signal ?? []].flat()));
+    yield* this.#scheduled.follow(id, AbortSignal.any([this.#closed.signal, closed, options.signal ?? []].flat()));
   }
 
   /**

@@ -69,6 +69,31 @@ test("an append to an existing topic goes to the partition that has the key", (t
     assert.deepEqual(valuesOf(await topic.history("ann")), ["theirs", "ours"]);
   }));
 
+test("an append removes the retention that a topic inherits, but a read does not, and a topic's own retention stays", (t) =>
+  onOneNode(t, "index", async (scene) => {
+    const { kafka } = scene;
+    const admin = kafka.admin();
+    await admin.topics.create([{ name: "inherited" }, { name: "own", configs: { "retention.ms": "60000" } }]);
+    const retentionOf = async (name: string) =>
+      (await admin.configs.describe([{ type: "topic", name }], { keys: ["retention.ms"] }))[0]?.configs?.[0]?.value;
+    await kafka.topic("inherited", keyed).history("ann");
+    assert.equal(await retentionOf("inherited"), "604800000");
+    const writer = scene.connect();
+    const appends = ["inherited", "own"].map((name) => writer.topic(name, keyed).append("ann", ["a"], { after: null }));
+    await Promise.all([...appends, writer.close()]);
+    assert.deepEqual([await retentionOf("inherited"), await retentionOf("own")], ["-1", "60000"]);
+  }));
+
+test("an append that is too large is refused with its size and the limit's name", (t) =>
+  onOneNode(t, "index", async ({ kafka }) => {
+    await kafka.admin().topics.create([{ name: "accounts", configs: { "max.message.bytes": "1000" } }]);
+    const topic = kafka.topic("accounts", keyed);
+    const refusal = { code: "MESSAGE_TOO_LARGE", message: /have \d+ bytes.*max\.message\.bytes/ };
+    // A broker would close the connection for the second one.
+    for (const bytes of [2000, 70_000_000])
+      await assert.rejects(topic.append("ann", ["v".repeat(bytes)], { after: null, timeoutMs: 2000 }), refusal);
+  }));
+
 test("an append waits for an open transaction on its key, and closing waits for the append", (t) =>
   onOneNode(t, "index", async (scene) => {
     const other = scene.connect();

@@ -152,6 +152,22 @@ test("a record that cannot be deserialized fails only the readers of its key", (
     await until("the signal ends the loop", () => bob.outcome === "ended");
   }));
 
+test("a waiting follower ends when its iterator is closed, as by a stream or a GraphQL server", (t) =>
+  onOneNode(t, "index", async ({ kafka, sleep, until }) => {
+    const topic = kafka.topic("chats", keyed);
+    const iterators = [topic.follow("ann"), topic.follow("bob"), kafka.queue("mails").follow("7")];
+    const followers = iterators.map((iterator) => collect(iterator as AsyncIterable<never>));
+    await sleep(1000);
+    const error = new Error("the page has left");
+    const closing = Promise.allSettled(iterators.map((each, at) => (at === 1 ? each.throw?.(error) : each.return?.())));
+    await until("the loops end", () => followers.every(({ outcome }) => outcome === "ended"));
+    assert.deepEqual((await closing)[1], { status: "rejected", reason: error });
+    await sleep(10_000);
+    const { requests } = kafka.statistics();
+    await sleep(20_000);
+    assert.equal(kafka.statistics().requests, requests);
+  }));
+
 test("the methods for keys refuse a topic that is not keyed, and invalid arguments", (t) =>
   onOneNode(t, "index", async ({ kafka }) => {
     await assert.rejects(kafka.topic("plain").last("ann"), { code: "BAD_OPTION", message: /keyed: true/ });
