@@ -1,4 +1,4 @@
-/** The writers and followers of keys while leaders are killed, cut off from their clients, and elected uncleanly. */
+/** The writers and followers of keys while leaders are killed, lose their power, and are elected uncleanly. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { SimulatedCluster } from "@samsa/broker/simulated";
@@ -56,6 +56,8 @@ for (const seed of seedsOf(1))
           key,
           acknowledged: new Map<number, string>(),
           followers: [collect(reader.follow(key))],
+          /** The results of `history`, each with the number of appends that were acknowledged before the call. */
+          reads: [] as Promise<[number, string[]]>[],
         }));
         let isOver = false;
         const write = async (host: string, { key, acknowledged }: (typeof accounts)[number]): Promise<void> => {
@@ -76,25 +78,32 @@ for (const seed of seedsOf(1))
         // Faults come while the writers are busy, so that responses are lost.
         let calm: PromiseWithResolvers<void> | undefined = Promise.withResolvers();
         const writers = accounts.flatMap((account) => ["one", "two"].map((host) => write(host, account)));
-        for (const node of [2, 3, 2]) {
+        for (const [round, node] of [2, 3, 2].entries()) {
           calm.resolve();
           calm = undefined;
           await sleep(40 + random.integer(20));
-          cluster.kill(node);
+          if (round === seed % 3) cluster.kill(node);
+          else cluster.losePower(node);
           calm = Promise.withResolvers();
-          for (const { key, followers } of accounts) followers.push(collect(reader.follow(key)));
+          for (const { key, followers, acknowledged, reads } of accounts) {
+            followers.push(collect(reader.follow(key)));
+            const { size } = acknowledged;
+            reads.push(reader.history(key).then((records) => [size, valuesOf(records)]));
+          }
           await sleep(random.integer(2) * 10_000);
           await cluster.start([node]);
           await until("the replicas are in sync", () => cluster.isWhole);
         }
         isOver = true;
         await Promise.all(writers);
-        for (const { key, acknowledged, followers } of accounts) {
+        for (const { key, acknowledged, followers, reads } of accounts) {
           const history = await reader.history(key);
           assert(history.length > 5);
           assert.deepEqual(new Map(history.map(({ offset, value }) => [offset, value])), acknowledged);
           for (const [index, { value }] of history.entries())
             assert(value.endsWith(` after ${history[index - 1]?.offset ?? null}`), value);
+          for (const [countMin, values] of await Promise.all(reads))
+            assert.deepEqual(values, valuesOf(history).slice(0, Math.max(countMin, values.length)));
           await until("the followers have caught up", () =>
             followers.every(({ values }) => values.length >= history.length),
           );
