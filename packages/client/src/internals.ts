@@ -88,7 +88,6 @@ export { type BatchLocation, iterateCompleteBatches } from "./consumer/reading/b
 export { copyHeaderBytes, type RawRecord } from "./consumer/reading/batches/raw-record.ts";
 export { DeletionWatch, type ReaderPhase } from "./consumer/reading/deletion-watch.ts";
 export { type FetchOnceResult, fetchOnce } from "./consumer/reading/fetch-once.ts";
-export { IndexedKey, type IndexedRange } from "./consumer/reading/indexed-key.ts";
 export type { PartitionReader, PartitionReaderOptions } from "./consumer/reading/partition-reader.ts";
 export type { ConsumedPartitionState } from "./consumer/reading/partition-state.ts";
 export { ReplacedLogDetector } from "./consumer/reading/replaced-logs.ts";
@@ -105,6 +104,7 @@ export {
 export { processTracingChannel } from "./diagnostics/tracing.ts";
 export { pickKafkaOptions } from "./kafka-options.ts";
 export type { ServerEvent, ServerEventSource } from "./keys/event-streams.ts";
+export { IndexedKey, type IndexedRange } from "./keys/indexed-key.ts";
 export type { RawKeyRecord } from "./keys/key-page.ts";
 export type { TopicKeys } from "./keys/topic-keys.ts";
 export { fetchEpochEndOffsets } from "./offsets/fetch-epoch-end-offsets.ts";

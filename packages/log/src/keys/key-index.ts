@@ -65,7 +65,7 @@ export class KeyIndex {
     this.#loadableEndOffset = state.logEndOffset;
     this.#context.keyIndexBudget.indexCount++;
     this.#tasks.add("load");
-    this.#track(predecessor.then(() => this.#tasks.delete("load")).then(() => this.maintain()));
+    void this.#track(predecessor.then(() => this.#tasks.delete("load")).then(() => this.maintain()));
   }
 
   get fromOffset(): number {
@@ -157,7 +157,7 @@ export class KeyIndex {
   }
 
   #remove(run: KeyRun): void {
-    this.#track(run.close().then(() => removeRunFile(this.#context, run.file)));
+    void this.#track(run.close().then(() => removeRunFile(this.#context, run.file)));
   }
 
   /** Called periodically. */
@@ -323,7 +323,7 @@ export class KeyIndex {
     this.#timer?.cancel();
     this.#context.keyIndexBudget.indexCount--;
     this.watches.changeAll();
-    for (const run of this.#runs) this.#track(run.close());
+    for (const run of this.#runs) void this.#track(run.close());
     this.#runs = [];
     this.#restartMemory(true);
     while (this.#pending.size > 0) await Promise.all(this.#pending);

@@ -126,3 +126,8 @@ export function readTopicName(reader: TokenReader): TextLiteral {
   const value = reader.takeKind("text") ?? reader.readWritten();
   return { type: "text", value, at: reader.since(start) };
 }
+
+/** Backticks keep the case in all dialects. */
+export function statementNameOf({ name }: { readonly name: string }): string {
+  return /^[A-Z_][A-Z0-9_]*$/.test(name) ? defaultSpelling(name) : backquoteIdentifier(name);
+}

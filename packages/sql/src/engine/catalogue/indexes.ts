@@ -4,7 +4,7 @@
  * or trigrams of texts. An index that a table cannot have is skipped with a warning, so that migrations still run.
  */
 
-import { declaredSpelling, defaultSpelling } from "../../common/parser/names.ts";
+import { declaredSpelling, defaultSpelling, statementNameOf } from "../../common/parser/names.ts";
 import { quotedName } from "../../common/parser/qualified-names.ts";
 import type { Identifier } from "../../common/parser/tree.ts";
 import { StatementError } from "../../common/statement-error.ts";
@@ -23,7 +23,6 @@ import {
   type ViewIndex,
 } from "../../language/sources/source.ts";
 import type { CreateIndex, DropIndex } from "../../language/statements/postgresql/indexes.ts";
-import { statementNameOf } from "../status/remedies.ts";
 import { type Catalogue, findSource, withSource } from "./catalogue.ts";
 import type { ApplyStatementOptions, StatementOutcome } from "./catalogue-statement.ts";
 import { columnSpellingOf } from "./constraints/define-constraint.ts";

@@ -11,12 +11,12 @@
  */
 import type { KeyColumn, SourceBoundaries } from "@samsa/client/internals";
 import { memoize } from "../../common/memoize.ts";
+import { statementNameOf } from "../../common/parser/names.ts";
 import type { SqlType } from "../../common/values/sql-type.ts";
 import { acceptsRowSecurity, rowSecurityText } from "../../language/sources/row-security.ts";
 import { columnsWithRole, type DataSource } from "../../language/sources/source.ts";
 import { isExactNumber } from "../catalogue/wider-types.ts";
 import { haveSameNames } from "../records/row-reader.ts";
-import { statementNameOf } from "./remedies.ts";
 
 /** Returns the reason and its remedy as whole sentences. Fields are read by name, so another order is no change. */
 export function changedKeyReasonOf(source: DataSource, boundaries: SourceBoundaries): string | undefined {

@@ -12,6 +12,7 @@
  */
 import { coversEnds, Deadline, type SourceBoundary, type TopicEnds } from "@samsa/client/internals";
 import { sleep } from "@samsa/env";
+import { statementNameOf } from "../../common/parser/names.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import type { ColumnFit } from "../../storage/formats/column-fits.ts";
 import { isAmong } from "../epochs/read-columns.ts";
@@ -19,13 +20,7 @@ import type { RetypedColumn } from "../records/retyped-columns.ts";
 import type { MigrationGuard, RecordPlace } from "../views/source-decoder.ts";
 import type { WatchOptions } from "./input-watch.ts";
 import { PendingSnapshots } from "./pending-snapshots.ts";
-import {
-  columnNameOf,
-  migrationRemedyOf,
-  missingColumnCause,
-  statementNameOf,
-  widerValueReasonOf,
-} from "./remedies.ts";
+import { columnNameOf, migrationRemedyOf, missingColumnCause, widerValueReasonOf } from "./remedies.ts";
 
 interface WatchedColumn {
   readonly source: DataSource;

@@ -1,17 +1,11 @@
 /** Builds the parts of messages that tell a user which statements repair a view that is stopped or may be wrong. */
 
 import type { FailedRows } from "@samsa/client/internals";
-import { backquoteIdentifier } from "@samsa/env";
-import { defaultSpelling } from "../../common/parser/names.ts";
+import { statementNameOf } from "../../common/parser/names.ts";
 import { formatPostgresqlType } from "../../common/values/postgresql-types.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { historyLossProperty } from "../catalogue/view-definition.ts";
 import type { RetypedColumn } from "../records/retyped-columns.ts";
-
-/** Backticks keep the case in all dialects. */
-export function statementNameOf({ name }: Pick<DataSource, "name">): string {
-  return /^[A-Z_][A-Z0-9_]*$/.test(name) ? defaultSpelling(name) : backquoteIdentifier(name);
-}
 
 export const columnNameOf = (column: { readonly source: DataSource; readonly name: string }): string =>
   `${statementNameOf(column.source)}.${statementNameOf(column)}`;

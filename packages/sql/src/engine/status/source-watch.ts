@@ -6,6 +6,7 @@
  */
 import { type Deadline, isUnread, type SourceBoundary } from "@samsa/client/internals";
 import { createProblem, type Problem, problemIfAny } from "@samsa/health/problems";
+import { statementNameOf } from "../../common/parser/names.ts";
 import type { DataSource } from "../../language/sources/source.ts";
 import { allScans } from "../dataflow/nodes.ts";
 import { isAmong } from "../epochs/read-columns.ts";
@@ -20,7 +21,6 @@ import {
   migrationRemedyOf,
   missingColumnCause,
   refreshStatementOf,
-  statementNameOf,
   widerValueReasonOf,
 } from "./remedies.ts";
 

@@ -5,6 +5,7 @@
  */
 
 import { Builder } from "@samsa/streams";
+import { statementNameOf } from "../../../common/parser/names.ts";
 import { StatementError } from "../../../common/statement-error.ts";
 import { applyStatement, isCatalogueStatement } from "../../../engine/catalogue/apply-statement.ts";
 import { findQuery } from "../../../engine/catalogue/catalogue.ts";
@@ -12,7 +13,6 @@ import { sourcesReadByNode } from "../../../engine/catalogue/new-query.ts";
 import { withDefaultTasks } from "../../../engine/catalogue/view-tasks.ts";
 import { printDataflow } from "../../../engine/dataflow/nodes.ts";
 import { processorNameGenerator } from "../../../engine/records/graph-context.ts";
-import { statementNameOf } from "../../../engine/status/remedies.ts";
 import { buildTopologyOfNode } from "../../../engine/topology/build-graph.ts";
 import type { SelectStatement } from "../../../language/ksqldb/parser/select.ts";
 import { planPullQuery } from "../../../language/ksqldb/plan/plan-pull.ts";

@@ -5,13 +5,13 @@
  */
 
 import type { Kafka } from "@samsa/client";
+import { statementNameOf } from "../../../common/parser/names.ts";
 import type { Catalogue } from "../../../engine/catalogue/catalogue.ts";
 import { sourcesReadByPlan } from "../../../engine/catalogue/new-query.ts";
 import type { HistoryStart, PersistentQuery } from "../../../engine/catalogue/persistent-query.ts";
 import { historyLossProperty } from "../../../engine/catalogue/view-definition.ts";
 import { sharedTablesOf } from "../../../engine/catalogue/view-sharing.ts";
 import { versionsOfView } from "../../../engine/catalogue/view-versions.ts";
-import { statementNameOf } from "../../../engine/status/remedies.ts";
 import { countTopicOffsets, partitionRangesOf } from "../../../engine/topics/topic-records.ts";
 import { type DataSource, isStoredTable, type StoredTable } from "../../../language/sources/source.ts";
 import { fetchTopicIds } from "../topics/source-topics.ts";

@@ -4,13 +4,13 @@
  *
  * The caller's ranges end at the last stable offset at the latest, so no open transaction delays a read.
  */
-import { permittedTopics } from "../../admin/access/permission-checks.ts";
-import { Deadline } from "../../cluster/deadline.ts";
-import type { Kafka } from "../../kafka.ts";
-import { type KeyPage, LayoutChangedError, type RawKeyRecord } from "../../keys/key-page.ts";
-import { checkEnd } from "../../keys/key-reader.ts";
-import { readKeyApi, readPages } from "../../keys/read-pages.ts";
-import type { DeletedRecords } from "../consumer-options.ts";
+import { permittedTopics } from "../admin/access/permission-checks.ts";
+import { Deadline } from "../cluster/deadline.ts";
+import type { DeletedRecords } from "../consumer/consumer-options.ts";
+import type { Kafka } from "../kafka.ts";
+import { type KeyPage, LayoutChangedError, type RawKeyRecord } from "./key-page.ts";
+import { checkEnd } from "./key-reader.ts";
+import { readKeyApi, readPages } from "./read-pages.ts";
 
 export interface IndexedRange {
   readonly partition: number;
