@@ -118,7 +118,7 @@ switch (name) {
   case "keys": {
     const { runKeysBench } = await import("./peers/keys.ts");
     useTemporaryDirectory();
-    await runKeysBench(words.includes("--short"));
+    await runKeysBench(words);
     break;
   }
   case "fetches": {

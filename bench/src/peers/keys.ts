@@ -2,9 +2,11 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parseArgs } from "node:util";
 import { install, natsVersion, paths } from "@samsa/interop-tests/install";
 import { startDaemon } from "@samsa/interop-tests/processes";
 import { freePorts, setUpNode } from "@samsa/interop-tests/targets";
+import { choose, parseOrExit } from "../arguments.ts";
 import { bundleSamsa, printComparison } from "../beside-kafka.ts";
 import { Broker, withoutSyncs, withSyncs } from "../brokers.ts";
 import { cpuSecondsOf, memoryMbOf } from "../cpu.ts";
@@ -64,14 +66,20 @@ const rowsOfChat: Readonly<Record<string, BenchmarkRow>> = Object.fromEntries(
   ]),
 );
 
-export async function runKeysBench(isShort: boolean): Promise<void> {
-  install(["nats"]);
+const parts = { nats: compareWithNats, index: measureIndex, chat: measureChat };
+
+export async function runKeysBench(words: string[]): Promise<void> {
+  const { isShort, names } = parseOrExit(() => {
+    const { values } = parseArgs({ args: words, options: { short: { type: "boolean" }, parts: { type: "string" } } });
+    return { isShort: values.short, names: choose(["nats", "index", "chat"] as const, values.parts) };
+  }, "npm run bench -- keys [--short] [--parts nats,index,chat]");
+  if (names.includes("nats")) install(["nats"]);
   bundleSamsa();
-  const size = isShort ? shortSize : fullSize;
-  const parts = [await compareWithNats(size), await measureIndex(size), await measureChat(size)];
+  const pages: string[] = [];
+  for (const name of names) pages.push(await parts[name](isShort ? shortSize : fullSize));
   // The limits are for warm processes at the full size.
   if (isShort) process.exitCode = 0;
-  else writeResults("keys", "Keys as streams", parts.join("\n"));
+  else if (names.length === Object.keys(parts).length) writeResults("keys", "Keys as streams", pages.join("\n"));
 }
 
 async function compareWithNats({ isShort, keys }: Size): Promise<string> {
