@@ -38,7 +38,7 @@ export const clusterCommands: Readonly<Record<string, ClusterCommand>> = {
     load: () => import("./groups/share-groups.ts"),
   },
   queues: {
-    description: "show the jobs of queues; retry or discard dead jobs; empty a queue",
+    description: "show, add, cancel and retry the jobs of queues; pause or empty a queue",
     load: () => import("./groups/queues.ts"),
   },
   streams: {

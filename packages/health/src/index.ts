@@ -13,4 +13,5 @@ export { problemsOfQueue } from "./checks/queues.ts";
 export type { ClusterState, ReplicationState, ServerWorkloads } from "./state/cluster-state.ts";
 export { readClusterState, readReplicationState } from "./state/read-cluster-state.ts";
 export { probeBrokers } from "./state/read-metadata.ts";
+export { readQueue } from "./state/read-queue.ts";
 export { acknowledgeInSqlServices } from "./state/sql-services.ts";

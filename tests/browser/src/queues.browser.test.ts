@@ -144,3 +144,40 @@ test("a queue's page shows its recurring jobs with their next due times", async 
   await checkAccessibility(page);
   await page.close();
 });
+
+test("a queue's page adds, finds and cancels jobs with ids, shows their groups, and pauses the queue", async () => {
+  await using hooks = kafka.queue<string>("hooks");
+  await hooks.add("tomorrow", { id: "later", group: "<b>acme</b>", delayMs: 86_400_000 });
+  const page = await openPage("/queues/hooks");
+  await page.getByRole("button", { name: "Add a job …" }).click();
+  for (const [label, text] of Object.entries({ Id: "first", Group: "<b>acme</b>", Priority: "-2" }))
+    await page.getByLabel(label, { exact: true }).fill(text);
+  await page.getByLabel("Value, as JSON").fill('"now"');
+  await checkAccessibility(page);
+  await page.getByRole("button", { name: "Add the job" }).click();
+  await page.getByRole("row", { name: 'first waiting <b>acme</b> -2 0 "now"' }).waitFor();
+  await page.getByRole("row", { name: "<b>acme</b> 1 0 1", exact: true }).waitFor();
+  await checkAccessibility(page);
+  await page.getByRole("row", { name: "later delayed until" }).getByRole("button", { name: "Cancel …" }).click();
+  await page.getByRole("button", { name: "Cancel the job" }).click();
+  await page.getByRole("row", { name: "hooks No workers 1 0 0 0" }).waitFor();
+  assert.equal((await hooks.get("later"))?.state, "cancelled");
+  assert.equal(await page.getByRole("region", { name: "Pending jobs", exact: true }).count(), 0);
+
+  await page.getByRole("button", { name: "Pause …" }).click();
+  await page.getByRole("button", { name: "Pause the queue" }).click();
+  await page.getByRole("row", { name: "hooks Paused 1 0 0 0" }).waitFor();
+  void hooks.work(({ value }) => `sent ${value}`);
+  await page.getByRole("button", { name: "Details" }).click();
+  await page.getByRole("button", { name: "Resume …" }).click();
+  await page.getByRole("button", { name: "Resume the queue" }).click();
+  await page.getByRole("row", { name: /^completed .* 1 "sent now"$/ }).waitFor();
+  await page.getByRole("row", { name: "hooks Healthy 0 0 0 1" }).waitFor();
+
+  await page.getByRole("link", { name: "Data flow" }).click();
+  await page.locator(".flow-name", { hasText: "hooks" }).first().waitFor();
+  assert.deepEqual(await page.locator(".flow-name", { hasText: "hooks" }).allTextContents(), ["hooks"]);
+  await page.getByRole("link", { name: "Topics", exact: true }).click();
+  await page.getByRole("row", { name: "4 internal topics of the queue hooks" }).waitFor();
+  await page.close();
+});

@@ -103,8 +103,9 @@ test("events wait while the audit topic refuses them", async () => {
   ]);
 });
 
-test("the purges of repartition topics and of a queue's delayed jobs are no events", async () => {
+test("the purges of repartition topics and of a queue's delayed and scheduled jobs are no events", async () => {
   const topics = ["app-x-repartition", "orders.delayed", "orders.dead", "flights.delayed"];
+  topics.push("orders.scheduler", "orders.scheduler.ready");
   const events = await eventsOf(async (admin) => {
     await admin.topics.create(topics.map((name) => ({ name, partitions: 1 })));
     // A broker may not know the new topics yet.

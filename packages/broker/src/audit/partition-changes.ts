@@ -146,7 +146,7 @@ function formatValues(topic: string, values: PartitionChange["values"]): string 
 
 /** Streams applications and queues delete what they have read from these topics all the time. */
 function isPurgedByItsReader(topic: string, { image: { topics } }: ChangeContext): boolean {
-  const [, queue] = /^(.+)\.delayed$/.exec(topic) ?? [];
+  const [, queue] = /^(.+)\.(?:delayed|scheduler|scheduler\.ready)$/.exec(topic) ?? [];
   return queue === undefined ? repartitionTopics.test(topic) : topics.topic(`${queue}.dead`) !== undefined;
 }
 

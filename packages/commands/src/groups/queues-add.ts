@@ -1,6 +1,6 @@
 /** `samsa queues add`: adds jobs whose values are given as JSON. */
 import { isUtf8 } from "node:buffer";
-import { type Kafka, text } from "@samsa/client";
+import { type AddJobOptions, type Kafka, text } from "@samsa/client";
 import { findQueueNames } from "@samsa/client/internals";
 import { mapConcurrently, messageOf } from "@samsa/env";
 import { findMostSimilarName } from "../calling/nearest-key.ts";
@@ -11,7 +11,8 @@ import { readLines, stripBom } from "../terminal/lines.ts";
 import { printResult } from "../terminal/output.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-export type AddJobsOptions = ClusterOptions & { readonly delayMs?: number; readonly create?: true };
+export type AddJobsOptions = ClusterOptions &
+  Pick<AddJobOptions, "delayMs" | "id" | "group" | "priority" | "replace"> & { readonly create?: true };
 
 /** All values are checked before the first job is added, so they are held in memory. */
 const inputBytesMax = 64 * 1024 * 1024;
@@ -23,29 +24,37 @@ export function addJobsAction(terminal: Terminal): Action<AddJobsOptions> {
     arguments: { "<name>": "the queue", "[value]": "the job's value as JSON" },
     options: [
       option("--delay-ms <ms>", "start the jobs after this time", parseWholeNumber),
+      option("--id <id>", "the job's id; while a job with this id waits, no second one is added"),
+      option("--replace", "give a waiting job with this id the new value, due time and priority"),
+      option("--group <group>", "the jobs' group; groups take turns"),
+      option("--priority <number>", "jobs with a lower number start first; 0 by default", parseWholeNumber),
       option("--create", "create the queue although a topic has its name, or another queue a similar one"),
     ],
     example: "samsa queues add invoices 1042",
     changes: true,
     run: async ([name = "", value], options) => {
-      const { delayMs = 0 } = options;
+      const { delayMs = 0, id, group, priority, replace } = options;
       if (delayMs < 0) throw new StartError("--delay-ms must not be negative.");
+      if (replace && id === undefined) throw new StartError("--replace needs the --id of the job that it replaces.");
       const values = value === undefined ? await readValues(terminal) : [checkedJson(value, "The value")];
+      if (id !== undefined && values.length > 1)
+        throw new StartError(`--id names one job, but the input has ${values.length} values. No job was added.`);
+      const jobOptions = { delayMs, id, group, priority, replace } as AddJobOptions;
       await withKafka(options, async (kafka) => {
         if (options.create !== true) await checkName(kafka, name);
         // The text is stored as it is, so that long numbers keep their digits.
         const queue = kafka.queue(name, { value: text });
         let addedCount = 0;
         const add = async (each: string): Promise<string> => {
-          const id = await queue.add(each, { delayMs });
+          const added = await queue.add(each, jobOptions);
           addedCount++;
-          return id;
+          return added;
         };
         const ids = await mapConcurrently(values, jobsAtOnce, add).catch((error: unknown) => {
           if (addedCount > 0) terminal.writeMessage(`${addedCount} of ${values.length} jobs were added.`);
           throw error;
         });
-        printResult(terminal, options, { name, ids }, () => ids.map((id) => `${id}\n`).join(""));
+        printResult(terminal, options, { name, ids }, () => ids.map((each) => `${each}\n`).join(""));
       });
     },
   };

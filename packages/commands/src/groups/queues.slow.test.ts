@@ -120,3 +120,43 @@ test("a reader without markers sees no discarded job, or the command says so and
   assert.equal(await storedIds("large"), "012356789");
   assert.equal(String((await call("purge", "large")).output), "Purged 0 marked jobs of large.\n");
 });
+
+test("samsa queues adds, shows and cancels jobs with ids and pauses a queue, and samsa health knows why they wait", async (t) => {
+  await using node = await startNode({ properties: { "group.initial.rebalance.delay.ms": "0" } });
+  await using kafka = new Kafka({ brokers: node.bootstrapServers, logger: silentLogger });
+  const call = (...args: string[]) => callCommand({ brokers: node.bootstrapServers }, args);
+  const queues = async (...args: string[]): Promise<string> => (await call("queues", ...args)).output.toString();
+  const queueCodes = async (): Promise<string[]> => [
+    ...new Set((await call("health", "--json")).output.toString().match(/(?<="code": ?")(queue|jobs|check)-[\w-]+/g)),
+  ];
+  assert.equal(await queues("add", "hooks", "1", "--id", "a", "--group", "acme"), "a\n");
+  await queues("add", "hooks", "2", "--id", "a", "--replace", "--priority", "-3");
+  await queues("add", "hooks", "3", "--id", "b", "--group", "acme", "--delay-ms", "3600000");
+  await queues("add", "hooks", "4", "--id", "c", "--group", "other");
+  assert.equal(
+    await queues("groups", "hooks"),
+    "GROUP  PENDING  RUNNING  DELAYED\nacme         1        0        1\nother        1        0        0\n",
+  );
+  assert.match(await queues("show", "hooks", "a"), /^Id: a\nState: waiting\nGroup: acme\nAttempts: 0\nPriority: -3\n/);
+  assert.equal(await queues("cancel", "hooks", "c", "--dry-run"), "Would cancel the job c of hooks.\n");
+  assert.equal(await queues("cancel", "hooks", "c"), "Cancelled the job c of hooks.\n");
+  assert.match(JSON.stringify(await call("queues", "cancel", "hooks", "c", "d")), /it is cancelled.*has no job d/);
+  assert.deepEqual(await queueCodes(), ["queue-without-workers"]);
+
+  // Like a worker of 0.13, it reads only the plain jobs.
+  const older = kafka.shareConsumer({ group: "hooks", topics: "hooks" });
+  const reading = older.run(() => {});
+  await t.waitFor(async () => assert.deepEqual(await queueCodes(), ["queue-without-scheduler"]), { timeout: 30_000 });
+  const waited = await call("groups", "wait", "hooks", "--timeout", "1500").catch(String);
+  assert.match(JSON.stringify(waited), /Due jobs that hooks still has: 1/);
+  await Promise.all([older.close(), reading]);
+
+  assert.equal(await queues("pause", "hooks"), "Paused hooks. Running jobs continue.\n");
+  assert.match(await queues(), /^QUEUE .*\nhooks +1 +1 +0 +0\nhooks is paused/);
+  assert.deepEqual(await queueCodes(), ["queue-paused"]);
+  assert.equal(await queues("resume", "hooks"), "Resumed hooks.\n");
+  void kafka.queue<number>("hooks").work(({ value }) => ({ doubled: 2 * value }));
+  await call("groups", "wait", "hooks");
+  assert.match(await queues("show", "hooks", "a"), /State: completed\n.*Result: \{"doubled":4\}\n/s);
+  assert.deepEqual(await queueCodes(), []);
+});

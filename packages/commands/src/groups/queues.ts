@@ -1,4 +1,4 @@
-/** `samsa queues`: the queues of `kafka.queue()` and their dead jobs. */
+/** `samsa queues`: the queues of `kafka.queue()` and their jobs. */
 
 import { type DeadJob, type Kafka, KafkaError, type QueueCounts } from "@samsa/client";
 import { listQueueNames, readQueueState } from "@samsa/client/internals";
@@ -10,10 +10,10 @@ import { addClusterOptions, addOutputOptions, type ClusterOptions, withKafka } f
 import { type DryRunOptions, dryRunOption, printDryRun } from "../cluster-command/dry-run.ts";
 import { listTopicsIncluding } from "../cluster-command/topic-names.ts";
 import { type OutputOptions, printResult, resultOrKafkaError, successfulOutcomes } from "../terminal/output.ts";
-import { escapeControlsKeepingLines } from "../terminal/readable.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { type AddJobsOptions, addJobsAction } from "./queues-add.ts";
+import { cancelJobs, setPaused, showGroups, showJobs } from "./queues-jobs.ts";
 
 type QueuesOptions = AddJobsOptions & DryRunOptions & { readonly only?: keyof QueueCounts };
 
@@ -45,15 +45,30 @@ export function defineCommand(command: Command, terminal: Terminal): void {
         run: ([name = ""], options) => withQueues([name], options, (kafka) => showDead(terminal, kafka, name, options)),
       },
       show: {
-        description: "show dead jobs with their values, stacks and causes",
-        arguments: jobArguments,
+        description: "show the state, progress and result of jobs; of dead jobs the value, stack and causes",
+        arguments: { "<name>": "the queue", "<ids...>": "the ids of jobs" },
         example: "samsa queues show mails JOB_ID",
         run: ([name = "", ...ids], options) =>
-          withQueues([name], options, async (kafka) => {
-            const jobs = await findDeadJobs(terminal, kafka, name, ids);
-            printResult(terminal, options, jobs, () => jobs.map(formatDeadJob).join("\n"));
-          }),
+          withQueues([name], options, (kafka) => showJobs(terminal, kafka, name, ids, options)),
       },
+      groups: {
+        description: "count the unfinished jobs of each group, the largest first",
+        arguments: { "<name>": "the queue" },
+        example: "samsa queues groups mails",
+        run: ([name = ""], options) =>
+          withQueues([name], options, (kafka) => showGroups(terminal, kafka, name, options)),
+      },
+      cancel: {
+        description: "cancel jobs that have an id, a group or a priority",
+        arguments: { "<name>": "the queue", "<ids...>": "the ids of unfinished jobs" },
+        options: [dryRunOption()],
+        example: "samsa queues cancel mails JOB_ID",
+        changes: true,
+        run: ([name = "", ...ids], options) =>
+          withQueues([name], options, (kafka) => cancelJobs(terminal, kafka, name, ids, options)),
+      },
+      pause: pauseAction(terminal, "pause"),
+      resume: pauseAction(terminal, "resume"),
       retry: removeAction(terminal, "retry"),
       discard: removeAction(terminal, "discard"),
       purge: {
@@ -112,6 +127,17 @@ async function purge(terminal: Terminal, kafka: Kafka, name: string, options: Qu
   else printResult(terminal, options, { name, jobs }, () => `Purged ${what}.\n`);
 }
 
+function pauseAction(terminal: Terminal, action: "pause" | "resume"): Action<QueuesOptions> {
+  return {
+    description: action === "pause" ? "let no worker start a job of a queue; running jobs continue" : "end a pause",
+    arguments: { "<name>": "the queue" },
+    example: `samsa queues ${action} mails`,
+    changes: true,
+    run: ([name = ""], options) =>
+      withQueues([name], options, (kafka) => setPaused(terminal, kafka, name, action === "pause", options)),
+  };
+}
+
 function removeAction(terminal: Terminal, action: "retry" | "discard"): Action<QueuesOptions> {
   return {
     description: action === "retry" ? "move some dead jobs back into their queue" : "delete some dead jobs",
@@ -161,13 +187,6 @@ async function findDeadJobs(
   return jobs;
 }
 
-function formatDeadJob({ id, timestamp, attempts, value, error, stack }: DeadJob): string {
-  const since = new Date(timestamp).toISOString();
-  return escapeControlsKeepingLines(
-    `Id: ${id}\nDead since: ${since}\nAttempts: ${attempts}\nValue: ${value}\n${stack ?? error}\n`,
-  );
-}
-
 async function empty(terminal: Terminal, kafka: Kafka, name: string, options: QueuesOptions): Promise<void> {
   const { only, dryRun } = options;
   const queue = kafka.queue(name);
@@ -197,6 +216,8 @@ async function list(terminal: Terminal, kafka: Kafka, names: readonly string[], 
     .filter(({ isExpiring }) => isExpiring)
     .map(({ name }) => `Warning: the oldest pending job of ${name} has used half of its topic's retention.ms.\n`);
   for (const { keptJobs } of queues) if (keptJobs !== null) warnings.push(`Warning: ${keptJobs}\n`);
+  for (const { name, isPaused } of queues)
+    if (isPaused) warnings.push(`${name} is paused. Continue it with: samsa queues resume ${name}\n`);
   const table = formatTable(queues, {
     QUEUE: ({ name }) => name,
     PENDING: ({ pending }) => pending,

@@ -373,6 +373,19 @@ export const problemKinds = {
     text: "A queue has jobs, but no worker.",
     remedy: "Start a program that calls `work` of the queue.",
   },
+  "queue-without-scheduler": {
+    severity: "warning",
+    ends: "cause",
+    text: "Jobs with an id, a group or a priority are due, but no worker of the queue is its scheduler.",
+    remedy:
+      "Upgrade workers of 0.13, and allow the workers the topics NAME.scheduler and NAME.scheduler.ready, and the group NAME.scheduler.",
+  },
+  "queue-paused": {
+    severity: "notice",
+    ends: "cause",
+    text: "A queue is paused, so none of its jobs starts.",
+    remedy: "Continue it with `samsa queues resume NAME`.",
+  },
   "jobs-expiring": {
     severity: "warning",
     ends: "cause",

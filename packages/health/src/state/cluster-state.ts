@@ -2,8 +2,9 @@
 
 import type { Admin, KafkaError, TopicPartition } from "@samsa/client";
 import type { BrokerHealth, ServerDescription } from "@samsa/client/connections";
-import type { DeadLetterTopic, QueueState } from "@samsa/client/internals";
+import type { DeadLetterTopic } from "@samsa/client/internals";
 import type { OwnedProblem } from "../problems/problem-source.ts";
+import type { CheckedQueue } from "./read-queue.ts";
 import type { SqlServiceState } from "./sql-services.ts";
 import type { TopicSettings } from "./topic-settings.ts";
 
@@ -86,7 +87,7 @@ export interface ClusterState extends ReplicationState {
   readonly clusterConfigs: ReadonlyMap<string, string>;
   /** The eligible leader replicas of the partitions without a leader, by `<topic>-<partition>`. */
   readonly eligibleReplicas?: ReadonlyMap<string, readonly number[]>;
-  readonly queues?: readonly QueueState[];
+  readonly queues?: readonly CheckedQueue[];
   readonly deadLetterTopics?: readonly DeadLetterTopic[];
   readonly sqlServices?: readonly SqlServiceState[];
   /** The streams applications whose commits keep failing, with the hosts of those instances. */

@@ -6,8 +6,6 @@ import {
   findDeadLetterTopics,
   findQueueNames,
   permittedTopics,
-  type QueueState,
-  readQueueState,
 } from "@samsa/client/internals";
 import { standbySourceKey } from "@samsa/metadata/configuration";
 import { errorCode } from "@samsa/protocol";
@@ -15,6 +13,7 @@ import type { ClusterState, FailedRequest, PartitionState, ReplicationState } fr
 import { readEligibleReplicas } from "./eligible-replicas.ts";
 import { readOpenTransactions } from "./open-transactions.ts";
 import { readClusterMetadata, resultOrKafkaError } from "./read-metadata.ts";
+import { type CheckedQueue, readQueue } from "./read-queue.ts";
 import { readSqlServices, type SqlServiceState } from "./sql-services.ts";
 import { topicKeys } from "./topic-settings.ts";
 
@@ -210,14 +209,14 @@ class StateReader {
   }
 
   /** Leaves out the queues with offline partitions, which another check reports. */
-  async queues(partitions: readonly PartitionState[], up: readonly number[]): Promise<QueueState[]> {
+  async queues(partitions: readonly PartitionState[], up: readonly number[]): Promise<CheckedQueue[]> {
     const { clock } = this.#kafka.cluster.world;
     const online = [...Map.groupBy(partitions, ({ topic }) => topic)].filter(([, ofTopic]) =>
       ofTopic.every(({ leader }) => up.includes(leader)),
     );
     const deadline = new Deadline(clock, this.#nodeTimeoutMs);
     const states = findQueueNames(new Map(online.map(([topic, { length }]) => [topic, length]))).map((name) => {
-      const reading = readQueueState(this.#kafka, name, this.#admin);
+      const reading = readQueue(this.#kafka, name, this.#admin);
       return this.#optional("the queues", deadline.within(reading, `the queue ${name} was not read`));
     });
     return (await Promise.all(states)).filter((state) => state !== undefined);

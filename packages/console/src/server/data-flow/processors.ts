@@ -1,5 +1,5 @@
 /** Describes connectors, queries, groups, tables and queues in the same way: a node with the topics that it reads and writes. */
-import { delayedTopicOf } from "@samsa/client/internals";
+import { delayedTopicOf, schedulerTopicOf } from "@samsa/client/internals";
 import type { PersistentQuerySummary } from "../sql-server.ts";
 import type { ConnectorWithStatus } from "../status/connector-status.ts";
 import type { QueueWithStatus } from "../status/queue-status.ts";
@@ -70,7 +70,7 @@ export function buildDataFlowProcessors({
   const workersOf = (queue: string) => (groupsById.get(queue)?.isShared ? groupsById.get(queue) : undefined);
   const owned = new Set([
     ...[...connectors, ...queries].map(({ groupId }) => groupId),
-    ...queues.flatMap(({ name }) => [workersOf(name)?.groupId, delayedTopicOf(name)]),
+    ...queues.flatMap(({ name }) => [workersOf(name)?.groupId, delayedTopicOf(name), schedulerTopicOf(name)]),
   ]);
   const writers = new Map<string, { readonly completeMs?: number | undefined }>([
     ...connectors.flatMap((each) => (each.type === "sink" ? [] : each.topics.map((topic) => [topic, each] as const))),

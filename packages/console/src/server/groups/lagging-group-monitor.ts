@@ -3,7 +3,7 @@
  * have 15,000 groups, so each look measures some of them, those that were not measured for longest.
  */
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
-import { delayedTopicOf, listQueueNames } from "@samsa/client/internals";
+import { delayedTopicOf, listQueueNames, readyTopicOf } from "@samsa/client/internals";
 import type { Clock } from "@samsa/env";
 import type { ConsoleContext } from "../context.ts";
 import { errorMessageOf, httpStatusForError } from "../failure.ts";
@@ -129,7 +129,12 @@ export class LaggingGroupMonitor {
     await Promise.all(
       names.map(async (name) => {
         try {
-          this.#note(name, await fetchShareGroupPositions(this.#admin, name, []));
+          const positions = await fetchShareGroupPositions(this.#admin, name, []);
+          // That topic can still have cancelled jobs, and a queue's own status tells whether its scheduled jobs run.
+          this.#note(
+            name,
+            positions.filter(({ topic }) => topic !== readyTopicOf(name)),
+          );
         } catch (error) {
           if (!KafkaError.is(error)) throw error;
           this.#note(name, [], isShareGroupNotFoundError(error) ? undefined : error);

@@ -10,9 +10,9 @@ import {
 } from "@samsa/client/internals";
 import { Type } from "typebox";
 import type { ConsoleContext } from "../context.ts";
-import { findDelayGroups } from "../groups/delay-groups.ts";
 import { describeGroupOfAnyType, type GroupDescriptionOfAnyType } from "../groups/describe-any-group.ts";
 import { fetchGroupPositions, fetchShareGroupPositions, type GroupPosition } from "../groups/group-positions.ts";
+import { findQueueGroups, type QueueGroupRole } from "../groups/queue-groups.ts";
 import { type ConsumeAndProduceRates, forecastLag, GroupOffsetTrends, type LagForecast } from "../groups/rates.ts";
 import { RecordAgeCache } from "../groups/record-ages.ts";
 import { fetchShareRecordCounts, type ShareRecordCounts } from "../groups/share-records.ts";
@@ -35,8 +35,8 @@ export interface GroupProgress {
   readonly subscription: readonly string[];
   /** Why members get no records. */
   readonly waits: readonly string[];
-  /** Its lag is the delayed jobs of a queue, which are meant to wait. */
-  readonly holdsDelayedJobs: boolean;
+  /** Null unless the group belongs to a queue, and its lag is no fault. */
+  readonly queueRole: QueueGroupRole | null;
   /** What the lag does not show. */
   readonly gaps: readonly string[];
   readonly partitions: readonly PartitionProgress[];
@@ -54,7 +54,7 @@ export const groupProgress = defineLiveFeed({
     const { admin, clock } = context;
     const rates = new GroupOffsetTrends();
     const waiting = new RecordAgeCache(admin, clock);
-    const holdsDelayedJobs = (await findDelayGroups(admin, [name])).has(name);
+    const queueRole = (await findQueueGroups(admin, [name])).get(name) ?? null;
     const look = async (): Promise<GroupProgress> => {
       const group = await describeGroupOfAnyType(admin, name);
       const read = group.members.flatMap(({ partitions }) => partitions);
@@ -71,7 +71,7 @@ export const groupProgress = defineLiveFeed({
         waiting.waitingMs(positions),
         isShared ? sharedRecords(context, name, positions) : undefined,
         explainGroupWaits(admin, group),
-        isShared || holdsDelayedJobs ? [] : findOffsetGaps(admin, [{ offsets: positions, assigned: read }]),
+        isShared || queueRole !== null ? [] : findOffsetGaps(admin, [{ offsets: positions, assigned: read }]),
       ]);
       const names = new Set(read.map(partitionName));
       const partitions = positions.map((position, index): PartitionProgress => {
@@ -83,7 +83,9 @@ export const groupProgress = defineLiveFeed({
           waitingMs: ageMs,
           rates: known,
           outlook:
-            position.lag === null || holdsDelayedJobs ? null : outlookFor(names.has(rest), position.lag, ageMs, known),
+            position.lag === null || queueRole !== null
+              ? null
+              : outlookFor(names.has(rest), position.lag, ageMs, known),
           shared: shared?.get(rest) ?? null,
         };
       });
@@ -94,7 +96,7 @@ export const groupProgress = defineLiveFeed({
       const outlook = outlookFor(group.members.length > 0, lag, longest, rates.whole);
       const subscription = subscriptionOf(group.members);
       const gaps = explainOffsetGaps(found);
-      return { group, subscription, waits, gaps, partitions, rates: rates.whole, outlook, holdsDelayedJobs };
+      return { group, subscription, waits, gaps, partitions, rates: rates.whole, outlook, queueRole };
     };
     await pollEverySecond(clock, signal, async () => push(await look()));
   },

@@ -55,10 +55,19 @@ import { readDataFlow } from "./platform/read-data-flow.ts";
 import { readHealth } from "./platform/read-health.ts";
 import { readNeighbours } from "./platform/read-neighbours.ts";
 import { rebuildTable } from "./platform/rebuild-table.ts";
-import { emptyQueue, redriveQueue, removeDeadJob } from "./queues/change-queue.ts";
+import {
+  addJob,
+  cancelJob,
+  emptyQueue,
+  pauseQueue,
+  redriveQueue,
+  removeDeadJob,
+  resumeQueue,
+} from "./queues/change-queue.ts";
 import { listDeadJobs } from "./queues/list-dead-jobs.ts";
 import { listQueues } from "./queues/list-queues.ts";
 import { listRecurringJobs } from "./queues/list-recurring-jobs.ts";
+import { listScheduledJobs, readJob } from "./queues/list-scheduled-jobs.ts";
 import { listWaitingJobs } from "./queues/list-waiting-jobs.ts";
 import { checkFilter } from "./records/check-filter.ts";
 import { compareRow } from "./records/compare-row.ts";
@@ -148,6 +157,12 @@ export const apiOperations = {
   redriveQueue,
   removeDeadJob,
   emptyQueue,
+  listScheduledJobs,
+  readJob,
+  addJob,
+  cancelJob,
+  pauseQueue,
+  resumeQueue,
   listTopics,
   listUsers,
   measureDisk,

@@ -1,7 +1,7 @@
 /** The queues with their counts and statuses. */
 
-import { listQueueNames, type QueueState, readQueueState } from "@samsa/client/internals";
-import { problemsOfQueue } from "@samsa/health";
+import { listQueueNames, type QueueState } from "@samsa/client/internals";
+import { problemsOfQueue, readQueue } from "@samsa/health";
 import { nodeTimeoutMs } from "../cluster/down-brokers.ts";
 import type { ConsoleContext } from "../context.ts";
 import { errorMessageOf } from "../failure.ts";
@@ -17,7 +17,7 @@ export interface QueueWithStatus {
 export async function readQueues({ kafka }: ConsoleContext): Promise<QueueWithStatus[]> {
   const admin = kafka.admin({ brokerTimeoutMs: nodeTimeoutMs });
   const read = (name: string): Promise<QueueWithStatus> =>
-    readQueueState(kafka, name, admin).then(
+    readQueue(kafka, name, admin).then(
       (state) => {
         // The last problem is the most urgent one.
         const statuses = problemsOfQueue(state).map(statusOfProblem).toReversed();

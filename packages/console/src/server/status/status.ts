@@ -42,6 +42,8 @@ const labels: Partial<Record<ProblemCode, readonly [Status["severity"], string]>
   "connector-stalled": ["warning", "Stalled"],
   "query-stalled": ["warning", "Stalled"],
   "queue-without-workers": ["warning", "No workers"],
+  "queue-without-scheduler": ["warning", "No scheduler"],
+  "queue-paused": ["warning", "Paused"],
   "jobs-expiring": ["warning", "Jobs will expire"],
   "jobs-dead": ["warning", "Dead jobs"],
 };

@@ -1,5 +1,13 @@
 /** The topics that a queue or a streams application has created for itself. Kafka does not record that, but names show it. */
-import { deadTopicOf, delayedTopicOf, findQueueNames, recurringTopicOf } from "@samsa/client/internals";
+import {
+  deadTopicOf,
+  delayedTopicOf,
+  findQueueNames,
+  readyTopicOf,
+  recurringTopicOf,
+  removedTopicOf,
+  schedulerTopicOf,
+} from "@samsa/client/internals";
 import type { ConsoleContext } from "../context.ts";
 import { cacheRecentResult } from "../platform/shared-reading.ts";
 import { isInternalTopic } from "./internal-topics.ts";
@@ -19,6 +27,8 @@ interface ListedTopic {
 const streamsSuffix =
   /-(?:changelog|repartition|subscription-(?:registration|response)-topic|FK-JOIN-SUBSCRIPTION-(?:REGISTRATION|RESPONSE)-\d+-topic)$/;
 
+const queueParts = [delayedTopicOf, deadTopicOf, removedTopicOf, recurringTopicOf, schedulerTopicOf, readyTopicOf];
+
 /** Returns the owners by topic. A queue's topic of due jobs has none, because programs may read and write it directly. */
 export function findTopicOwners(
   topics: readonly ListedTopic[],
@@ -31,7 +41,7 @@ export function findTopicOwners(
   }
   const partitionCounts = new Map(topics.map((topic) => [topic.name, topic.partitions.length]));
   for (const name of findQueueNames(partitionCounts))
-    for (const topic of [delayedTopicOf(name), deadTopicOf(name), recurringTopicOf(name)])
+    for (const topic of queueParts.map((topicOf) => topicOf(name)))
       if (partitionCounts.has(topic)) owners.set(topic, { kind: "queue", name });
   return owners;
 }

@@ -2,9 +2,9 @@
 
 import { explainOffsetGaps, findOffsetGaps } from "@samsa/client/internals";
 import { Type } from "typebox";
-import { findDelayGroups } from "../../groups/delay-groups.ts";
 import { describeGroupOfAnyType } from "../../groups/describe-any-group.ts";
 import { fetchGroupLags, type GroupLag } from "../../groups/group-lag.ts";
+import { findQueueGroups } from "../../groups/queue-groups.ts";
 import { defineApiOperation } from "../../operation.ts";
 
 /** No screen shows more rows. */
@@ -30,11 +30,11 @@ export const measureGroups = defineApiOperation({
       const members = offsets === undefined || group?.type === "share" ? [] : (group?.members ?? []);
       return { offsets: offsets ?? [], assigned: members.flatMap(({ partitions }) => partitions) };
     });
-    const [gaps, delayGroups] = await Promise.all([findOffsetGaps(admin, positions), findDelayGroups(admin, groups)]);
+    const [gaps, queueGroups] = await Promise.all([findOffsetGaps(admin, positions), findQueueGroups(admin, groups)]);
     return lags.map((lag, index) => ({
       ...lag,
       members: described[index]?.members.length ?? null,
-      gaps: delayGroups.has(lag.name) ? [] : explainOffsetGaps(gaps[index] ?? []),
+      gaps: queueGroups.has(lag.name) ? [] : explainOffsetGaps(gaps[index] ?? []),
     }));
   },
 });

@@ -1,6 +1,7 @@
-/** Retries or discards dead jobs, and empties a queue. */
-import { type Kafka, KafkaError, type Queue } from "@samsa/client";
+/** Adds, cancels, retries and discards jobs, and pauses or empties a queue. */
+import { type Kafka, KafkaError, type Queue, text } from "@samsa/client";
 import { listQueueNames } from "@samsa/client/internals";
+import { messageOf } from "@samsa/env";
 import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
 
@@ -31,14 +32,59 @@ export const removeDeadJob = defineApiOperation({
     }),
 });
 
+export const pauseQueue = defineApiOperation({
+  access: "write",
+  input: Type.Object({ name: Type.String() }),
+  handle: ({ kafka }, { name }) => changeQueue(kafka, name, (queue) => queue.pause()),
+});
+
+export const resumeQueue = defineApiOperation({
+  access: "write",
+  input: Type.Object({ name: Type.String() }),
+  handle: ({ kafka }, { name }) => changeQueue(kafka, name, (queue) => queue.resume()),
+});
+
+export const addJob = defineApiOperation({
+  access: "write",
+  input: Type.Object({
+    name: Type.String(),
+    /** JSON. It is stored as it is, so that long numbers keep their digits. */
+    value: Type.String(),
+    id: Type.Optional(Type.String()),
+    group: Type.Optional(Type.String()),
+    priority: Type.Optional(Type.Integer()),
+  }),
+  handle: ({ kafka }, { name, value, ...options }) =>
+    changeQueue(kafka, name, async (queue) => {
+      try {
+        JSON.parse(value);
+      } catch (error) {
+        throw new KafkaError("BAD_VALUE", `the value is not valid JSON: ${messageOf(error)}`);
+      }
+      await queue.add(value, options);
+    }),
+});
+
+export const cancelJob = defineApiOperation({
+  access: "write",
+  input: Type.Object({ name: Type.String(), id: Type.String() }),
+  handle: ({ kafka }, { name, id }) =>
+    changeQueue(kafka, name, async (queue) => {
+      const state = (await queue.get(id))?.state ?? "unknown";
+      if (!["waiting", "delayed", "running"].includes(state))
+        throw new KafkaError("BAD_OPTION", `the job ${id} cannot be cancelled, because it is ${state}`);
+      await queue.cancel(id);
+    }),
+});
+
 async function changeQueue(
   kafka: Kafka,
   name: string,
-  change: (queue: Queue<unknown>) => Promise<unknown>,
+  change: (queue: Queue<string>) => Promise<unknown>,
 ): Promise<never[]> {
   if (!(await listQueueNames(kafka.admin())).includes(name))
     throw new KafkaError("UNKNOWN_TOPIC_OR_PARTITION", `the queue ${name} does not exist`);
-  await using queue = kafka.queue(name);
+  await using queue = kafka.queue(name, { value: text });
   await change(queue);
   return [];
 }

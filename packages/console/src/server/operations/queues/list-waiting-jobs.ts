@@ -1,4 +1,4 @@
-/** One page of a queue's pending or delayed jobs, with their attempts and last errors. */
+/** One page of a queue's pending or delayed plain jobs, with their attempts and last errors. */
 import type { Kafka, TopicPartition } from "@samsa/client";
 import {
   Deadline,
@@ -24,6 +24,8 @@ interface JobPosition {
 
 interface WaitingJob extends JobPosition {
   readonly id: string;
+  /** Whether it only makes a worker call `onDead` for the dead job with this id. */
+  readonly isNotice: boolean;
   /** The number of failed attempts. */
   readonly attempts: number;
   /** The message of the last one. */
@@ -36,6 +38,8 @@ interface WaitingJob extends JobPosition {
 
 export interface WaitingJobsPage {
   readonly jobs: readonly WaitingJob[];
+  /** The number of jobs on all pages. */
+  readonly total: number;
   /** Null on the last page. */
   readonly next: JobPosition | null;
   /** Without the permission ClusterAction, brokers only say how many of the oldest jobs are finished. */
@@ -65,6 +69,7 @@ async function readWaitingJobs(
   from: JobPosition,
 ): Promise<WaitingJobsPage> {
   const all = await (state === "pending" ? readPendingRanges : readDelayedRanges)(kafka.admin(), queue);
+  const total = all.reduce((sum, { count }) => sum + count, 0);
   const ranges = all.filter(({ partition, count }) => partition >= from.partition && count > 0);
   // The stored start offset of a share group is one acknowledgement behind, and waits for a slow job.
   const mixed = ranges.filter(({ start, end, count }) => count < end - start);
@@ -76,13 +81,14 @@ async function readWaitingJobs(
     const start = Math.max(range.start, range.partition === from.partition ? from.offset : 0);
     for await (const record of readUnfinished(kafka, { ...range, start }, skipped ?? new OffsetSet())) {
       const { partition, offset, timestamp } = record;
-      if (jobs.length === pageJobsMax) return { jobs, next: { partition, offset }, mayHaveFinishedJobs };
-      const { id, attempt, at, error = null } = readJobFields(record);
+      if (jobs.length === pageJobsMax) return { jobs, total, next: { partition, offset }, mayHaveFinishedJobs };
+      const { id, attempt, at, error = null, deadAfter } = readJobFields(record);
       const value = record.value?.toString("utf8", 0, shownValueBytesMax) ?? null;
-      jobs.push({ partition, offset, id, attempts: attempt - 1, error, dueAt: at || timestamp, value });
+      const isNotice = deadAfter !== undefined;
+      jobs.push({ partition, offset, id, isNotice, attempts: attempt - 1, error, dueAt: at || timestamp, value });
     }
   }
-  return { jobs, next: null, mayHaveFinishedJobs };
+  return { jobs, total, next: null, mayHaveFinishedJobs };
 }
 
 /** Any number of jobs can be finished behind a slow one, so reading starts again behind those. */

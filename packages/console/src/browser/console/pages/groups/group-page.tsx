@@ -126,7 +126,8 @@ function Progress({ name, state }: { readonly name: string; readonly state: Grou
   const isLagUnknown = hasNoOffset || errors.length > 0;
   const waitingMs = Math.max(0, ...partitions.map((each) => each.waitingMs ?? 0));
   const measured = outlook === null ? <span className="quiet">measuring …</span> : formatLagForecast(outlook);
-  const forecast = state.holdsDelayedJobs ? "delayed jobs wait for their times" : measured;
+  const ofQueue = { delays: "delayed jobs wait for their times", election: "it only elects a queue's scheduler" };
+  const forecast = state.queueRole === null ? measured : ofQueue[state.queueRole];
   return (
     <>
       {errors.map((message) => (

@@ -72,7 +72,7 @@ function JobTable({ jobs, choose }: Pick<ApiResult<"listDeadJobs">, "jobs"> & Pi
         </tr>
       </thead>
       <tbody className="jobs">
-        {jobs.map(({ id, timestamp, error, stack, attempts, value }, index) => (
+        {jobs.map(({ id, group, timestamp, error, stack, attempts, value }, index) => (
           // biome-ignore lint/suspicious/noArrayIndexKey: a job that ran twice can be dead twice.
           <tr key={index}>
             <td>{new Date(timestamp).toLocaleString("en-GB")}</td>
@@ -89,7 +89,10 @@ function JobTable({ jobs, choose }: Pick<ApiResult<"listDeadJobs">, "jobs"> & Pi
             <td className="job-text">
               <code>{value}</code>
             </td>
-            <td className="job-text">{id}</td>
+            <td className="job-text">
+              {id}
+              {group !== undefined && <span className="quiet"> in the group {group}</span>}
+            </td>
             {choose !== undefined && (
               <td className="job-actions">
                 <button type="button" className="button" onClick={() => choose({ action: "retry", id, error, value })}>

@@ -1,4 +1,4 @@
-/** Confirms a change of a queue or of one of its dead jobs. */
+/** Confirms a change of a queue or of one of its jobs. */
 
 import { formatCount } from "../../../look/format.ts";
 import { callApi } from "../../api.ts";
@@ -6,7 +6,8 @@ import { ConfirmChangeDialog } from "../../parts/change-dialog.tsx";
 import { useRefresh } from "../../reading.ts";
 
 export type QueueChange =
-  | { readonly action: "redrive" | "empty" }
+  | { readonly action: "redrive" | "empty" | "pause" | "resume" }
+  | { readonly action: "cancel"; readonly id: string; readonly value: string | null }
   | {
       readonly action: "retry" | "discard";
       readonly id: string;
@@ -33,6 +34,17 @@ const texts = {
     button: "Delete all jobs",
     about: "All pending, delayed and dead jobs are deleted. Running jobs continue. This cannot be undone.",
   },
+  pause: {
+    title: "Pause the queue",
+    button: "Pause the queue",
+    about: "No worker starts a job until the queue is resumed. Running jobs continue, and jobs can still be added.",
+  },
+  resume: { title: "Resume the queue", button: "Resume the queue", about: "The workers start jobs again." },
+  cancel: {
+    title: "Cancel this job of",
+    button: "Cancel the job",
+    about: "A waiting job never starts. The signal of a running job aborts, and the job gets no further attempt.",
+  },
   retry: {
     title: "Retry this job of",
     button: "Retry the job",
@@ -52,7 +64,7 @@ export function QueueDialog({ name, counts, change, close }: QueueDialogProps) {
   const job = "id" in change && (
     <>
       <p>
-        The job {change.id} has failed with: {change.error}
+        The job {change.id} {"error" in change ? `has failed with: ${change.error}` : "is unfinished."}
       </p>
       {change.value !== null && <code>{change.value}</code>}
     </>
@@ -62,15 +74,11 @@ export function QueueDialog({ name, counts, change, close }: QueueDialogProps) {
       title={`${title} ${name}?`}
       command={["queues", action, name, ...("id" in change ? [change.id] : [])]}
       action={button}
-      losses={action === "empty" ? <DeletedJobs counts={counts} /> : action === "discard" ? job : undefined}
-      change={() =>
-        "id" in change
-          ? callApi("removeDeadJob", { name, id: change.id, action: change.action })
-          : callApi(`${change.action}Queue`, { name })
-      }
+      losses={action === "empty" ? <DeletedJobs counts={counts} /> : action === "retry" ? undefined : job || undefined}
+      change={() => applyChange(name, change)}
       done={() => {
         close();
-        void refresh("listQueues", "listDeadJobs");
+        void refresh("listQueues", "listDeadJobs", "listScheduledJobs", "readJob");
       }}
       close={close}
     >
@@ -78,6 +86,12 @@ export function QueueDialog({ name, counts, change, close }: QueueDialogProps) {
       {action === "retry" && job}
     </ConfirmChangeDialog>
   );
+}
+
+function applyChange(name: string, change: QueueChange): Promise<readonly never[]> {
+  if (!("id" in change)) return callApi(`${change.action}Queue`, { name });
+  if (change.action === "cancel") return callApi("cancelJob", { name, id: change.id });
+  return callApi("removeDeadJob", { name, id: change.id, action: change.action });
 }
 
 function DeletedJobs({ counts }: Pick<QueueDialogProps, "counts">) {

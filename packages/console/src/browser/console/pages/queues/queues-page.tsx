@@ -12,9 +12,11 @@ import { EmptyState, ReadingNotice } from "../../parts/notices.tsx";
 import { StatusBadge } from "../../parts/status.tsx";
 import { type ApiReading, useApi } from "../../reading.ts";
 import { ScrollableTable } from "../cluster/section.tsx";
+import { AddJobDialog } from "./add-job-dialog.tsx";
 import { DeadJobs } from "./dead-jobs.tsx";
 import { type QueueChange, QueueDialog } from "./queue-dialog.tsx";
 import { RecurringJobs } from "./recurring-jobs.tsx";
+import { ScheduledJobs } from "./scheduled-jobs.tsx";
 import { WaitingJobs } from "./waiting-jobs.tsx";
 import "./queues.css";
 
@@ -92,10 +94,26 @@ export function QueuePage() {
   const dead = queue?.state?.dead ?? 0;
   const mayChange = useCanModifyCluster();
   const [change, setChange] = useState<QueueChange>();
+  const [isAdding, setAdding] = useState(false);
+  const state = queue?.state ?? undefined;
   const jobs = dead + (queue?.state?.pending ?? 0) + (queue?.state?.delayed ?? 0);
   return (
     <>
       <PageHeading title={name} about="A queue of jobs. Pending jobs include the running ones.">
+        {mayChange && state !== undefined && (
+          <>
+            <button type="button" className="button" onClick={() => setAdding(true)}>
+              Add a job …
+            </button>
+            <button
+              type="button"
+              className="button"
+              onClick={() => setChange({ action: state.isPaused ? "resume" : "pause" })}
+            >
+              {state.isPaused ? "Resume …" : "Pause …"}
+            </button>
+          </>
+        )}
         {mayChange && dead > 0 && (
           <button type="button" className="button" onClick={() => setChange({ action: "redrive" })}>
             Redrive …
@@ -112,10 +130,13 @@ export function QueuePage() {
       {queue !== undefined && <QueueTable queues={[queue]} />}
       {dead > 0 && <DeadJobs key={name} name={name} count={dead} choose={mayChange ? setChange : undefined} />}
       {queue !== undefined && <RecurringJobs name={name} />}
-      {(["pending", "delayed"] as const).map((state) => {
-        const count = queue?.state?.[state] ?? 0;
-        return count > 0 && <WaitingJobs key={`${state} ${name}`} name={name} state={state} count={count} />;
-      })}
+      {state !== undefined && state.scheduler !== "unused" && (
+        <ScheduledJobs key={`scheduled ${name}`} name={name} choose={mayChange ? setChange : undefined} />
+      )}
+      {(["pending", "delayed"] as const).map(
+        (each) => (state?.[each] ?? 0) > 0 && <WaitingJobs key={`${each} ${name}`} name={name} state={each} />,
+      )}
+      {isAdding && <AddJobDialog name={name} close={() => setAdding(false)} />}
       {change !== undefined && (
         <QueueDialog name={name} counts={queue?.state ?? null} change={change} close={() => setChange(undefined)} />
       )}

@@ -1,4 +1,4 @@
-/** The pending or the delayed jobs of a queue, in pages. */
+/** The pending or the delayed plain jobs of a queue, in pages. */
 
 import { useState } from "react";
 import { formatCount } from "../../../look/format.ts";
@@ -13,13 +13,12 @@ type Position = NonNullable<Page["next"]>;
 interface WaitingJobsProps {
   readonly name: string;
   readonly state: "pending" | "delayed";
-  readonly count: number;
 }
 
 const refreshMs = 5000;
 const titles = { pending: "Pending jobs", delayed: "Delayed jobs" };
 
-export function WaitingJobs({ name, state, count }: WaitingJobsProps) {
+export function WaitingJobs({ name, state }: WaitingJobsProps) {
   /** Where each page after the first one begins, up to the current page. */
   const [starts, setStarts] = useState<readonly Position[]>([]);
   const from = starts.at(-1);
@@ -28,16 +27,18 @@ export function WaitingJobs({ name, state, count }: WaitingJobsProps) {
     // While the former page is shown, a second click names the current one.
     if (next.partition !== from?.partition || next.offset !== from.offset) setStarts([...starts, next]);
   };
+  // All such jobs of the queue can be scheduled jobs, which have a list of their own.
+  if (reading.state === "loading" || (reading.state === "current" && reading.data.total === 0)) return null;
   return (
     <PageSection title={titles[state]} what={`the ${state} jobs`} reading={reading}>
-      {({ jobs, next, mayHaveFinishedJobs }) => (
+      {({ jobs, total, next, mayHaveFinishedJobs }) => (
         <>
           {jobs.length > 0 && <JobTable state={state} jobs={jobs} />}
           <JobPages
             previous={from && (() => setStarts(starts.slice(0, -1)))}
             next={next === null ? undefined : () => turnTo(next)}
           >
-            Page {starts.length + 1}: {jobs.length} of {formatCount(count)}.{" "}
+            Page {starts.length + 1}: {jobs.length} of {formatCount(total)}.{" "}
             {state === "delayed" && "The order is roughly that of their times."}
             {mayHaveFinishedJobs &&
               "Some of the oldest have ended. Leaving them out needs the permission ClusterAction."}
@@ -61,7 +62,7 @@ function JobTable({ state, jobs }: Pick<WaitingJobsProps, "state"> & Pick<Page, 
         </tr>
       </thead>
       <tbody className="jobs">
-        {jobs.map(({ partition, offset, id, dueAt, attempts, error, value }) => (
+        {jobs.map(({ partition, offset, id, isNotice, dueAt, attempts, error, value }) => (
           <tr key={`${partition} ${offset}`}>
             <td>{new Date(dueAt).toLocaleString("en-GB")}</td>
             <td className="amount">{attempts}</td>
@@ -69,7 +70,7 @@ function JobTable({ state, jobs }: Pick<WaitingJobsProps, "state"> & Pick<Page, 
             <td className="job-text">
               <code>{value}</code>
             </td>
-            <td className="job-text">{id}</td>
+            <td className="job-text">{isNotice ? `the call of onDead for ${id}` : id}</td>
           </tr>
         ))}
       </tbody>
