@@ -22,6 +22,8 @@ export interface HeldJob {
   readonly isWanted: boolean;
   /** Resolves with whether the handler may be called. It can change the record and the fields. */
   begin?(attempt: Attempt): Promise<boolean>;
+  /** Whether the worker has taken too long since `begin`, so that the handler must not be called. */
+  isLate?(): boolean;
   progress?(json: string): void;
   complete(result: unknown): Stored;
   retry(changes: Partial<JobFields>, isHeld: () => boolean): Stored;

@@ -42,12 +42,19 @@ export interface JobRunnerContext<Value> {
   readonly type: ValueType<Value>;
 }
 
+/** The right to start one job under a rate limit. */
+export interface Permit {
+  /** Whether the permit is too old to be used now. */
+  isLate(): boolean;
+  giveBack(): void;
+}
+
 /** A pause and a rate limit. */
 export interface StartGate {
   /** The most jobs that the worker should fetch now. */
   readonly jobsWanted: number;
   /** Whether a job may start. Otherwise it goes back to the queue. */
-  admit(): boolean | Promise<boolean>;
+  admit(): boolean | Promise<Permit | false>;
   /** Called when `jobsWanted` may have risen. */
   onChange: (() => void) | undefined;
 }
@@ -245,29 +252,40 @@ export class JobRunner<Value> {
       !run.taken.locked.isLost && !run.taken.isSettled && !this.#isAbandoned && job.isWanted;
     const changes = this.#changesInsteadOfRun(arrival);
     // A pause and a rate are for the calls of the handler.
-    const isFree = changes !== undefined || job.hasKilledWorkers || job.fields.deadAfter !== undefined;
-    const admitting = isFree || this.#gate.admit();
-    const isAdmitted = admitting instanceof Promise ? await admitting.finally(() => this.#slots.wake()) : admitting;
-    let outcome: Promise<boolean> | boolean = false;
-    if (changes !== undefined || !isAdmitted) outcome = job.putBack(changes ?? {}, isHeld);
-    else if (isHeld() && (job.begin === undefined || (await job.begin(attempt)))) {
-      if (job.begin !== undefined || admitting !== true)
-        for (let pause = this.#pacer.pause(); pause !== undefined; pause = this.#pacer.pause()) await pause;
-      if (isHeld()) {
-        const running = { run, job };
-        this.#running.set(attempt, running);
-        try {
-          const result = await this.#call(job.record, running);
-          this.#running.delete(attempt);
-          // A handler may return early when its signal aborts.
-          outcome = !attempt.isInterrupted && job.complete(result);
-          // The next job can be fetched while the outcome is stored.
-          if (outcome instanceof Promise && !this.#suspects.hasTurn(taken)) this.#releaseSlot(arrival);
-        } catch (error) {
-          this.#running.delete(attempt);
-          // An aborted run costs no attempt, also if its lock was renewed meanwhile.
-          outcome = !attempt.isInterrupted && isHeld() && this.#retryOrGiveUp(job, error, isHeld);
-        }
+    const isFree = job.hasKilledWorkers || job.fields.deadAfter !== undefined;
+    let step: "ask" | "call" | "put back" | "release" = changes === undefined ? "ask" : "put back";
+    while (step === "ask") {
+      const asking = isFree || this.#gate.admit();
+      const permit = asking instanceof Promise ? await asking.finally(() => this.#slots.wake()) : asking;
+      if (permit === false) step = "put back";
+      else if (!isHeld() || (job.begin !== undefined && !(await job.begin(attempt)))) step = "release";
+      else {
+        if (job.begin !== undefined || permit !== true)
+          for (let pause = this.#pacer.pause(); pause !== undefined; pause = this.#pacer.pause()) await pause;
+        if (!isHeld() || job.isLate?.()) step = "release";
+        else if (permit === true || !permit.isLate()) step = "call";
+        // A job that has begun counts as running, so it must not wait for another permit.
+        else if (job.begin !== undefined) step = "release";
+      }
+      if (step !== "call" && typeof permit === "object") permit.giveBack();
+    }
+    let outcome: Promise<boolean> | boolean = step === "put back" && job.putBack(changes ?? {}, isHeld);
+    if (step === "call") {
+      const running = { run, job };
+      this.#running.set(attempt, running);
+      try {
+        const result = await this.#call(job.record, running);
+        this.#running.delete(attempt);
+        // A handler may return early when its signal aborts.
+        outcome = !attempt.isInterrupted && job.complete(result);
+        // The next job can be fetched while the outcome is stored.
+        if (outcome instanceof Promise && !this.#suspects.hasTurn(taken)) this.#releaseSlot(arrival);
+      } catch (error) {
+        this.#running.delete(attempt);
+        // The scheduler's log judges the retry of a job that has begun there, so that needs no lock.
+        const mayRetry = job.begin === undefined ? isHeld() : job.isWanted;
+        // An aborted run costs no attempt, also if its lock was renewed meanwhile.
+        outcome = !attempt.isInterrupted && mayRetry && this.#retryOrGiveUp(job, error, isHeld);
       }
     }
     const isDone = outcome === true || (await outcome) || (await job.release());
@@ -321,6 +339,7 @@ export class JobRunner<Value> {
     const error = deadAfter === undefined ? messageOfThrown(thrown).slice(0, errorCharactersMax) : job.fields.error;
     const logged = { queue, job: id, attempt, error: thrown };
     if (attempt >= this.#options.attempts || isPermanentError(thrown)) {
+      if (!isHeld()) return false;
       const what = deadAfter === undefined ? "A job is dead" : "onDead is not called again";
       logger.error(`${what}, because ${reasonForGivingUp(thrown)}`, logged);
       return deadAfter !== undefined || job.die({ error, stack: stackOf(thrown), isSuspect }, isHeld);

@@ -101,10 +101,10 @@ export class QueueWorker<Value> {
   }
 
   #runPasses(): Promise<void> {
-    const { follower } = this.#scheduled;
+    const { follower, margin } = this.#scheduled;
     const hold = (taken: RecordInProgress): PassedJob | Promise<void> => {
-      const job = new PassedJob(this.#context, follower, taken);
-      return job.isVoid ? job.reject().then((isStored) => void taken.settle(isStored ? "accept" : "release")) : job;
+      const job = new PassedJob(this.#context, follower, margin, taken);
+      return job.isVoid ? job.release().then((isStored) => void taken.settle(isStored ? "accept" : "release")) : job;
     };
     return this.#runJobsOf(readyTopicOf(this.#context.queue), { isOpen: () => follower.isOpen, hold });
   }

@@ -50,8 +50,8 @@ export class Checkpoints {
     const { jobBytes, logBytes } = unfinished;
     const isQuiet = world.clock.nowMs() - (control.checkpoint?.timestamp ?? 0) > quietMs;
     if (logBytes <= (isQuiet ? 2 * jobBytes + quietSlackBytes : 4 * jobBytes + slackBytes)) return;
-    const jobs = [...unfinished.jobs.values()].sort((one, other) => one.valueOffset - other.valueOffset);
-    for (const chunk of chunksOf(jobs)) {
+    const jobs = [...unfinished.jobs.values()].sort((one, other) => other.valueOffset - one.valueOffset);
+    for (const chunk of takeChunks(jobs)) {
       stopping.check();
       await this.#copy(chunk, basis, stopping);
     }
@@ -91,10 +91,11 @@ export class Checkpoints {
   }
 }
 
-function* chunksOf(jobs: readonly JobState[]): Generator<JobState[]> {
+/** Empties the list from its end. Each copy gives its job a new state, so the list would double the memory. */
+function* takeChunks(jobs: JobState[]): Generator<JobState[]> {
   let chunk: JobState[] = [];
   let bytes = 0;
-  for (const job of jobs) {
+  for (let job = jobs.pop(); job !== undefined; job = jobs.pop()) {
     chunk.push(job);
     bytes += job.bytes + (job.next?.bytes ?? 0);
     if (chunk.length < chunkJobsMax && bytes < chunkBytesMax) continue;

@@ -74,12 +74,13 @@ export interface AddEvent {
  * - `start`: a worker asks to run the job.
  * - `progress`: the worker is alive. A value is the handler's progress.
  * - `complete`, `retry`, `die`: the outcome of the handler.
- * - `release`: the job goes back without an outcome, and `isLost` if its worker may have crashed.
- * - `expire`: like a lost release, but only if the worker has been silent for too long.
+ * - `release`: the run's worker gives the job back without an outcome.
+ * - `doubt`: somebody else voids the pass. If it has started, its worker must soon give a sign.
+ * - `expire`: the job goes back as lost, if its worker has been silent for too long.
  */
 export type RunEvent = { readonly pass: number } & (
   | { readonly kind: "start"; readonly group?: string | undefined }
-  | { readonly kind: "progress" | "expire" }
+  | { readonly kind: "progress" | "release" | "doubt" | "expire" }
   | { readonly kind: "complete"; readonly error?: string | undefined }
   | {
       readonly kind: "retry";
@@ -89,7 +90,6 @@ export type RunEvent = { readonly pass: number } & (
       readonly error?: string | undefined;
     }
   | { readonly kind: "die"; readonly error: string }
-  | { readonly kind: "release"; readonly isLost?: boolean | undefined }
 );
 
 /**
@@ -198,7 +198,8 @@ const jobFields: Readonly<Record<JobEvent["kind"], Readonly<Record<string, Check
   complete: { pass: whole, error: optional(text) },
   retry: { pass: whole, at: whole, attempt: whole, losses: whole, error: optional(text) },
   die: { pass: whole, error: text },
-  release: { pass: whole, isLost: optional(flag) },
+  release: { pass: whole },
+  doubt: { pass: whole },
   copy: { basis: whole, from: whole },
 };
 

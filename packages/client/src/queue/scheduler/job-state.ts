@@ -17,10 +17,12 @@ import type { AddEvent, JobEvent, LogEntry, RunEvent } from "./job-events.ts";
 export const signIntervalMs = 10_000;
 /** A run without a sign for this time has lost its worker. The default lock of a share group is shorter. */
 export const silenceMsMax = 45_000;
+/** The time for a sign after a doubt. A lost lock alone ends no run, because a broker's restart loses all of them. */
+export const answerMsMax = 4000;
 
 export interface Run {
   readonly pass: number;
-  /** The broker's time of the worker's last event. */
+  /** The broker's time of the worker's last event. A doubt moves it back. */
   readonly signMs: number;
   /** What follows if the run ends without an outcome or asks for a retry. */
   readonly afterwards: "retry" | "cancel" | "replace";
@@ -69,7 +71,8 @@ export function bytesOfEntry({ value, headers }: LogEntry): number {
  * its own start from the recent entries alone. An add that is due voids nothing, or a busy id would never start.
  */
 export function voidsBelow({ event, offset }: LogEntry<JobEvent>): number {
-  if (event.kind === "start" || event.kind === "release") return Math.min(event.pass, offset) + 1;
+  if (event.kind === "start" || event.kind === "release" || event.kind === "doubt")
+    return Math.min(event.pass, offset) + 1;
   const isPostponed = event.kind === "add" && event.replace === true && event.at !== undefined;
   return isPostponed || event.kind === "cancel" || event.kind === "remove" ? offset + 1 : 0;
 }
@@ -119,13 +122,16 @@ function add(job: JobState, entry: LogEntry, event: AddEvent): JobState {
 
 function changeRun(job: JobState, run: Run, event: RunEvent, timestamp: number): JobState | undefined {
   if (event.kind === "progress") return { ...job, run: { ...run, signMs: timestamp } };
+  if (event.kind === "doubt") {
+    const signMs = timestamp + answerMsMax - silenceMsMax;
+    return signMs < run.signMs ? { ...job, run: { ...run, signMs } } : job;
+  }
   if (event.kind === "expire" && !isSilent(run, timestamp)) return job;
   if (event.kind === "complete" || event.kind === "die" || run.afterwards === "cancel") return job.next;
   if (run.afterwards === "replace" && job.next !== undefined) return replace(job, job.next);
   if (event.kind === "retry")
     return { ...job, run: undefined, at: event.at, attempt: event.attempt, losses: event.losses };
-  const isLost = event.kind !== "release" || event.isLost === true;
-  return { ...job, run: undefined, losses: job.losses + Number(isLost) };
+  return { ...job, run: undefined, losses: job.losses + Number(event.kind === "expire") };
 }
 
 const replace = ({ group, order, voidBelow }: JobState, added: JobState): JobState => ({

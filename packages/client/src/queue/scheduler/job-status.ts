@@ -49,9 +49,14 @@ export class JobHistory {
   #details: Details = {};
   #changedAtMs = 0;
 
-  /** `entries` are those that the log still has. The oldest may be deleted, so the last checkpoint sets the state. */
-  constructor(entries: readonly LogEntry<JobEvent>[] = []) {
-    let copied = entries.map(readCopiedJob).findLast((each) => each !== undefined);
+  /**
+   * `entries` are those from the offset `from` on that the log still has. The oldest may be deleted, so the newest
+   * checkpoint sets the state. A former scheduler can write the copy of an older checkpoint at any time.
+   */
+  constructor(entries: readonly LogEntry<JobEvent>[] = [], from = 0) {
+    let copied: ReturnType<typeof readCopiedJob>;
+    for (const each of entries.map(readCopiedJob))
+      if (each !== undefined && each.basis >= (copied?.basis ?? from)) copied = each;
     for (const entry of entries) {
       if (copied !== undefined && entry.offset >= copied.basis) {
         this.#job = copied.job;

@@ -5,7 +5,8 @@
  * the job is cancelled or has gone to another run.
  *
  * Invariants: the handler is called only if the start counts in the log, the pass is from the current scheduler, and the
- * queue is not paused. A pass is accepted only after the log has its outcome or its release.
+ * queue is not paused. A pass is accepted only after the log has its outcome, its release or a doubt. Only the worker of
+ * a run releases it, so the job keeps its place in its group for as long as that worker gives signs.
  */
 import { messageOf, type Timer } from "@samsa/env";
 import { Deadline } from "../../cluster/deadline.ts";
@@ -33,6 +34,7 @@ import {
 import { applyToJob, createJob, type JobState, signIntervalMs } from "./job-state.ts";
 import { fetchRecords } from "./job-values.ts";
 import type { LogFollower, LogListener } from "./log-follower.ts";
+import type { StartMargin } from "./start-margin.ts";
 
 const passHeader = "samsa.job.pass";
 /** As with a plain job, two losses make a job a suspect, and two more fail its attempt. */
@@ -50,8 +52,11 @@ interface Pass {
   readonly valueOffset?: number | undefined;
 }
 
-interface CountedStart {
+/** The first start with a pass that was not void. */
+interface Start {
   readonly offset: number;
+  /** False in a pause, and for the pass of a former scheduler. */
+  readonly mayRun: boolean;
   /** The offset of the add that has replaced the job's value since the pass. */
   readonly replacedAt: number | undefined;
 }
@@ -74,12 +79,16 @@ export function recordOfPass(
 export class PassedJob implements HeldJob, LogListener {
   readonly #context: DelayMoverContext;
   readonly #follower: LogFollower;
+  readonly #margin: StartMargin;
   readonly #taken: RecordInProgress;
   readonly #pass: Pass;
   #state: "passed" | "claiming" | "running" | "over" = "passed";
   /** The job's fold from this run's start on. */
   #job: JobState | undefined;
-  #claimed: ((start: CountedStart | undefined) => void) | undefined;
+  #claimed: ((start: Start | undefined) => void) | undefined;
+  /** Whether the start in the log is this worker's. */
+  #hasRun = false;
+  #isLate: (() => boolean) | undefined;
   #attempt: Attempt | undefined;
   #stopListening: (() => void) | undefined;
   #signTimer: Timer | undefined;
@@ -89,7 +98,8 @@ export class PassedJob implements HeldJob, LogListener {
   fields: JobFields;
   refusal: Error | undefined;
 
-  constructor(context: DelayMoverContext, follower: LogFollower, taken: RecordInProgress) {
+  constructor(context: DelayMoverContext, follower: LogFollower, margin: StartMargin, taken: RecordInProgress) {
+    this.#margin = margin;
     this.#context = context;
     this.#follower = follower;
     this.#taken = taken;
@@ -116,26 +126,27 @@ export class PassedJob implements HeldJob, LogListener {
     return !changes.mayStart(this.fields.id, pass) || (pass <= position && scheduler !== control.scheduler);
   }
 
-  /** Returns the job to the scheduler. That changes nothing if another run has the job. */
-  reject(): Promise<boolean> {
-    return this.#end({ kind: "release", pass: this.#pass.pass, isLost: true });
+  isLate(): boolean {
+    return this.#isLate?.() === true;
   }
 
   async begin(attempt: Attempt): Promise<boolean> {
     if (this.isVoid) return false;
     const { id, group } = this.fields;
     const { pass, valueOffset } = this.#pass;
-    const claiming = new Promise<CountedStart | undefined>((resolve) => {
+    const claiming = new Promise<Start | undefined>((resolve) => {
       this.#claimed = resolve;
     });
     this.#state = "claiming";
     this.#attempt = attempt;
+    this.#isLate = this.#margin.begin();
     this.#stopListening = this.#follower.listenToKey(id, this);
     this.#scheduleSign();
     try {
       const [{ offset }, start] = await Promise.all([this.#write({ kind: "start", pass, group }), claiming]);
       // After a change of the leader, two workers can have the same pass.
-      if (start?.offset !== offset) return false;
+      this.#hasRun = start?.offset === offset;
+      if (!this.#hasRun || !start?.mayRun) return false;
       const from = start.replacedAt ?? valueOffset;
       if (from !== undefined) await this.#readValue(from, start.replacedAt !== undefined);
       return true;
@@ -148,7 +159,9 @@ export class PassedJob implements HeldJob, LogListener {
 
   receive(entry: LogEntry): void {
     if (!isJobEntry(entry)) return;
+    const { event } = entry;
     if (this.#state === "claiming") this.#judgeStart(entry);
+    else if (event.kind === "doubt" && event.pass === this.#pass.pass) this.#sign(undefined);
     else if (this.#state === "running") this.#followRun(entry);
   }
 
@@ -220,8 +233,9 @@ export class PassedJob implements HeldJob, LogListener {
     return this.release();
   }
 
+  /** Returns the job to the scheduler, unless another worker runs it. */
   release(): Promise<boolean> {
-    return this.#end({ kind: "release", pass: this.#pass.pass });
+    return this.#end({ kind: this.#hasRun ? "release" : "doubt", pass: this.#pass.pass });
   }
 
   handOver(): Promise<boolean> {
@@ -234,10 +248,11 @@ export class PassedJob implements HeldJob, LogListener {
     const { pass, scheduler } = this.#pass;
     if (event.kind !== "start" || event.pass !== pass) return;
     const { changes, control } = this.#follower;
-    const counts = changes.mayStart(key, pass) && scheduler === control.scheduler && !control.isPaused;
+    const counts = changes.mayStart(key, pass);
     this.#job = counts ? applyToJob({ ...createJob(entry, {}), voidBelow: 0 }, entry) : undefined;
-    this.#state = this.#job?.run === undefined ? "over" : "running";
-    this.#claimed?.(this.#state === "running" ? { offset, replacedAt: changes.findReplacement(key, pass) } : undefined);
+    const mayRun = scheduler === control.scheduler && !control.isPaused;
+    this.#state = this.#job?.run !== undefined && mayRun ? "running" : "over";
+    this.#claimed?.(this.#job?.run && { offset, mayRun, replacedAt: changes.findReplacement(key, pass) });
   }
 
   async #readValue(offset: number, isReplaced: boolean): Promise<void> {

@@ -2,10 +2,12 @@
 import type { Timer } from "@samsa/env";
 import type { Deadline } from "../../cluster/deadline.ts";
 import type { DelayMoverContext } from "../delay-mover.ts";
+import type { Permit } from "../job-runner.ts";
 import { isPermitEntry, type LogEntry, type PermitEvent, permitsKey, recordOfEvent } from "./job-events.ts";
 import type { LogFollower, LogListener } from "./log-follower.ts";
 import { RateWindow } from "./rate-window.ts";
 import type { JobRate } from "./schedule.ts";
+import { marginMsOf, StartMargin } from "./start-margin.ts";
 
 /** The broker's clock may be behind by so much. */
 const clockSkewMsMax = 300_000;
@@ -17,10 +19,11 @@ export class RatePermits implements LogListener {
   readonly #context: DelayMoverContext;
   readonly #rate: JobRate;
   readonly #follower: LogFollower;
-  readonly #waiting: ((isGranted: boolean) => void)[] = [];
+  readonly #margin: StartMargin;
+  readonly #waiting: ((permit: Permit | false) => void)[] = [];
   #window: RateWindow | undefined;
-  /** The name of the request that is in flight. */
-  #request: string | undefined;
+  /** The request that is in flight. */
+  #request: { readonly worker: string; readonly isLate: () => boolean } | undefined;
   #timer: Timer | undefined;
   /** By how much the broker's clock is ahead of the monotonic one. */
   #brokerAheadMs: number;
@@ -30,6 +33,7 @@ export class RatePermits implements LogListener {
     this.#context = context;
     this.#rate = rate;
     this.#follower = follower;
+    this.#margin = new StartMargin(clock, marginMsOf(rate));
     this.#brokerAheadMs = clock.nowMs() - clock.monotonicMs();
     follower.listenToKey(permitsKey, this);
   }
@@ -53,7 +57,7 @@ export class RatePermits implements LogListener {
   }
 
   /** Resolves with false after `refuseAll`. */
-  take(): Promise<boolean> {
+  take(): Promise<Permit | false> {
     // The jobs of one response share a request.
     if (this.#waiting.length === 0) this.#askAfter(0);
     return new Promise((resolve) => this.#waiting.push(resolve));
@@ -68,14 +72,16 @@ export class RatePermits implements LogListener {
     if (!isPermitEntry(entry) || this.#window === undefined) return;
     const { event, offset, timestamp } = entry;
     const granted = this.#window.apply(entry);
-    if (event.kind === "request" && event.worker === this.#request) {
+    if (event.kind === "request" && event.worker === this.#request?.worker) {
+      const { isLate } = this.#request;
+      // Without the retraction the queue is only slower for one period.
+      const retract = (jobs: number): void =>
+        void this.#write({ kind: "retract", request: offset, jobs }).catch(() => {});
       this.#request = undefined;
       this.#brokerAheadMs = timestamp - this.#context.world.clock.monotonicMs();
       const starting = this.#waiting.splice(0, granted);
-      for (const resolve of starting) resolve(true);
-      // Without the retraction the queue is only slower for one period.
-      if (starting.length < event.jobs)
-        this.#write({ kind: "retract", request: offset, jobs: event.jobs - starting.length }).catch(() => {});
+      for (const resolve of starting) resolve({ isLate, giveBack: () => retract(1) });
+      if (starting.length < event.jobs) retract(event.jobs - starting.length);
     }
     this.#ask();
   }
@@ -100,11 +106,12 @@ export class RatePermits implements LogListener {
       return;
     }
     const worker = world.random.bytes(9).toString("base64url");
-    this.#request = worker;
+    this.#request = { worker, isLate: this.#margin.begin() };
     this.#write({ kind: "request", worker, jobs: Math.min(jobs, this.#waiting.length) }).catch((error: unknown) => {
-      if (this.#request !== worker || this.#waiting.length === 0) return;
-      logger.warn("Jobs wait, because the queue's rate could not be checked", { queue, error });
+      if (this.#request?.worker !== worker) return;
       this.#request = undefined;
+      if (this.#waiting.length === 0) return;
+      logger.warn("Jobs wait, because the queue's rate could not be checked", { queue, error });
       this.#askAfter(retryMs);
     });
   }

@@ -89,7 +89,7 @@ function play(seed: number, limits: GroupLimits): Scene {
       attempt: job.attempt + 1,
       losses: 0,
     } as const;
-    const endings: JobEvent[] = [{ kind: "complete", pass }, retry, { kind: "release", pass, isLost: true }];
+    const endings: JobEvent[] = [{ kind: "complete", pass }, retry, { kind: "release", pass }];
     late.push(() => scene.append(id, endings[isCalm ? 0 : random.integer(3)] as JobEvent));
   };
   for (let step = 0; step < 300 || jobs.size > 0; step++) {
@@ -133,6 +133,22 @@ test("a job has the same state after the records before a checkpoint are deleted
       assert.deepEqual(new JobHistory([...kept, copy]).job, stateOf(entries.slice(0, first + 3)));
     }
   }
+});
+
+test("the late copy of a former scheduler does not hide the events before the newer checkpoint", () => {
+  const scene = new Scene();
+  scene.append("job", { kind: "add" });
+  const copy = (): JobEvent => {
+    const state = storeJob(scene.unfinished.jobs.get("job") as JobState);
+    return { kind: "copy", basis: scene.log.length, from: 0, state };
+  };
+  const late = copy();
+  scene.append("job", { kind: "start", pass: 1 });
+  scene.append("job", copy());
+  scene.append("job", late);
+  assert.equal(new JobHistory(scene.log.slice(2)).job?.run?.pass, 1);
+  // A job that has ended before the newer checkpoint has no copy in it.
+  assert.equal(new JobHistory(scene.log.slice(3), 2).job, undefined);
 });
 
 test("lower priority numbers come first, equal groups take turns, and a group keeps its order", () => {

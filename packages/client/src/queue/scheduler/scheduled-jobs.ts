@@ -176,7 +176,7 @@ export class ScheduledJobs {
     const entries: LogEntry<JobEvent>[] = [];
     for await (const entry of this.#reader.key(id, range, deadline))
       if (isJobEntry(entry)) entries.push(withoutJobValue(entry));
-    return new JobHistory(entries);
+    return new JobHistory(entries, range.from);
   }
 }
 

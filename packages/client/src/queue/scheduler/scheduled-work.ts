@@ -10,14 +10,16 @@ import { Sleepers } from "../../consumer/running/backoff.ts";
 import type { Kafka } from "../../kafka.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import type { DelayMoverContext } from "../delay-mover.ts";
-import type { StartGate } from "../job-runner.ts";
+import type { Permit, StartGate } from "../job-runner.ts";
 import { schedulerTopicOf } from "./job-events.ts";
+import { answerMsMax } from "./job-state.ts";
 import { LogFollower } from "./log-follower.ts";
 import { PassWindow } from "./pass-window.ts";
 import { RatePermits } from "./rate-permits.ts";
 import type { GroupLimits, JobRate } from "./schedule.ts";
 import { Scheduler } from "./scheduler.ts";
 import { findSchedulerTopics, recreateDeletedSchedulerTopics } from "./scheduler-topics.ts";
+import { marginMsOf, StartMargin } from "./start-margin.ts";
 
 /** How often a worker looks for the topics. Nothing else can tell it, because a record in the queue would be a job. */
 export const discoveryMs = 5000;
@@ -42,6 +44,8 @@ export interface ScheduledWorkOptions extends GroupLimits {
 
 export class ScheduledWork implements StartGate {
   readonly follower: LogFollower;
+  /** After it a start may have expired, or no longer count for its group's rate. */
+  readonly margin: StartMargin;
   readonly #context: DelayMoverContext;
   readonly #options: ScheduledWorkOptions;
   readonly #permits: RatePermits | undefined;
@@ -54,6 +58,8 @@ export class ScheduledWork implements StartGate {
     this.#context = context;
     this.#options = options;
     this.follower = new LogFollower(context);
+    const marginMs = Math.min(answerMsMax, options.groupRate ? marginMsOf(options.groupRate) : answerMsMax);
+    this.margin = new StartMargin(context.world.clock, marginMs);
     this.#permits = options.rate && new RatePermits(context, options.rate, this.follower);
     this.follower.listen({ receive() {}, caughtUp: () => this.#setPaused(this.follower.control.isPaused), ended() {} });
   }
@@ -62,7 +68,7 @@ export class ScheduledWork implements StartGate {
     return this.#state === "open" ? (this.#permits?.jobsWanted ?? Number.POSITIVE_INFINITY) : 0;
   }
 
-  admit(): boolean | Promise<boolean> {
+  admit(): boolean | Promise<Permit | false> {
     if (this.#state !== "open") return false;
     return this.#permits === undefined || (!this.#isStopping && this.#permits.take());
   }

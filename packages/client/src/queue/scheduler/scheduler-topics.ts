@@ -5,9 +5,9 @@ import { noRetention } from "../../admin/keep-records.ts";
 import type { CallOptions } from "../../cluster/deadline.ts";
 import type { Kafka } from "../../kafka.ts";
 import { KafkaError } from "../../kafka-error.ts";
-import { readRanges } from "../offset-ranges.ts";
+import { readRange, readRanges } from "../offset-ranges.ts";
 import { createQueueTopics, recreateTopics } from "../queue-setup.ts";
-import { readyTopicOf, schedulerTopicOf } from "./job-events.ts";
+import { readEntry, readyTopicOf, schedulerTopicOf } from "./job-events.ts";
 
 /** `hidden`: this user may not see the topics, or their names would be too long. */
 export async function findSchedulerTopics(
@@ -29,9 +29,7 @@ export async function createSchedulerTopics(kafka: Kafka, queue: string, recordB
   const [log, ready] = [schedulerTopicOf(queue), readyTopicOf(queue)];
   const found = await findSchedulerTopics(admin, queue);
   if (found === "found") return;
-  const hasRecords = async (): Promise<boolean> => (await readRanges(admin, log)).some(({ end }) => end > 0);
-  // Another process may have created the topics and added a job meanwhile.
-  if (found === "missing" && (await hasRecords()) && (await findSchedulerTopics(admin, queue)) !== "found")
+  if (found === "missing" && (await hasOtherRecords(kafka, queue)))
     throw new KafkaError(
       "BAD_OPTION",
       `The queue ${queue} needs the topic ${log}, which has other records. If they are jobs, run: samsa topics create ${ready} --partitions 1 --config retention.ms=-1`,
@@ -51,6 +49,16 @@ export async function createSchedulerTopics(kafka: Kafka, queue: string, recordB
   if (error === undefined) return;
   const need = `Ids, groups, priorities, a pause and a rate need the topics ${log} and ${ready}`;
   throw new KafkaError(error.code, `${need}: ${error.message}`, { cause: error, retriable: error.retriable });
+}
+
+/** The log alone remains if the other topic was deleted. */
+async function hasOtherRecords(kafka: Kafka, queue: string): Promise<boolean> {
+  const admin = kafka.admin();
+  const range = (await readRanges(admin, schedulerTopicOf(queue))).find(({ end }) => end > 0);
+  // Another process may have created the topics and added a job meanwhile.
+  if (range === undefined || (await findSchedulerTopics(admin, queue)) === "found") return false;
+  for await (const records of readRange(kafka, range)) return records.some((record) => !readEntry(record));
+  return true;
 }
 
 export function recreateDeletedSchedulerTopics(kafka: Kafka, queue: string, logger: Logger): void {

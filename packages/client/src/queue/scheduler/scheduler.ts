@@ -14,7 +14,7 @@ import type { DelayMoverContext } from "../delay-mover.ts";
 import { removeFinishedJobs } from "../finished-jobs.ts";
 import { Checkpoints } from "./checkpoints.ts";
 import { controlKey, countsKey, type LogEntry, type LogEvent, readyTopicOf, recordOfEvent } from "./job-events.ts";
-import { isSilent, type JobState } from "./job-state.ts";
+import { isSilent, type JobState, type Run } from "./job-state.ts";
 import { JobValues } from "./job-values.ts";
 import type { LogFollower, LogListener } from "./log-follower.ts";
 import type { UnfinishedJobs } from "./log-state.ts";
@@ -31,6 +31,8 @@ const trimming = { intervalMs: 600_000, retryMsMax: 3_600_000 };
 /** A pass that no worker has taken for this time may be lost. The time doubles while the workers are only busy. */
 const patienceMsMin = 30_000;
 const patienceMsMax = 600_000;
+/** A silent worker gets this time after a doubt, because an outage or a step of the clock makes all runs look silent. */
+const lastCallMs = 2000;
 /** A worker reads a larger value from the log itself. */
 const passedBytesMax = 16_384;
 /** A timer does not follow the wall clock, as after a suspend. */
@@ -61,6 +63,10 @@ export class Scheduler implements LogListener {
   #oldestPass = { name: "", sinceMs: 0 };
   #patienceMs = patienceMsMin;
   #hasPublishedCounts = false;
+  /** By how much the broker's clock is at least ahead of the monotonic one, according to the last entry. */
+  #brokerAheadMs = Number.NEGATIVE_INFINITY;
+  /** When the doubt about a silent run was stored. A sign replaces the run's object. */
+  readonly #doubtedMs = new WeakMap<Run, number>();
 
   constructor(context: SchedulerContext) {
     this.#context = context;
@@ -106,6 +112,7 @@ export class Scheduler implements LogListener {
     const { event } = entry;
     this.#unfinished.apply(entry);
     this.#values.observe(entry);
+    this.#brokerAheadMs = entry.timestamp - this.#context.world.clock.monotonicMs();
     if (event.kind === "lead") this.#schedule.forgetPasses(this.#unfinished.jobs);
     if (event.kind !== "start") return;
     this.#context.window.countStart();
@@ -186,8 +193,9 @@ export class Scheduler implements LogListener {
     this.caughtUp();
     const nowMs = world.clock.nowMs();
     const writing: Promise<unknown>[] = [];
+    const brokerMs = world.clock.monotonicMs() + this.#brokerAheadMs;
     for (const { id, run } of this.#schedule.running)
-      if (run !== undefined && isSilent(run, nowMs)) writing.push(this.#write(id, { kind: "expire", pass: run.pass }));
+      if (run !== undefined && isSilent(run, brokerMs)) writing.push(this.#endSilentRun(id, run));
     // The last counts of a large queue say that it is small again.
     if (jobs.size >= countedJobsMin || this.#hasPublishedCounts) {
       const delayed = this.#schedule.countDelayedJobs(nowMs);
@@ -195,6 +203,15 @@ export class Scheduler implements LogListener {
     }
     this.#hasPublishedCounts = jobs.size >= countedJobsMin;
     await Promise.all(writing);
+  }
+
+  async #endSilentRun(id: string, run: Run): Promise<void> {
+    const { clock } = this.#context.world;
+    const doubtedMs = this.#doubtedMs.get(run);
+    if (doubtedMs === undefined) {
+      await this.#write(id, { kind: "doubt", pass: run.pass });
+      this.#doubtedMs.set(run, clock.monotonicMs());
+    } else if (clock.monotonicMs() - doubtedMs >= lastCallMs) await this.#write(id, { kind: "expire", pass: run.pass });
   }
 
   #hasLostPatience(): boolean {
