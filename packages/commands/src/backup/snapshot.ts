@@ -7,6 +7,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { KafkaError, type TopicPartition } from "@samsa/client";
+import { schedulerTopicOf } from "@samsa/client/internals";
 import { StartError } from "../calling/start-error.ts";
 import { type BackupClient, type ExportedClusterMetadata, requireAllSucceeded } from "./backup-client.ts";
 import type { GroupBackup, TopicMetadata } from "./manifest.ts";
@@ -29,6 +30,8 @@ const attemptsMax = 3;
 /** The offsets of source connectors, SQL statements, which name topics, and the markers of records that were sent again. */
 const hasPositions = ({ name, isCompacted }: TopicMetadata) =>
   (isCompacted && /offset/i.test(name)) || /^_samsa-sql-.*-statements$/.test(name) || mayHaveMarkers(name);
+/** The end of a job is a position too, and comes after its dead copy. But a marker comes after the job that is added again. */
+const hasJobEvents = ({ name }: TopicMetadata) => name.endsWith(schedulerTopicOf(""));
 const hasSchemas = ({ name, isCompacted }: TopicMetadata) => isCompacted && /schema/i.test(name);
 
 export async function takeClusterSnapshot(
@@ -90,9 +93,10 @@ async function read(
   const late = topics.filter(({ id, partitionCount }) => early.get(id)?.length !== partitionCount);
   const ends = new Map([
     ...early,
+    ...(await listOffsetsByTopicId(client, late.filter(hasJobEvents), "latest")),
     ...(await listOffsetsByTopicId(
       client,
-      late.filter((topic) => !hasSchemas(topic)),
+      late.filter((topic) => !hasJobEvents(topic) && !hasSchemas(topic)),
       "latest",
     )),
     ...(await listOffsetsByTopicId(client, late.filter(hasSchemas), "latest")),

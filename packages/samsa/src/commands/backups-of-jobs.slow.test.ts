@@ -1,6 +1,6 @@
 /**
  * A seeded simulation: slow backups run while jobs are retried, delayed, redriven, recurring and delivered from an
- * outbox. Then the cluster is lost, and each backup is restored into a new one.
+ * outbox. Half of the added jobs have a group. Then the cluster is lost, and each backup is restored into a new one.
  *
  * Invariant: each job that was unfinished at the time of a backup runs after its restore.
  */
@@ -109,7 +109,8 @@ class Shop {
       }
     };
     const delayMs = (): number => random.integer(2) * random.integer(12_000);
-    void repeat(1500, async () => this.addedMs.set(await mails.add({}, { delayMs: delayMs() }), clock.nowMs()));
+    const add = () => mails.add({}, { delayMs: delayMs(), ...(random.integer(2) === 0 && { group: "acme" }) });
+    void repeat(1500, async () => this.addedMs.set(await add(), clock.nowMs()));
     void repeat(2000, async () =>
       this.rows.push({ id: `row-${this.rows.length}`, dueAtMs: clock.nowMs() + delayMs() }),
     );
