@@ -3,7 +3,7 @@
  *   npm run simulate -- 300               the clusters of seeds 1 to 300
  *   npm run simulate -- 100 --from 301    the next hundred
  *   npm run simulate -- --seed 17         one seed again, with the nodes' log lines
- *   npm run simulate -- 50 --of node      another scenario: cluster, node, copying, client, connect, streams,
+ *   npm run simulate -- 50 --of node      another scenario: cluster, node, copying, client, jobs, connect, streams,
  *                                         tables, combinations, refused-clients, refused-groups, refused-streams
  *   npm run simulate -- 300 --json        a line of JSON for each seed
  */
@@ -21,6 +21,7 @@ const scenarios: Readonly<Record<string, () => Promise<Scenario>>> = {
   node: async () => (await import("./scenario.ts")).runScenario,
   copying: async () => (await import("./copying/copy-scenario.ts")).runCopyScenario,
   client: async () => (await import("./client/client-scenario.ts")).runClientScenario,
+  jobs: async () => (await import("./jobs/jobs-scenario.ts")).runJobsScenario,
   connect: async () => (await import("./connect/connect-scenario.ts")).runConnectScenario,
   streams: async () => (await import("./streams/streams-scenario.ts")).runStreamsScenario,
   tables: async () => (await import("./tables/tables-scenario.ts")).runTablesScenario,

@@ -22,6 +22,7 @@ export const clientSuites: readonly Suite[] = [
     [
       { name: "queue-kills", needs: ["kafka"], brokers: both, core: true },
       { name: "queue-deploy", needs: ["kafka"], brokers: both },
+      { name: "scheduled-jobs", needs: ["kafka"], brokers: both },
     ],
   ),
   ...covering(
