@@ -32,25 +32,30 @@ const adapters: readonly (Omit<Adapter<never>, "methods"> & { readonly methods: 
   functionAdapter,
 ];
 
-/** PostgreSQL refuses it outside a transaction. The INSERT takes the same lock, and needs the same privilege. */
-const transactionCheck = `LOCK TABLE ${outboxTable} IN ROW EXCLUSIVE MODE`;
+/**
+ * The first statement gives the transaction its id. The INSERT fails if its own transaction has no id yet, since it then
+ * began with the INSERT. A check before the INSERT would not do: the application can roll back between the two.
+ */
+const assignTransactionId = "SELECT pg_catalog.pg_current_xact_id()::text";
+const onlyInTransaction = `WHERE pg_catalog.current_setting(CASE WHEN pg_catalog.pg_current_xact_id_if_assigned() IS NULL
+  THEN 'addToOutbox needs a transaction' ELSE 'server_version' END) IS NOT NULL`;
 
+const outsideTransaction =
+  "addToOutbox was called outside a transaction, so the row would commit by itself. Pass the argument of your library's transaction function, or the client on which you have run BEGIN";
 const missingTable = `The database has no table ${outboxTable}. Create it in a migration, with the statements in outboxStatements of samsa/client`;
 const needsPostgres =
   "addToOutbox needs PostgreSQL. With MySQL or MariaDB, write a table of your own, and publish it with the transform outbox";
 
 /** By the codes of PostgreSQL, and MySQL's number for a syntax error. */
 const explanations: ReadonlyMap<string, string> = new Map([
-  [
-    "25P01",
-    "addToOutbox was called outside a transaction, so the row would commit by itself. Pass the argument of your library's transaction function, or the client on which you have run BEGIN",
-  ],
+  // The unknown setting of `onlyInTransaction`.
+  ["42704", outsideTransaction],
   ["42P01", missingTable],
   ["3F000", missingTable],
   ["1064", needsPostgres],
 ]);
 
-/** `text` has the parameter `$1`. Rejects if the statement would run outside a transaction. */
+/** `text` is an INSERT … SELECT with the parameter `$1`, and without WHERE. Rejects if it would run outside a transaction. */
 export async function executeInTransaction(
   transaction: DatabaseTransaction,
   text: string,
@@ -64,9 +69,11 @@ export async function executeInTransaction(
       "addToOutbox needs a transaction of pg, postgres.js, Drizzle, Prisma, Kysely, Knex or TypeORM, or a function (text, parameters) that runs a statement in a transaction of PostgreSQL",
     );
   const handle = transaction as never;
+  const place = adapter.placeOf(handle);
+  if (place === "outside") throw new KafkaError("BAD_OPTION", outsideTransaction);
   try {
-    if (!adapter.isInTransaction(handle)) await adapter.run(handle, transactionCheck, []);
-    await adapter.run(handle, text, [parameter]);
+    if (place === "unknown") await adapter.run(handle, assignTransactionId, []);
+    await adapter.run(handle, place === "unknown" ? `${text} ${onlyInTransaction}` : text, [parameter]);
   } catch (error) {
     const explanation = codesOf(error)
       .map((code) => explanations.get(code))

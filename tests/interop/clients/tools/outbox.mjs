@@ -35,12 +35,12 @@ const libraries = {
   },
   Drizzle() {
     const database = load("drizzle-orm/node-postgres").drizzle({ client: pool });
-    return { outside: [database], transaction: (work) => database.transaction(work) };
+    return { outside: [database], onPool: database, transaction: (work) => database.transaction(work) };
   },
   Kysely() {
     const { Kysely, PostgresDialect, CamelCasePlugin } = load("kysely");
     const database = new Kysely({ dialect: new PostgresDialect({ pool }), plugins: [new CamelCasePlugin()] });
-    return { outside: [database], transaction: (work) => database.transaction().execute(work) };
+    return { outside: [database], onPool: database, transaction: (work) => database.transaction().execute(work) };
   },
   Knex() {
     const knex = load("knex")({ client: "pg", connection: url });
@@ -76,11 +76,16 @@ async function withoutTable(work) {
   await pool.query("ALTER SCHEMA samsa_outbox RENAME TO hidden");
   return work().finally(() => pool.query("ALTER SCHEMA hidden RENAME TO samsa_outbox"));
 }
+/** A common mistake, which seems to work as long as the pool hands out the same connection again. */
+async function afterBeginOnPool(work) {
+  await pool.query("BEGIN");
+  return work().finally(() => pool.query("ROLLBACK"));
+}
 const outcomes = [];
 for (const [library, folder] of JSON.parse(chosen)) {
   load = createRequire(`${folder}/`);
   pool = new (load("pg").Pool)({ connectionString: url });
-  const { outside, transaction } = await libraries[library]();
+  const { outside, transaction, onPool } = await libraries[library]();
   outcomes.push({
     library,
     committed: await outcomeOf(transaction((tx) => addToOutbox(tx, job))),
@@ -90,7 +95,14 @@ for (const [library, folder] of JSON.parse(chosen)) {
         throw new Error("declined");
       }),
     ),
-    outside: await Promise.all(outside.map((handle) => outcomeOf(addToOutbox(handle, job)))),
+    // The second call fails at once, so the rollback overtakes a statement that the first has yet to send.
+    overtaken: await outcomeOf(
+      transaction((tx) => Promise.all([addToOutbox(tx, job), Promise.reject(new Error("declined"))])),
+    ),
+    outside: [
+      ...(await Promise.all(outside.map((handle) => outcomeOf(addToOutbox(handle, job))))),
+      await outcomeOf(afterBeginOnPool(() => addToOutbox(onPool ?? pool, job))),
+    ],
     missing: await outcomeOf(withoutTable(() => transaction((tx) => addToOutbox(tx, job)))),
   });
 }

@@ -10,7 +10,7 @@ interface Database {
 
 export const drizzleAdapter: Adapter<Database> = {
   methods: ["execute", "selectDistinct"],
-  isInTransaction: (database) => database.rollback !== undefined,
+  placeOf: (database) => (database.rollback === undefined ? "outside" : "inside"),
   run(database, text, [parameter = ""]) {
     // Only Drizzle's own classes can carry a parameter. Hexadecimal digits cannot end the literal.
     const literal = `convert_from(decode('${Buffer.from(parameter).toString("hex")}', 'hex'), 'UTF8')`;

@@ -9,6 +9,6 @@ interface Knex {
 
 export const knexAdapter: Adapter<Knex> = {
   methods: ["raw", "queryBuilder"],
-  isInTransaction: (knex) => knex.isTransaction === true,
+  placeOf: (knex) => (knex.isTransaction ? "inside" : "outside"),
   run: (knex, text, parameters) => knex.raw(text.replace("$1", "?"), parameters),
 };

@@ -8,7 +8,7 @@ interface Kysely {
 
 export const kyselyAdapter: Adapter<Kysely> = {
   methods: ["executeQuery"],
-  isInTransaction: (kysely) => kysely.isTransaction,
+  placeOf: (kysely) => (kysely.isTransaction ? "inside" : "outside"),
   run(kysely, sql, parameters) {
     const query = { kind: "RawNode", sqlFragments: [sql], parameters: [] };
     return kysely.executeQuery({ sql, parameters, query, queryId: { queryId: "samsa-outbox" } });

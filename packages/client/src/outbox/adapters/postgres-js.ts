@@ -9,6 +9,6 @@ interface Sql {
 
 export const postgresJsAdapter: Adapter<Sql> = {
   methods: ["unsafe"],
-  isInTransaction: (sql) => sql.savepoint !== undefined,
+  placeOf: (sql) => (sql.savepoint === undefined ? "unknown" : "inside"),
   run: (sql, text, parameters) => sql.unsafe(text, parameters),
 };

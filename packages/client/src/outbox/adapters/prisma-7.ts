@@ -9,6 +9,6 @@ interface PrismaClient {
 
 export const prisma7Adapter: Adapter<PrismaClient> = {
   methods: ["$executeRawUnsafe"],
-  isInTransaction: (client) => client.$connect === undefined,
+  placeOf: (client) => (client.$connect === undefined ? "inside" : "outside"),
   run: (client, text, parameters) => client.$executeRawUnsafe(text, ...parameters),
 };

@@ -13,7 +13,7 @@ interface Queryable {
 export const prismaAdapter: Adapter<Queryable> = {
   methods: ["execute", "prepare", "toSql"],
   // A transaction has the members of the client.
-  isInTransaction: () => false,
+  placeOf: () => "unknown",
   run(queryable, text, parameters) {
     const strings = Object.assign(text.split("$1"), { raw: text.split("$1") });
     return queryable.execute(

@@ -8,6 +8,6 @@ interface RunStatement {
 
 export const functionAdapter: Adapter<RunStatement> = {
   methods: ["call"],
-  isInTransaction: () => false,
+  placeOf: () => "unknown",
   run: (run, text, parameters) => run(text, parameters),
 };

@@ -10,6 +10,9 @@ interface EntityManager {
 
 export const typeOrmAdapter: Adapter<EntityManager> = {
   methods: ["query", "getRepository"],
-  isInTransaction: (manager) => manager.queryRunner?.isTransactionActive === true,
+  placeOf({ queryRunner }) {
+    if (queryRunner === undefined) return "outside";
+    return queryRunner.isTransactionActive ? "inside" : "unknown";
+  },
   run: (manager, text, parameters) => manager.query(text, parameters),
 };
