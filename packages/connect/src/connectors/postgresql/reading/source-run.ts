@@ -533,7 +533,8 @@ function recordsOf(
       if (loading.isInBackground(entry.table)) return;
       problems.endSnapshot(entry.table, {
         hasTruncated: survey.firstCopies.delete(entry.table) || hasTruncated || deletions.length > 0,
-        listTables: () => survey.readable.map(formatTableName),
+        // A table that cannot be published gets no snapshot, so the other tables would wait for ever.
+        listTables: () => survey.readable.filter((each) => each.published || each.isToPublish).map(formatTableName),
       });
     });
     return [...deletions, ...held];
