@@ -8,6 +8,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kafka } from "@samsa/client";
 import { formatCount } from "@samsa/health";
+import { type OwnedProblem, problemsPath } from "@samsa/health/problems";
 import { describeCopyResult, type SourceOutbox, type TableCopies } from "@samsa/health/verification";
 import { StartError } from "../calling/start-error.ts";
 import {
@@ -37,7 +38,7 @@ export interface CatchUpOptions {
 export interface CatchUpResult {
   /** Why something is not current. */
   readonly faults: readonly string[];
-  /** Counts what is current, unless there are faults. */
+  /** Counts what is current, unless there are faults. A sink only counts if it was compared. */
   readonly summary: string;
   /** The sinks whose targets could not be compared with a database. */
   readonly uncomparedSinks: readonly string[];
@@ -45,6 +46,8 @@ export interface CatchUpResult {
 }
 
 const pollIntervalMs = 250;
+/** A source begins to repair its tables within seconds. */
+const repairStartMsMax = 30_000;
 
 /** Rejects with `StartError` if a source does not run. */
 export async function catchUp(kafka: Kafka, options: CatchUpOptions): Promise<CatchUpResult> {
@@ -62,6 +65,7 @@ export async function catchUp(kafka: Kafka, options: CatchUpOptions): Promise<Ca
     await resume(worker, name, options);
     if (await waitForDatabase(worker, name, terminal)) databases.push(name);
   }
+  for (const name of databases) await waitForRepair(worker, name, terminal);
   for (const name of sinks) await resume(worker, name, options);
   terminal.writeMessage("Now: wait for the tables, the views, the sinks and the outbox");
   const objects = [...(await listAllObjects(sql)), ...sinks.map((name) => ({ kind: "sink", name }) as const)];
@@ -75,8 +79,9 @@ export async function catchUp(kafka: Kafka, options: CatchUpOptions): Promise<Ca
     if (!(error instanceof StartError)) throw error;
     faults.push(error.message);
   }
+  const current = objects.filter(({ kind, name }) => kind !== "sink" || compared.has(name));
   const [tables, views, ofSinks] = ["table", "view", "sink"].map((kind) =>
-    formatCount(objects.filter((each) => each.kind === kind).length, kind, "en"),
+    formatCount(current.filter((each) => each.kind === kind).length, kind, "en"),
   );
   const sourceConfigs = new Map<string, ConnectorConfig>();
   for (const name of sources) sourceConfigs.set(name, await worker.request("GET", `${connectorPath(name)}/config`));
@@ -119,9 +124,25 @@ async function waitForDatabase(worker: ConnectRestClient, name: string, terminal
     throw error instanceof StartError ? new StartError(`The source ${name} does not run. ${error.message}`) : error;
   }
   const reasons = (await connectorsNamed(worker, [name])).flatMap(connectorFailureReasons);
+  if (reasons.some((each) => /the replication slot \S+ is in use/.test(each))) {
+    // The source would keep trying, and take the slot from the earlier machine when that reconnects.
+    await worker.request("PUT", `${connectorPath(name)}/pause`);
+    throw new StartError(
+      `The source ${name} does not run, because its slot is in use. Switch the earlier machine off. Until you repeat this command, the source is paused.`,
+    );
+  }
   throw new StartError(
     [`The source ${name} does not run.`, ...reasons.map((each) => each.split(/\n\s+at /)[0])].join(" "),
   );
+}
+
+/** A source that has restarted during its snapshots reads the tables once more. Readers fail until then, and do not wait. */
+async function waitForRepair(worker: ConnectRestClient, name: string, terminal: Terminal): Promise<void> {
+  for (const endMs = performance.now() + repairStartMsMax; performance.now() < endMs; await sleep(pollIntervalMs)) {
+    const problems = await worker.request<readonly OwnedProblem[]>("GET", problemsPath);
+    if (!problems.some(({ owner, code }) => owner.name === name && code === "changes-missing")) return;
+    await waitForDatabase(worker, name, terminal);
+  }
 }
 
 /** Resolves when all rows are delivered that were written before the call. */

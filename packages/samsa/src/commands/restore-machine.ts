@@ -7,7 +7,7 @@
  */
 import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
-import { chmod, mkdir } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import type { Kafka } from "@samsa/client";
@@ -24,6 +24,7 @@ import { folderMachine, type Machine, type MachinePaths, openThisMachine } from 
 import {
   dataDirectoryOf,
   hasNodeFiles,
+  protectSettings,
   readBackupVariables,
   writeNodeFiles,
   writeUnits,
@@ -179,8 +180,8 @@ async function prepareSettings(
   options: NodeOptions,
 ): Promise<void> {
   if (hasNodeFiles(paths)) {
-    // A saved copy of the folder can have another mode, and certificates that have expired.
-    await chmod(paths.settings, 0o755);
+    await protectSettings(paths);
+    // The certificates in a saved copy of the folder can have expired.
     for (const name of [nodeUser, administrator]) await writeCertificate(paths.settings, name, []);
     return;
   }
@@ -223,7 +224,8 @@ async function finish(machine: Machine, note: RestoreNote, options: RestoreMachi
   await removeRestoreNote(paths);
   if (uncomparedSinks.length > 0)
     notices.push(
-      `These sinks have all records, but were not compared with the database, and keep what they got between the backup and the failure: ${uncomparedSinks.join(", ")}.`,
+      `These sinks have all records, but could not be compared with the database: ${uncomparedSinks.join(", ")}. They can still have rows that they got between the backup and the failure, and that have changed since.`,
+      "To correct the sink of a view, run samsa connect stop NAME, and empty its target. Then run samsa connect offsets NAME --reset, and samsa connect resume NAME.",
     );
   const next = "Restart your application. Deploy once more if you have migrated or deployed since the backup.";
   const ofFolder = options.root === undefined ? [] : ["No unit was installed or started."];

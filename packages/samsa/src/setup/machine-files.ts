@@ -1,6 +1,6 @@
 /** Writes the certificates, the settings and the units of a machine. A file that exists stays, because users edit them. */
-import { existsSync, readFileSync } from "node:fs";
-import { chmod, mkdir, readFile, writeFile } from "node:fs/promises";
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { chmod, chown, mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { StartError } from "@samsa/commands/calling";
@@ -9,7 +9,7 @@ import { installedPackageDirectory } from "@samsa/servers/package-paths";
 import { parse } from "dotenv";
 import { writeSecurityFiles } from "../security/secure-files.ts";
 import { coresKey } from "../settings/samsa-keys.ts";
-import { type MachinePaths, timerNames } from "./machine.ts";
+import { filesOfNode, type MachinePaths, timerNames } from "./machine.ts";
 
 export interface NodeRequest {
   readonly host: string;
@@ -18,6 +18,7 @@ export interface NodeRequest {
 }
 
 const unitNames = ["samsa.service", ...timerNames.flatMap((timer) => [timer, timer.replace(".timer", ".service")])];
+const secretsOfRoot = ["ca.key", "admin.pem", "client.properties", "applications"];
 
 export const dataDirectoryOf = ({ state }: MachinePaths): string => join(state, "data");
 const backupVariablesFileOf = ({ defaults }: MachinePaths): string => join(defaults, "samsa-backup");
@@ -59,6 +60,22 @@ export async function writeNodeFiles(
     port,
     overrides: [...own, ...overrides],
   });
+}
+
+/**
+ * A copy of the settings has the modes and the owner that the copying has given it, as from a bucket or an archive. The
+ * secrets are closed before the folder is opened for the service, which gets its own files when it starts.
+ */
+export async function protectSettings({ settings }: MachinePaths): Promise<void> {
+  const isRoot = process.getuid?.() === 0;
+  if (isRoot) await chown(settings, 0, 0);
+  for (const name of [...filesOfNode, ...secretsOfRoot]) {
+    const path = join(settings, name);
+    if (!existsSync(path)) continue;
+    if (isRoot && secretsOfRoot.includes(name)) await chown(path, 0, 0);
+    await chmod(path, statSync(path).isDirectory() ? 0o700 : 0o600);
+  }
+  await chmod(settings, 0o755);
 }
 
 /** `address`: that of the listener for certificates. `location` replaces that of an earlier run. */

@@ -16,10 +16,11 @@ import { samsaCommand } from "../targets.ts";
 const postgres = await PostgresServer.start();
 const folder = mkdtempSync(join(tmpdir(), "samsa-restore-"));
 const port = await firstPortOfCluster();
-const ofNewMachine = [
-  ...["--host", "127.0.0.1", "--port", String(port), "--override", "samsa.sql.host=0.0.0.0"],
-  ...["sql", "connect", "console"].flatMap((name, at) => ["--override", `samsa.${name}.port=${port + 3 + at}`]),
+const ofMachineAt = (first: number): string[] => [
+  ...["--host", "127.0.0.1", "--port", String(first), "--override", "samsa.sql.host=0.0.0.0"],
+  ...["sql", "connect", "console"].flatMap((name, at) => ["--override", `samsa.${name}.port=${first + 3 + at}`]),
 ];
+const ofNewMachine = ofMachineAt(port);
 let root = join(folder, "first");
 let node: Daemon | undefined;
 after(async () => {
@@ -97,7 +98,9 @@ test("a machine without its data is restored with its keys, and is current altho
      SET 'ksql.output.topic.name.prefix' = 'shop.';
      CREATE MATERIALIZED VIEW totals AS SELECT city, count(*)::int AS n FROM orders GROUP BY city;
      CREATE SINK CONNECTOR "shop.report" WITH ("connector.class" = 'postgresql-sink', url = '\${env:REPORT_URL}',
-       topics = 'shop.public.orders', "table.name.format" = 'orders');`,
+       topics = 'shop.public.orders', "table.name.format" = 'orders');
+     CREATE SINK CONNECTOR "shop.sums" WITH ("connector.class" = 'postgresql-sink', url = '\${env:REPORT_URL}',
+       topics = 'shop.totals', "table.name.format" = 'totals');`,
   );
   for (const id of [1, 2]) await order(id);
   assert.match(await samsa("deploy", "--key", keyFile("deploy.env")), /^0 /);
@@ -108,18 +111,22 @@ test("a machine without its data is restored with its keys, and is current altho
   const key = appUrl();
   await node?.end("SIGTERM");
   await order(4);
+  // The source may not publish this table.
+  await inDatabase("CREATE TABLE refunds (id int PRIMARY KEY)");
   await inDatabase("UPDATE orders SET city = 'moved' WHERE id = 2");
   rmSync(join(root, "var/lib/samsa/data"), { recursive: true });
 
   const output = await restore();
   assert.match(output, /^0 .*Plan:.*restore backup 1 .*1 source, 1 table, 1 view and 1 sink are current/s);
   assert.match(output, /SAMSA_APP_URL of shop stays valid\.\nSAMSA_DEPLOY_URL of shop stays valid\./);
+  assert.match(output, /could not be compared with the database: shop.sums\..*offsets NAME --reset/s);
   assert.equal(appUrl(), key);
   // The node of a folder has stopped with the command, so the sink was current by then.
   assert.deepEqual(await inSink(), ["2,moved", "3,city 1", "4,city 0"]);
   await startNode();
   await assertEqualsDatabase();
   assert.match(await samsa("backup", backups(), ...asAdministrator()), /^0 Backup 3 /);
+  await inDatabase("DROP TABLE refunds");
 });
 
 test("data is only replaced on request and is kept, a killed restore is repeated, and a replaced key stays invalid", async () => {
@@ -170,4 +177,17 @@ test("a new machine gets new keys, and a sink that has kept a deleted row fails 
   assert.notEqual(appUrl(), earlierKey);
   await assertEqualsDatabase();
   assert.match(await samsa("deploy", "--key", keyFile("deploy.env")), /^0 .*Nothing to change/s);
+});
+
+test("a restore beside the earlier machine pauses its source, and continues when that machine is off", async () => {
+  const options = [backups(), ...ofMachineAt(await firstPortOfCluster())];
+  root = join(folder, "third");
+  assert.match(await restore(...options), /^1 .*its slot is in use. Switch the earlier machine off/s);
+  await node?.end("SIGTERM");
+  await order(8);
+  await startNode();
+  const asAdministratorOfThird = ["--bootstrap-server", `127.0.0.1:${options[4]}`, ...asAdministrator().slice(2)];
+  assert.match(await samsa("connect", ...asAdministratorOfThird), /^shop .*PAUSED/im);
+  assert.match(await restore(...options), /^0 .*are current/s);
+  await assertEqualsDatabase();
 });
