@@ -44,7 +44,12 @@ export interface FollowerContext {
 
 type SubscriptionState =
   | { readonly name: "attached" }
-  | { readonly name: "detached"; readonly positions: ReadonlyMap<number, number> }
+  | {
+      readonly name: "detached";
+      readonly positions: ReadonlyMap<number, number>;
+      /** The partition of the first record that was dropped, if any was. */
+      readonly droppedFrom: number | undefined;
+    }
   | { readonly name: "failed"; readonly error: unknown };
 
 class Subscription implements TailListener {
@@ -85,7 +90,7 @@ class Subscription implements TailListener {
   detach(): void {
     const { positions } = this;
     for (const { partition, offset } of this.#records.toReversed()) positions.set(partition, offset);
-    this.#end({ name: "detached", positions });
+    this.#end({ name: "detached", positions, droppedFrom: this.#records[0]?.partition });
   }
 
   fail(error: unknown): void {
@@ -146,7 +151,10 @@ export class KeyFollower {
           else await new Promise<void>((resolve) => (this.#wake = resolve));
         }
         if (subscription.state.name === "failed") throw subscription.state.error;
-        for (const [partition, offset] of subscription.state.positions) this.#advance(partition, offset);
+        const { positions, droppedFrom } = subscription.state;
+        // A search would not find the key's partition again if retention deleted the dropped records.
+        if (droppedFrom !== undefined) this.#claim(target, droppedFrom);
+        for (const [partition, offset] of positions) this.#advance(partition, offset);
       } catch (error) {
         if (signal.aborted) return;
         if (!(error instanceof LayoutChangedError) || this.#hasLostTopic) throw error;

@@ -12,6 +12,7 @@ import { ReplacedLogDetector } from "../consumer/reading/replaced-logs.ts";
 import type { Kafka } from "../kafka.ts";
 import { listOffsetsForTimestamp, listOffsetsTimestamps } from "../offsets/list-offsets.ts";
 import { LayoutChangedError, lostPositionError, type TopicLayout } from "./key-page.ts";
+import { readPages } from "./read-pages.ts";
 
 export interface TailListener {
   readonly key: Buffer;
@@ -19,15 +20,15 @@ export interface TailListener {
   /** The partitions that the listener needs. */
   readonly partitions: readonly number[];
   receive(record: RawRecord, partition: number): void;
-  /** Called when the topic has more partitions than the listener's layout. */
+  /** Called when the topic has more partitions than the listener's layout, or is no longer strict. */
   detach(): void;
   fail(error: unknown): void;
 }
 
 /** A broker responds as soon as there are records. */
 const fetchWaitMsMax = 5000;
-/** How often a topic that is not strict is checked for new partitions. */
-const partitionCheckMs = 5000;
+/** How often the tail asks whether keys can be in partitions that it does not read. A fetch does not show that. */
+const layoutCheckMs = 5000;
 
 export class TopicTail {
   readonly layout: TopicLayout;
@@ -61,7 +62,7 @@ export class TopicTail {
         failed: (error, state) => this.#fail(state, error),
       },
     );
-    this.#watchPartitionCount().catch(() => {});
+    this.#watchLayout().catch(() => {});
   }
 
   /** Resolves when each of the partitions is read, or has failed since. */
@@ -144,14 +145,25 @@ export class TopicTail {
   }
 
   /** Rejects when the tail is closed. */
-  async #watchPartitionCount(): Promise<void> {
+  async #watchLayout(): Promise<void> {
     const { cluster } = this.#kafka;
     for (const deadline = this.#deadline; ;) {
-      await deadline.sleep(partitionCheckMs);
-      if (!this.layout.isStrict) await cluster.refreshIfOld(deadline).catch(() => {});
+      await deadline.sleep(layoutCheckMs);
+      const strict = this.#all.find(({ layout }) => layout.isStrict);
+      await (strict === undefined ? cluster.refreshIfOld(deadline) : this.#checkStrictness(strict)).catch(() => {});
       const known = cluster.metadata.topics.get(this.layout.topic);
       if (known?.id !== this.layout.topicId || known.partitions.length === this.layout.partitionCount) continue;
       for (const listener of this.#all) if (listener.layout.partitionCount < known.partitions.length) listener.detach();
     }
+  }
+
+  /** The response for an empty range says whether the topic is strict. It also refreshes outdated metadata. */
+  async #checkStrictness({ layout, key, partitions }: TailListener): Promise<void> {
+    const { cluster } = this.#kafka;
+    const deadline = new Deadline(cluster.world.clock, layoutCheckMs, this.#closing.signal);
+    const search = { layout, key, newestFirst: false, recordsMax: 1, deadline: () => deadline };
+    const ranges = partitions.map((partition) => ({ partition, from: 0, to: 0 }));
+    if ((await readPages(cluster, search, ranges)).every(({ isStrict }) => isStrict)) return;
+    for (const listener of this.#all) if (listener.layout.isStrict) listener.detach();
   }
 }

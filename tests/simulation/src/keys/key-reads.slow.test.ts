@@ -138,6 +138,41 @@ for (const mode of modes) {
     }));
 }
 
+for (const change of ["another partitioner", "new partitions"])
+  test(`running followers of a topic that stops being strict miss nothing after ${change}`, (t) =>
+    onOneNode(t, "index", async (scene) => {
+      const { kafka, until } = scene;
+      await scene.createTopic("chats", 0, { partitions: 2, configs: { "samsa.key.index": "strict" } });
+      const topic = kafka.topic("chats", keyed);
+      const [ann, bob] = [collect(topic.follow("ann")), collect(topic.follow("bob"))];
+      await topic.send({ key: "ann", value: "0" });
+      await until("the follower has the record", () => ann.values.length > 0);
+      await using other = scene.connect();
+      await other.admin().configs.alter([{ type: "topic", name: "chats", set: { "samsa.key.index": "on" } }]);
+      if (change === "new partitions") await other.admin().topics.addPartitions([{ name: "chats", partitions: 3 }]);
+      for (const key of ["ann", "bob"]) {
+        const partition = change === "new partitions" ? 2 : 1 - murmur2PartitionForKey(Buffer.from(key), 2);
+        await other.topic("chats").send({ key, value: "1", partition });
+      }
+      await until("the followers notice", () => ann.outcome !== undefined && bob.values.length > 0);
+      assert.deepEqual(ann, { values: ["0"], outcome: "KEY_IN_SEVERAL_PARTITIONS" });
+      assert.deepEqual(bob, { values: ["1"], outcome: undefined });
+    }));
+
+test("a slow follower fails if its key's first records are deleted, also in a topic that is not strict", (t) =>
+  onOneNode(t, "index", async (scene) => {
+    const { kafka, sleep } = scene;
+    await scene.createTopic("old", 0, { partitions: 2 });
+    const pages = (await kafka.keys()).topic("old").follow(Buffer.from("ann"));
+    assert.deepEqual((await pages.next()).value, []);
+    const large = numbers(0, 2).map((value) => value.padEnd(40_000));
+    await kafka.topic("old").send(recordsOf("ann", large));
+    await sleep(1000);
+    const partition = murmur2PartitionForKey(Buffer.from("ann"), 2);
+    await kafka.admin().records.delete([{ topic: "old", partition, offset: 2 }]);
+    await assert.rejects(pages.next(), { code: "OFFSET_OUT_OF_RANGE", message: /from offset 0 to 1 were deleted/ });
+  }));
+
 test("a record that cannot be deserialized fails only the readers of its key", (t) =>
   onOneNode(t, "index", async ({ kafka, until }) => {
     const topic = kafka.topic("chats", { value: json<number>(), keyed: true });
