@@ -102,6 +102,25 @@ test("a standby topic refuses records and markers, and follows partitions, setti
     await stop();
   }));
 
+test("the copy of a strict topic follows its settings, and its partitions once it is no longer strict", () =>
+  withPair(1, async (pair) => {
+    const [from, to] = [pair.from.admin(), pair.to.admin()];
+    const on = { "samsa.key.index": "on" };
+    for (const name of ["accounts", "chats"]) await pair.create(name, { "samsa.key.index": "strict" }, 2);
+    const stop = pair.follow();
+    await pair.until(() => settingOf(to, "chats", "samsa.key.index"), "strict");
+    requireAllSucceeded(await to.configs.alter([{ type: "topic", name: "chats", set: on }]));
+    await from.configs.alter([
+      { type: "topic", name: "accounts", set: on },
+      { type: "topic", name: "chats", set: { "retention.ms": "-1" } },
+    ]);
+    requireAllSucceeded(await from.topics.addPartitions([{ name: "accounts", partitions: 3 }]));
+    await pair.from.topic("accounts").send([0, 1, 2].map((partition) => ({ key: "ann", value: "a", partition })));
+    await pair.equal("accounts");
+    await pair.until(() => settingOf(to, "chats", "retention.ms"), "-1");
+    await stop();
+  }));
+
 test("the start offset follows in idle and emptied partitions, and offsets that were never copied are named", () =>
   withPair(1, async (pair) => {
     const remove = (offset: number) => pair.from.admin().records.delete([{ topic: "orders", partition: 0, offset }]);

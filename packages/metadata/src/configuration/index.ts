@@ -58,6 +58,7 @@ export type { ConfigType, ConfigValue } from "./keys/config-value.ts";
 export { hasDefaultReplicasKey } from "./keys/default-replicas-key.ts";
 export { parseDurationMs } from "./keys/duration.ts";
 export { waitForAllReplicasError, waitForAllReplicasKey } from "./keys/election-keys.ts";
+export { keyIndexKey } from "./keys/key-index-key.ts";
 export { hasEffectInSamsa } from "./keys/keys-without-effect.ts";
 export {
   automaticMinInSyncReplicas,

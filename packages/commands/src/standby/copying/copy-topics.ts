@@ -6,7 +6,13 @@
 
 import type { KafkaError } from "@samsa/client";
 import { findQueueTopics, type TopicInfo } from "@samsa/client/internals";
-import { configKeysOfScope, type StandbyTopic, standbySourceKey, standbyStateKey } from "@samsa/metadata/configuration";
+import {
+  configKeysOfScope,
+  keyIndexKey,
+  type StandbyTopic,
+  standbySourceKey,
+  standbyStateKey,
+} from "@samsa/metadata/configuration";
 import { nodeOfBroker } from "@samsa/metadata/node-brokers";
 import { zeroUuid } from "@samsa/protocol";
 import { brokersOwnTopics, type ExportedClusterMetadata, notPortableKeys } from "../../backup/backup-client.ts";
@@ -161,7 +167,10 @@ export async function copyTopicSettings(link: Link, { followed, target }: Paired
   const present = new Map(topics.map(({ name, configs }) => [name, configs]));
   const changes = creations.flatMap(({ name, configs }) => {
     const own = present.get(name) ?? {};
-    const set = Object.entries(configs).filter(([key, value]) => own[key] !== value);
+    // A copy cannot become strict, and that refusal would hold back its other settings.
+    const cannotBeStrict = configs[keyIndexKey] === "strict" && own[keyIndexKey] !== "strict";
+    const wanted = cannotBeStrict ? { ...configs, [keyIndexKey]: "on" } : configs;
+    const set = Object.entries(wanted).filter(([key, value]) => own[key] !== value);
     // The standby may use remote storage where the source does not.
     const remove = Object.keys(own).filter((key) => !Object.hasOwn(configs, key) && !remoteStorageKey.test(key));
     if (set.length + remove.length === 0 || standbyTopics.get(name)?.source === undefined) return [];
