@@ -95,7 +95,7 @@ function indexRemedyOf({ columns = [] }: CreateIndex, source: DataSource): strin
   if (source.kind === "TABLE") return "Run ALTER TABLE … SET (STORED = true) first";
   const key = exactKeyColumnOf(source)?.name.toUpperCase();
   if (columns.length === 1 && columns[0]?.name.name.toUpperCase() === key)
-    return `The brokers can index this stream's key. Run: samsa configs alter topic ${source.topic} samsa.key.index=on`;
+    return `The brokers index this stream's key if its topic is keyed. Otherwise run: samsa configs alter topic ${source.topic} samsa.key.index=on`;
   const view = `CREATE MATERIALIZED VIEW … WITH (STORED = true) AS SELECT * FROM ${statementNameOf(source)}`;
   return `Run ${view}, and then index and query that view`;
 }
