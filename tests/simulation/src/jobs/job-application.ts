@@ -59,7 +59,7 @@ export class Adder {
   /** `acknowledged` gets the function that enters the outcome. After an error the outcome stays unknown. */
   async #act(options: InTransaction, acknowledged: (settle: (isCommitted: boolean | undefined) => void) => void) {
     const { random } = this.#world;
-    const { adds, cancels } = this.#history;
+    const { adds, cancels, runs } = this.#history;
     const fromMs = this.#simulation.nowMs;
     const period = { fromMs, toMs: Number.POSITIVE_INFINITY };
     const settle = <Call extends Add | Cancel>(call: Call, outcome: Call["outcome"]): void =>
@@ -78,8 +78,11 @@ export class Adder {
       return cancelling.then((outcome) => settle(cancel, outcome), ignoreTimeout);
     }
     const serial = adds.length;
-    const kind = pick(random, ["plain", "single", "single", "ordered", "ordered", "edit", "edit", "edit"] as const);
-    const document = random.integer(2);
+    // Edits come above all while their job runs.
+    const busy = runs.find(({ add, outcome }) => outcome === "running" && add.id?.startsWith(`${this.#name}-edit`));
+    const kinds = ["plain", "single", "single", "ordered", "ordered", "edit"] as const;
+    const kind = busy !== undefined && random.integer(2) === 0 ? "edit" : pick(random, kinds);
+    const document = Number(busy?.add.id?.at(-1) ?? random.integer(2));
     const id = kind === "plain" ? undefined : `${this.#name}-${kind}-${kind === "edit" ? document : serial}`;
     const delayMs = kind !== "ordered" && random.integer(4) === 0 ? random.integer(3000) : 0;
     const isReplace = kind === "edit" && random.integer(2) === 0;
@@ -117,7 +120,10 @@ export function createHandler(simulation: Simulation, host: string, history: Job
     const signal = random.integer(2) === 0 ? job.signal : undefined;
     job.progress(0);
     await new Promise<void>((resolve) => {
-      clock.setTimer(pick(random, [0, 0, 0, 10, 100, 400, 1000, 3000]), resolve);
+      clock.setTimer(
+        pick(random, add.kind === "edit" ? [10, 1000, 2000] : [0, 0, 0, 10, 100, 400, 1000, 3000]),
+        resolve,
+      );
       signal?.addEventListener("abort", () => clock.setTimer(random.integer(300), resolve));
     });
     const luck = random.integer(16);

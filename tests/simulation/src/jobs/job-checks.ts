@@ -109,8 +109,18 @@ function noEditIsMissed(history: JobHistory): void {
 function addsDuringARunRunOnce(history: JobHistory): void {
   const started = new Set(history.runs.map(({ add }) => add));
   for (const run of heldRuns(history)) {
-    const adds = history.adds.filter((add) => add.id === run.add.id && isWithin(add, run) && started.has(add));
-    assert(adds.length <= 1, `the adds during a run have created several jobs:${show(run, ...adds)}`);
+    const { id, serial } = run.add;
+    const adds = history.adds.filter((add) => add.id === id && isWithin(add, run) && add.outcome === "stored");
+    const created = adds.filter((add) => started.has(add));
+    assert(created.length <= 1, `the adds during a run have created several jobs:${show(run, ...created)}`);
+    const [first] = adds;
+    if (first === undefined) continue;
+    const next = history.runs.find(({ add, fromMs }) => add.id === id && add.serial > serial && fromMs >= run.toMs);
+    const waiting = { fromMs: first.fromMs, toMs: next?.fromMs ?? Number.POSITIVE_INFINITY };
+    if (history.cancels.some((cancel) => cancel.id === id && overlap(cancel, waiting))) continue;
+    // A later add creates a job of its own only if the first one was dropped.
+    const isNext = next !== undefined && (next.add.serial <= first.serial || next.add.isReplace);
+    assert(isNext || history.dead.has(first.serial), `an add during a run has not run:${show(run, first, next)}`);
   }
 }
 
