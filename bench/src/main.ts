@@ -111,8 +111,10 @@ switch (name) {
   }
   case "queues": {
     const { runQueuesBench } = await import("./peers/queues.ts");
+    const { runScheduledJobsBench } = await import("./peers/scheduled-jobs.ts");
     useTemporaryDirectory();
-    await runQueuesBench(words.includes("--short"));
+    if (!words.includes("--scheduled")) await runQueuesBench(words.includes("--short"));
+    await runScheduledJobsBench(words.includes("--short"));
     break;
   }
   case "keys": {

@@ -2,9 +2,14 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** `command` is the benchmark's name, followed by its arguments. */
-export function writeResults(command: string, title: string, markdown: string): void {
-  const file = join(import.meta.dirname, `../results/${command.split(" ")[0]}.md`);
+/** `command` is the benchmark's name, followed by its arguments. The page has that name by default. */
+export function writeResults(
+  command: string,
+  title: string,
+  markdown: string,
+  page: string = command.split(" ")[0]!,
+): void {
+  const file = join(import.meta.dirname, `../results/${page}.md`);
   const date = new Date().toISOString().slice(0, 10);
   writeFileSync(
     file,

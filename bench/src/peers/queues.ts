@@ -39,7 +39,7 @@ export async function runQueuesBench(isShort: boolean): Promise<void> {
   const participants: Participant[] = [];
   const opening: Promise<void>[] = [];
   for (const { settings, appendfsync } of durabilities) {
-    const servers: Record<QueueLibraryName, Server> = {
+    const servers: Partial<Record<QueueLibraryName, Server>> = {
       samsa: started.use(await startSamsa(settings)),
       bullmq: started.use(await startRedis(appendfsync)),
     };
@@ -80,7 +80,7 @@ async function takeTurn(client: ClientProcess<QueueCalls>, server: Server, share
   return costs;
 }
 
-async function startSamsa(properties: Readonly<Record<string, string>>): Promise<Server> {
+export async function startSamsa(properties: Readonly<Record<string, string>>): Promise<Server> {
   const broker = new Broker("samsa", await setUpNode({ formatBy: "samsa", properties }));
   await broker.ready();
   return {
@@ -91,7 +91,7 @@ async function startSamsa(properties: Readonly<Record<string, string>>): Promise
 }
 
 /** Redis neither takes snapshots nor rewrites its file, which would cost it CPU and disturb the other turns. */
-async function startRedis(appendfsync: string): Promise<Server> {
+export async function startRedis(appendfsync: string): Promise<Server> {
   const [port] = await freePorts(1);
   const dir = mkdtempSync(join(tmpdir(), "redis-"));
   const files = { dir, save: "", appendonly: "yes", appendfsync, "auto-aof-rewrite-percentage": 0 };
