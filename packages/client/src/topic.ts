@@ -172,7 +172,7 @@ export class Topic<Key, Value, KeyInput = Key, ValueInput = Value> {
    * `EventSource` continues without a gap or a repeat. The route must check that its user may read the key.
    * @example
    * const chats = kafka.topic("chats", { keyed: true });
-   * export const GET = (request: Request) => chats.respond(request, "lobby");
+   * const GET = (request: Request) => chats.respond(request, "lobby");
    */
   respond(request: Request, key: KeyInput, options?: RespondOptions<Key, Value>): Promise<Response>;
   /** The same for `node:http`, Express and Fastify. It resolves when the response has ended. */

@@ -246,7 +246,7 @@ export class Queue<Value, Input = never> {
    * Answers a request with the states that `follow` yields, as server-sent events. The route must check that its user may
    * see the job, including its result and its error.
    * @example
-   * export const GET = (request: Request) => mails.respond(request, "reminder-7");
+   * const GET = (request: Request) => mails.respond(request, "reminder-7");
    */
   respond(request: Request, id: string): Promise<Response>;
   /** The same for `node:http`, Express and Fastify. It resolves when the response has ended. */
