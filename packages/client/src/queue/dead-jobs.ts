@@ -3,7 +3,8 @@
  * marker. If the other jobs are few, or markers are not permitted, those are written again instead, with their order and
  * their timestamps.
  *
- * Invariant: a job that is kept or retried is deleted or marked only after its copy is acknowledged.
+ * Invariant: a job that is kept or retried is deleted or marked only after its copy is acknowledged, or while a newer
+ * dead job with its id stands for it.
  */
 import { successful } from "../admin/requests/requests.ts";
 import type { CallOptions, Deadline } from "../cluster/deadline.ts";
@@ -184,6 +185,7 @@ export class DeadJobs {
     successful(
       await this.#kafka.admin().records.delete([{ topic: this.#topic, partition: range.partition, offset: 0 }]),
     );
+    const outdated = action === "retry" ? await this.#findOutdated(range, isChosen, deadline) : undefined;
     let count = 0;
     let deleted = 0;
     for await (const records of this.#batches(range, deadline)) {
@@ -191,7 +193,7 @@ export class DeadJobs {
         const isDeleted = record.offset < deleteBelow;
         if (isChosen(record)) {
           count++;
-          if (action === "retry") await this.#addAgain(record);
+          if (action === "retry" && !outdated?.has(record.offset)) await this.#addAgain(record);
           if (!isDeleted) await writeMarker(writer, this.#queue, range, record.offset);
         } else if (isDeleted) await writer.write({ ...copyJob(record), timestamp: record.timestamp }, true);
       });
@@ -204,6 +206,28 @@ export class DeadJobs {
     }
     if (deleteBelow > deleted) await this.#deleteBelow(range.partition, deleteBelow, deadline);
     return count;
+  }
+
+  /**
+   * The offsets of the scheduled jobs whose id has died again later. Only one job with an id can wait, so the oldest value
+   * would otherwise run instead of the newest.
+   */
+  async #findOutdated(
+    range: DeadRange,
+    isChosen: (record: StoredJob) => boolean,
+    deadline: Deadline,
+  ): Promise<ReadonlySet<number>> {
+    const newest = new Map<string, number>();
+    const outdated = new Set<number>();
+    for await (const records of this.#batches(range, deadline))
+      for (const record of records) {
+        const { id, priority } = readJobFields(record);
+        if (priority === undefined || !isChosen(record)) continue;
+        const earlier = newest.get(id);
+        if (earlier !== undefined) outdated.add(earlier);
+        newest.set(id, record.offset);
+      }
+    return outdated;
   }
 
   async #addAgain(record: StoredJob): Promise<unknown> {

@@ -236,6 +236,29 @@ test("onDead is called for plain and scheduled jobs, again after it fails, and f
     assert.equal((await untilState("dead", "scheduled", "completed")).group, "scheduled");
   }));
 
+test("if an id has died twice, a retry and a redrive run its newest value", () =>
+  scene.play(async () => {
+    const queue = scene.kafka.queue<string>("died-twice");
+    let isFixed = false;
+    const ran: string[] = [];
+    startWorker("died-twice", ({ id, value }) => {
+      if (!isFixed) throw new PermanentError("no");
+      ran.push(`${id} ${value}`);
+    });
+    for (const value of ["old", "new"])
+      for (const id of ["retried", "redriven"]) {
+        await queue.add(value, { id, replace: true });
+        await untilState("died-twice", id, "dead");
+      }
+    isFixed = true;
+    assert.equal(await queue.retry("retried"), 2);
+    await untilState("died-twice", "retried", "completed");
+    assert.equal(await queue.redrive(), 2);
+    await untilState("died-twice", "redriven", "completed");
+    assert.deepEqual(ran, ["retried new", "redriven new"]);
+    assert.deepEqual(await queue.counts(), { pending: 0, delayed: 0, dead: 0 });
+  }));
+
 test("a small tenant, an urgent job and a job with an id wait neither behind a large tenant nor behind plain jobs", () =>
   scene.play(async () => {
     const queue = scene.kafka.queue<string>("fair");

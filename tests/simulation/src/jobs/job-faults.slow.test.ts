@@ -229,6 +229,29 @@ test("plain jobs with retries, delays and onDead need neither the scheduler's to
     assert.deepEqual(names.toSorted(), ["plain", "plain.dead", "plain.delayed"]);
   }));
 
+test("a program without a worker needs no permission for the topic of the ready jobs", () =>
+  scene.play(async () => {
+    const admin = scene.kafka.admin();
+    await scene.kafka.queue<string>("web").add("first", { id: "first", group: "acme" });
+    const denial = {
+      resourceType: "TOPIC",
+      resourceName: "web.scheduler.ready",
+      principal: "User:*",
+      operation: "ALL",
+      permissionType: "DENY",
+    } as const;
+    assert((await admin.acls.create([denial])).every(({ error }) => error === undefined));
+    await sleep(100);
+    const queue = scene.kafka.queue<string>("web");
+    assert.deepEqual(await queue.groups(), [{ group: "acme", pending: 1, delayed: 0, running: 0 }]);
+    await queue.add("second", { id: "second" });
+    await queue.pause();
+    assert.deepEqual(
+      [await queue.cancel("first"), await queue.isPaused(), await queue.counts()],
+      [true, true, { pending: 1, delayed: 0, dead: 0 }],
+    );
+  }));
+
 for (const [name, suffixes] of [
   ["log", [".scheduler"]],
   ["ready", [".scheduler.ready"]],

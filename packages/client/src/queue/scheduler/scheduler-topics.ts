@@ -9,13 +9,14 @@ import { readRange, readRanges } from "../offset-ranges.ts";
 import { createQueueTopics, recreateTopics } from "../queue-setup.ts";
 import { readEntry, readyTopicOf, schedulerTopicOf } from "./job-events.ts";
 
-/** `hidden`: this user may not see the topics, or their names would be too long. */
+/** `hidden`: this user may not see the log, or the names would be too long. Only workers need to see the other topic. */
 export async function findSchedulerTopics(
   admin: Admin,
   queue: string,
   options: CallOptions = {},
 ): Promise<"found" | "missing" | "hidden"> {
-  for (const { error } of await admin.topics.describe([schedulerTopicOf(queue), readyTopicOf(queue)], options)) {
+  const [log, ready] = await admin.topics.describe([schedulerTopicOf(queue), readyTopicOf(queue)], options);
+  for (const error of [log?.error, ready?.error?.code === "TOPIC_AUTHORIZATION_FAILED" ? undefined : ready?.error]) {
     if (error?.code === "UNKNOWN_TOPIC_OR_PARTITION") return "missing";
     if (error?.code === "TOPIC_AUTHORIZATION_FAILED" || error?.code === "INVALID_TOPIC_EXCEPTION") return "hidden";
     if (error !== undefined) throw error;
