@@ -1,3 +1,4 @@
+/** The files that `samsa setup` and `samsa restore-machine` write and protect. */
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, mkdtempDisposableSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
