@@ -139,7 +139,9 @@ test("concurrent appends share a request, a read takes one, and followers share 
     const followers = keys.map((key) => collect(topic.follow(key)));
     await until("the followers have the history", () => followers.every(({ values }) => values.length === 1));
     const idle = await requestsOf(() => sleep(20_000));
-    assert(idle <= 6, `${idle} requests while idle`);
+    // The shared consumer also asks every five seconds whether the topic is still strict.
+    const strictnessChecks = 4;
+    assert(idle <= 6 + strictnessChecks, `${idle} requests while idle`);
     await topic.send({ key: "first", value: "b" });
     const live = await requestsOf(async () => {
       await topic.send(keys.map((key) => ({ key, value: "b" })));
