@@ -73,8 +73,10 @@ const consoleInput = {
 };
 const consoleInputs: Readonly<Record<string, object>> = {
   acknowledgeProblems: { kind: "connector", name: "out", code: "other" },
+  addJob: { value: "1" },
   addPartitions: { partitions: 2 },
   addUser: { allowsSuperUser: false },
+  cancelJob: { id: "one" },
   countExpiringRecords: { retentionMs: 0 },
   createTable: { isLatest: false },
   createTopic: { partitions: 1 },
@@ -82,6 +84,7 @@ const consoleInputs: Readonly<Record<string, object>> = {
   listWaitingJobs: { state: "pending", from: start },
   planReset: { topics: [{ name: "pay" }] },
   produceRecord: { value: "" },
+  readJob: { id: "one" },
   readNewestRows: { isLatest: false },
   changeSetting: { value: "123456789" },
   removeDeadJob: { id: "0-0", action: "discard" },
