@@ -8,9 +8,9 @@ import { permittedTopics } from "../admin/access/permission-checks.ts";
 import { Deadline } from "../cluster/deadline.ts";
 import type { DeletedRecords } from "../consumer/consumer-options.ts";
 import type { Kafka } from "../kafka.ts";
-import { type KeyPage, LayoutChangedError, type RawKeyRecord } from "./key-page.ts";
+import { type KeyPage, LayoutChangedError, pageRecordsMax, type RawKeyRecord } from "./key-page.ts";
 import { checkEnd } from "./key-reader.ts";
-import { readKeyApi, readPages } from "./read-pages.ts";
+import { indexSetting, offersReadKey, readPages } from "./read-pages.ts";
 
 export interface IndexedRange {
   readonly partition: number;
@@ -24,9 +24,7 @@ export interface IndexedPage extends Pick<KeyPage, "records" | "logStartOffset">
   readonly next: number;
 }
 
-const indexSetting = "samsa.key.index";
 const requestTimeoutMs = 30_000;
-const pageRecordsMax = 1000;
 
 export class IndexedKey {
   readonly #kafka: Kafka;
@@ -115,9 +113,7 @@ function takeInOrder(cursors: readonly Cursor[]): RawKeyRecord[] {
 
 /** Most readers may not see a topic's settings. They ask the brokers anyway, which scan if there is no index. */
 async function mayHaveIndex(kafka: Kafka, name: string, deadline: Deadline): Promise<boolean> {
-  const { cluster } = kafka;
-  const connection = await cluster.persist("connecting", deadline, () => cluster.connection("any", deadline));
-  if (!connection.offers(readKeyApi)) return false;
+  if (!(await offersReadKey(kafka.cluster, deadline))) return false;
   if (!(await permittedTopics(kafka, [name], "DESCRIBE_CONFIGS")).has(name)) return true;
   const options = { ...deadline.remaining, keys: [indexSetting] };
   const [described] = await kafka.admin().configs.describe([{ type: "topic", name }], options);

@@ -53,6 +53,7 @@ export interface KeyPage {
   readonly isStrict: boolean;
 }
 
+export const pageRecordsMax = 1000;
 /** A page ends with the record that reaches this size. */
 export const pageBytesMax = 262_144;
 /** The memory of a record's objects, so that a limit in bytes also limits empty records. */

@@ -14,6 +14,7 @@ import {
   LayoutChangedError,
   lostPositionError,
   type OffsetRange,
+  pageRecordsMax,
   type RawKeyRecord,
   splitKeyError,
 } from "./key-page.ts";
@@ -28,8 +29,6 @@ export interface RangeOptions {
   /** Whether the caller has the records before the range, so that deleted records within the range are a gap. */
   readonly isContinued: boolean;
 }
-
-const pageRecordsMax = 1000;
 
 export class KeyReader {
   readonly #cluster: Cluster;

@@ -5,16 +5,12 @@ import { noRetention } from "../admin/keep-records.ts";
 import type { Deadline } from "../cluster/deadline.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
-import { readKeyApi } from "./read-pages.ts";
-
-const indexSetting = "samsa.key.index";
+import { indexSetting, offersReadKey } from "./read-pages.ts";
 
 export async function prepareKeyedTopic(kafka: Kafka, name: string, logger: Logger, deadline: Deadline): Promise<void> {
   const { topics } = kafka.admin();
   const [found] = await topics.describe([name], deadline.remaining);
-  const hasIndexes = await kafka.cluster.persist("connecting", deadline, async () =>
-    (await kafka.cluster.connection("any", deadline)).offers(readKeyApi),
-  );
+  const hasIndexes = await offersReadKey(kafka.cluster, deadline);
   if (found?.error?.code === "UNKNOWN_TOPIC_OR_PARTITION") {
     const options = { ...deadline.remaining, waitForQuota: "within-timeout" } as const;
     const create = async (configs: Record<string, string>): Promise<KafkaError | undefined> =>

@@ -11,16 +11,22 @@ import {
   readKeyResponse,
 } from "@samsa/protocol/messages/read-key-response";
 import type { Cluster } from "../cluster/cluster.ts";
+import type { Deadline } from "../cluster/deadline.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { requirePartitionLeader } from "../offsets/list-offsets.ts";
 import { createPartitionError } from "../offsets/retriable-errors.ts";
 import { type KeyPage, type KeySearch, LayoutChangedError, type OffsetRange, pageBytesMax } from "./key-page.ts";
 import { scanPage } from "./scan-page.ts";
 
-export const readKeyApi: { request: typeof readKeyRequest; response: typeof readKeyResponse } = {
-  request: readKeyRequest,
-  response: readKeyResponse,
-};
+const readKeyApi = { request: readKeyRequest, response: readKeyResponse };
+
+export const indexSetting = "samsa.key.index";
+
+/** Asks any broker. In a mixed cluster, the leader of a partition can differ. */
+export async function offersReadKey(cluster: Cluster, deadline: Deadline): Promise<boolean> {
+  const connection = await cluster.persist("connecting", deadline, () => cluster.connection("any", deadline));
+  return connection.offers(readKeyApi);
+}
 
 /** How long a broker may hold a request that could not be served at once. Such requests have their own connection. */
 const waitMsMax = 500;

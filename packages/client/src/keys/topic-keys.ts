@@ -21,11 +21,6 @@ export interface KeysContext {
   readonly timeoutMs: number;
 }
 
-export interface RawHistoryOptions extends HistoryOptions {
-  /** Reads only this partition, for callers that place their keys themselves, or that show the records of all partitions. */
-  readonly partition?: number;
-}
-
 /** Each record that waits for a missing topic asks for it again. */
 const preparationPauseMs = 10_000;
 
@@ -61,7 +56,7 @@ export class TopicKeys {
   }
 
   /** Yields the key's committed records, in lists that are not empty. */
-  async *history(key: Buffer, options: RawHistoryOptions = {}): AsyncGenerator<RawKeyRecord[], void> {
+  async *history(key: Buffer, options: HistoryOptions = {}): AsyncGenerator<RawKeyRecord[], void> {
     const { after, limit, newestFirst } = options;
     const whole = this.#deadline(options);
     // A scan or a slow caller can take any time, so the client's timeout applies to each request.
@@ -71,8 +66,7 @@ export class TopicKeys {
       try {
         const target = await this.#reader.target(key, deadline);
         const isObvious = target.layout.partitionCount === 1;
-        const partition =
-          options.partition ?? (isObvious ? hashedPartition(target) : await this.#reader.locate(target));
+        const partition = isObvious ? hashedPartition(target) : await this.#reader.locate(target);
         const range = { partition, from: (after ?? -1) + 1, to: undefined };
         for await (const records of this.#reader.range(target, range, { limit, newestFirst, isContinued })) {
           hasYielded = true;
