@@ -44,7 +44,7 @@ export interface ScheduledWorkOptions extends GroupLimits {
 
 export class ScheduledWork implements StartGate {
   readonly follower: LogFollower;
-  /** After it a start may have expired, or no longer count for its group's rate. */
+  /** After this margin a start may have expired, or no longer count for its group's rate. */
   readonly margin: StartMargin;
   readonly #context: DelayMoverContext;
   readonly #options: ScheduledWorkOptions;

@@ -51,6 +51,7 @@ export class Scheduler implements LogListener {
   readonly #schedule: Schedule;
   readonly #values: JobValues;
   readonly #ending = new AbortController();
+  readonly #stopping: Deadline;
   /** Undefined during the replay, while the new entries wait. */
   #unfinished: UnfinishedJobs | undefined;
   #waitingEntries: LogEntry[] = [];
@@ -70,13 +71,9 @@ export class Scheduler implements LogListener {
 
   constructor(context: SchedulerContext) {
     this.#context = context;
+    this.#stopping = new Deadline(context.world.clock, Number.POSITIVE_INFINITY, this.#ending.signal);
     this.#schedule = new Schedule(context.limits);
     this.#values = new JobValues(context.kafka, context.queue);
-  }
-
-  /** A deadline ends after three weeks at the latest, so each task gets its own. */
-  get #stopping(): Deadline {
-    return new Deadline(this.#context.world.clock, Number.POSITIVE_INFINITY, this.#ending.signal);
   }
 
   /** Runs until the signal aborts, or the follower ends. */
@@ -244,8 +241,8 @@ export class Scheduler implements LogListener {
   /** Rejects when the scheduler ends. Only the first failure in a row is a warning. */
   async #repeat({ intervalMs, retryMsMax }: typeof chores, failure: string, work: () => Promise<void>): Promise<never> {
     const { logger, queue } = this.#context;
+    const stopping = this.#stopping;
     for (let failures = 0; ;) {
-      const stopping = this.#stopping;
       try {
         await stopping.wait(work());
         failures = 0;
