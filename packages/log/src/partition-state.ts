@@ -91,7 +91,7 @@ export class PartitionLogState {
   segments: LogSegments;
   readonly producers: ProducerState;
   readonly tail: PartitionTailCache;
-  /** Undefined unless the topic has one. */
+  /** Undefined unless the topic has a key index. */
   keyIndex: KeyIndex | undefined;
   logStartOffset: number;
   logEndOffset: number;

@@ -62,7 +62,7 @@ export interface AppendValidationContext {
   readonly realNowMs?: number | undefined;
   /** `spend` is called for everything that is decompressed. */
   readonly turns: { spend(inflatedBytes: number, ms: number): void };
-  /** That of the partition's key index, if it has one. */
+  /** The seed of the partition's key index, if the partition has an index. */
   readonly keySeed?: KeySeed | undefined;
 }
 

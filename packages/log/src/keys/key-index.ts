@@ -11,7 +11,7 @@
  * Invariants: the parts are consecutive; each record in them has an entry, also aborted ones; an entry may belong to a
  * record that compaction or retention has removed, but never to one that was truncated.
  */
-import type { Timer } from "@samsa/env";
+import { messageOf, type Timer } from "@samsa/env";
 import type { Append } from "../appending/append.ts";
 import { batchLastOffset } from "../batches/batch-header.ts";
 import type { PartitionLogState } from "../partition-state.ts";
@@ -231,7 +231,7 @@ export class KeyIndex {
   }
 
   #report(error: unknown): void {
-    const problem = Error.isError(error) ? error.message : String(error);
+    const problem = messageOf(error);
     // The name of a new run differs in each attempt.
     const kind = problem.replace(/\.\w+\.keys/, "");
     if (kind === this.#lastProblem) return;

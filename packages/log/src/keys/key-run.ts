@@ -41,7 +41,7 @@ export interface RunDescription {
   readonly seed: KeySeed;
   readonly fromOffset: number;
   readonly toOffset: number;
-  /** That of the offset before `toOffset`. A log with this epoch there has the same records below it. */
+  /** The epoch of the offset before `toOffset`. A log with this epoch there has the same records below it. */
   readonly leaderEpoch: number;
   readonly count: number;
 }
