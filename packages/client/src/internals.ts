@@ -180,6 +180,7 @@ export {
   readJobFields,
   recurringTopicOf,
   removedTopicOf,
+  retryHeaderBytes,
   withoutJobHeaders,
 } from "./queue/job-record.ts";
 export { type PartitionRange, readRange, readRanges } from "./queue/offset-ranges.ts";
@@ -205,7 +206,7 @@ export {
   schedulerTopicOf,
 } from "./queue/scheduler/job-events.ts";
 export type { JobState } from "./queue/scheduler/job-state.ts";
-export { statusOfJob } from "./queue/scheduler/job-status.ts";
+export { isFinal as isFinalJobStatus, statusOfJob } from "./queue/scheduler/job-status.ts";
 export { ScheduledJobs } from "./queue/scheduler/scheduled-jobs.ts";
 export { createSchedulerTopics, recreateDeletedSchedulerTopics } from "./queue/scheduler/scheduler-topics.ts";
 export { createTopic } from "./replay/create-topic.ts";

@@ -16,7 +16,7 @@ export interface HeldJob {
   readonly fields: JobFields;
   /** The job's workers were lost so often that its attempt fails without a call of the handler. */
   readonly hasKilledWorkers: boolean;
-  /** Another reason for that. */
+  /** Another reason why the attempt fails without a call of the handler. */
   readonly refusal?: Error | undefined;
   /** False when the job is cancelled, or belongs to another run. */
   readonly isWanted: boolean;

@@ -11,6 +11,13 @@ export const recurringTopicOf = (queue: string): string => `${queue}.recurring`;
 /** The due time of a recurring job, in milliseconds since 1970. Unlike `samsa.job.at`, a retry keeps it. */
 export const dueTimeHeader = "samsa.recurring.at";
 
+export const errorCharactersMax = 1000;
+/**
+ * The room that a new job leaves for the error in UTF-8, the other headers of a retry and of a trace, and the header of
+ * the batch. A larger job would become dead at its first retry.
+ */
+export const retryHeaderBytes: number = 3 * errorCharactersMax + 1096;
+
 /** Each level is a partition of the topic for delayed jobs. */
 export const delayLevels = 20;
 /** The longest time that a job stays in a level. */

@@ -20,7 +20,7 @@ import { messageOfThrown, stackOf } from "../stack-of.ts";
 import { createRecordOrigin, prepareDeserialization } from "../values/prepare-record.ts";
 import { bytes, decodeValue, type ValueType } from "../values/value-type.ts";
 import type { HeldJob } from "./held-job.ts";
-import { dueTimeHeader, headersForHandler, type JobFields, type StoredJob } from "./job-record.ts";
+import { dueTimeHeader, errorCharactersMax, headersForHandler, type JobFields, type StoredJob } from "./job-record.ts";
 import { failingDelivery, type JobRun, JobRuns } from "./job-runs.ts";
 import { JobSlots } from "./job-slots.ts";
 import type { JobWriter } from "./job-writer.ts";
@@ -31,7 +31,6 @@ import { SuspectJobs } from "./suspect-jobs.ts";
 const rescueMsMax = 10_000;
 const handOverMsMax = 2000;
 const progressBytesMax = 4096;
-export const errorCharactersMax = 1000;
 
 export interface JobRunnerContext<Value> {
   readonly queue: string;

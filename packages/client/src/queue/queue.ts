@@ -26,8 +26,7 @@ import { json } from "../values/json.ts";
 import { createTypeHeaderAppender } from "../values/type-headers.ts";
 import { encodeValue, textOrBytes, type ValueType } from "../values/value-type.ts";
 import { type DeadJob, DeadJobs, type DeadJobsOptions, type Removal } from "./dead-jobs.ts";
-import { deadTopicOf, delayedTopicOf, type JobToWrite, refuseJobHeaders } from "./job-record.ts";
-import { errorCharactersMax } from "./job-runner.ts";
+import { deadTopicOf, delayedTopicOf, type JobToWrite, refuseJobHeaders, retryHeaderBytes } from "./job-record.ts";
 import { JobWriter, jobProducerOptions, type PlacedJob } from "./job-writer.ts";
 import { readRanges } from "./offset-ranges.ts";
 import {
@@ -81,8 +80,6 @@ export interface QueueContext {
   readonly closed: (queue: Queue<never>) => void;
 }
 
-/** The room for the error in UTF-8, the other headers of a retry and of a trace, and the header of the batch. */
-const reservedBytes = 3 * errorCharactersMax + 1096;
 const idBytes = 16;
 const idsAtOnce = 256;
 /** The time for jobs that are being stored, after the deadline of `close`. */
@@ -169,7 +166,7 @@ export class Queue<Value, Input = never> {
       );
     }
     const nameBytes = needsScheduler ? Buffer.byteLength(job.id) + Buffer.byteLength(group ?? "") : 0;
-    this.#checkSize(job, recordBytesMax - reservedBytes - nameBytes);
+    this.#checkSize(job, recordBytesMax - retryHeaderBytes - nameBytes);
     const placed = needsScheduler
       ? placeEvent(recordOfAdd(this.name, job, { group, priority, replace }))
       : this.#writer.place(job);
@@ -342,7 +339,7 @@ export class Queue<Value, Input = never> {
   async #prepareWorker(schedules: readonly Schedule[]): Promise<boolean> {
     const { kafka, logger } = this.#context;
     const recordBytesMax = await this.#createTopics();
-    for (const { job } of schedules) this.#checkSize(job, recordBytesMax - reservedBytes);
+    for (const { job } of schedules) this.#checkSize(job, recordBytesMax - retryHeaderBytes);
     const refusal = await configureQueueGroup(kafka.admin(), this.name);
     if (refusal !== undefined) logger.warn(refusal.message);
     // Apache Kafka does not read from a connection while its fetch waits, so that fetch could acquire jobs after its
@@ -568,7 +565,7 @@ export class Queue<Value, Input = never> {
     // Each of a header's two lengths takes up to five bytes.
     for (const header of headers) bytes += sizeOf(header.key) + sizeOf(header.value) + 10;
     if (bytes <= bytesMax) return;
-    const message = `a job for ${this.name} has ${bytes} bytes, but at most ${bytesMax} are allowed: max.message.bytes of its topics, less ${reservedBytes} for the headers of retries`;
+    const message = `a job for ${this.name} has ${bytes} bytes, but at most ${bytesMax} are allowed: max.message.bytes of its topics, less ${retryHeaderBytes} for the headers of retries`;
     throw new KafkaError("MESSAGE_TOO_LARGE", message);
   }
 }

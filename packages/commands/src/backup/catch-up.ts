@@ -26,7 +26,7 @@ import { SqlRestClient } from "../sql-prompt/sql-service.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 export interface CatchUpOptions {
-  /** Those that were running at the time of the backup. The others stay as they are. */
+  /** The connectors that were running at the time of the backup. The others stay as they are. */
   readonly connectors: readonly string[];
   readonly commandConfig: string;
   readonly startMsMax: number;

@@ -1,6 +1,6 @@
 /** The actions of `samsa queues` for jobs with ids and groups, and for a pause. */
 import type { DeadJob, JobStatus, Kafka } from "@samsa/client";
-import { ScheduledJobs } from "@samsa/client/internals";
+import { isFinalJobStatus, ScheduledJobs } from "@samsa/client/internals";
 import { type DryRunOptions, printDryRun } from "../cluster-command/dry-run.ts";
 import { type OutputOptions, printResult } from "../terminal/output.ts";
 import { escapeControlsKeepingLines } from "../terminal/readable.ts";
@@ -74,7 +74,7 @@ export async function cancelJobs(
   const unfinished: string[] = [];
   for (const [id, status] of await readStatuses(kafka, name, ids)) {
     if (status === undefined) terminal.writeError(`Queue ${name} has no job ${id}. ${plainJobsNote}`);
-    else if (["waiting", "delayed", "running"].includes(status.state)) unfinished.push(id);
+    else if (!isFinalJobStatus(status)) unfinished.push(id);
     else terminal.writeError(`The job ${id} has ended already: it is ${status.state}.`);
   }
   if (unfinished.length === 0) return;

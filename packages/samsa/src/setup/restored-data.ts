@@ -29,7 +29,7 @@ import type { ApplicationKeyStates } from "./restored-keys.ts";
 export interface RestoreNote {
   readonly state: "copied" | "running";
   readonly backup: { readonly number: number; readonly title: string };
-  /** Those that were running at the time of the backup. */
+  /** The connectors that were running at the time of the backup. */
   readonly connectors: readonly string[];
   readonly keys: ApplicationKeyStates;
 }

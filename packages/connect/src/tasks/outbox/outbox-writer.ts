@@ -11,6 +11,7 @@ import {
   parseOutboxHeaders,
   recordOfAdd,
   recordOfCancel,
+  retryHeaderBytes,
   withoutJobHeaders,
 } from "@samsa/client/internals";
 import type {
@@ -28,8 +29,6 @@ import { type ClusterTopics, findNameRefusal } from "./destination-names.ts";
 import { OutboxDestinations } from "./destinations.ts";
 
 const eventIdHeader = "samsa.event.id";
-/** As much as `queue.add` leaves free. A larger job would become dead at its first retry. */
-const retryHeaderBytes = 4096;
 
 export interface TaskOutboxOptions extends ClusterTopics {
   /** The positions of all connectors, as read after the task's predecessor was fenced. */

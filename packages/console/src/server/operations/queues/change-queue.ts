@@ -1,6 +1,6 @@
 /** Adds, cancels, retries and discards jobs, and pauses or empties a queue. */
 import { type Kafka, KafkaError, type Queue, text } from "@samsa/client";
-import { listQueueNames } from "@samsa/client/internals";
+import { isFinalJobStatus, listQueueNames } from "@samsa/client/internals";
 import { messageOf } from "@samsa/env";
 import { Type } from "typebox";
 import { defineApiOperation } from "../../operation.ts";
@@ -70,9 +70,12 @@ export const cancelJob = defineApiOperation({
   input: Type.Object({ name: Type.String(), id: Type.String() }),
   handle: ({ kafka }, { name, id }) =>
     changeQueue(kafka, name, async (queue) => {
-      const state = (await queue.get(id))?.state ?? "unknown";
-      if (!["waiting", "delayed", "running"].includes(state))
-        throw new KafkaError("BAD_OPTION", `the job ${id} cannot be cancelled, because it is ${state}`);
+      const job = await queue.get(id);
+      if (job === undefined || isFinalJobStatus(job))
+        throw new KafkaError(
+          "BAD_OPTION",
+          `the job ${id} cannot be cancelled, because it is ${job?.state ?? "unknown"}`,
+        );
       await queue.cancel(id);
     }),
 });
