@@ -154,7 +154,7 @@ export type {
 export type { QueueCounts } from "./queue/queue-state.ts";
 export { RetryLater } from "./queue/retry-later.ts";
 export type { JobScheduling } from "./queue/scheduler/job-events.ts";
-export type { JobStatus } from "./queue/scheduler/job-status.ts";
+export type { FoundJob, JobStatus } from "./queue/scheduler/job-status.ts";
 export type { JobRate } from "./queue/scheduler/schedule.ts";
 export type { JobGroup } from "./queue/scheduler/scheduled-jobs.ts";
 export type { ShareConsumer } from "./share-consumer/share-consumer.ts";

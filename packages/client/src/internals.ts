@@ -173,6 +173,7 @@ export {
 export { readLastProgress, ViewSteps } from "./progress/view-steps.ts";
 export { waitForSink } from "./progress/wait-for-sink.ts";
 export { parseDueTimes } from "./queue/due-times.ts";
+export { PlainJobIds } from "./queue/job-ids.ts";
 export {
   deadTopicOf,
   delayedTopicOf,

@@ -166,7 +166,12 @@ export class Kafka {
 
   /** Manages topics, configurations, groups and everything else in the cluster. */
   admin(options: AdminOptions = {}): Admin {
-    return new Admin(this.#cluster, { ...options, timeoutMs: this.#settings.timeoutMs, logger: this.#logger });
+    const requestOptions = { ...options, timeoutMs: this.#settings.timeoutMs, logger: this.#logger };
+    // Through a queue, so that a web page loads the scheduler's code only when it is needed.
+    return new Admin(this.#cluster, requestOptions, async (name, deadline, onProgress) => {
+      const queue = this.queue(name);
+      await queue.awaitScheduledJobs(deadline, onProgress).finally(() => queue.close());
+    });
   }
 
   /**

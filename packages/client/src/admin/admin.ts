@@ -17,6 +17,7 @@ import { TokensAdmin } from "./access/tokens.ts";
 import { UsersAdmin } from "./access/users.ts";
 import { ClusterAdmin } from "./cluster.ts";
 import { ConfigsAdmin } from "./configs.ts";
+import type { AwaitScheduledJobs } from "./groups/group-waiter.ts";
 import { GroupsAdmin } from "./groups/groups.ts";
 import { ShareGroupsAdmin } from "./groups/share-groups.ts";
 import { LogDirsAdmin } from "./log-dirs.ts";
@@ -65,12 +66,12 @@ export class Admin {
   readonly acls: AclsAdmin;
 
   /** @internal */
-  constructor(cluster: Cluster, options: AdminRequestSenderOptions) {
+  constructor(cluster: Cluster, options: AdminRequestSenderOptions, awaitScheduledJobs: AwaitScheduledJobs) {
     const requests = new AdminRequestSender(cluster, options);
     this.topics = new TopicsAdmin(requests);
     this.partitions = new PartitionsAdmin(requests);
     this.configs = new ConfigsAdmin(requests);
-    this.groups = new GroupsAdmin(requests);
+    this.groups = new GroupsAdmin(requests, awaitScheduledJobs);
     this.shareGroups = new ShareGroupsAdmin(requests, this.groups);
     this.transactions = new TransactionsAdmin(requests);
     this.cluster = new ClusterAdmin(requests);

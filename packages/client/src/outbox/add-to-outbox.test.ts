@@ -26,6 +26,20 @@ test("an invalid message is refused before it reaches the database", async () =>
   await assert.rejects(addToOutbox({}, { queue: "mails", value: 1 }), /a transaction of pg, .* or a function/);
 });
 
+test("the id of a plain job is a UUID, which its queue refuses in a cancellation and as an own id", async () => {
+  const client = () => Promise.resolve();
+  const id = await addToOutbox(client, { queue: "mails", value: 1 });
+  // Applications keep such ids, so the end must stay the same in all releases.
+  assert.match(id, /^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-aeb7996f144b$/);
+  const remedy = /is the id of a plain job of mails.*an id of your own/;
+  await assert.rejects(addToOutbox(client, { queue: "mails", cancel: id }), remedy);
+  await assert.rejects(addToOutbox(client, { queue: "mails", value: 2, id, replace: true }), remedy);
+  assert.match(String(parseOutboxHeaders(JSON.stringify({ cancel: id }), "mails")), remedy);
+  const grouped = await addToOutbox(client, { queue: "mails", value: 1, group: "acme" });
+  for (const cancel of [grouped, `after-${id}`]) await addToOutbox(client, { queue: "mails", cancel });
+  await addToOutbox(client, { queue: "receipts", value: 1, id });
+});
+
 test("MySQL's syntax error is explained, and an error that an application retries stays as it is", async () => {
   const add = (error: object) => addToOutbox(() => Promise.reject(error), { queue: "mails", value: 1 });
   await assert.rejects(add({ cause: { errno: 1064 } }), /needs PostgreSQL. With MySQL or MariaDB/);
@@ -35,15 +49,15 @@ test("MySQL's syntax error is explained, and an error that an application retrie
 
 test("headers keep their order and their bytes, and other JSON is no headers", () => {
   const headers = ["text", Buffer.of(0, 255), null].map((value) => ({ key: "same", value }));
-  assert.deepEqual(parseOutboxHeaders(formatOutboxHeaders({ headers })), { headers });
+  assert.deepEqual(parseOutboxHeaders(formatOutboxHeaders({ headers }), "mails"), { headers });
   for (const scheduling of [{ id: "7", replace: true, group: "a", priority: -1 }, { cancel: "7" }]) {
     const json = formatOutboxHeaders({ headers, scheduling });
-    assert.deepEqual(parseOutboxHeaders(json), { headers, scheduling });
+    assert.deepEqual(parseOutboxHeaders(json, "mails"), { headers, scheduling });
     // A connector of 0.13 would deliver a list as a plain job.
     assert(!Array.isArray(JSON.parse(String(json))));
   }
   for (const json of ['{"id":7}', '{"cancel":""}', '{"replace":true}', '{"priority":0.5}', '{"__proto__":1}'])
-    assert.equal(typeof parseOutboxHeaders(json), "string", json);
+    assert.equal(typeof parseOutboxHeaders(json, "mails"), "string", json);
   for (const json of ["null", '{"a":"b"}', '[["a"]]', '[["a",1]]', '[[1,"a"]]', "[null]"])
-    assert.equal(typeof parseOutboxHeaders(json), "string", json);
+    assert.equal(typeof parseOutboxHeaders(json, "mails"), "string", json);
 });

@@ -5,6 +5,7 @@ import { checkOptions, isObject, type OptionRules, requiredRule } from "../check
 import { functions } from "../generated/calls.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { validateHeaders, validateKeyOrValue } from "../producer/placing/encoded-record.ts";
+import { PlainJobIds } from "../queue/job-ids.ts";
 import { refuseJobHeaders } from "../queue/job-record.ts";
 import type { Queue } from "../queue/queue.ts";
 import { type AddJobOptions, addJobOptionRules } from "../queue/queue-options.ts";
@@ -14,7 +15,7 @@ import { json } from "../values/json.ts";
 import { createTypeHeaderAppender } from "../values/type-headers.ts";
 import { encodeValue, text, type ValueType } from "../values/value-type.ts";
 import { type DatabaseTransaction, executeInTransaction } from "./database-transaction.ts";
-import { formatOutboxHeaders } from "./outbox-headers.ts";
+import { findSchedulingRefusal, formatOutboxHeaders, type OutboxScheduling } from "./outbox-headers.ts";
 import { outboxTable } from "./outbox-table.ts";
 
 /** A job for `addToOutbox`. */
@@ -105,7 +106,10 @@ export async function addToOutbox<Value = unknown, Input = never, Key = string>(
   const withTypes = createTypeHeaderAppender<readonly HeaderToWrite[]>(types);
   const headers = validateHeaders(message.headers, topic) ?? [];
   if (kind === "job") refuseJobHeaders("addToOutbox", headers);
-  const rowId = await insertRow(transaction, {
+  const isPlainJob = kind === "job" && scheduling === undefined;
+  const rowId = isPlainJob ? new PlainJobIds(topic).create(createRowId()) : createRowId();
+  await insertRow(transaction, {
+    id: rowId,
     kind,
     topic,
     key: key === undefined || key === null ? null : encode("key", key),
@@ -119,8 +123,9 @@ export async function addToOutbox<Value = unknown, Input = never, Key = string>(
 async function cancelJob(transaction: DatabaseTransaction, message: OutboxCancellation): Promise<string> {
   checkOptions("addToOutbox", message, cancellationRules);
   const { queue, cancel } = message;
+  checkScheduling(queue, { cancel });
   const headers = formatOutboxHeaders({ headers: [], scheduling: { cancel } });
-  await insertRow(transaction, { kind: "job", topic: nameOf(queue), headers });
+  await insertRow(transaction, { id: createRowId(), kind: "job", topic: nameOf(queue), headers });
   return cancel;
 }
 
@@ -131,12 +136,16 @@ const insertStatement = `INSERT INTO ${outboxTable} (id, kind, topic, key, value
      FROM json_to_record($1::text::json)
        AS given (id uuid, kind text, topic text, key text, value text, headers text, delay_ms float8)`;
 
-/** Resolves with the row's id. */
-async function insertRow(transaction: DatabaseTransaction, columns: object): Promise<string> {
-  // biome-ignore lint/style/noRestrictedGlobals: the call has no client, and so no world.
-  const id = crypto.randomUUID();
-  await executeInTransaction(transaction, insertStatement, JSON.stringify({ id, ...columns }));
-  return id;
+// biome-ignore lint/style/noRestrictedGlobals: the call has no client, and so no world.
+const createRowId = (): string => crypto.randomUUID();
+
+async function insertRow(transaction: DatabaseTransaction, columns: object): Promise<void> {
+  await executeInTransaction(transaction, insertStatement, JSON.stringify(columns));
+}
+
+function checkScheduling(queue: unknown, scheduling: OutboxScheduling): void {
+  const refusal = findSchedulingRefusal(nameOf(queue) ?? "", scheduling);
+  if (refusal !== undefined) throw new KafkaError("BAD_OPTION", `addToOutbox: ${refusal}`);
 }
 
 function readMessage(message: OutboxJob | OutboxEvent): Message {
@@ -144,8 +153,7 @@ function readMessage(message: OutboxJob | OutboxEvent): Message {
   if ("queue" in message) {
     checkOptions("addToOutbox", message, jobRules);
     const { queue, delayMs, value: _, headers: __, ...options } = message;
-    if (options.replace && (options.id ?? null) === null)
-      throw new KafkaError("BAD_OPTION", "addToOutbox: replace needs the id of the job that it replaces");
+    checkScheduling(queue, options);
     const scheduling = isScheduled(options) ? options : undefined;
     const value = typeof queue === "string" ? defaults.value : queue.valueType;
     return { kind: "job", topic: nameOf(queue) ?? "", types: { ...defaults, value }, delayMs, scheduling };

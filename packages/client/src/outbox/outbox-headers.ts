@@ -6,6 +6,7 @@
  */
 import type { HeaderToWrite } from "@samsa/protocol/records";
 import { isObject, type OptionValidationRule } from "../check-options.ts";
+import { PlainJobIds } from "../queue/job-ids.ts";
 import { type JobScheduling, jobNameRule, jobSchedulingRules } from "../queue/scheduler/job-events.ts";
 
 export interface OutboxScheduling extends JobScheduling {
@@ -31,7 +32,7 @@ export function formatOutboxHeaders({ headers, scheduling }: OutboxHeaders): str
 }
 
 /** Returns the reason if the column has other JSON. Any program can have written the row. */
-export function parseOutboxHeaders(json: string | null): OutboxHeaders | string {
+export function parseOutboxHeaders(json: string | null, queue: string): OutboxHeaders | string {
   const parsed: unknown = JSON.parse(json ?? "[]");
   const isForScheduler = isObject(parsed) && !Array.isArray(parsed);
   const { headers: pairs = [], ...fields } = (isForScheduler ? parsed : { headers: parsed }) as Record<string, unknown>;
@@ -46,8 +47,16 @@ export function parseOutboxHeaders(json: string | null): OutboxHeaders | string 
     if (!rule.admits(value)) return `The field ${name} of its headers is not ${rule.expected}.`;
   }
   const scheduling: OutboxScheduling = Object.fromEntries(given);
-  if (scheduling.replace && scheduling.id === undefined) return "Its headers have replace, but no id.";
+  const refusal = findSchedulingRefusal(queue, scheduling);
+  if (refusal !== undefined) return `Its headers are refused: ${refusal}.`;
   return { headers, scheduling: given.length === 0 ? undefined : scheduling };
+}
+
+export function findSchedulingRefusal(queue: string, scheduling: OutboxScheduling): string | undefined {
+  const plainIds = new PlainJobIds(queue);
+  return scheduling.cancel === undefined
+    ? plainIds.findAddRefusal(scheduling)
+    : plainIds.findRefusal(scheduling.cancel);
 }
 
 function parsePairs(pairs: unknown): HeaderToWrite[] | undefined {

@@ -12,23 +12,20 @@
  */
 
 import type { Logger, World } from "@samsa/env";
-import { successful } from "../admin/requests/requests.ts";
 import { abortSignalRule, checkOption, checkOptions, requiredRule } from "../check-options.ts";
 import { type CallOptions, Deadline } from "../cluster/deadline.ts";
 import { nonEmptyNameRule } from "../consumer/consumer-option-rules.ts";
-import { backoffAfter, Sleepers } from "../consumer/running/backoff.ts";
 import type { Kafka } from "../kafka.ts";
 import { KafkaError } from "../kafka-error.ts";
 import { closableIterator } from "../keys/closable-iterator.ts";
 import { type HttpRequest, type HttpResponse, splitHttpArguments } from "../keys/http-exchange.ts";
-import { copyRecord, validateHeaders, validateKeyOrValue } from "../producer/placing/encoded-record.ts";
 import { json } from "../values/json.ts";
-import { createTypeHeaderAppender } from "../values/type-headers.ts";
-import { encodeValue, textOrBytes, type ValueType } from "../values/value-type.ts";
+import type { ValueType } from "../values/value-type.ts";
 import { type DeadJob, DeadJobs, type DeadJobsOptions, type Removal } from "./dead-jobs.ts";
-import { deadTopicOf, delayedTopicOf, type JobToWrite, refuseJobHeaders, retryHeaderBytes } from "./job-record.ts";
-import { JobWriter, jobProducerOptions, type PlacedJob } from "./job-writer.ts";
-import { readRanges } from "./offset-ranges.ts";
+import { emptyQueue } from "./empty-queue.ts";
+import { PlainJobIds } from "./job-ids.ts";
+import { JobSender } from "./job-sender.ts";
+import { JobWriter, jobProducerOptions } from "./job-writer.ts";
 import {
   type AddJobOptions,
   addJobOptionRules,
@@ -40,36 +37,18 @@ import {
   type JobGroupsOptions,
   type QueueOptions,
   queueOptionRules,
-  rateRules,
-  recurringJobRules,
   type TransactionalCancelOptions,
   type WorkOptions,
-  workOptionRules,
 } from "./queue-options.ts";
-import {
-  configureQueueGroup,
-  createQueueTopics,
-  isSamsaCluster,
-  recreateDeletedTopics,
-  refuseTopicOfEvents,
-} from "./queue-setup.ts";
 import { type QueueCounts, readQueueCounts } from "./queue-state.ts";
-import { QueueWorker, type StoppableWorker } from "./queue-worker.ts";
-import { parseSchedule, type Schedule } from "./recurring-jobs.ts";
+import { QueueTopics } from "./queue-topics.ts";
+import type { StoppableWorker } from "./queue-worker.ts";
+import { QueueWorkers } from "./queue-workers.ts";
 import { withRemovalLock } from "./removal-markers.ts";
-import {
-  controlKey,
-  type EventRecord,
-  isScheduled,
-  jobNameRule,
-  recordOfAdd,
-  recordOfCancel,
-  recordOfEvent,
-} from "./scheduler/job-events.ts";
-import { isFinal, type JobStatus, stateOfJob } from "./scheduler/job-status.ts";
+import { controlKey, jobNameRule, recordOfEvent } from "./scheduler/job-events.ts";
+import { type FoundJob, isFinal, type JobStatus } from "./scheduler/job-status.ts";
 import { type JobGroup, ScheduledJobs } from "./scheduler/scheduled-jobs.ts";
-import { announceSchedulerTopics, discoveryMs } from "./scheduler/scheduled-work.ts";
-import { createSchedulerTopics, recreateDeletedSchedulerTopics } from "./scheduler/scheduler-topics.ts";
+import { discoveryMs } from "./scheduler/scheduled-work.ts";
 
 export interface QueueContext {
   readonly kafka: Kafka;
@@ -80,16 +59,10 @@ export interface QueueContext {
   readonly closed: (queue: Queue<never>) => void;
 }
 
-const idBytes = 16;
-const idsAtOnce = 256;
 /** The time for jobs that are being stored, after the deadline of `close`. */
 const closeGraceMs = 2000;
 /** The time in which running workers find the new topics of the scheduler, and read them. */
 const noticeMs = discoveryMs + 1000;
-const removalsAtOnce = 5000;
-const startBackoffMs = 500;
-/** The wait before a worker's next start stops doubling after so many attempts. */
-const startDoublingsMax = 4;
 
 /** Adds and runs jobs. `kafka.queue()` creates it. */
 export class Queue<Value, Input = never> {
@@ -98,43 +71,42 @@ export class Queue<Value, Input = never> {
   /** @internal */
   readonly valueType: ValueType<Value>;
   readonly #context: QueueContext;
-  readonly #completeHeaders: (headers: JobToWrite["headers"]) => JobToWrite["headers"];
   readonly #writer: JobWriter;
+  readonly #topics: QueueTopics;
+  readonly #plainIds: PlainJobIds;
+  readonly #sender: JobSender<Value>;
+  readonly #workers: QueueWorkers<Value>;
   readonly #dead: DeadJobs;
   readonly #scheduled: ScheduledJobs;
   /** Aborts when `close` waits no longer for jobs that are being stored. */
   readonly #givingUp = new AbortController();
   /** Aborts at the first call of `close`. */
   readonly #closed = new AbortController();
-  readonly #workers = new Set<QueueWorker<Value>>();
-  readonly #sleepers: Sleepers;
-  #setUp: Promise<number> | undefined;
-  #schedulerSetUp: Promise<number> | undefined;
-  #hasScheduler = false;
-  /** Known when the topics exist. */
-  #recordBytesMax: number | undefined;
-  /** Random bytes for the next ids. */
-  #random: Buffer = Buffer.alloc(0);
   #closing: Promise<void> | undefined;
 
   /** @internal */
   constructor(context: QueueContext, name: string, options: QueueOptions<Value>) {
-    const { kafka, world, logger } = context;
+    const { kafka, world, logger, workers } = context;
     checkOption("kafka.queue", "name", name, requiredRule(nonEmptyNameRule));
     checkOptions("kafka.queue", options as QueueOptions<never>, queueOptionRules);
     this.name = name;
     this.#context = context;
     this.valueType = options.value ?? json<Value>();
-    this.#completeHeaders = createTypeHeaderAppender({ key: textOrBytes, value: this.valueType });
-    this.#writer = new JobWriter(name, kafka.producer(jobProducerOptions), world, logger);
-    this.#sleepers = new Sleepers(world.clock);
-    this.#dead = new DeadJobs(kafka, name, this.#writer, () => this.#createSchedulerTopics());
+    const writer = new JobWriter(name, kafka.producer(jobProducerOptions), world, logger);
+    const topics = new QueueTopics(kafka, name, writer, logger);
+    const shared = { queue: name, kafka, world, logger, writer, topics, type: this.valueType };
+    this.#writer = writer;
+    this.#topics = topics;
+    this.#plainIds = new PlainJobIds(name);
+    this.#sender = new JobSender({ ...shared, plainIds: this.#plainIds });
+    this.#workers = new QueueWorkers({ ...shared, sender: this.#sender, workers });
+    this.#dead = new DeadJobs(kafka, name, writer, () => topics.create("scheduled"));
     this.#scheduled = new ScheduledJobs(kafka, name);
   }
 
   /**
    * Resolves with the job's id when the job is stored. The first call creates the queue's topics. After an abort or a
-   * timeout the job may still be stored.
+   * timeout the job may still be stored. To look the job up or to cancel it later, give it an `id`.
    * @example
    * await mails.add({ to: "ann@example.org" }, { delayMs: 60_000 });
    * await mails.add({ to: "bob@example.org" }, { id: "reminder-7", group: "acme" });
@@ -150,46 +122,16 @@ export class Queue<Value, Input = never> {
     checkOptions("queue.add", options, addJobOptionRules);
     const deadline = (options.timeoutMs ?? options.signal) === undefined ? undefined : this.#deadline(options);
     deadline?.check();
-    if (options.replace && (options.id ?? null) === null)
-      throw new KafkaError("BAD_OPTION", "queue.add: replace needs the id of the job that it replaces");
-    const needsScheduler = isScheduled(options);
-    const { group, priority, replace, transaction } = options;
-    let job = this.#createJob(value, options);
-    let recordBytesMax = needsScheduler && !this.#hasScheduler ? undefined : this.#recordBytesMax;
-    if (recordBytesMax === undefined) {
-      // The caller may change the bytes while the topics are created.
-      const { value: bytes, headers = [] } = copyRecord({ ...job, topic: this.name, partition: 0, timestamp: 0 });
-      job = { ...job, value: bytes, headers };
-      recordBytesMax = await this.#awaitTopics(
-        needsScheduler ? this.#createSchedulerTopics() : this.#createTopics(),
-        deadline,
-      );
-    }
-    const nameBytes = needsScheduler ? Buffer.byteLength(job.id) + Buffer.byteLength(group ?? "") : 0;
-    this.#checkSize(job, recordBytesMax - retryHeaderBytes - nameBytes);
-    const placed = needsScheduler
-      ? placeEvent(recordOfAdd(this.name, job, { group, priority, replace }))
-      : this.#writer.place(job);
-    await this.#send(placed, transaction, deadline);
-    return job.id;
-  }
-
-  /** All calls continue in the order in which they were made, with a deadline or without. */
-  #awaitTopics(creating: Promise<number>, deadline: Deadline | undefined): Promise<number> {
-    return deadline?.within(creating, `the topics of ${this.name} were not found`) ?? creating.then((bytes) => bytes);
-  }
-
-  #send(placed: PlacedJob, transaction: AddJobOptions["transaction"], deadline: Deadline | undefined) {
-    const sending = transaction?.sendEncoded(placed.topic, placed.record);
-    if (sending === undefined) return this.#writer.send(placed, deadline?.remaining);
-    return deadline?.within(sending, `a job for ${this.name} was not stored`) ?? sending;
+    const refusal = this.#plainIds.findAddRefusal(options);
+    if (refusal !== undefined) throw new KafkaError("BAD_OPTION", `queue.add: ${refusal}`);
+    return await this.#sender.add(value, options, deadline);
   }
 
   /** Cancels a job if the transaction commits. The outcome is not known before that. */
   cancel(id: string, options: TransactionalCancelOptions): Promise<void>;
   /**
    * Cancels a job that has an id, a group or a priority. Resolves with true if the job was waiting, and so will not start.
-   * A running job gives false: its signal aborts, and it gets no further attempt.
+   * A running job gives false: its signal aborts, and it gets no further attempt. It rejects for the id of a plain job.
    * @example
    * if (await mails.cancel("reminder-7")) console.log("No reminder is sent.");
    */
@@ -201,31 +143,30 @@ export class Queue<Value, Input = never> {
   }
 
   async #cancel(id: string, options: Partial<TransactionalCancelOptions>): Promise<boolean | undefined> {
-    checkOption("queue.cancel", "id", id, requiredRule(jobNameRule));
+    this.#checkId("queue.cancel", id);
     checkOptions("queue.cancel", options as TransactionalCancelOptions, cancelOptionRules);
     const { transaction } = options;
     const deadline = this.#deadline(options);
     deadline.check();
-    // A later `add` must not overtake the cancellation, so both wait for the topics in the same way.
-    if (!this.#hasScheduler) await this.#awaitTopics(this.#createSchedulerTopics(), deadline);
-    const { offset } = await this.#send(placeEvent(recordOfCancel(this.name, id)), transaction, deadline);
+    const offset = await this.#sender.cancel(id, transaction, deadline);
     return transaction ? undefined : this.#scheduled.wasWaiting(id, offset, deadline);
   }
 
   /**
-   * Returns the state of a job that has an id, a group or a priority, until a day after its end. It needs no worker.
+   * Returns the state and the value of a job that has an id, a group or a priority, until a day after its end. It needs no
+   * worker, and rejects for the id of a plain job.
    * @example
    * const job = await mails.get("reminder-7");
    * console.log(job?.state, job?.attempts);
    */
-  async get(id: string, options: CallOptions = {}): Promise<JobStatus | undefined> {
-    checkOption("queue.get", "id", id, requiredRule(jobNameRule));
-    return this.#within(options, "read", (deadline) => this.#scheduled.get(id, deadline));
+  async get(id: string, options: CallOptions = {}): Promise<FoundJob<Value> | undefined> {
+    this.#checkId("queue.get", id);
+    return this.#within(options, "read", (deadline) => this.#scheduled.getWithValue(id, this.valueType, deadline));
   }
 
   /**
    * Yields the state of a job, and then each change. It ends when the job is completed, dead or cancelled, and waits for
-   * a job that does not exist yet.
+   * a job that does not exist yet. It throws for the id of a plain job.
    * @example
    * for await (const { state, progress } of mails.follow("reminder-7")) console.log(state, progress);
    */
@@ -234,7 +175,7 @@ export class Queue<Value, Input = never> {
   }
 
   async *#follow(id: string, options: FollowJobOptions, closed: AbortSignal): AsyncGenerator<JobStatus, void> {
-    checkOption("queue.follow", "id", id, requiredRule(jobNameRule));
+    this.#checkId("queue.follow", id);
     checkOptions("queue.follow", options, { signal: abortSignalRule });
     yield* this.#scheduled.follow(id, AbortSignal.any([this.#closed.signal, closed, options.signal ?? []].flat()));
   }
@@ -250,7 +191,7 @@ export class Queue<Value, Input = never> {
   respond(request: HttpRequest, response: HttpResponse, id: string): Promise<void>;
   async respond(...given: readonly unknown[]): Promise<unknown> {
     const [exchange, id] = splitHttpArguments("queue.respond", given);
-    checkOption("queue.respond", "id", id, requiredRule(jobNameRule));
+    this.#checkId("queue.respond", id);
     const { eventStreams } = await this.#context.kafka.keys();
     return eventStreams.respond(exchange, (_lastEventId, signal) => this.#eventsOf(id as string, signal));
   }
@@ -268,7 +209,7 @@ export class Queue<Value, Input = never> {
   /** No worker starts a job until `resume`. Running jobs continue, and jobs can still be added. */
   async pause(options: CallOptions = {}): Promise<void> {
     await this.#within(options, "paused", async (deadline) => {
-      await this.#createSchedulerTopics();
+      await this.#topics.create("scheduled");
       await this.#writer.writeEvent(recordOfEvent(this.name, controlKey, { kind: "pause" }));
       if (!(await this.#scheduled.isNew(noticeMs))) return;
       const [group] = await this.#context.kafka.admin().shareGroups.describe([this.name]);
@@ -279,8 +220,8 @@ export class Queue<Value, Input = never> {
   /** Ends a pause. */
   async resume(options: CallOptions = {}): Promise<void> {
     await this.#within(options, "resumed", async () => {
-      if (this.#schedulerSetUp === undefined && !(await this.#scheduled.exists())) return;
-      await this.#createSchedulerTopics();
+      if (!this.#topics.attempts.has("scheduled") && !(await this.#scheduled.exists())) return;
+      await this.#topics.create("scheduled");
       await this.#writer.writeEvent(recordOfEvent(this.name, controlKey, { kind: "resume" }));
     });
   }
@@ -303,58 +244,16 @@ export class Queue<Value, Input = never> {
    * @example
    * await mails.work(({ value, signal }) => sendMail(value.to, signal), { concurrency: 5 });
    */
-  async work(handler: (job: Job<Value>) => unknown, options: WorkOptions<Value | Input> = {}): Promise<void> {
-    const { kafka, world, logger } = this.#context;
-    checkOptions("queue.work", options, workOptionRules);
-    for (const name of ["rate", "groupRate"] as const)
-      if (options[name]) checkOptions(`queue.work: ${name}`, options[name], rateRules);
-    if (this.#closing !== undefined) throw new KafkaError("CLOSED", "the queue is closed");
-    const schedules: Schedule[] = [];
-    for (const [name, job] of Object.entries(options.recurring ?? {})) {
-      checkOptions(`queue.work: the recurring job ${name}`, job, recurringJobRules);
-      const value = (job.value === undefined ? {} : job.value) as Value;
-      schedules.push(await parseSchedule(name, job, this.#createJob(value, {}), world.clock.nowMs()));
-    }
-    // Brokers can also fail between the setup and the first requests of the worker.
-    for (let attempt = 1; this.#closing === undefined; attempt++) {
-      let worker: QueueWorker<Value> | undefined;
-      try {
-        const waitsLongWhenIdle = await this.#prepareWorker(schedules);
-        if (options.rate) await this.#createSchedulerTopics();
-        if (this.#closing !== undefined) return;
-        const context = { kafka, world, logger, queue: this.name, writer: this.#writer, type: this.valueType };
-        worker = new QueueWorker({ ...context, waitsLongWhenIdle, schedules }, handler, options);
-        return await this.#untilEnded(worker);
-      } catch (error) {
-        if (this.#closing !== undefined && worker === undefined) return;
-        if (!KafkaError.is(error) || !error.retriable) throw error;
-        if (this.#closing !== undefined) return;
-        logger.warn("A worker could not start, which will be retried", { queue: this.name, error });
-        await this.#sleepers.sleep(backoffAfter(Math.min(attempt, startDoublingsMax), startBackoffMs, world.random));
-      }
-    }
+  work(handler: (job: Job<Value>) => unknown, options: WorkOptions<Value | Input> = {}): Promise<void> {
+    return this.#workers.run(handler, options);
   }
 
-  /** Resolves with whether the worker's fetches may wait long. */
-  async #prepareWorker(schedules: readonly Schedule[]): Promise<boolean> {
-    const { kafka, logger } = this.#context;
-    const recordBytesMax = await this.#createTopics();
-    for (const { job } of schedules) this.#checkSize(job, recordBytesMax - retryHeaderBytes);
-    const refusal = await configureQueueGroup(kafka.admin(), this.name);
-    if (refusal !== undefined) logger.warn(refusal.message);
-    // Apache Kafka does not read from a connection while its fetch waits, so that fetch could acquire jobs after its
-    // worker has stopped.
-    return isSamsaCluster(kafka.cluster);
-  }
-
-  #untilEnded(worker: QueueWorker<Value>): Promise<void> {
-    const { workers } = this.#context;
-    this.#workers.add(worker);
-    workers.add(worker);
-    return worker.ended.finally(() => {
-      this.#workers.delete(worker);
-      workers.delete(worker);
-    });
+  /**
+   * For `admin.groups.caughtUp`.
+   * @internal
+   */
+  awaitScheduledJobs(deadline: Deadline, onProgress: (jobs: number) => void): Promise<void> {
+    return this.#scheduled.awaitDueAttempts(deadline, onProgress);
   }
 
   /** Returns the numbers of pending, delayed and dead jobs. */
@@ -412,38 +311,8 @@ export class Queue<Value, Input = never> {
 
   /** Deletes the pending, delayed and dead jobs, and resolves with their numbers. Running jobs continue. */
   empty({ only, ...options }: EmptyQueueOptions = {}): Promise<QueueCounts> {
-    const admin = this.#context.kafka.admin();
-    const topics = { delayed: delayedTopicOf(this.name), pending: this.name, dead: deadTopicOf(this.name) };
-    return this.#within(options, "deleted", async (deadline) => {
-      await refuseTopicOfEvents(admin, this.name);
-      // This is the order in which jobs move.
-      const chosen = only ? [topics[only]] : [topics.delayed, topics.pending, topics.dead];
-      // This deletes nothing, but waits for a backup. If a later deletion waited, its jobs would move to an emptied topic.
-      const partitions = (await Promise.all(chosen.map((topic) => readRanges(admin, topic)))).flat();
-      successful(await admin.records.delete(partitions.map((each) => ({ ...each, offset: 0 }))));
-      const counts = await readQueueCounts(this.#context.kafka, this.name);
-      if (only !== "dead") await this.#removeScheduledJobs(only, deadline);
-      for (const topic of chosen) {
-        const ends = (await readRanges(admin, topic)).map(({ partition, end }) => ({ topic, partition, offset: end }));
-        deadline.throwIfEnded(`emptying ${topic}`);
-        successful(await admin.records.delete(ends));
-      }
-      return only ? { pending: 0, delayed: 0, dead: 0, [only]: counts[only] } : counts;
-    });
-  }
-
-  async #removeScheduledJobs(only: "pending" | "delayed" | undefined, deadline: Deadline): Promise<void> {
-    const jobs = await this.#scheduled.list(deadline);
-    const nowMs = this.#context.world.clock.nowMs();
-    const removals: Promise<unknown>[] = [];
-    for (const first of jobs.values()) {
-      const job = first.run === undefined ? first : first.next;
-      if (job === undefined || (only && (stateOfJob(job, nowMs) === "delayed") !== (only === "delayed"))) continue;
-      deadline.throwIfEnded(`emptying ${this.name}`);
-      removals.push(this.#writer.writeEvent(recordOfEvent(this.name, job.id, { kind: "remove" })));
-      if (removals.length === removalsAtOnce) await Promise.all(removals.splice(0));
-    }
-    await Promise.all(removals);
+    const context = { ...this.#context, queue: this.name, writer: this.#writer };
+    return this.#within(options, "deleted", (deadline) => emptyQueue(context, only, deadline));
   }
 
   /**
@@ -452,10 +321,8 @@ export class Queue<Value, Input = never> {
    */
   async close(options: CallOptions = {}): Promise<void> {
     const deadline = this.#deadline(options);
-    const workers = [...this.#workers];
-    const stopping = Promise.all(workers.map((worker) => worker.stop(deadline)));
+    const stopping = this.#workers.stop(deadline);
     this.#closing ??= stopping.then(() => this.#closeWriter());
-    this.#sleepers.wakeAll();
     this.#closed.abort();
     const closing = this.#closing;
     const limited = stopping.then(async () => {
@@ -464,7 +331,7 @@ export class Queue<Value, Input = never> {
       this.#givingUp.abort();
       await closing;
     });
-    if (workers.some(({ isCalling }) => isCalling)) limited.catch(() => {});
+    if (this.#workers.isCalling) limited.catch(() => {});
     else await limited;
   }
 
@@ -475,9 +342,15 @@ export class Queue<Value, Input = never> {
   /** Jobs that wait for the topics are still written. */
   async #closeWriter(): Promise<void> {
     const { signal } = this.#givingUp;
-    const settingUp = [this.#setUp, this.#schedulerSetUp].filter((each) => each !== undefined);
+    const settingUp = [...this.#topics.attempts.values()];
     if (settingUp.length > 0) await this.#deadline({ signal }).wait(Promise.allSettled(settingUp));
     await this.#writer.close(signal).finally(() => this.#context.closed(this as unknown as Queue<never>));
+  }
+
+  #checkId(caller: string, id: unknown): void {
+    checkOption(caller, "id", id, requiredRule(jobNameRule));
+    const refusal = this.#plainIds.findRefusal(id as string);
+    if (refusal !== undefined) throw new KafkaError("BAD_OPTION", `${caller}: ${refusal}`);
   }
 
   #locked(work: () => Promise<number>): Promise<number> {
@@ -499,78 +372,4 @@ export class Queue<Value, Input = never> {
     deadline.check();
     return deadline.within(work(deadline), `the jobs of ${this.name} were not ${done}`);
   }
-
-  #createTopics(): Promise<number> {
-    this.#setUp ??= this.#setUpTopics().catch((error: unknown) => {
-      this.#setUp = undefined;
-      throw error;
-    });
-    return this.#setUp;
-  }
-
-  #createSchedulerTopics(): Promise<number> {
-    this.#schedulerSetUp ??= this.#setUpScheduler().catch((error: unknown) => {
-      this.#schedulerSetUp = undefined;
-      throw error;
-    });
-    return this.#schedulerSetUp;
-  }
-
-  async #setUpScheduler(): Promise<number> {
-    const { kafka, logger } = this.#context;
-    const bytesMax = await this.#createTopics();
-    await createSchedulerTopics(kafka, this.name, bytesMax);
-    recreateDeletedSchedulerTopics(kafka, this.name, logger);
-    announceSchedulerTopics(kafka);
-    this.#hasScheduler = true;
-    return bytesMax;
-  }
-
-  async #setUpTopics(): Promise<number> {
-    const { kafka, logger } = this.#context;
-    await refuseTopicOfEvents(kafka.admin(), this.name);
-    const bytesMax = await createQueueTopics(kafka, this.name, logger);
-    if (await isSamsaCluster(kafka.cluster)) this.#writer.useLargeBatches();
-    this.#recordBytesMax = bytesMax;
-    recreateDeletedTopics(kafka, this.name, logger);
-    return bytesMax;
-  }
-
-  #createJob(value: Value, { id, delayMs, headers }: AddJobOptions): JobToWrite {
-    const { clock } = this.#context.world;
-    const what = (): string => `a job for ${this.name}`;
-    const given = validateHeaders(headers, this.name) ?? [];
-    refuseJobHeaders("queue.add", given);
-    return {
-      id: id ?? this.#createId(),
-      at: delayMs !== undefined && delayMs > 0 ? clock.nowMs() + Math.ceil(delayMs) : 0,
-      attempt: 1,
-      error: undefined,
-      key: null,
-      value: validateKeyOrValue(encodeValue(this.valueType, value, what), what),
-      headers: this.#completeHeaders([...given]),
-    };
-  }
-
-  #createId(): string {
-    if (this.#random.length === 0) this.#random = this.#context.world.random.bytes(idBytes * idsAtOnce);
-    const id = this.#random.toString("hex", 0, idBytes);
-    this.#random = this.#random.subarray(idBytes);
-    return id;
-  }
-
-  #checkSize({ value, headers }: JobToWrite, bytesMax: number): void {
-    const sizeOf = (part: JobToWrite["value"]): number => (part === null ? 0 : Buffer.byteLength(part));
-    let bytes = sizeOf(value);
-    // Each of a header's two lengths takes up to five bytes.
-    for (const header of headers) bytes += sizeOf(header.key) + sizeOf(header.value) + 10;
-    if (bytes <= bytesMax) return;
-    const message = `a job for ${this.name} has ${bytes} bytes, but at most ${bytesMax} are allowed: max.message.bytes of its topics, less ${retryHeaderBytes} for the headers of retries`;
-    throw new KafkaError("MESSAGE_TOO_LARGE", message);
-  }
 }
-
-const placeEvent = ({ topic, partition, key, value, headers }: EventRecord): PlacedJob => ({
-  topic,
-  record: { partition, key, value, headers },
-});

@@ -35,7 +35,6 @@ export function addJobsAction(terminal: Terminal): Action<AddJobsOptions> {
     run: async ([name = "", value], options) => {
       const { delayMs = 0, id, group, priority, replace } = options;
       if (delayMs < 0) throw new StartError("--delay-ms must not be negative.");
-      if (replace && id === undefined) throw new StartError("--replace needs the --id of the job that it replaces.");
       const values = value === undefined ? await readValues(terminal) : [checkedJson(value, "The value")];
       if (id !== undefined && values.length > 1)
         throw new StartError(`--id names one job, but the input has ${values.length} values. No job was added.`);

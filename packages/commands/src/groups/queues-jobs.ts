@@ -1,15 +1,19 @@
 /** The actions of `samsa queues` for jobs with ids and groups, and for a pause. */
-import type { DeadJob, JobStatus, Kafka } from "@samsa/client";
-import { isFinalJobStatus, ScheduledJobs } from "@samsa/client/internals";
+import { type DeadJob, type FoundJob, type Kafka, text } from "@samsa/client";
+import { isFinalJobStatus, PlainJobIds, ScheduledJobs } from "@samsa/client/internals";
 import { type DryRunOptions, printDryRun } from "../cluster-command/dry-run.ts";
 import { type OutputOptions, printResult } from "../terminal/output.ts";
 import { escapeControlsKeepingLines } from "../terminal/readable.ts";
 import { formatTable } from "../terminal/table.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-type ShownJob = JobStatus | (DeadJob & { readonly state: "dead" });
+type ShownJob = FoundJob<string> | (DeadJob & { readonly state: "dead" });
 
-const plainJobsNote = "A job without an id, a group or a priority is only known when it is dead.";
+function explainUnknownId(name: string, id: string): string {
+  const note = "A job without an id, a group or a priority is only known when it is dead.";
+  if (!new PlainJobIds(name).has(id)) return `Queue ${name} has no job ${id}. ${note}`;
+  return `${id} is the id of a plain job of ${name}. ${note} To show or cancel a job, add it with --id.`;
+}
 
 /** An id can have both dead jobs and a newer job. */
 export async function showJobs(
@@ -25,8 +29,7 @@ export async function showJobs(
     const own = dead.filter((job) => job.id === id);
     jobs.push(...own.map((job) => ({ ...job, state: "dead" as const })));
     if (status !== undefined && (status.state !== "dead" || own.length === 0)) jobs.push(status);
-    if (status === undefined && own.length === 0)
-      terminal.writeError(`Queue ${name} has no job ${id}. ${plainJobsNote}`);
+    if (status === undefined && own.length === 0) terminal.writeError(explainUnknownId(name, id));
   }
   printResult(terminal, options, jobs, () => jobs.map(formatJob).join("\n"));
 }
@@ -36,11 +39,12 @@ async function readStatuses(
   kafka: Kafka,
   name: string,
   ids: readonly string[],
-): Promise<Map<string, JobStatus | undefined>> {
+): Promise<Map<string, FoundJob<string> | undefined>> {
   const isUsed = await new ScheduledJobs(kafka, name).isUsed();
-  const queue = kafka.queue(name);
-  const statuses = new Map<string, JobStatus | undefined>();
-  for (const id of ids) statuses.set(id, isUsed ? await queue.get(id) : undefined);
+  const plainIds = new PlainJobIds(name);
+  const queue = kafka.queue(name, { value: text });
+  const statuses = new Map<string, FoundJob<string> | undefined>();
+  for (const id of ids) statuses.set(id, isUsed && !plainIds.has(id) ? await queue.get(id) : undefined);
   return statuses;
 }
 
@@ -54,6 +58,7 @@ function formatJob(job: ShownJob): string {
           Priority: job.priority,
           "Due at": time(job.dueAtMs),
           "Changed at": time(job.changedAtMs),
+          Value: job.value,
           Progress: JSON.stringify(job.progress),
           Result: JSON.stringify(job.result),
           Error: job.error,
@@ -73,7 +78,7 @@ export async function cancelJobs(
 ): Promise<void> {
   const unfinished: string[] = [];
   for (const [id, status] of await readStatuses(kafka, name, ids)) {
-    if (status === undefined) terminal.writeError(`Queue ${name} has no job ${id}. ${plainJobsNote}`);
+    if (status === undefined) terminal.writeError(explainUnknownId(name, id));
     else if (!isFinalJobStatus(status)) unfinished.push(id);
     else terminal.writeError(`The job ${id} has ended already: it is ${status.state}.`);
   }
@@ -98,8 +103,8 @@ export async function setPaused(
   options: OutputOptions,
 ): Promise<void> {
   await kafka.queue(name)[isPaused ? "pause" : "resume"]();
-  const text = isPaused ? `Paused ${name}. Running jobs continue.\n` : `Resumed ${name}.\n`;
-  printResult(terminal, options, { name, isPaused }, () => text);
+  const line = isPaused ? `Paused ${name}. Running jobs continue.\n` : `Resumed ${name}.\n`;
+  printResult(terminal, options, { name, isPaused }, () => line);
 }
 
 export async function showGroups(

@@ -138,6 +138,11 @@ test("samsa queues adds, shows and cancels jobs with ids and pauses a queue, and
     "GROUP  PENDING  RUNNING  DELAYED\nacme         1        0        1\nother        1        0        0\n",
   );
   assert.match(await queues("show", "hooks", "a"), /^Id: a\nState: waiting\nGroup: acme\nAttempts: 0\nPriority: -3\n/);
+  assert.match(await queues("show", "hooks", "a"), /\nValue: 2\n/);
+  assert.match(
+    JSON.stringify(await call("queues", "add", "hooks", "5", "--replace").catch(String)),
+    /replace needs the id/,
+  );
   assert.equal(await queues("cancel", "hooks", "c", "--dry-run"), "Would cancel the job c of hooks.\n");
   assert.equal(await queues("cancel", "hooks", "c"), "Cancelled the job c of hooks.\n");
   assert.match(JSON.stringify(await call("queues", "cancel", "hooks", "c", "d")), /it is cancelled.*has no job d/);
@@ -148,7 +153,7 @@ test("samsa queues adds, shows and cancels jobs with ids and pauses a queue, and
   const reading = older.run(() => {});
   await t.waitFor(async () => assert.deepEqual(await queueCodes(), ["queue-without-scheduler"]), { timeout: 30_000 });
   const waited = await call("groups", "wait", "hooks", "--timeout", "1500").catch(String);
-  assert.match(JSON.stringify(waited), /Due jobs that hooks still has: 1/);
+  assert.match(JSON.stringify(waited), /its scheduler still has 1 due job/);
   await Promise.all([older.close(), reading]);
 
   assert.equal(await queues("pause", "hooks"), "Paused hooks. Running jobs continue.\n");
@@ -159,4 +164,10 @@ test("samsa queues adds, shows and cancels jobs with ids and pauses a queue, and
   await call("groups", "wait", "hooks");
   assert.match(await queues("show", "hooks", "a"), /State: completed\n.*Result: \{"doubled":4\}\n/s);
   assert.deepEqual(await queueCodes(), []);
+  const plain = (await queues("add", "hooks", "5")).trim();
+  for (const action of ["show", "cancel"])
+    assert.match(
+      JSON.stringify(await call("queues", action, "hooks", plain)),
+      /the id of a plain job.*add it with --id/,
+    );
 });

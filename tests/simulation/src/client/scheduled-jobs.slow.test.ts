@@ -1,7 +1,15 @@
 /** Jobs with ids, groups, priorities and limits, in virtual time. */
 import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
-import { type Job, type JobStatus, type Kafka, PermanentError, RetryLater, type WorkOptions } from "@samsa/client";
+import {
+  type Job,
+  type JobStatus,
+  type Kafka,
+  PermanentError,
+  RetryLater,
+  text,
+  type WorkOptions,
+} from "@samsa/client";
 import { readQueueState, readRanges } from "@samsa/client/internals";
 import { silentLogger } from "@samsa/env";
 import { OneNode } from "./one-node.ts";
@@ -126,6 +134,57 @@ test("cancel says whether the job will not start, also without a worker, and abo
     for (const id of ["early", "running", "passed"]) await untilState("cancel", id, "cancelled");
     assert.deepEqual(ran, ["running", "last"]);
     assert.deepEqual(await queue.counts(), { pending: 0, delayed: 0, dead: 0 });
+  }));
+
+test("each call that needs a job's state refuses the id of a plain job at once, and creates no topic", () =>
+  scene.play(async () => {
+    const id = await scene.kafka.queue("plain-id").add("job", { delayMs: hourMs });
+    assert.match(id, /^[\da-f]{32}$/);
+    const queue = scene.kafka.queue("plain-id");
+    const producer = scene.kafka.producer({ transactionalId: "plain-id" });
+    for (const call of [
+      () => queue.get(id),
+      // A column of the type uuid adds hyphens.
+      () => queue.get(id.replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-")),
+      () => queue.cancel(id),
+      () => producer.transaction((transaction) => queue.cancel(id, { transaction })),
+      () => queue.follow(id).next(),
+      () => queue.respond(new Request("http://localhost/"), id),
+      () => queue.add("edit", { id, replace: true }),
+    ])
+      await assert.rejects(call, { code: "BAD_OPTION", message: /a plain job of plain-id.*an id of your own/ });
+    assert.deepEqual(await readRanges(scene.kafka.admin(), "plain-id.scheduler"), []);
+    assert.equal(await queue.cancel(await queue.add("job", { group: "acme" })), true);
+    const next = scene.kafka.queue("next-step");
+    assert.equal((await next.get(await next.add("job", { id })))?.state, "waiting");
+  }));
+
+test("get has the job's latest value, also after its end, and a page that follows the job does not get it", () =>
+  scene.play(async () => {
+    const queue = scene.kafka.queue<{ readonly secret: number }>("values");
+    for (const secret of [1, 2]) await queue.add({ secret }, { id: "job", replace: true });
+    await scene.kafka.queue("values", { value: text }).add("no JSON", { id: "bad" });
+    assert.deepEqual((await queue.get("job"))?.value, { secret: 2 });
+    startWorker("values", () => "done");
+    await untilState("values", "job", "completed");
+    assert.deepEqual((await queue.get("job"))?.value, { secret: 2 });
+    await untilState("values", "bad", "dead");
+    assert.equal((await queue.get("bad"))?.value, undefined);
+    assert.doesNotMatch(await (await queue.respond(new Request("http://localhost/"), "job")).text(), /secret/);
+  }));
+
+test("caughtUp waits for the due jobs that are still in the scheduler, and not for the delayed ones", () =>
+  scene.play(async () => {
+    const queue = scene.kafka.queue<number>("caught-up");
+    const { groups } = scene.kafka.admin();
+    await times(10, (index) => queue.add(index, { group: "acme" }));
+    await queue.add(-1, { id: "later", delayMs: hourMs });
+    let ended = 0;
+    startWorker("caught-up", () => sleep(500).then(() => ended++), { groupConcurrency: 1 });
+    await until("a job has run", () => ended > 0);
+    await assert.rejects(groups.caughtUp("caught-up", { timeoutMs: 1000 }), /its scheduler still has \d due jobs/);
+    await groups.caughtUp("caught-up");
+    assert.equal(ended, 10);
   }));
 
 test("an add and a cancellation in a transaction count only if it commits", () =>
@@ -439,6 +498,7 @@ test("results stay for a day, and then the log is trimmed, although a job is due
     const [{ start = 0, end = 0 } = {}] = await readRanges(scene.kafka.admin(), "trim.scheduler");
     assert(start > 60 && end - start < 12, `the log has the offsets ${start} to ${end}`);
     assert.deepEqual([await queue.get("soon-0"), (await queue.get("late"))?.state], [undefined, "delayed"]);
+    assert.equal((await queue.get("late"))?.value, "late");
     assert.deepEqual([await queue.isPaused(), await queue.counts()], [true, { pending: 0, delayed: 1, dead: 0 }]);
     await queue.resume();
     skipHours(365 * 24);

@@ -3,6 +3,7 @@ import type { Deadline } from "../../cluster/deadline.ts";
 import { fetchOnce } from "../../consumer/reading/fetch-once.ts";
 import { KafkaError } from "../../kafka-error.ts";
 import { formatTopicPartition, type TopicPartition, type TopicPartitionOffset } from "../../offsets/topic-partition.ts";
+import { schedulerTopicOf } from "../../queue/scheduler/job-events.ts";
 import { RecordsAdmin } from "../records.ts";
 import { type AdminRequestSender, successful } from "../requests/requests.ts";
 import { describeGroupWithTopics, unlessNone } from "./describe-group.ts";
@@ -15,7 +16,15 @@ export interface PartitionBehind extends TopicPartition {
   readonly records: number;
 }
 
+/** Resolves when the due jobs in a queue's scheduler have had an attempt, and at once if the name has no scheduler. */
+export type AwaitScheduledJobs = (
+  queue: string,
+  deadline: Deadline,
+  onProgress: (jobs: number) => void,
+) => Promise<void>;
+
 export interface GroupWaiterOptions {
+  readonly awaitScheduledJobs: AwaitScheduledJobs;
   readonly requests: AdminRequestSender;
   readonly shareGroups: ShareGroupsAdmin;
   readonly deadline: Deadline;
@@ -51,6 +60,7 @@ export class GroupWaiter {
     try {
       let topics = await this.#findTopics();
       for (; topics.length === 0; topics = await this.#findTopics()) await this.#pause();
+      if (this.#type === "share") await this.#awaitScheduledJobs();
       // A streams application reads its own output, and the brokers do not know which topics it writes. Each round
       // takes the records through one more of its topics.
       let reached = "";
@@ -69,6 +79,16 @@ export class GroupWaiter {
         new KafkaError("TIMED_OUT", this.#reason, { cause: error }),
       );
     }
+  }
+
+  /** The share group of a queue gets a job with an id, a group or a priority only when the job may start. */
+  async #awaitScheduledJobs(): Promise<void> {
+    const { awaitScheduledJobs, deadline, onProgress } = this.#options;
+    await awaitScheduledJobs(this.#groupId, deadline, (jobs) => {
+      this.#reason = `its scheduler still has ${jobs} due ${jobs === 1 ? "job" : "jobs"}`;
+      onProgress?.([{ topic: schedulerTopicOf(this.#groupId), partition: 0, records: jobs }]);
+    });
+    this.#reason = undefined;
   }
 
   /** Offsets may remain of topics that the group reads no longer, so they count only if it has no members. */

@@ -25,7 +25,7 @@ import {
 import { sendToCoordinators } from "../requests/send-to-coordinators.ts";
 import { describeGroup, type GroupDescription } from "./describe-group.ts";
 import { type CommittedOffset, GroupOffsets, type GroupOffsetsWithLag, type OffsetWithLag } from "./group-offsets.ts";
-import { GroupWaiter, type PartitionBehind } from "./group-waiter.ts";
+import { type AwaitScheduledJobs, GroupWaiter, type PartitionBehind } from "./group-waiter.ts";
 import { type OffsetResetTarget, type PlannedOffset, planOffsetReset } from "./offset-plan.ts";
 import { ShareGroupsAdmin } from "./share-groups.ts";
 
@@ -76,9 +76,11 @@ const reasonVersion = 5;
 export class GroupsAdmin {
   readonly #requests: AdminRequestSender;
   readonly #offsets: GroupOffsets;
+  readonly #awaitScheduledJobs: AwaitScheduledJobs;
 
   /** @internal */
-  constructor(requests: AdminRequestSender) {
+  constructor(requests: AdminRequestSender, awaitScheduledJobs: AwaitScheduledJobs) {
+    this.#awaitScheduledJobs = awaitScheduledJobs;
     this.#requests = requests;
     this.#offsets = new GroupOffsets(requests);
   }
@@ -166,13 +168,15 @@ export class GroupsAdmin {
 
   /**
    * Resolves when the group has processed and committed all records that were committed before the call. For a streams
-   * application this includes the records that it derives from them and reads again. It also waits for a group that
-   * does not exist yet. The error of a timeout names the partitions that are behind.
+   * application this includes the records that it derives from them and reads again. For a queue, each job that is
+   * due has had an attempt. It also waits for a group that does not exist yet. The error of a timeout names the
+   * partitions that are behind.
    */
   async caughtUp(groupId: string, { onProgress, ...options }: CaughtUpOptions = {}): Promise<void> {
     const requests = this.#requests;
     const shareGroups = new ShareGroupsAdmin(requests, this);
-    await new GroupWaiter(groupId, { requests, shareGroups, deadline: requests.deadline(options), onProgress }).wait();
+    const [deadline, awaitScheduledJobs] = [requests.deadline(options), this.#awaitScheduledJobs];
+    await new GroupWaiter(groupId, { requests, shareGroups, deadline, onProgress, awaitScheduledJobs }).wait();
   }
 
   /** Does the same as `offsets` for many groups, with few requests. */

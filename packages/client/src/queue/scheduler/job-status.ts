@@ -26,6 +26,12 @@ export interface JobStatus {
   readonly changedAtMs: number;
 }
 
+/** A job as `get` returns it. */
+export interface FoundJob<Value> extends JobStatus {
+  /** The value that `add` got. It is undefined if it cannot be deserialized. */
+  readonly value: Value | undefined;
+}
+
 type Details = Pick<JobStatus, "progress" | "result" | "error">;
 
 export const isFinal = ({ state }: JobStatus): boolean =>
@@ -48,6 +54,7 @@ export class JobHistory {
   #ended: JobStatus | undefined;
   #details: Details = {};
   #changedAtMs = 0;
+  #endedValueOffset = -1;
 
   /**
    * `entries` are those from the offset `from` on that the log still has. The oldest may be deleted, so the newest
@@ -72,6 +79,11 @@ export class JobHistory {
     return this.#job;
   }
 
+  /** The record with the value of the job that `status` describes. */
+  get valueOffset(): number {
+    return this.#job?.valueOffset ?? this.#endedValueOffset;
+  }
+
   apply(entry: LogEntry<JobEvent>): void {
     const { event, timestamp } = entry;
     const before = this.#job;
@@ -84,7 +96,10 @@ export class JobHistory {
       this.#changedAtMs = timestamp;
     if (event.kind === "progress") this.#details = { ...this.#details, ...parseValue("progress", entry) };
     if ("error" in event && event.error !== undefined) this.#details = { ...this.#details, error: event.error };
-    if (before !== undefined && after === undefined) this.#ended = this.#endOf(before, entry);
+    if (before !== undefined && after === undefined) {
+      this.#ended = this.#endOf(before, entry);
+      this.#endedValueOffset = before.valueOffset;
+    }
     if (isOtherJob) this.#details = {};
   }
 

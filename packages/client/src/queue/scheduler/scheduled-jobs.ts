@@ -1,6 +1,8 @@
 /** Looks up, lists and cancels the jobs of a queue's scheduler. It reads the log, so it needs no worker, and creates nothing. */
 import { Deadline } from "../../cluster/deadline.ts";
 import type { Kafka } from "../../kafka.ts";
+import { createRecordOrigin, prepareDeserialization } from "../../values/prepare-record.ts";
+import { bytes, decodeValue, type ValueType } from "../../values/value-type.ts";
 import {
   countsKey,
   type EventContent,
@@ -10,8 +12,8 @@ import {
   schedulerTopicOf,
 } from "./job-events.ts";
 import type { JobState } from "./job-state.ts";
-import { isFinal, JobHistory, type JobStatus, stateOfJob } from "./job-status.ts";
-import { JobValues } from "./job-values.ts";
+import { type FoundJob, isFinal, JobHistory, type JobStatus, stateOfJob } from "./job-status.ts";
+import { fetchRecords, JobValues } from "./job-values.ts";
 import { entriesOf, type KeyRange, LogReader } from "./read-log.ts";
 import { countedJobsMin } from "./scheduler.ts";
 import { findSchedulerTopics } from "./scheduler-topics.ts";
@@ -20,6 +22,8 @@ import { findSchedulerTopics } from "./scheduler-topics.ts";
 const countsAgeMsMax = 5000;
 /** How often `follow` looks for the log, until the queue has one. */
 const missingTopicMs = 1000;
+/** Each check replays the log, so the checks get rarer. */
+const dueJobsPollMs = { first: 20, max: 500 };
 
 /** The unfinished jobs of one group. */
 export interface JobGroup {
@@ -58,6 +62,45 @@ export class ScheduledJobs {
 
   async get(id: string, deadline: Deadline): Promise<JobStatus | undefined> {
     return (await this.exists()) ? (await this.#readHistory(id, {}, deadline)).status(this.#nowMs) : undefined;
+  }
+
+  /** A page that follows a job must not get its value, so only this status has it. */
+  async getWithValue<Value>(
+    id: string,
+    type: ValueType<Value>,
+    deadline: Deadline,
+  ): Promise<FoundJob<Value> | undefined> {
+    if (!(await this.exists())) return undefined;
+    const history = await this.#readHistory(id, {}, deadline);
+    const status = history.status(this.#nowMs);
+    if (status === undefined) return undefined;
+    const [raw] = await fetchRecords(this.#kafka, this.#queue, history.valueOffset, deadline);
+    if (raw === undefined) return { ...status, value: undefined };
+    await prepareDeserialization({ key: bytes, value: type }, raw);
+    try {
+      const origin = createRecordOrigin(type, "value", raw.headers);
+      return { ...status, value: decodeValue(type, raw.value, () => "the job", origin) };
+    } catch {
+      // The status of such a job says why it has failed.
+      return { ...status, value: undefined };
+    }
+  }
+
+  /** Resolves when each job that is due now has had its attempt. `onProgress` gets the number of those that have not. */
+  async awaitDueAttempts(deadline: Deadline, onProgress: (jobs: number) => void): Promise<void> {
+    const readAttempts = async (): Promise<Set<string>> => {
+      const jobs = [...(await this.list(deadline)).values()].flatMap((job) => (job.next ? [job, job.next] : job));
+      const nowMs = this.#nowMs;
+      const due = jobs.filter((job) => stateOfJob(job, nowMs) !== "delayed");
+      return new Set(due.map(({ order, attempt }) => `${order} ${attempt}`));
+    };
+    let pollMs = dueJobsPollMs.first;
+    for (let left = await readAttempts(); left.size > 0; left = left.intersection(await readAttempts())) {
+      onProgress(left.size);
+      await deadline.sleep(pollMs);
+      deadline.throwIfEnded("the wait");
+      pollMs = Math.min(dueJobsPollMs.max, 2 * pollMs);
+    }
   }
 
   /** Whether the job was waiting just before the offset. */

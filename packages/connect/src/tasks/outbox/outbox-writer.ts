@@ -99,7 +99,7 @@ export class TaskOutboxWriter implements OutboxWriter {
     const records: OutboxRecord[] = [];
     const prepared = new Map<string, string | undefined>();
     for (const message of messages) {
-      const column = parseOutboxHeaders(message.headers);
+      const column = parseOutboxHeaders(message.headers, message.topic);
       const needsScheduler = message.kind === "job" && typeof column !== "string" && column.scheduling !== undefined;
       const destination = `${message.kind} ${message.topic} ${needsScheduler}`;
       if (!prepared.has(destination))
