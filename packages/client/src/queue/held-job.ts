@@ -14,6 +14,8 @@ export interface HeldJob {
   readonly raw: RawRecord;
   readonly record: StoredJob;
   readonly fields: JobFields;
+  /** The job starts before the plain jobs. */
+  readonly isUrgent: boolean;
   /** The job's workers were lost so often that its attempt fails without a call of the handler. */
   readonly hasKilledWorkers: boolean;
   /** Another reason why the attempt fails without a call of the handler. */
@@ -48,6 +50,7 @@ export class PlainJob implements HeldJob {
   readonly record: StoredJob;
   readonly fields: JobFields;
   readonly hasKilledWorkers: boolean;
+  readonly isUrgent = false;
   readonly isWanted = true;
 
   constructor(writer: JobWriter, taken: RecordInProgress) {

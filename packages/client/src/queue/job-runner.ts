@@ -143,6 +143,8 @@ export class JobRunner<Value> {
           extra: this.#runs.countExpectedRedeliveries(consumer),
           jobsMax: source.isOpen() ? this.#gate.jobsWanted : 0,
         }),
+      mayWait: () => !this.#slots.hasPrecedence(consumer),
+      responded: (isFull) => this.#slots.responded(consumer, isFull),
       absorb: (taken) => this.#runs.absorb(taken),
       run: (taken) => {
         const job = source.hold(taken);
@@ -169,7 +171,7 @@ export class JobRunner<Value> {
   async #receive(consumer: JobSource["consumer"], arrival: Arrival): Promise<void> {
     const { taken, job } = arrival;
     this.receivedJobs++;
-    const acquiring = this.#slots.acquire(consumer);
+    const acquiring = this.#slots.acquire(consumer, job.isUrgent);
     arrival.hasSlot = acquiring === true || (await acquiring);
     this.#heldJobs++;
     if (taken.deliveryCount >= failingDelivery) await this.#rescue(consumer, arrival);

@@ -5,6 +5,9 @@
  * If none comes soon, the job goes back, since another worker may be idle. The jobs are slow then, so the consumers take
  * turns from there on, until one of them has no job for its turn.
  *
+ * An urgent job gives its consumer precedence if more jobs may wait behind it. Then only that consumer fetches, until it
+ * gets another kind of job or fewer jobs than it has asked for. Its fetches do not wait, so no slot stays idle.
+ *
  * Invariant: at most `concurrency` jobs have a slot.
  */
 import type { Clock, Timer } from "@samsa/env";
@@ -17,6 +20,8 @@ export interface Fetching {
   wakeFetcher(): void;
 }
 
+type TurnKind = "once" | "precedence";
+
 export class JobSlots {
   readonly #clock: Clock;
   readonly #concurrency: number;
@@ -25,8 +30,10 @@ export class JobSlots {
   #used = 0;
   /** `starved`: a consumer was told to fetch nothing. */
   #state: "fed" | "starved" | "waking" = "fed";
-  /** The timer runs while a slot is free. */
-  #turn: { readonly consumer: Fetching; timer?: Timer } | undefined;
+  /** The timer runs while the turn keeps the other consumer from fetching. */
+  #turn: { readonly consumer: Fetching; readonly kind: TurnKind; timer?: Timer } | undefined;
+  /** The consumers whose last fetch got all that it asked for. */
+  readonly #backlogged = new WeakSet<Fetching>();
 
   constructor(clock: Clock, concurrency: number, consumers: ReadonlySet<Fetching>) {
     this.#consumers = consumers;
@@ -37,17 +44,32 @@ export class JobSlots {
   /** `heldMax` lowers the concurrency, `extra` jobs need no slot, and `jobsMax` limits the result. */
   wanted(consumer: Fetching, { heldMax, extra, jobsMax }: Record<"heldMax" | "extra" | "jobsMax", number>): number {
     const free = Math.min(this.#concurrency, heldMax) - this.#used - this.#waiting.size;
-    const isOthersTurn = this.#turn !== undefined && this.#turn.consumer !== consumer;
-    const wanted = Math.max(0, Math.min(free, isOthersTurn ? 0 : jobsMax) + extra);
+    const turn = this.#turn?.consumer === consumer ? undefined : this.#turn;
+    if (turn !== undefined && Math.min(free, jobsMax) > 0)
+      turn.timer ??= this.#clock.setTimer(turnMsMax, () => this.#giveTurn(undefined), { background: true });
+    const wanted = Math.max(0, Math.min(free, turn === undefined ? jobsMax : 0) + extra);
     if (wanted === 0 && this.#state === "fed") this.#state = "starved";
     return wanted;
   }
 
+  hasPrecedence(consumer: Fetching): boolean {
+    return this.#turn?.consumer === consumer && this.#turn.kind === "precedence";
+  }
+
+  /** `isFull`: the consumer's fetch got all that it asked for. */
+  responded(consumer: Fetching, isFull: boolean): void {
+    this.#backlogged[isFull ? "add" : "delete"](consumer);
+    if (!isFull && this.hasPrecedence(consumer)) this.#giveTurn(undefined);
+  }
+
   /** Returns true at once if a slot is free. Otherwise it resolves with whether the job has got one. */
-  acquire(consumer: Fetching): true | Promise<boolean> {
+  acquire(consumer: Fetching, isUrgent: boolean): true | Promise<boolean> {
+    if (isUrgent && this.#backlogged.has(consumer)) this.#giveTurn(consumer, "precedence");
+    else if (this.hasPrecedence(consumer)) this.#giveTurn(undefined);
     if (this.#used < this.#concurrency) {
       this.#used++;
-      if (this.#turn?.consumer === consumer) this.#giveTurn([...this.#consumers].find((each) => each !== consumer));
+      if (this.#turn?.consumer === consumer && this.#turn.kind === "once")
+        this.#giveTurn([...this.#consumers].find((each) => each !== consumer));
       return true;
     }
     return new Promise((resolve) => {
@@ -57,7 +79,8 @@ export class JobSlots {
       };
       const giveUp = (): void => {
         this.#waiting.delete(grant);
-        this.#giveTurn(consumer);
+        if (this.#turn?.kind !== "precedence") this.#giveTurn(consumer);
+        else this.wake();
         resolve(false);
       };
       const timer = this.#consumers.size > 1 ? this.#clock.setTimer(waitMsMax, giveUp) : undefined;
@@ -78,8 +101,6 @@ export class JobSlots {
 
   /** Handlers that end in this turn of the event loop free their slots first, so that one fetch fills them all. */
   wake(): void {
-    if (this.#turn !== undefined && this.#used < this.#concurrency)
-      this.#turn.timer ??= this.#clock.setTimer(turnMsMax, () => this.#giveTurn(undefined), { background: true });
     if (this.#state !== "starved") return;
     this.#state = "waking";
     this.#clock.defer(() => {
@@ -88,9 +109,9 @@ export class JobSlots {
     });
   }
 
-  #giveTurn(consumer: Fetching | undefined): void {
+  #giveTurn(consumer: Fetching | undefined, kind: TurnKind = "once"): void {
     this.#turn?.timer?.cancel();
-    this.#turn = consumer && { consumer };
+    this.#turn = consumer && { consumer, kind };
     this.wake();
   }
 }

@@ -35,7 +35,7 @@ import { AcknowledgementFailures } from "./acknowledgement-failures.ts";
 import type { AcknowledgeAction, RecordInProgress } from "./locked-records.ts";
 import { RecentCount } from "./recent-count.ts";
 import type { ShareConsumerOptions, ShareConsumerSettings } from "./share-consumer-options.ts";
-import { ShareFetcher } from "./share-fetcher.ts";
+import { ShareFetcher, type ShareFetcherOptions } from "./share-fetcher.ts";
 import { completeShareGroupSettings } from "./share-group-settings.ts";
 import { createShareMembership } from "./share-membership.ts";
 import { deserializeShareRecord, type ShareRecord } from "./share-record.ts";
@@ -51,7 +51,7 @@ export interface ShareConsumerContext {
   readonly closed: (consumer: ShareConsumer<never, never>) => void;
 }
 
-export interface UndecodedRecordHandler {
+export interface UndecodedRecordHandler extends Pick<ShareFetcherOptions, "mayWait" | "responded"> {
   /** The number of records that the next fetch should acquire. If it rises from 0, call `wakeFetcher`. */
   recordsWanted(): number;
   /** Returns true if the record needs no slot, because an earlier delivery of it is running or has finished. */
@@ -78,6 +78,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
   readonly #inWork = new Set<RecordInProgress>();
   /** Set while `run` decides how many records are acquired. */
   #recordsWanted: (() => number) | undefined;
+  #undecodedHandler: UndecodedRecordHandler | undefined;
   #isMember = false;
   #isStarted = false;
   #failure: { readonly error: unknown } | undefined;
@@ -103,6 +104,8 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
       ...context,
       memberId: () => this.#membership.identity.memberId,
       recordsWanted: () => this.#recordsWanted?.(),
+      mayWait: () => this.#undecodedHandler?.mayWait() ?? true,
+      responded: (isFull) => this.#undecodedHandler?.responded(isFull),
       arrived: () => this.#wake(),
       failed: (error) => this.#fail(error),
       acknowledgementFailed: (acknowledged, error) => this.#refusals.add(acknowledged, error),
@@ -203,6 +206,7 @@ export class ShareConsumer<Key, Value> implements AsyncIterable<ShareRecord<Key,
     settings.regainsLocks = true;
     settings.waitsLongWhenIdle = waitsLongWhenIdle;
     this.#recordsWanted = () => handler.recordsWanted();
+    this.#undecodedHandler = handler;
     const add = (taken: RecordInProgress): void => {
       if (handler.absorb(taken)) return;
       const running = handler.run(taken);

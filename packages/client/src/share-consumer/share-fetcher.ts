@@ -18,7 +18,10 @@ import type { ShareConsumerSettings } from "./share-consumer-options.ts";
 import { ShareLeaderFetcher, type ShareLeaderFetcherOptions } from "./share-leader.ts";
 
 export interface ShareFetcherOptions
-  extends Pick<ShareLeaderFetcherOptions, "memberId" | "recordsWanted" | "acknowledgementFailed" | "overdue"> {
+  extends Pick<
+    ShareLeaderFetcherOptions,
+    "memberId" | "recordsWanted" | "mayWait" | "responded" | "acknowledgementFailed" | "overdue"
+  > {
   readonly cluster: Cluster;
   readonly logger: Logger;
   readonly settings: ShareConsumerSettings;

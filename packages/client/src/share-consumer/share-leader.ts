@@ -47,6 +47,10 @@ export interface ShareLeaderFetcherOptions {
   readonly partitionsToFetch: () => readonly PartitionWithTopicId[];
   /** The number of records that the application can start soon; undefined if the settings decide. 0 stops fetches. */
   readonly recordsWanted: () => number | undefined;
+  /** Whether the next fetch may wait for records. */
+  readonly mayWait: () => boolean;
+  /** Called for each response to a fetch, before its records are taken. `isFull`: the broker may have more of them. */
+  readonly responded: (isFull: boolean) => void;
   /** Whether nobody takes records now. Prefetched records are then released instead of having their locks renewed. */
   readonly isResting: () => boolean;
   readonly arrived: (records: LockedRecords) => void;
@@ -209,14 +213,13 @@ export class ShareLeaderFetcher {
       try {
         // Each step has its own timeout, and a response that is arriving takes as long as the link needs.
         const deadline = new Deadline(this.#options.cluster.world.clock, Number.POSITIVE_INFINITY);
+        const recordsWanted = this.#options.recordsWanted();
         const response = await sendShareFetch(
           this.#context({ deadline }),
           this.#session.fetch(requested, acknowledged),
-          {
-            waitMs,
-            recordsWanted: this.#options.recordsWanted(),
-          },
+          { waitMs, recordsWanted },
         );
+        this.#options.responded(this.#isFull(response, recordsWanted));
         this.#locks.lockMs = response.lockMs > 0 ? response.lockMs : this.#locks.lockMs;
         for (const partition of requested) this.#receive(partition, response, dueMs);
         return response;
@@ -237,10 +240,20 @@ export class ShareLeaderFetcher {
    * whether those of this fetch were accepted.
    */
   #waitMsOf(acknowledged: readonly PartitionAcknowledgements[]): number {
-    if (acknowledged.length > 0) return 0;
+    if (acknowledged.length > 0 || !this.#options.mayWait()) return 0;
     const { fetchWaitMsMax } = this.#options.settings;
     const longestMs = this.#locks.hasOpen ? acknowledgementWaitMs : this.#locks.lockMs * fetchWaitShare;
     return Math.floor(this.#isWaitingLong ? longestMs : Math.min(fetchWaitMsMax, longestMs));
+  }
+
+  /** A response has whole batches, so it can end well below its limit of bytes. */
+  #isFull({ partitions }: ShareFetchResult, recordsWanted = Number.POSITIVE_INFINITY): boolean {
+    let [count, bytes] = [0, 0];
+    for (const { records, acquiredRecords } of partitions.values()) {
+      bytes += records?.length ?? 0;
+      for (const { firstOffset, lastOffset } of acquiredRecords) count += Number(lastOffset) - Number(firstOffset) + 1;
+    }
+    return count >= recordsWanted || 2 * bytes >= this.#options.settings.fetchBytesMax;
   }
 
   #receive(partition: PartitionWithTopicId, { partitions }: ShareFetchResult, dueMs: number): void {

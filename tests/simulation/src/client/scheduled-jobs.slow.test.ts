@@ -346,6 +346,49 @@ test("a small tenant, an urgent job and a job with an id wait neither behind a l
     assert.deepEqual(await queue.counts(), { pending: 0, delayed: 0, dead: 0 });
   }));
 
+for (const [name, options, handlerMs] of [
+  ["slots", {}, 200],
+  ["slow-slot", { concurrency: 1 }, 3000],
+  ["rate", { rate: { jobs: 10, perMs: 1000 } }, 5],
+] as const)
+  test(`urgent jobs start before plain jobs, and those before jobs with a higher number (${name})`, () =>
+    scene.play(async () => {
+      const queue = scene.kafka.queue<string>(`ranks-${name}`);
+      const [jobs, rounds] = name === "slow-slot" ? [10, 3] : [100, 25];
+      await queue.pause();
+      await times(jobs, () => queue.add("low", { priority: 1 }));
+      await times(jobs, () => queue.add("plain"));
+      await times(jobs, () => queue.add("urgent", { priority: -1 }));
+      const ran: string[] = [];
+      startWorker(queue.name, ({ value }) => ran.push(value) && sleep(handlerMs), options);
+      await sleep(8000);
+      await queue.resume();
+      await until("all have run", () => ran.length === 3 * jobs, 120_000);
+      // The jobs that a worker has fetched already are not overtaken.
+      const early = (lower: string, higher: string): number =>
+        ran.slice(0, ran.lastIndexOf(higher)).filter((value) => value === lower).length;
+      const counts = [early("plain", "urgent"), early("low", "plain")];
+      assert(Math.max(...counts) <= rounds, `${counts}: ${ran.map((value) => value[0]).join("")}`);
+    }));
+
+test("urgent jobs leave no slot idle while plain jobs wait, and a slow plain job does not hold up a low priority", () =>
+  scene.play(async () => {
+    const queue = scene.kafka.queue<string>("busy");
+    const ran = new Map<string, number>();
+    startWorker("busy", ({ value }) => {
+      ran.set(value, (ran.get(value) ?? 0) + 1);
+      return value === "slow" ? forEver() : sleep(value === "urgent" ? 300 : 20);
+    });
+    await queue.add("slow");
+    await times(30, () => queue.add("low", { priority: 1 }));
+    await until("the low jobs have run", () => ran.get("low") === 30);
+    await times(600, () => queue.add("plain"));
+    const startMs = clock.nowMs();
+    for (; ran.get("plain") !== 600; await sleep(100)) await queue.add("urgent", { priority: -1 });
+    // Six slots need two seconds.
+    assert(clock.nowMs() - startMs < 2800, `${clock.nowMs() - startMs} ms`);
+  }));
+
 test("a worker with a slow plain job leaves a job with an id to an idle worker", () =>
   scene.play(async () => {
     const queue = scene.kafka.queue<string>("slots");

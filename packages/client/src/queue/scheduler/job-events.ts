@@ -37,7 +37,7 @@ export interface JobScheduling {
   readonly id?: string;
   /** Groups take turns, and can have limits. The name has at most 256 bytes. By default a job is in no group. */
   readonly group?: string;
-  /** Jobs with a lower number start first; 0 by default. */
+  /** Jobs with a lower number start first; 0 by default, which is also the priority of plain jobs. */
   readonly priority?: number;
   /** Gives a waiting job with this id the new value, headers, due time and priority; false by default. */
   readonly replace?: boolean;
@@ -119,6 +119,9 @@ export type ControlEvent =
 export type PermitEvent =
   | { readonly kind: "request"; readonly worker: string; readonly jobs: number }
   | { readonly kind: "retract"; readonly request: number; readonly jobs: number };
+
+/** From this number of jobs on the scheduler publishes its counts, because a replay would take long. */
+export const countedJobsMin = 10_000;
 
 export interface CountsEvent {
   readonly kind: "counts";

@@ -4,6 +4,9 @@
  *
  * So there is one pass for each slot of the workers, and another for each free slot. If the slots turn over several times
  * before the scheduler looks again, twice that surplus is added.
+ *
+ * Plain jobs have the priority 0, but workers take passes in turn with them. So while there are plain jobs, a job with a
+ * higher number is passed only for a slot that no plain job needs.
  */
 import type { JobRate } from "./schedule.ts";
 
@@ -31,15 +34,21 @@ export class PassWindow {
     this.#period.starts++;
   }
 
-  passesMax(runningJobs: number, monotonicMs: number): number {
+  /** Returns the limit by the priority of the next job. `countPlainJobs` is only called for a job that ranks below them. */
+  limits(runningJobs: number, monotonicMs: number, countPlainJobs: () => number): (priority: number) => number {
     const slots = Math.min(slotsMax, this.workers * this.#concurrency);
     const surplus = Math.min(surplusMax, 2 * Math.max(0, this.#period.starts - slots));
     if (surplus >= this.#peak.surplus || monotonicMs > this.#peak.untilMs)
       this.#peak = { untilMs: monotonicMs + peakMs, surplus };
     if (monotonicMs - this.#period.startMs >= periodMsMin) this.#period = { startMs: monotonicMs, starts: 0 };
     const passes = slots + Math.max(0, slots - runningJobs) + this.#peak.surplus;
-    if (this.#rate === undefined) return passes;
-    // Under a rate limit, a tenth of a second's jobs are enough.
-    return Math.min(passes, this.workers + Math.ceil((100 * this.#rate.jobs) / this.#rate.perMs));
+    // Under a rate limit, a tenth of a second's jobs are enough. But urgent jobs must be there to take all permits.
+    const rate = this.#rate;
+    const limited = rate ? Math.min(passes, this.workers + Math.ceil((100 * rate.jobs) / rate.perMs)) : passes;
+    return (priority) => {
+      if (priority <= 0) return priority < 0 ? passes : limited;
+      const plainJobs = countPlainJobs();
+      return plainJobs === 0 ? limited : Math.min(limited, slots - runningJobs - plainJobs);
+    };
   }
 }

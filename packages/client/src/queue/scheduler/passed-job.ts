@@ -110,6 +110,10 @@ export class PassedJob implements HeldJob, LogListener {
     this.#pass = Number.isSafeInteger(pass?.pass) ? (pass as unknown as Pass) : { pass: -1, scheduler: "", losses: 0 };
   }
 
+  get isUrgent(): boolean {
+    return (this.fields.priority ?? 0) < 0;
+  }
+
   get hasKilledWorkers(): boolean {
     return this.fields.isSuspect === true && this.#pass.losses >= 2 * suspectLosses;
   }

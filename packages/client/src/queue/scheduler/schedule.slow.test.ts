@@ -40,5 +40,5 @@ test("a million waiting jobs in 100,000 groups take at most 300 MB, also after a
   for (const { id, valueOffset } of unfinished.jobs.values())
     apply(id, { kind: "copy", basis: jobCount, from: valueOffset });
   check();
-  assert.deepEqual([unfinished.jobs.size, schedule.pass(jobCount, offset, 0).length], [jobCount, groupCount]);
+  assert.deepEqual([unfinished.jobs.size, schedule.pass(() => jobCount, offset, 0).length], [jobCount, groupCount]);
 });

@@ -42,7 +42,8 @@ class Scene {
   }
 
   pass(count: number): JobState[] {
-    return this.schedule.pass(count, this.log.length, this.nowMs);
+    const passesMax = this.schedule.passes.size + count;
+    return this.schedule.pass(() => passesMax, this.log.length, this.nowMs);
   }
 }
 

@@ -105,11 +105,15 @@ export class Schedule {
     this.#review(group);
   }
 
-  /** Returns up to `count` jobs that may run now, and remembers that they have the pass with this number. */
-  pass(count: number, pass: number, nowMs: number): JobState[] {
+  /**
+   * Returns jobs that may run now, and remembers that they have the pass with this number. `passesMax` limits all passes,
+   * by the priority of the next job.
+   */
+  pass(passesMax: (priority: number) => number, pass: number, nowMs: number): JobState[] {
     this.#advance(nowMs);
     const jobs: JobState[] = [];
-    for (let group = this.#turns.first; group !== undefined && jobs.length < count; group = this.#turns.first) {
+    for (let group = this.#turns.first; group !== undefined; group = this.#turns.first) {
+      if (this.#passes.size >= passesMax(group.priority)) break;
       const job = group.due.first as JobState;
       this.#turns.remove(group);
       group.due.remove(job);

@@ -4,6 +4,7 @@ import type { Kafka } from "../../kafka.ts";
 import { createRecordOrigin, prepareDeserialization } from "../../values/prepare-record.ts";
 import { bytes, decodeValue, type ValueType } from "../../values/value-type.ts";
 import {
+  countedJobsMin,
   countsKey,
   type EventContent,
   isJobEntry,
@@ -15,7 +16,6 @@ import type { JobState } from "./job-state.ts";
 import { type FoundJob, isFinal, JobHistory, type JobStatus, stateOfJob } from "./job-status.ts";
 import { fetchRecords, JobValues } from "./job-values.ts";
 import { entriesOf, type KeyRange, LogReader } from "./read-log.ts";
-import { countedJobsMin } from "./scheduler.ts";
 import { findSchedulerTopics } from "./scheduler-topics.ts";
 
 /** The scheduler publishes its counts every second. */

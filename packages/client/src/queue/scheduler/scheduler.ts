@@ -13,17 +13,24 @@ import { KafkaError } from "../../kafka-error.ts";
 import type { DelayMoverContext } from "../delay-mover.ts";
 import { removeFinishedJobs } from "../finished-jobs.ts";
 import { Checkpoints } from "./checkpoints.ts";
-import { controlKey, countsKey, type LogEntry, type LogEvent, readyTopicOf, recordOfEvent } from "./job-events.ts";
+import {
+  controlKey,
+  countedJobsMin,
+  countsKey,
+  type LogEntry,
+  type LogEvent,
+  readyTopicOf,
+  recordOfEvent,
+} from "./job-events.ts";
 import { isSilent, type JobState, type Run } from "./job-state.ts";
 import { JobValues } from "./job-values.ts";
 import type { LogFollower, LogListener } from "./log-follower.ts";
 import type { UnfinishedJobs } from "./log-state.ts";
 import type { PassWindow } from "./pass-window.ts";
 import { recordOfPass } from "./passed-job.ts";
+import { PlainBacklog } from "./plain-backlog.ts";
 import { type GroupLimits, Schedule } from "./schedule.ts";
 
-/** From this number of jobs on the scheduler publishes its counts, because a replay would take long. */
-export const countedJobsMin = 10_000;
 const chores = { intervalMs: 1000, retryMsMax: 4000 };
 /** Each attempt that fails can leave a copy of all jobs in the log. */
 const checkpointing = { intervalMs: 1000, retryMsMax: 3_600_000 };
@@ -50,6 +57,7 @@ export class Scheduler implements LogListener {
   readonly #context: SchedulerContext;
   readonly #schedule: Schedule;
   readonly #values: JobValues;
+  readonly #plainJobs: PlainBacklog;
   readonly #ending = new AbortController();
   readonly #stopping: Deadline;
   /** Undefined during the replay, while the new entries wait. */
@@ -72,6 +80,7 @@ export class Scheduler implements LogListener {
   constructor(context: SchedulerContext) {
     this.#context = context;
     this.#stopping = new Deadline(context.world.clock, Number.POSITIVE_INFINITY, this.#ending.signal);
+    this.#plainJobs = new PlainBacklog(context, this.#stopping, () => this.caughtUp());
     this.#schedule = new Schedule(context.limits);
     this.#values = new JobValues(context.kafka, context.queue);
   }
@@ -122,8 +131,8 @@ export class Scheduler implements LogListener {
     const { control, position: pass } = follower;
     if (control.scheduler !== this.#lead?.name || control.isPaused || this.#ending.signal.aborted) return;
     const schedule = this.#schedule;
-    const room = window.passesMax(schedule.running.size, world.clock.monotonicMs()) - schedule.passes.size;
-    const jobs = schedule.pass(room, pass, world.clock.nowMs());
+    const limits = window.limits(schedule.running.size, world.clock.monotonicMs(), () => this.#plainJobs.count());
+    const jobs = schedule.pass(limits, pass, world.clock.nowMs());
     if (jobs.length > 0) this.#passing = this.#passing.then(() => this.#pass(jobs, pass, control.scheduler));
     this.#wakeAt(schedule.nextChangeMs);
   }
