@@ -6,6 +6,7 @@
 import { type Admin, KafkaError, type TopicPartition } from "@samsa/client";
 import { formatTopicPartition, type TopicInfo } from "@samsa/client/internals";
 import { type Link, problemOf } from "../link.ts";
+import { copyStages } from "./copy-stages.ts";
 import type { FollowedTopic, TopicStop } from "./copy-topics.ts";
 import { fetchBatches } from "./fetch-batches.ts";
 import { BrokenCopyError, type LogRange, PartitionCopy, type PartitionMemory } from "./partition-copy.ts";
@@ -38,8 +39,14 @@ export class RecordCopier {
     const problems: string[] = [];
     const partitions = await this.#readOffsets(topics, problems);
     const result: CopiedRecords = { partitions, problems, stopped: new Map(), bytes: 0 };
-    const byLeader = Map.groupBy(partitions, ({ source }) => source.leader);
-    await Promise.all(Array.from(byLeader, ([leader, led]) => this.#copyFrom(leader, led, result)));
+    for (const stage of copyStages) {
+      const unfinished = findUnfinishedTopics(topics, partitions);
+      const due = partitions.filter(
+        ({ topic }) => topic.stage === stage && !topic.after.some((name) => unfinished.has(name)),
+      );
+      const byLeader = Map.groupBy(due, ({ source }) => source.leader);
+      await Promise.all(Array.from(byLeader, ([leader, led]) => this.#copyFrom(leader, led, result)));
+    }
     return result;
   }
 
@@ -51,12 +58,11 @@ export class RecordCopier {
     );
     // The standby comes first, because another follower may append to it.
     const copies = topics.flatMap(({ name }) => metadata.topics.get(name) ?? []);
-    const owns = await readRanges(link.standbyAdmin, copies, "standby");
-    const sources = await readRanges(
-      link.sourceAdmin,
-      topics.map(({ source }) => source),
-      "source",
-    );
+    const owns = await readRanges(link.standbyAdmin, [copies], "standby");
+    const lastStageFirst = copyStages
+      .toReversed()
+      .map((stage) => topics.flatMap((topic) => (topic.stage === stage ? topic.source : [])));
+    const sources = await readRanges(link.sourceAdmin, lastStageFirst, "source");
     const memories = new Map<string, PartitionMemory>();
     const partitions = topics.flatMap((topic) =>
       topic.source.partitions.flatMap(({ partition }) => {
@@ -135,6 +141,14 @@ export async function deletePurgedRecords(result: CopiedRecords): Promise<void> 
   );
 }
 
+/** A partition without offsets may be behind too. */
+function findUnfinishedTopics(topics: readonly FollowedTopic[], partitions: readonly PartitionCopy[]): Set<string> {
+  const current = partitions.filter(({ recordsBehind }) => recordsBehind === 0);
+  const byTopic = Map.groupBy(current, ({ topic }) => topic);
+  const unfinished = topics.filter((topic) => byTopic.get(topic)?.length !== topic.source.partitions.length);
+  return new Set(unfinished.map(({ name }) => name));
+}
+
 function recordFailure(result: CopiedRecords, { topic }: PartitionCopy, error: unknown): void {
   const isStoppedForGood = error instanceof BrokenCopyError;
   if (isStoppedForGood || (KafkaError.is(error) && error.code === "TOPIC_AUTHORIZATION_FAILED"))
@@ -142,26 +156,29 @@ function recordFailure(result: CopiedRecords, { topic }: PartitionCopy, error: u
   else result.problems.push(problemOf(error));
 }
 
-/** Resolves with the offsets of each partition, or the reason why they are unknown, by the partition's name. */
+/**
+ * Resolves with the offsets of each partition, or the reason why they are unknown, by the partition's name. The ends of
+ * one list of topics are read before those of the next.
+ */
 async function readRanges(
   admin: Admin,
-  topics: readonly TopicInfo[],
+  lists: readonly (readonly TopicInfo[])[],
   cluster: string,
 ): Promise<Map<string, LogRange | string>> {
   const ranges = new Map<string, LogRange | string>();
-  const online: (TopicPartition & { readonly leader: number })[] = [];
-  for (const { name: topic, partitions } of topics)
-    for (const { partition, leader } of partitions)
-      if (leader >= 0) online.push({ topic, partition, leader });
-      else
-        ranges.set(
-          formatTopicPartition({ topic, partition }),
-          `${topic}-${partition} has no leader in the ${cluster}.`,
-        );
+  const onlineOf = ({ name: topic, partitions }: TopicInfo): (TopicPartition & { readonly leader: number })[] =>
+    partitions.flatMap(({ partition, leader }) => {
+      if (leader >= 0) return { topic, partition, leader };
+      ranges.set(formatTopicPartition({ topic, partition }), `${topic}-${partition} has no leader in the ${cluster}.`);
+      return [];
+    });
+  const onlineLists = lists.map((topics) => topics.flatMap(onlineOf)).filter(({ length }) => length > 0);
+  const online = onlineLists.flat();
   if (online.length === 0) return ranges;
   // In this order, each record that has replaced a deleted one lies below the ends.
   const starts = await admin.records.offsets(online, "earliest");
-  const ends = await admin.records.offsets(online, "latest");
+  let ends: typeof starts = [];
+  for (const list of onlineLists) ends = ends.concat(await admin.records.offsets(list, "latest"));
   for (const [index, partition] of online.entries()) {
     const { offset: start = 0, error: startError } = starts[index] ?? {};
     const { offset: end = 0, leaderEpoch = -1, error = startError } = ends[index] ?? {};

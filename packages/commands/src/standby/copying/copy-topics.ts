@@ -5,7 +5,7 @@
  */
 
 import type { KafkaError } from "@samsa/client";
-import { findQueueTopics, type TopicInfo } from "@samsa/client/internals";
+import { findQueueNames, findQueueTopics, type TopicInfo } from "@samsa/client/internals";
 import {
   configKeysOfScope,
   keyIndexKey,
@@ -27,8 +27,9 @@ import {
 import { isRefusal, type Link, problemOf } from "../link.ts";
 import { selectTopics } from "../selection.ts";
 import { withCurrentNames } from "../source-settings.ts";
+import { type CopyStage, findCopyStages } from "./copy-stages.ts";
 
-export interface FollowedTopic {
+export interface FollowedTopic extends CopyStage {
   readonly name: string;
   readonly source: TopicInfo;
   readonly copy: TopicMetadata;
@@ -98,7 +99,9 @@ export async function pairTopics(link: Link): Promise<PairedTopics> {
   const stopped = new Map<string, TopicStop>();
   const stop = (name: string, text: string, isStoppedForGood = false) =>
     stopped.set(name, { stopped: text, isStoppedForGood });
-  const ofQueues = findQueueTopics(new Map(Array.from(topics, ([name, { partitions }]) => [name, partitions.length])));
+  const partitionCounts = new Map(Array.from(topics, ([name, { partitions }]) => [name, partitions.length]));
+  const ofQueues = findQueueTopics(partitionCounts);
+  const stages = findCopyStages(findQueueNames(partitionCounts));
   const selected = selectTopics(link, names, target);
   for (const name of selected) {
     const [source, copy, state] = [topics.get(name), copies.get(name), target.standbyTopics.get(name)];
@@ -113,7 +116,17 @@ export async function pairTopics(link: Link): Promise<PairedTopics> {
       const retentionMs = Number(copy.configs["delete.retention.ms"] ?? target.topicDefaults["delete.retention.ms"]);
       const tombstoneMs = copy.isCompacted ? retentionMs : Infinity;
       const isPurged = ofQueues.has(name) || name.endsWith("-repartition");
-      paired.followed.push({ name, source, copy, state, tombstoneMs, isPurged });
+      paired.followed.push({
+        name,
+        source,
+        copy,
+        state,
+        tombstoneMs,
+        isPurged,
+        stage: 0,
+        after: [],
+        ...stages.get(name),
+      });
     }
   }
   const isCoordinatorOffline = topics.get("__consumer_offsets")?.partitions.some(({ leader }) => leader < 0) === true;
