@@ -10,6 +10,7 @@ import { deadTopicOf, delayedTopicOf, delayLevels, recurringTopicOf, removedTopi
 import { type PartitionRange, readRanges } from "./offset-ranges.ts";
 import { readRemovedOffsets } from "./removal-markers.ts";
 import { readyTopicOf, schedulerTopicOf } from "./scheduler/job-events.ts";
+import { countWorkersIgnoringPause } from "./scheduler/paused-workers.ts";
 import { ScheduledJobs } from "./scheduler/scheduled-jobs.ts";
 
 /** The number of a queue's jobs in each state. */
@@ -25,6 +26,8 @@ export interface QueueState extends QueueCounts {
   readonly name: string;
   readonly workers: number;
   readonly isPaused: boolean;
+  /** The workers that start jobs although the queue is paused. */
+  readonly workersIgnoringPause: number;
   /** Whether a worker is elected to run the jobs with ids, groups and priorities. Most queues have no such jobs. */
   readonly scheduler: "unused" | "running" | "missing";
   /** Whether the oldest pending job has used half of its topic's retention. */
@@ -88,13 +91,15 @@ async function readScheduler(
   kafka: Kafka,
   admin: Admin,
   name: string,
-): Promise<Pick<QueueState, "isPaused" | "scheduler">> {
+): Promise<Pick<QueueState, "isPaused" | "workersIgnoringPause" | "scheduler">> {
   const jobs = new ScheduledJobs(kafka, name);
-  if (!(await jobs.isUsed())) return { isPaused: false, scheduler: "unused" };
+  if (!(await jobs.isUsed())) return { isPaused: false, workersIgnoringPause: 0, scheduler: "unused" };
   const [group] = await admin.groups.describe([schedulerTopicOf(name)]);
   if (group?.error !== undefined) withoutGroup(group.error);
+  const isPaused = await jobs.isPaused(withoutEnd(kafka));
   return {
-    isPaused: await jobs.isPaused(withoutEnd(kafka)),
+    isPaused,
+    workersIgnoringPause: isPaused ? ((await countWorkersIgnoringPause(admin, name)) ?? 0) : 0,
     scheduler: group?.members?.length ? "running" : "missing",
   };
 }

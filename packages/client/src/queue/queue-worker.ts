@@ -89,10 +89,11 @@ export class QueueWorker<Value> {
     const { signal } = this.#stopping;
     const { queue, writer, schedules } = this.#context;
     const plain = { isOpen: () => true, hold: (taken: RecordInProgress) => new PlainJob(writer, taken) };
+    const plainJobs = this.#runJobsOf(queue, plain, () => this.#stopping.abort());
     // If one of them fails, the others end too.
     const outcomes = await Promise.allSettled([
-      this.#runJobsOf(queue, plain, () => this.#stopping.abort()),
-      this.#scheduled.run(signal, () => this.#runPasses()),
+      plainJobs,
+      this.#scheduled.run(signal, () => this.#runPasses(plainJobs)),
       this.#moveDelayedJobs(signal).finally(() => this.#stopping.abort()),
       schedules.length > 0 &&
         new RecurringJobs(this.#context, schedules).run(signal).finally(() => this.#stopping.abort()),
@@ -100,17 +101,19 @@ export class QueueWorker<Value> {
     for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
   }
 
-  #runPasses(): Promise<void> {
+  #runPasses(plainJobs: Promise<void>): Promise<void> {
     const { follower, margin } = this.#scheduled;
     const hold = (taken: RecordInProgress): PassedJob | Promise<void> => {
       const job = new PassedJob(this.#context, follower, margin, taken);
       return job.isVoid ? job.release().then((isStored) => void taken.settle(isStored ? "accept" : "release")) : job;
     };
-    return this.#runJobsOf(readyTopicOf(this.#context.queue), { isOpen: () => follower.isOpen, hold });
+    // A stopping worker keeps this member to its end, because without it the worker would seem to ignore a pause.
+    const stay = (): unknown => this.#stopping.signal.aborted && plainJobs.catch(() => {});
+    return this.#runJobsOf(readyTopicOf(this.#context.queue), { isOpen: () => follower.isOpen, hold }, stay);
   }
 
   /** Each topic has its own member in the share group, so that neither waits behind the jobs of the other. */
-  async #runJobsOf(topic: string, source: Omit<JobSource, "consumer">, onEnd?: () => void): Promise<void> {
+  async #runJobsOf(topic: string, source: Omit<JobSource, "consumer">, beforeLeaving: () => unknown): Promise<void> {
     const { kafka, queue, waitsLongWhenIdle } = this.#context;
     const consumer = kafka.shareConsumer({
       group: queue,
@@ -121,7 +124,7 @@ export class QueueWorker<Value> {
     });
     const running = this.#runner.runJobsOf({ ...source, consumer }, waitsLongWhenIdle, this.#stopping.signal);
     await Promise.race([running, this.#abandoned.promise]).finally(async () => {
-      onEnd?.();
+      await beforeLeaving();
       await this.#handingOver;
       await consumer.close();
     });

@@ -47,8 +47,8 @@ import { QueueWorkers } from "./queue-workers.ts";
 import { withRemovalLock } from "./removal-markers.ts";
 import { controlKey, jobNameRule, recordOfEvent } from "./scheduler/job-events.ts";
 import { type FoundJob, isFinal, type JobStatus } from "./scheduler/job-status.ts";
+import { awaitPausedWorkers } from "./scheduler/paused-workers.ts";
 import { type JobGroup, ScheduledJobs } from "./scheduler/scheduled-jobs.ts";
-import { discoveryMs } from "./scheduler/scheduled-work.ts";
 
 export interface QueueContext {
   readonly kafka: Kafka;
@@ -61,8 +61,6 @@ export interface QueueContext {
 
 /** The time for jobs that are being stored, after the deadline of `close`. */
 const closeGraceMs = 2000;
-/** The time in which running workers find the new topics of the scheduler, and read them. */
-const noticeMs = discoveryMs + 1000;
 
 /** Adds and runs jobs. `kafka.queue()` creates it. */
 export class Queue<Value, Input = never> {
@@ -206,14 +204,15 @@ export class Queue<Value, Input = never> {
     throw new KafkaError("CLOSED", "the queue is closed");
   }
 
-  /** No worker starts a job until `resume`. Running jobs continue, and jobs can still be added. */
+  /**
+   * No worker starts a job until `resume`. Running jobs continue, and jobs can still be added. It rejects if a worker does
+   * not read the pause, which then holds for the other workers.
+   */
   async pause(options: CallOptions = {}): Promise<void> {
     await this.#within(options, "paused", async (deadline) => {
       await this.#topics.create("scheduled");
       await this.#writer.writeEvent(recordOfEvent(this.name, controlKey, { kind: "pause" }));
-      if (!(await this.#scheduled.isNew(noticeMs))) return;
-      const [group] = await this.#context.kafka.admin().shareGroups.describe([this.name]);
-      if (group?.error?.code !== "GROUP_ID_NOT_FOUND" && group?.members?.length !== 0) await deadline.sleep(noticeMs);
+      await awaitPausedWorkers(this.#context.kafka, this.name, deadline);
     });
   }
 

@@ -37,6 +37,7 @@ test("samsa queues counts jobs, shows and redrives dead ones, and samsa health n
       dead: 0,
       workers: 0,
       isPaused: false,
+      workersIgnoringPause: 0,
       scheduler: "unused",
       isExpiring: false,
       keptJobs: null,
@@ -127,7 +128,9 @@ test("samsa queues adds, shows and cancels jobs with ids and pauses a queue, and
   const call = (...args: string[]) => callCommand({ brokers: node.bootstrapServers }, args);
   const queues = async (...args: string[]): Promise<string> => (await call("queues", ...args)).output.toString();
   const queueCodes = async (): Promise<string[]> => [
-    ...new Set((await call("health", "--json")).output.toString().match(/(?<="code": ?")(queue|jobs|check)-[\w-]+/g)),
+    ...new Set(
+      (await call("health", "--json")).output.toString().match(/(?<="code": ?")(queue|pause|jobs|check)-[\w-]+/g),
+    ),
   ];
   assert.equal(await queues("add", "hooks", "1", "--id", "a", "--group", "acme"), "a\n");
   await queues("add", "hooks", "2", "--id", "a", "--replace", "--priority", "-3");
@@ -154,6 +157,8 @@ test("samsa queues adds, shows and cancels jobs with ids and pauses a queue, and
   await t.waitFor(async () => assert.deepEqual(await queueCodes(), ["queue-without-scheduler"]), { timeout: 30_000 });
   const waited = await call("groups", "wait", "hooks", "--timeout", "1500").catch(String);
   assert.match(JSON.stringify(waited), /its scheduler still has 1 due job/);
+  await assert.rejects(kafka.queue("hooks").pause({ timeoutMs: 500 }), { code: "TIMED_OUT" });
+  await t.waitFor(async () => assert.deepEqual(await queueCodes(), ["pause-ignored"]), { timeout: 30_000 });
   await Promise.all([older.close(), reading]);
 
   assert.equal(await queues("pause", "hooks"), "Paused hooks. Running jobs continue.\n");

@@ -218,6 +218,9 @@ async function list(terminal: Terminal, kafka: Kafka, names: readonly string[], 
   for (const { keptJobs } of queues) if (keptJobs !== null) warnings.push(`Warning: ${keptJobs}\n`);
   for (const { name, isPaused } of queues)
     if (isPaused) warnings.push(`${name} is paused. Continue it with: samsa queues resume ${name}\n`);
+  for (const { name, workersIgnoringPause: workers } of queues)
+    if (workers > 0)
+      warnings.push(`Warning: workers of ${name} that ignore the pause: ${workers}. See: samsa health\n`);
   const table = formatTable(queues, {
     QUEUE: ({ name }) => name,
     PENDING: ({ pending }) => pending,

@@ -8,7 +8,11 @@ export function problemsOfQueue(queue: CheckedQueue): OwnedProblem[] {
   const problems: Problem[] = [];
   const waiting = `Pending jobs: ${pending}. Delayed jobs: ${delayed}.`;
   if (dead > 0) problems.push(createProblem("jobs-dead", "", `Dead jobs: ${dead}.`));
-  if (isPaused) problems.push(createProblem("queue-paused", "", waiting));
+  if (queue.workersIgnoringPause > 0)
+    problems.push(
+      createProblem("pause-ignored", "", `Workers that ignore it: ${queue.workersIgnoringPause} of ${workers}.`),
+    );
+  else if (isPaused) problems.push(createProblem("queue-paused", "", waiting));
   else if (workers === 0 && pending + delayed > 0) problems.push(createProblem("queue-without-workers", "", waiting));
   else if (jobsWithoutScheduler > 0)
     problems.push(createProblem("queue-without-scheduler", "", `Due jobs that need it: ${jobsWithoutScheduler}.`));

@@ -386,6 +386,12 @@ export const problemKinds = {
     text: "A queue is paused, so none of its jobs starts.",
     remedy: "Continue it with `samsa queues resume NAME`.",
   },
+  "pause-ignored": {
+    severity: "warning",
+    ends: "cause",
+    text: "A queue is paused, but some of its workers do not read the pause, and still start jobs.",
+    remedy: "Upgrade workers of 0.13, and allow all workers to read the topic NAME.scheduler.",
+  },
   "jobs-expiring": {
     severity: "warning",
     ends: "cause",

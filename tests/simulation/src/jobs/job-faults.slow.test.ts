@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
 import type { Job, Kafka, WorkOptions } from "@samsa/client";
-import { readRanges } from "@samsa/client/internals";
+import { readQueueState, readRanges } from "@samsa/client/internals";
 import { type Logger, silentLogger } from "@samsa/env";
 import { OneNode } from "../client/one-node.ts";
 
@@ -227,6 +227,38 @@ test("plain jobs with retries, delays and onDead need neither the scheduler's to
     await sleep(100);
     const names = (await admin.topics.list()).map(({ name }) => name).filter((name) => name.startsWith("plain"));
     assert.deepEqual(names.toSorted(), ["plain", "plain.dead", "plain.delayed"]);
+  }));
+
+test("pause rejects while a worker may not read it, and not for a worker that is finishing its last job", () =>
+  scene.play(async () => {
+    const admin = scene.kafka.admin();
+    const queue = scene.kafka.queue<string>("deaf");
+    await queue.add("slow");
+    let runs = 0;
+    const stopping = startWorker("deaf", () => sleep(++runs * 25_000));
+    await until("the job runs", () => runs === 1);
+    await queue.pause();
+    const closing = workers.get(stopping)?.close();
+    await sleep(2000);
+    await queue.pause({ timeoutMs: 1000 });
+    await closing;
+    const denial = {
+      resourceType: "TOPIC",
+      resourceName: "deaf.scheduler",
+      principal: "User:*",
+      host: await simulation.world("deaf").network.addressOf("deaf"),
+      operation: "ALL",
+      permissionType: "DENY",
+    } as const;
+    const others = { ...denial, host: "*", permissionType: "ALLOW" } as const;
+    assert((await admin.acls.create([denial, others])).every(({ error }) => error === undefined));
+    await sleep(100);
+    await using deaf = scene.connect({ world: simulation.world("deaf"), logger: silentLogger });
+    void deaf.queue("deaf").work(() => runs++);
+    await queue.add("during the pause");
+    await until("the worker ignores the pause", () => runs === 2);
+    await assert.rejects(queue.pause(), /deaf is paused, but 1 worker does not read the pause.*topic deaf.scheduler/);
+    assert.equal((await readQueueState(scene.kafka, "deaf")).workersIgnoringPause, 1);
   }));
 
 test("a program without a worker needs no permission for the topic of the ready jobs", () =>

@@ -18,11 +18,9 @@ import { PassWindow } from "./pass-window.ts";
 import { RatePermits } from "./rate-permits.ts";
 import type { GroupLimits, JobRate } from "./schedule.ts";
 import { Scheduler } from "./scheduler.ts";
-import { findSchedulerTopics, recreateDeletedSchedulerTopics } from "./scheduler-topics.ts";
+import { discoveryMs, findSchedulerTopics, recreateDeletedSchedulerTopics } from "./scheduler-topics.ts";
 import { marginMsOf, StartMargin } from "./start-margin.ts";
 
-/** How often a worker looks for the topics. Nothing else can tell it, because a record in the queue would be a job. */
-export const discoveryMs = 5000;
 /** A new worker looks more often, because its program often adds the first job next. */
 const discoveryMsMin = 500;
 /** A broker logs each refusal. */

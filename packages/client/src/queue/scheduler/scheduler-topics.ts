@@ -9,6 +9,9 @@ import { readRange, readRanges } from "../offset-ranges.ts";
 import { createQueueTopics, recreateTopics } from "../queue-setup.ts";
 import { readEntry, readyTopicOf, schedulerTopicOf } from "./job-events.ts";
 
+/** How often a worker looks for the topics. Nothing else can tell it, because a record in the queue would be a job. */
+export const discoveryMs = 5000;
+
 /** `hidden`: this user may not see the log, or the names would be too long. Only workers need to see the other topic. */
 export async function findSchedulerTopics(
   admin: Admin,

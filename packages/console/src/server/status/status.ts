@@ -44,6 +44,7 @@ const labels: Partial<Record<ProblemCode, readonly [Status["severity"], string]>
   "queue-without-workers": ["warning", "No workers"],
   "queue-without-scheduler": ["warning", "No scheduler"],
   "queue-paused": ["warning", "Paused"],
+  "pause-ignored": ["warning", "Pause ignored"],
   "jobs-expiring": ["warning", "Jobs will expire"],
   "jobs-dead": ["warning", "Dead jobs"],
 };
